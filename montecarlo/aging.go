@@ -127,8 +127,7 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 		module = x.drawRecovering(u)
 	}
 	s := &x.states[x.modules[module].state]
-	// In a state's transitions, the recoveries (others) follow the failures.
-	x.fireQuickly(module, x.drawTransition(s.first+s.failures, s.others))
+	x.fireQuickly(module, x.drawTransition(s.firstOther, s.others))
 }
 
 // fireQuickly fires the transition way of a module. It has the same effect as fire, but is faster for the usual

@@ -262,9 +262,7 @@ func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingO
 	i := plan.firstFailure.at((float64(slot%plan.count) + failureOffset) / float64(plan.count))
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
-	s := &x.states[m.state]
-	clock := x.clockByRole(o)
-	way := x.transitionOf(s.first, s.failures, clock) // among the failures of the current state
+	way := x.failureByClock(m.rule, m.state, x.clockByRole(o))
 	if way < 0 {
 		return
 	}
@@ -665,14 +663,13 @@ func (x *process) drawRecovering(u float64) int32 {
 func (x *process) fireRecovery(u float64) {
 	module := x.drawRecovering(u)
 	s := &x.states[x.modules[module].state]
-	// A state's transitions start at s.first: s.failures failures, and then s.others other events. s.uneven says that
-	// some of the other events are rare.
+	// s.uneven says that some of these events are rare.
 	if !s.uneven || !x.inBranch {
-		x.fire(module, x.drawTransition(s.first+s.failures, s.others))
+		x.fire(module, x.drawTransition(s.firstOther, s.others))
 		return
 	}
 	even := evenRaces * x.biasShare() // the share of the draws that ignore the rates
-	way := s.first + s.failures
+	way := s.firstOther
 	if x.stream.Float64() < even {
 		way += int32(x.stream.rng.IntN(int(s.others)))
 	} else {

@@ -103,8 +103,14 @@ func newTwins(
 		if err := program.planFailovers(ctx, program.branching.sets, 0); err != nil { // 0: no horizon was asked for
 			return nil, err
 		}
-		p.processes[i] = newProcess(program)
-		p.processes[i].ctx = ctx
+		x := program.planner // its tables already hold the common states
+		if x == nil {
+			x = newProcess(program)
+		}
+		x.ctx = ctx
+		x.events = 0
+		x.nextCheck = 0
+		p.processes[i] = x
 	}
 	first, second := p.processes[0].p, p.processes[1].p
 	// The programs can share random numbers only if they represent each standby in the same way. If one counts the

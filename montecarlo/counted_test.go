@@ -119,7 +119,7 @@ func TestCountedChain(t *testing.T) {
 			return chainResults{
 				down:      oneIf(set.Outcome(s, 0) != model.OK),
 				failsOver: oneIf(set.FailsOver(s, 0)),
-				failed:    float64(len((&rule{set: set}).failedParts(s))),
+				failed:    float64(len((&rule{set: set}).appendFailedParts(nil, s))),
 			}
 		})
 		for _, countsFailed := range []bool{true, false} {

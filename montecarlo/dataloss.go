@@ -111,8 +111,8 @@ func (f *lossFocus) assignRoles(x *process) bool {
 		return false
 	}
 	for _, o := range p.initiators {
-		s := &x.states[x.modules[o.module].initial]
-		way := x.transitionOf(s.first, s.failures, o.clock) // negative if it cannot occur in the initial state
+		m := &x.modules[o.module]
+		way := x.failureByClock(m.rule, m.initial, o.clock) // negative if it cannot occur in the initial state
 		roles := f.roles[p.modules[o.module].rule]
 		isShort := o.stay <= backgroundStays*meanFailed/rate // meanFailed/rate is the mean destructive stay
 		mayBeBackground := isShort && way >= 0 && !x.transitions[way].wears
@@ -216,13 +216,13 @@ func (x *process) lossState() (total lossState) {
 // lossStateOf returns the lossState of the current state of m, computing it on first use.
 func (x *process) lossStateOf(m *moduleState) *lossState {
 	detail := &x.details[m.state]
-	s := &x.states[m.state]
 	f := x.p.focus
 	if detail.loss.known {
 		return &detail.loss
 	}
 	detail.loss = lossState{known: true, destroyed: f.countDestroyed(x.p, x.p.rules[m.rule], detail.joint)}
-	for _, way := range x.transitions[s.first : s.first+s.failures] {
+	first, count := x.failureRange(m.rule, m.state)
+	for _, way := range x.transitions[first : first+count] {
 		if f.roles[m.rule][way.clock] == background {
 			detail.loss.backgroundRate += way.rate
 		} else {
@@ -242,8 +242,8 @@ func (x *process) failInBackground(u float64) {
 		if x.lossStateOf(m).backgroundRate == 0 {
 			continue
 		}
-		s := &x.states[m.state]
-		for way := s.first; way < s.first+s.failures; way++ {
+		first, count := x.failureRange(m.rule, m.state)
+		for way := first; way < first+count; way++ {
 			if u < 0 && lastWay >= 0 { // the failure has been chosen
 				break
 			}
@@ -271,8 +271,8 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 	var rates, preferences float64
 	for i := range x.modules {
 		m := &x.modules[i]
-		s := &x.states[m.state]
-		for way := s.first; way < s.first+s.failures; way++ {
+		first, count := x.failureRange(m.rule, m.state)
+		for way := first; way < first+count; way++ {
 			t := &x.transitions[way]
 			if f.roles[m.rule][t.clock] == background {
 				continue

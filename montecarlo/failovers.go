@@ -55,17 +55,12 @@ func (p *program) findStandby(node int) standby {
 func (p *program) setOf(s standby) *model.Coupled { return p.rules[p.modules[s.module].rule].set }
 
 // planFailovers makes sure that steady-state results do not depend on which members are active at the start. It chooses
-// a remedy for each of the given sets. It also adds to p.impacts the harm that occurs only while other members are
-// active. horizon is the requested length of a plain (unbiased) run, or 0. A warm-up may be as long as horizon.
+// a remedy for each of the given sets. horizon is the requested length of a plain (unbiased) run, or 0. A warm-up may
+// be as long as horizon.
 //
 // It returns an error if ctx ends or the standbys cannot be compiled by themselves.
 func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64) error {
-	x := p.planner
-	if x == nil {
-		x = newProcess(p)
-	}
-	x.ctx = ctx
-	x.planning = true
+	x := p.beginPlanning(ctx)
 	defer func() { x.planning = false }()
 	for _, set := range sets {
 		p.warmUps[set].longest = max(p.warmUps[set].longest, horizon)
@@ -73,8 +68,29 @@ func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64
 			return err
 		}
 	}
-	// Record the harm that occurs only while other members are active, since plain runs may miss it. Two mechanisms
-	// choose the active members: placement plans (placements.go) and strata (leaders.go). A set may have both.
+	return nil
+}
+
+// beginPlanning returns a process of p for trials and pilot runs under ctx. The caller must clear its field planning
+// afterward.
+func (p *program) beginPlanning(ctx context.Context) *process {
+	x := p.planner
+	if x == nil {
+		x = newProcess(p)
+	}
+	x.ctx = ctx
+	x.planning = true
+	return x
+}
+
+// tryOtherMembers adds to p.impacts the harm that occurs only while other members of standbys are active than at the
+// start, and fills p.slowStarts. Branches of the steady state need neither. Call it after planFailovers, with the same
+// horizon.
+func (p *program) tryOtherMembers(ctx context.Context, horizon float64) {
+	x := p.beginPlanning(ctx)
+	defer func() { x.planning = false }()
+	// Two mechanisms choose the active members: placement plans (placements.go) and strata (leaders.go). A set may
+	// have both.
 	atStart := p.outageRates(slices.Concat(p.impacts...))
 	drawn := 0 // the sets of the strata that also have a placement plan
 	for _, plan := range p.placements {
@@ -87,7 +103,6 @@ func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64
 	if drawn < len(p.branching.strata.sets) {
 		p.addImpactsOfStrata(x, atStart)
 	}
-	return nil
 }
 
 // planFailoversOf uses pilot runs in x to make one set forget which members of its standbys are active at the start. It

@@ -151,3 +151,26 @@ standby site { east, west  detect 5m  switch 10m }`, repair))
 		narrow(t, &r.Results[0], model.MTTF, 2)
 	}
 }
+
+// TestForcingsOfFailovers checks the branches that estimate how often a site of three databases fails over. They must be
+// forced to have the three failures that take one site down, but not the six that take both down.
+func TestForcingsOfFailovers(t *testing.T) {
+	const db = "fails every 30d repair 1h"
+	s, _, err := prepare(t.Context(), Load(t, twoSites(db, db, 3)), Options{Method: Plain, Targets: []string{"site"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := s.studies[0].program
+	if got := p.branching.maxForced(); got != 6 {
+		t.Errorf("branches for outages are forced to have up to %d failures, want 6", got)
+	}
+	most := 0
+	for _, f := range p.placements[0].alone.branching.forcings {
+		if f.share > 0 {
+			most = max(most, f.failures)
+		}
+	}
+	if most != 3 {
+		t.Errorf("branches for failovers are forced to have up to %d failures, want 3", most)
+	}
+}

@@ -186,9 +186,8 @@ func (x *process) branchWithOtherFailures(gap float64) {
 		if m.state == m.initial {
 			continue
 		}
-		s := x.states[m.state]
-		// way runs over the indexes of the transitions that are failures in state s.
-		for way := s.first; way < s.first+s.failures; way++ {
+		first, count := x.failuresNow(module)
+		for way := first; way < first+count; way++ {
 			// An initiator can also occur at the start, so beginNthBranch covers it.
 			if x.p.initiatorOf(module, x.transitions[way].clock) >= 0 {
 				continue

@@ -249,10 +249,13 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 		if module == model.None {
 			continue
 		}
-		s := &x.states[x.modules[module].state]
-		possible += int(s.failures)
+		possible += int(x.states[x.modules[module].state].failures)
+		if len(next) >= budget {
+			continue
+		}
+		first, count := x.failuresNow(module)
 		// Each way is a failure that can occur in the module's current state.
-		for _, way := range x.transitions[s.first : s.first+s.failures] {
+		for _, way := range x.transitions[first : first+count] {
 			if len(next) >= budget {
 				break
 			}
@@ -292,7 +295,7 @@ func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 	clock, stay = -1, math.Inf(1)
 	// These are the state's exponential transitions other than failures. The timers below are the non-exponential
 	// ones.
-	for _, way := range x.transitions[s.first+s.failures : s.first+s.failures+s.others] {
+	for _, way := range x.transitions[s.firstOther:s.firstScheduled()] {
 		if time := 1 / way.rate; time < stay {
 			clock, stay = way.clock, time
 		}

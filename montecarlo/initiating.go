@@ -2,7 +2,6 @@ package montecarlo
 
 import (
 	"math"
-	"slices"
 	"sort"
 
 	"nines/model"
@@ -49,8 +48,7 @@ func (p *program) listInitiators(x *process) {
 			}
 			// Take the rate of the initial state if the failure can occur there. Otherwise check whether it can be
 			// forced.
-			initial := &x.states[m.initial]
-			if way := x.transitionOf(initial.first, initial.failures, o.clock); way >= 0 {
+			if way := x.failureByClock(m.rule, m.initial, o.clock); way >= 0 {
 				o.rate = x.transitions[way].rate
 			} else if !memoryless(c.Law) && !x.hasUsableHazard(c.Law) {
 				o.law = c.Law
@@ -80,14 +78,12 @@ func (r *rule) isCalendarClock(clock int) bool {
 
 // initiatorOf returns the index in p.initiators of a module's clock, or -1 if that clock is not an initiator.
 func (p *program) initiatorOf(module, clock int32) int32 {
-	first, end := p.firstInitiator[module], p.firstInitiator[module+1]
-	i, found := slices.BinarySearchFunc(p.initiators[first:end], clock, func(o initiator, clock int32) int {
-		return int(o.clock - clock)
-	})
-	if !found {
+	all := p.initiators[p.firstInitiator[module]:p.firstInitiator[module+1]]
+	i := sort.Search(len(all), func(i int) bool { return all[i].clock >= clock })
+	if i == len(all) || all[i].clock != clock {
 		return -1
 	}
-	return first + int32(i)
+	return p.firstInitiator[module] + int32(i)
 }
 
 // An initiatorSampler is a proposal distribution over the initiators, for importance sampling.

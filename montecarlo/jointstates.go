@@ -1,9 +1,7 @@
 package montecarlo
 
 import (
-	"math"
 	"slices"
-	"sort"
 
 	"nines/model"
 	"nines/model/dist"
@@ -18,19 +16,21 @@ type jointTable struct {
 	*rule
 	index   stateIndex
 	initial int32
+	healthy []healthyPart // by part; nil unless the rule is a set of several components
 }
 
 // A jointState is a state of a module, with everything that is needed to draw its next event.
 //
-// Its transitions are consecutive in process.transitions. The failures come first, then the other exponential
-// transitions, and then the scheduled ones. Each of these three ranges is sorted by clock.
+// Its transitions are in three ranges of process.transitions, each sorted by clock: the failures, the other exponential
+// transitions, and the scheduled ones. The last two ranges are adjacent. See transitions.go.
 type jointState struct {
 	recoveryRate float64 // the total rate of the exponential transitions other than failures
 	failureRate  float64 // the total rate of the failures, counting wear-out failures at their mean rate
 	rateDeficit  float64 // the failure rate of the initial state minus failureRate
 	key          uint64  // a hash of everything in the state that the targets can depend on
-	first        int32   // the index of its first transition
+	firstFailure int32   // the index of its first failure, or notListed; read it through process.failureRange
 	failures     int32   // the number of failures
+	firstOther   int32   // the index of its first other exponential transition
 	others       int32   // the number of other exponential transitions
 	scheduled    int32   // the number of timers, and of clocks that belong to other modules
 	busy         int32   // 1 if a recovery is under way, else 0
@@ -39,6 +39,9 @@ type jointState struct {
 	drawable     bool    // its failures form an alias table; that is left undone until one of them is drawn
 	expanded     bool    // its transitions have been listed; until then only key is set
 }
+
+// firstScheduled returns the index of the first scheduled transition of s.
+func (s *jointState) firstScheduled() int32 { return s.firstOther + s.others }
 
 // A jointDetail holds the parts of a state that are rarely needed, so that jointState stays small.
 type jointDetail struct {
@@ -75,22 +78,6 @@ type stateTimer struct {
 	wears bool         // it is a wear-out failure
 	tail  *tail        // not nil for a recovery time with a heavy tail
 }
-
-// A transition is the firing of a clock in a state. The failures of a state form one alias table, and its other
-// exponential transitions form another.
-type transition struct {
-	column
-	rate  float64
-	clock int32
-	to    int32 // the index of the next state, or notAsked, or a reference to a fork if that state is random
-	wears bool  // it is a wear-out failure, which a plain run fires by its timer and not by its rate
-}
-
-// Special values of transition.to.
-const (
-	notAsked  int32 = -1 // the next state has not been calculated yet
-	firstFork int32 = -2 // the next state is random: firstFork-i refers to process.forks[i]
-)
 
 // maxTableBytes is the approximate limit on the memory of a process's tables. The limit is lower, down to an eighth, if
 // there are many subsystems.
@@ -146,10 +133,33 @@ func (x *process) state(r int32, s model.Joint) int32 {
 	if known {
 		return i
 	}
-	x.tableBytes += 200 + 2*len(s) // a rough size of the entries below
+	x.tableBytes += 250 + 2*len(s) // a rough size of the entries below
 	x.states = append(withRoom(x.states, 1), jointState{key: t.key(s)})
-	x.details = append(withRoom(x.details, 1), jointDetail{joint: s, failedParts: t.failedParts(s)})
+	x.failedParts = t.appendFailedParts(x.failedParts[:0], s)
+	x.details = append(withRoom(x.details, 1), jointDetail{joint: s, failedParts: x.partLists.clone(x.failedParts)})
 	return i
+}
+
+// An arena makes many small slices out of few allocations, which also keeps them close together in memory. Its zero
+// value is ready to use.
+type arena[T any] struct {
+	block []T // the current allocation, whose length is the part that is in use
+}
+
+// maxArenaBlock is the number of elements up to which the blocks of an arena double in size.
+const maxArenaBlock = 1 << 10
+
+// clone returns a copy of list, or nil if list is empty.
+func (a *arena[T]) clone(list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	if len(a.block)+len(list) > cap(a.block) {
+		a.block = make([]T, 0, max(len(list), min(2*cap(a.block), maxArenaBlock)))
+	}
+	first := len(a.block)
+	a.block = append(a.block, list...)
+	return slices.Clip(a.block[first:])
 }
 
 // withRoom returns table with enough capacity to append the number of elements in more. When it must grow the table, it
@@ -162,92 +172,6 @@ func withRoom[T any](table []T, more int) []T {
 	return append(make([]T, 0, 2*len(table)+more), table...)
 }
 
-// expand lists the transitions and timers of the state with index i, which belongs to rule r, and calculates its rates.
-func (x *process) expand(r, i int32) {
-	t := &x.tables[r]
-	joint := x.details[i].joint
-	// x.drafts holds three reusable buffers.
-	failures := x.drafts[0][:0]
-	others := x.drafts[1][:0]
-	scheduled := x.drafts[2][:0]
-	timers := make([]stateTimer, 0, 32) // on the stack, so that only a list of the right size is allocated
-	s := &x.states[i]
-	healthySingle := t.laws != nil && joint[0] == 0 // an independent component that is fully operational
-	x.running = t.running(joint, x.running)
-	for k, c := range x.running {
-		way := transition{clock: int32(c.Clock), to: notAsked}
-		if t.isSharedClock(c.Clock) { // the module of a shared failure domain fires it
-			scheduled = append(scheduled, way)
-			continue
-		}
-		fails := t.isFailure(joint, c.Clock)
-		if !fails {
-			s.busy = 1
-		}
-		// Read an exponential distribution's mean directly, which is faster than a call through the interface.
-		exponential, isExponential := c.Law.(dist.Exponential)
-		mean := exponential.MeanTime
-		if !isExponential {
-			mean = c.Law.Mean()
-		}
-		way.rate = c.Speed / mean
-		needsTimer := !isExponential || !(mean > 0) || c.Shift != nil
-		if needsTimer {
-			timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
-			if fails {
-				timer.wears = x.hasUsableHazard(c.Law)
-			} else {
-				timer.tail = x.tailOf(c.Law)
-			}
-			timers = append(timers, timer)
-			if !timer.wears {
-				scheduled = append(scheduled, way)
-			}
-			// Some timers are also listed as failures with a rate, so that branches can force them.
-			way.wears = timer.wears || healthySingle
-			if !way.wears {
-				continue
-			}
-			if healthySingle { // its mean rate allows for the competing failure modes
-				// t.first is the race between the failure modes: the chance that mode k wins, over the mean time to
-				// any failure.
-				way.rate = t.first.Win[k] / t.first.Mean
-			}
-		}
-		if !(way.rate > 0) { // the clock is paused
-			continue
-		}
-		if fails {
-			failures = append(failures, way)
-		} else {
-			others = append(others, way)
-		}
-	}
-	x.details[i].timers = append(x.details[i].timers, timers...)
-	s.first = int32(len(x.transitions))
-	s.failures = int32(len(failures))
-	s.others = int32(len(others))
-	s.scheduled = int32(len(scheduled))
-	s.slackTaken = t.slackTaken(joint)
-	s.expanded = true
-	s.failureRate = totalRate(failures)
-	s.recoveryRate = totalRate(others)
-	x.makeAlias(others)
-	// A transition is rare if its share of the total rate is below seldomWins.
-	s.uneven = slices.ContainsFunc(others, func(way transition) bool { return way.rate < seldomWins*s.recoveryRate })
-	// Ignore a difference that is only rounding.
-	if initial := &x.states[t.initial]; math.Abs(initial.failureRate-s.failureRate) > 1e-12*initial.failureRate {
-		s.rateDeficit = initial.failureRate - s.failureRate
-	}
-	x.transitions = withRoom(x.transitions, len(x.running))
-	x.transitions = append(x.transitions, failures...)
-	x.transitions = append(x.transitions, others...)
-	x.transitions = append(x.transitions, scheduled...)
-	x.drafts = [3][]transition{failures, others, scheduled}
-	x.tableBytes += 40 * len(x.running)  // a rough size of the transitions
-	x.nextCheck -= int64(len(x.running)) // listing a clock takes about as long as an event
-}
-
 // hasUsableHazard reports whether failures with the distribution l can be forced by their hazard rate. It caches the
 // results of the function of the same name.
 func (x *process) hasUsableHazard(l dist.Law) bool {
@@ -258,40 +182,6 @@ func (x *process) hasUsableHazard(l dist.Law) bool {
 		x.usableHazards[l] = hasUsableHazard(l)
 	}
 	return x.usableHazards[l]
-}
-
-// totalRate returns the sum of the rates of all.
-func totalRate(all []transition) float64 {
-	total := 0.0
-	for i := range all {
-		total += all[i].rate
-	}
-	return total
-}
-
-// makeAlias sets the columns of all so that they form an alias table, which draws a transition by its rate in constant
-// time.
-func (x *process) makeAlias(all []transition) {
-	// If all rates are equal, the zero columns already give a uniform draw.
-	if slices.ContainsFunc(all, func(way transition) bool { return way.rate != all[0].rate }) {
-		x.rates = x.rates[:0]
-		for i := range all {
-			x.rates = append(x.rates, all[i].rate)
-		}
-		for i, c := range x.aliases.build(x.rates) {
-			all[i].column = c
-		}
-	}
-}
-
-// transitionOf returns the index of the transition for clock among the count transitions from index first on, or -1 if
-// there is none. These transitions must be sorted by clock.
-func (x *process) transitionOf(first, count, clock int32) int32 {
-	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.transitions[int(first)+i].clock) })
-	if found {
-		return first + int32(i)
-	}
-	return -1
 }
 
 // successor returns the state that module m reaches by the transition way. If that state is random, it is drawn.

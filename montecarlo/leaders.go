@@ -101,9 +101,9 @@ func (x *process) tryStrata(s *strata) bool {
 		x.enterStratum(s, i)
 		for _, module := range s.modules {
 			state := x.modules[module].state
-			at := &x.states[state]
+			first, count := x.failuresNow(module)
 			cannotForce := func(w transition) bool { return x.p.initiatorOf(module, w.clock) < 0 }
-			failures := x.transitions[at.first : at.first+at.failures]
+			failures := x.transitions[first : first+count]
 			if len(x.details[state].timers) > 0 || slices.ContainsFunc(failures, cannotForce) {
 				return false
 			}

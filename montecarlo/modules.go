@@ -368,12 +368,7 @@ func (r *rule) onlyTimers() bool { return r.set == nil && r.deploys == nil && r.
 // rollback of each live deploy. A rule that only holds timers has none.
 func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 	if r.set != nil {
-		dst = r.set.Running(s, dst)
-		// NextDue is the clock for the next date of the maintenance calendar.
-		if due, some := r.set.NextDue(s); some {
-			dst = append(dst, due)
-		}
-		return dst
+		return r.appendCalendarClock(r.set.Running(s, dst), s)
 	}
 	if r.counted != nil {
 		return r.counted.running(s, dst)
@@ -390,6 +385,14 @@ func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 		if phase > 0 { // the slot is not empty
 			dst = append(dst, model.Running{Clock: 1 + i, Law: law, Speed: 1})
 		}
+	}
+	return dst
+}
+
+// appendCalendarClock appends to dst the clock for the next date of the maintenance calendar of r.set, if it has one.
+func (r *rule) appendCalendarClock(dst []model.Running, s model.Joint) []model.Running {
+	if due, some := r.set.NextDue(s); some {
+		dst = append(dst, due)
 	}
 	return dst
 }
@@ -525,20 +528,21 @@ func (r *rule) key(s model.Joint) uint64 {
 	return h
 }
 
-// failedParts returns the indexes in the system of the parts that are not fully operational in state s. For a counted
-// standby, it repeats one representative part for each failed member. For deploys it returns nil.
-func (r *rule) failedParts(s model.Joint) (parts []int32) {
+// appendFailedParts appends to dst the indexes in the system of the parts that are not fully operational in state s.
+// For a counted standby, it repeats one representative part for each failed member. For deploys it appends nothing.
+func (r *rule) appendFailedParts(dst []int32, s model.Joint) []int32 {
 	if r.counted != nil {
-		return slices.Repeat([]int32{r.counted.failedPart()}, r.counted.failed(s))
-	}
-	if r.set != nil {
+		for range r.counted.failed(s) {
+			dst = append(dst, r.counted.failedPart())
+		}
+	} else if r.set != nil {
 		for i, part := range r.set.Parts {
 			if s[i] != 0 {
-				parts = append(parts, int32(part))
+				dst = append(dst, int32(part))
 			}
 		}
 	}
-	return parts
+	return dst
 }
 
 // maxHazardSpread limits how much a hazard rate may vary with age if branches are to force failures by it.

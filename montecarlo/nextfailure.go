@@ -104,8 +104,7 @@ func (x *process) failNext(bias float64) float64 {
 	default:
 		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
 		module = o.module
-		s := &x.states[x.modules[module].state]
-		way = x.transitionOf(s.first, s.failures, o.clock)
+		way = x.failureByClock(x.modules[module].rule, x.modules[module].state, o.clock)
 	}
 	if way < 0 { // the component has failed already
 		return 0
@@ -179,14 +178,13 @@ func (x *process) partOf(module, clock int32) int32 {
 // failuresOf returns the range of x.transitions that holds the failures of part in the current state of its module.
 func (x *process) failuresOf(module, part int32) (first, count int32) {
 	m := &x.p.modules[module]
-	s := &x.states[x.modules[module].state]
+	first, all := x.failuresNow(module)
 	if m.part != model.None || x.p.rules[m.rule].counted != nil {
-		return s.first, s.failures
+		return first, all
 	}
 	// The clocks of the part are numbered from low to low+clocksPerPart-1, and the failures are sorted by clock.
 	low := int32(x.p.rules[m.rule].set.Local(int(part))) * clocksPerPart
-	end := s.first + s.failures
-	first = s.first
+	end := first + all
 	for first < end && x.transitions[first].clock < low {
 		first++
 	}

@@ -20,36 +20,12 @@ const maxForcedFailures = 12
 // A cut set is a set of components whose failures together take a node down.
 func (p *program) chooseForcings() {
 	var sizes []int
-	// order holds, by node, the number of component failures that take it down, if nothing below it is shared.
-	order := make([]int, len(p.graph.nodes))
-	// The strongly connected components list each node after its dependencies, except within a cycle.
-	for _, n := range slices.Concat(p.graph.st.Components...) {
-		rule := p.graph.nodes[n].rule
-		all := len(rule.Children)
-		size := 1 // the number of its children that must fail
-		switch rule.Kind {
-		case model.AtLeast, model.Vote, model.Quorum, model.Pool, model.Standby:
-			// K children must work, so the node fails when one more than the rest have failed.
-			size = all - max(1, rule.K) + 1
-		case model.BFT:
-			size = (all + 2) / 3 // a third of the members, rounded up
-		case model.Else, model.Cached:
-			size = 2
-		}
-		if 1 < size && size <= maxForcedFailures {
+	for n := range p.graph.nodes {
+		if size := childrenToFail(p.graph.nodes[n].rule); 1 < size && size <= maxForcedFailures {
 			sizes = append(sizes, 2, size)
 		}
-		// The node fails soonest through the size children that take the fewest failures. Add up their orders.
-		var orders []int
-		for _, child := range rule.Children {
-			orders = append(orders, max(1, order[child]))
-		}
-		slices.Sort(orders)
-		count := max(0, min(size, all))
-		for _, failures := range orders[:count] {
-			order[n] = min(order[n]+failures, maxForcedFailures)
-		}
 	}
+	order := p.failureOrders()
 	for _, t := range p.sys.Targets {
 		// A target needs a number of its own only if it takes more failures than any single node.
 		if sizes != nil && order[t.Node] > slices.Max(sizes) {
@@ -68,6 +44,68 @@ func (p *program) chooseForcings() {
 		p.branching.forcings[0].share = 0.5
 		p.branching.forcings = append(p.branching.forcings, forcing{failures: size, share: 0.5 / float64(len(sizes))})
 	}
+}
+
+// childrenToFail returns the number of children of a node that must fail to take it down.
+func childrenToFail(node *model.Node) int {
+	all := len(node.Children)
+	switch node.Kind {
+	case model.AtLeast, model.Vote, model.Quorum, model.Pool, model.Standby:
+		// K children must work, so the node fails when one more than the rest have failed.
+		return all - max(1, node.K) + 1
+	case model.BFT:
+		return (all + 2) / 3 // a third of the members, rounded up
+	case model.Else, model.Cached:
+		return 2
+	}
+	return 1
+}
+
+// failureOrders returns, by node, the number of component failures that take it down if nothing below it is shared, up
+// to maxForcedFailures. It is 0 for a node without children.
+func (p *program) failureOrders() []int {
+	order := make([]int, len(p.graph.nodes))
+	// The strongly connected components list each node after its dependencies, except within a cycle.
+	for _, n := range slices.Concat(p.graph.st.Components...) {
+		node := p.graph.nodes[n].rule
+		// The node fails soonest through the children that take the fewest failures. Add up their orders.
+		var orders []int
+		for _, child := range node.Children {
+			orders = append(orders, max(1, order[child]))
+		}
+		slices.Sort(orders)
+		count := max(0, min(childrenToFail(node), len(orders)))
+		for _, failures := range orders[:count] {
+			order[n] = min(order[n]+failures, maxForcedFailures)
+		}
+	}
+	return order
+}
+
+// forceOnlyFailovers lowers the numbers of failures that branches are forced to have, in a program whose targets are
+// standbys and that only estimates how often they fail over. A failover needs only one member to go down. Branches that
+// go on until all members are down cost the most, and add almost nothing to these rates.
+func (p *program) forceOnlyFailovers() {
+	order := p.failureOrders()
+	enough := 2
+	for n := range p.graph.nodes {
+		node := p.graph.nodes[n].rule
+		isTarget := slices.ContainsFunc(p.sys.Targets, func(t model.Target) bool { return t.Node == n })
+		if !isTarget {
+			enough = max(enough, childrenToFail(node))
+			continue
+		}
+		for _, member := range node.Children {
+			enough = max(enough, order[member])
+		}
+	}
+	b := &p.branching
+	// No branch uses the last entry. It keeps the other biases, which depend on maxForced, as they were in planning.
+	unused := forcing{failures: b.maxForced(), share: 0}
+	for i := range b.forcings {
+		b.forcings[i].failures = min(b.forcings[i].failures, enough)
+	}
+	b.forcings = append(b.forcings, unused)
 }
 
 // maxPartners is the most partners of one kind (one template) that a component may have. If it would have more, it gets
@@ -152,6 +190,7 @@ func (p *program) prunePartners() {
 type partnerSet struct {
 	members []int32
 	seen    []bool  // by part: it is in members
+	failed  []bool  // by part: it has failed; used only within reset
 	kinds   []int32 // the distinct kinds of members
 	count   []int32 // by kind: the number of members
 }
@@ -161,6 +200,7 @@ type partnerSet struct {
 func (l *partnerSet) reset(p *program, failed []int32) {
 	if l.seen == nil {
 		l.seen = make([]bool, len(p.parts))
+		l.failed = make([]bool, len(p.parts))
 		l.count = make([]int32, len(p.parts))
 	}
 	for _, part := range l.members {
@@ -169,13 +209,15 @@ func (l *partnerSet) reset(p *program, failed []int32) {
 	}
 	l.members = l.members[:0]
 	l.kinds = l.kinds[:0]
-	for _, part := range failed { // marked only so that they are skipped
-		l.seen[part] = true
+	for _, part := range failed {
+		l.failed[part] = true
 	}
 	for _, part := range failed {
 		for _, peer := range p.partners[part] {
-			// Place is the failure domain that contains the peer.
-			if l.seen[peer] || slices.Contains(failed, int32(p.sys.Parts[peer].Place)) {
+			if l.seen[peer] || l.failed[peer] {
+				continue
+			}
+			if domain := p.sys.Parts[peer].Place; domain != model.None && l.failed[domain] {
 				continue
 			}
 			kind := p.kinds[peer]
@@ -188,7 +230,7 @@ func (l *partnerSet) reset(p *program, failed []int32) {
 		}
 	}
 	for _, part := range failed {
-		l.seen[part] = false
+		l.failed[part] = false
 	}
 }
 

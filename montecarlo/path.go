@@ -158,10 +158,11 @@ func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
 	}
 	s := &x.states[x.modules[module].state]
 	if !s.drawable {
-		x.makeAlias(x.transitions[s.first : s.first+s.failures])
+		first, count := x.failuresNow(module)
+		x.makeAlias(x.transitions[first : first+count])
 		s.drawable = true
 	}
-	return module, x.drawTransition(s.first, s.failures)
+	return module, x.drawTransition(s.firstFailure, s.failures)
 }
 
 // branching holds the plan for the runs of branches of a program, and the pools that all kinds of run use.

@@ -72,6 +72,7 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 			return nil, nil
 		}
 		if enough {
+			alone.forceOnlyFailovers() // only now, because saved states rely on the plan staying the same
 			return plan, nil
 		}
 	}
@@ -235,7 +236,11 @@ func (x *process) sampleWeights(plan *placementPlan) []float64 {
 		x.alone = map[*placementPlan]*process{}
 	}
 	if x.alone[plan] == nil {
-		x.alone[plan] = newProcess(plan.alone)
+		if x == x.p.planner { // the tables of the planner already hold the common states
+			x.alone[plan] = plan.alone.planner
+		} else {
+			x.alone[plan] = newProcess(plan.alone)
+		}
 	}
 	alone := x.alone[plan]
 	alone.ctx = x.ctx

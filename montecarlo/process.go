@@ -26,14 +26,17 @@ type process struct {
 	usableHazards map[dist.Law]bool // the cached results of hasUsableHazard
 	tails         []knownTail       // the cached results of tailOf
 	states        []jointState
-	details       []jointDetail // by state
+	details       []jointDetail     // by state
+	partLists     arena[int32]      // holds jointDetail.failedParts
+	timerLists    arena[stateTimer] // holds jointDetail.timers
 	transitions   []transition
 	forks         []fork // the decision trees of the transitions with random outcomes; see outcomes.go
 	tableBytes    int    // the approximate memory of these tables
 	tableLimit    int    // the value of tableBytes at which the tables are emptied
 
 	running     []model.Running // scratch
-	drafts      [3][]transition // scratch
+	draft       draft           // scratch
+	failedParts []int32         // scratch
 	rates       []float64       // scratch
 	aliases     aliasBuilder    // scratch
 	forkAnswers []bool          // scratch
@@ -151,7 +154,9 @@ func newProcess(p *program) *process {
 	x.stream.start(0, 0, 0)
 	x.drawChance = x.stream.occurs
 	for _, r := range p.rules {
-		x.tables = append(x.tables, jointTable{rule: r})
+		t := jointTable{rule: r}
+		x.findHealthyParts(&t)
+		x.tables = append(x.tables, t)
 	}
 	x.fillTables()
 	for i := range p.modules {
@@ -230,9 +235,8 @@ func (x *process) change(module, to, clock int32) {
 	// The module is a failure domain if it has followers. Each follower fires its own copy of the domain's clock.
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
-		firstScheduled := s.first + s.failures + s.others // the copy is one of the follower's scheduled transitions
-		followerClock := f.part*clocksPerPart + clock
-		x.fire(f.module, x.transitionOf(firstScheduled, s.scheduled, followerClock))
+		followerClock := f.part*clocksPerPart + clock // the copy is one of the follower's scheduled transitions
+		x.fire(f.module, x.transitionOf(s.firstScheduled(), s.scheduled, followerClock))
 	}
 }
 

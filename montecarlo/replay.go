@@ -283,9 +283,9 @@ func (r *Replayer) fireClock(module int32, clock int) {
 	x := r.x
 	m := &x.modules[module]
 	s := &x.states[m.state]
-	way := x.transitionOf(s.first, s.failures, int32(clock))
+	way := x.failureByClock(m.rule, m.state, int32(clock))
 	if way < 0 {
-		way = x.transitionOf(s.first+s.failures, s.others, int32(clock))
+		way = x.transitionOf(s.firstOther, s.others, int32(clock))
 	}
 	if way >= 0 {
 		x.fire(module, way)

@@ -246,8 +246,7 @@ func (x *process) runMemoryless(end float64) {
 				module = x.drawRecovering(u)
 			}
 			s := &x.states[x.modules[module].state]
-			// In a state's transitions, the recoveries (others) follow the failures.
-			transition = x.drawTransition(s.first+s.failures, s.others)
+			transition = x.drawTransition(s.firstOther, s.others)
 		} else {
 			module, transition = x.drawFailure(all, failureRate)
 		}

@@ -313,6 +313,9 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		if err := p.planFailovers(ctx, s.warmedSets(p), s.Horizon); err != nil {
 			return err
 		}
+		if !s.needsOnlyBranches(p) {
+			p.tryOtherMembers(ctx, s.Horizon)
+		}
 		// The studies of p share one process per worker. The first worker reuses the process that did the planning.
 		processes := make([]*process, s.Workers)
 		processes[0] = p.planner
@@ -348,6 +351,14 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		s.planDistributions()
 	}
 	return nil
+}
+
+// needsOnlyBranches reports whether it is certain that branches of the steady state will be the only study of p.
+func (s *simulation) needsOnlyBranches(p *program) bool {
+	if k, err := s.method(p); err != nil || k != branched || s.questions != nil || s.Windows != nil {
+		return false
+	}
+	return !s.wants(model.Measure.TakesTime, model.MTTF, model.MTTDL, model.Durability, model.DataLoss)
 }
 
 // planDistributions adds the studies that only the distributions of downtime, outage length and time to failure need.

@@ -202,9 +202,7 @@ func (x *process) expireFirstTimer() {
 			}
 			if !x.tables[m.rule].onlyTimers() {
 				s := &x.states[m.state]
-				// A state lists its failures first, then its other exponential transitions, then those with timers.
-				firstScheduled := s.first + s.failures + s.others
-				x.fire(module, x.transitionOf(firstScheduled, s.scheduled, t.clock))
+				x.fire(module, x.transitionOf(s.firstScheduled(), s.scheduled, t.clock))
 				return
 			}
 			// The module has no states. Its timer marks a change of load in the week, or the end of a tolerated
@@ -233,14 +231,14 @@ func (x *process) expireDueTimers() {
 func (x *process) wearOut() {
 	module := x.wearQueue[0].module
 	m := &x.modules[module]
-	s := &x.states[m.state]
-	if m.ages && s.failures == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
-		x.fireQuickly(module, s.first)
+	first, count := x.failureRange(m.rule, m.state)
+	if m.ages && count == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
+		x.fireQuickly(module, first)
 		return
 	}
 	for i := range m.timers {
 		if t := &m.timers[i]; t.wears && t.expiry == m.wear {
-			x.fire(module, x.transitionOf(s.first, s.failures, t.clock))
+			x.fire(module, x.transitionOf(first, count, t.clock))
 			return
 		}
 	}

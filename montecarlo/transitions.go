@@ -1,0 +1,267 @@
+package montecarlo
+
+import (
+	"math"
+	"slices"
+	"sort"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// This file lists the transitions of the states in the tables (jointstates.go).
+//
+// In a large set of components, a simulation meets most states only a few times, and nearly all their transitions are
+// the failures of healthy components. Two things make such a state cheap. The failures of a healthy component are
+// usually the same in every state, so they are copied from a list. And a state stores its failures only once one of
+// them is needed, because most states end with a recovery.
+
+// A transition is the firing of a clock in a state. The failures of a state form one alias table, and its other
+// exponential transitions form another.
+type transition struct {
+	leave uint64 // with other, its column of the alias table; see column
+	rate  float64
+	other int32
+	clock int32
+	to    int32 // the index of the next state, or notAsked, or a reference to a fork if that state is random
+	wears bool  // it is a wear-out failure, which a plain run fires by its timer and not by its rate
+}
+
+// transitionBytes is the size of a transition.
+const transitionBytes = 32
+
+// Special values of transition.to.
+const (
+	notAsked  int32 = -1 // the next state has not been calculated yet
+	firstFork int32 = -2 // the next state is random: firstFork-i refers to process.forks[i]
+)
+
+// A draft holds the clocks of one state, sorted by kind, before they go into the tables. Each list is sorted by clock.
+type draft struct {
+	failures  []transition
+	others    []transition // the exponential transitions other than failures
+	scheduled []transition // timers, and the clocks that belong to other modules
+	timers    []stateTimer
+	busy      bool // a recovery is under way
+}
+
+// clear empties d, and keeps its memory.
+func (d *draft) clear() {
+	d.failures = d.failures[:0]
+	d.others = d.others[:0]
+	d.scheduled = d.scheduled[:0]
+	d.timers = d.timers[:0]
+	d.busy = false
+}
+
+// A healthyPart holds the transitions that a part of a set has at the start.
+type healthyPart struct {
+	failures []transition
+	reusable bool // it has no other clocks than these failures, and none of them needs a timer
+}
+
+// findHealthyParts fills t.healthy if the rule of t is a set of several components.
+func (x *process) findHealthyParts(t *jointTable) {
+	if t.set == nil || len(t.set.Parts) < 2 {
+		return
+	}
+	start := t.start()
+	t.healthy = make([]healthyPart, len(t.set.Parts))
+	for i := range t.healthy {
+		var d draft
+		x.addClocks(&d, t, start, t.set.AppendPartClocks(nil, start, i))
+		t.healthy[i] = healthyPart{
+			failures: d.failures,
+			reusable: !d.busy && len(d.scheduled) == 0 && len(d.timers) == 0,
+		}
+	}
+}
+
+// draftState lists the clocks of the state joint of t's rule. The result is valid until the next call.
+func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
+	d := &x.draft
+	d.clear()
+	if t.healthy == nil {
+		x.running = t.running(joint, x.running)
+		x.addClocks(d, t, joint, x.running)
+		return d
+	}
+	for i := range t.healthy {
+		if part := &t.healthy[i]; part.reusable && t.set.HasInitialClocks(joint, i) {
+			for k := range part.failures { // faster than one append of so few elements
+				d.failures = append(d.failures, part.failures[k])
+			}
+			continue
+		}
+		x.running = t.set.AppendPartClocks(x.running[:0], joint, i)
+		x.addClocks(d, t, joint, x.running)
+	}
+	x.running = t.appendCalendarClock(t.set.AppendGroupClocks(x.running[:0], joint), joint)
+	x.addClocks(d, t, joint, x.running)
+	return d
+}
+
+// addClocks adds clocks, which run in the state joint of t's rule, to d. For an independent component, clocks must be
+// all clocks of the state.
+func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks []model.Running) {
+	healthySingle := t.laws != nil && joint[0] == 0 // an independent component that is fully operational
+	for k := range clocks {
+		c := &clocks[k]
+		way := transition{clock: int32(c.Clock), to: notAsked}
+		if t.isSharedClock(c.Clock) { // the module of a shared failure domain fires it
+			d.scheduled = append(d.scheduled, way)
+			continue
+		}
+		fails := t.isFailure(joint, c.Clock)
+		if !fails {
+			d.busy = true
+		}
+		// Read an exponential distribution's mean directly, which is faster than a call through the interface.
+		exponential, isExponential := c.Law.(dist.Exponential)
+		mean := exponential.MeanTime
+		if !isExponential {
+			mean = c.Law.Mean()
+		}
+		way.rate = c.Speed / mean
+		needsTimer := !isExponential || !(mean > 0) || c.Shift != nil
+		if needsTimer {
+			timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
+			if fails {
+				timer.wears = x.hasUsableHazard(c.Law)
+			} else {
+				timer.tail = x.tailOf(c.Law)
+			}
+			d.timers = append(d.timers, timer)
+			if !timer.wears {
+				d.scheduled = append(d.scheduled, way)
+			}
+			// Some timers are also listed as failures with a rate, so that branches can force them.
+			way.wears = timer.wears || healthySingle
+			if !way.wears {
+				continue
+			}
+			if healthySingle { // its mean rate allows for the competing failure modes
+				// t.first is the race between the failure modes: the chance that mode k wins, over the mean time to
+				// any failure.
+				way.rate = t.first.Win[k] / t.first.Mean
+			}
+		}
+		if !(way.rate > 0) { // the clock is paused
+			continue
+		}
+		if fails {
+			d.failures = append(d.failures, way)
+		} else {
+			d.others = append(d.others, way)
+		}
+	}
+}
+
+// expand calculates the rates of the state with index i, which belongs to rule r. It stores the timers of the state,
+// and all its transitions except the failures.
+func (x *process) expand(r, i int32) {
+	t := &x.tables[r]
+	joint := x.details[i].joint
+	d := x.draftState(t, joint)
+	x.details[i].timers = x.timerLists.clone(d.timers)
+
+	s := &x.states[i]
+	s.expanded = true
+	if d.busy {
+		s.busy = 1
+	}
+	s.slackTaken = t.slackTaken(joint)
+	s.failureRate = totalRate(d.failures)
+	s.recoveryRate = totalRate(d.others)
+	// A transition is rare if its share of the total rate is below seldomWins.
+	s.uneven = slices.ContainsFunc(d.others, func(way transition) bool { return way.rate < seldomWins*s.recoveryRate })
+	// Ignore a difference that is only rounding.
+	if initial := &x.states[t.initial]; math.Abs(initial.failureRate-s.failureRate) > 1e-12*initial.failureRate {
+		s.rateDeficit = initial.failureRate - s.failureRate
+	}
+
+	x.makeAlias(d.others)
+	s.firstFailure = notListed
+	s.failures = int32(len(d.failures))
+	s.firstOther = x.addTransitions(d.others)
+	s.others = int32(len(d.others))
+	x.addTransitions(d.scheduled)
+	s.scheduled = int32(len(d.scheduled))
+	// Listing a clock takes at most as long as an event, so the next check of the context is due sooner.
+	x.nextCheck -= int64(s.failures + s.others + s.scheduled)
+}
+
+// notListed is the value of jointState.firstFailure until the failures of the state are needed.
+const notListed = -1
+
+// failureRange returns the range of x.transitions that holds the failures of an expanded state of rule r. It adds them
+// on the first call, which may move x.transitions.
+func (x *process) failureRange(r, state int32) (first, count int32) {
+	s := &x.states[state]
+	if s.firstFailure == notListed {
+		x.listFailures(r, state)
+	}
+	return s.firstFailure, s.failures
+}
+
+// listFailures adds the failures of a state of rule r to x.transitions.
+func (x *process) listFailures(r, state int32) {
+	d := x.draftState(&x.tables[r], x.details[state].joint)
+	x.states[state].firstFailure = x.addTransitions(d.failures)
+}
+
+// failuresNow is failureRange for the current state of a module.
+func (x *process) failuresNow(module int32) (first, count int32) {
+	m := &x.modules[module]
+	return x.failureRange(m.rule, m.state)
+}
+
+// failureByClock returns the index in x.transitions of the failure with the given clock in a state of rule r, or -1 if
+// it cannot occur in that state.
+func (x *process) failureByClock(r, state, clock int32) int32 {
+	first, count := x.failureRange(r, state)
+	return x.transitionOf(first, count, clock)
+}
+
+// addTransitions appends all to x.transitions, and returns the index of the first.
+func (x *process) addTransitions(all []transition) int32 {
+	first := int32(len(x.transitions))
+	x.transitions = append(withRoom(x.transitions, len(all)), all...)
+	x.tableBytes += transitionBytes * len(all)
+	return first
+}
+
+// totalRate returns the sum of the rates of all.
+func totalRate(all []transition) float64 {
+	total := 0.0
+	for i := range all {
+		total += all[i].rate
+	}
+	return total
+}
+
+// makeAlias sets the columns of all so that they form an alias table, which draws a transition by its rate in constant
+// time.
+func (x *process) makeAlias(all []transition) {
+	// If all rates are equal, the zero columns already give a uniform draw.
+	if slices.ContainsFunc(all, func(way transition) bool { return way.rate != all[0].rate }) {
+		x.rates = x.rates[:0]
+		for i := range all {
+			x.rates = append(x.rates, all[i].rate)
+		}
+		for i, c := range x.aliases.build(x.rates) {
+			all[i].leave = c.leave
+			all[i].other = c.other
+		}
+	}
+}
+
+// transitionOf returns the index of the transition for clock among the count transitions from index first on, or -1 if
+// there is none. These transitions must be sorted by clock.
+func (x *process) transitionOf(first, count, clock int32) int32 {
+	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.transitions[int(first)+i].clock) })
+	if found {
+		return first + int32(i)
+	}
+	return -1
+}
