@@ -6,12 +6,13 @@
 // Four techniques keep the chain finite and small:
 //
 //   - Distributions that are not exponential are replaced by sequences of exponential phases (phases.go).
-//   - States that differ only by an exchange of identical components are lumped into one (symmetry.go, lump.go).
+//   - States that differ only by an exchange of identical components are lumped into one (symmetry.go, lump.go,
+//     sort.go).
 //   - A chain that is still too large keeps only the states with few simultaneous failures (truncation.go).
 //   - Scheduled maintenance and inspections become jumps at fixed times (maintenance.go).
 //
-// A chain that would exceed its limits is refused before most of it is explored (forecast.go). METHODS.md has the
-// formulas.
+// A chain that would exceed its limits is refused before most of it is explored (forecast.go). States that differ only
+// in their phases share the work of finding their transitions (template.go). METHODS.md has the formulas.
 //
 // This package is not meant for users. It stays public only so that existing programs keep compiling.
 package coupled
@@ -19,6 +20,7 @@ package coupled
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -65,10 +67,13 @@ type Chain struct {
 	// onFire, if not nil, is called by Follow for each outcome of each clock that fires.
 	onFire func(s, next model.Joint, clock int, rate float64)
 
+	templates *templateCache // nil except while a chain that can use templates is explored
+
 	// Buffers that are reused from state to state.
 	currentState  model.Joint
 	runningClocks []model.Running
 	nameBuffer    []byte
+	members       memberSorter
 }
 
 // truncatedState is the name of the state that represents all states with more than MaxFailed failures.
@@ -198,18 +203,46 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 		return
 	}
 	c.currentState = decodeState(name, c.currentState)
-	c.Follow(c.currentState, func(_ int, s model.Joint, rate float64) {
-		switch {
-		case c.failureCap > 0 && c.Failed(s) > c.failureCap:
-			c.exceededCap = true
-		case c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed:
-			emit(truncatedState, rate)
-		case c.ignoresCrewOrder && c.repairOrderMatters(s): // lumping would get this transition wrong
-			emit(truncatedState, rate)
-		default:
-			emit(c.encodeState(s), rate)
-		}
-	})
+	if c.templates != nil {
+		c.followTemplate(c.templateOf(name, c.currentState), c.currentState, emit)
+		return
+	}
+	c.Follow(c.currentState, func(_ int, s model.Joint, rate float64) { c.emitState(s, rate, emit) })
+}
+
+// emitState passes the transition from c.currentState to s on to emit, with the state of the chain that represents s.
+// It may reorder s.
+func (c *Chain) emitState(s model.Joint, rate float64, emit func(string, float64)) {
+	if c.hasTooManyFailures(s) {
+		c.emitOmitted(rate, emit)
+	} else {
+		c.emitKept(s, rate, emit)
+	}
+}
+
+// hasTooManyFailures reports whether the chain omits s, because it is capped or truncated at fewer failures.
+func (c *Chain) hasTooManyFailures(s model.Joint) bool {
+	limit := cmp.Or(c.failureCap, c.MaxFailed) // a chain has at most one of the two
+	return limit > 0 && c.Failed(s) > limit
+}
+
+// emitOmitted is emitState for a state with too many failures. A capped chain drops the transition, and a truncated
+// chain redirects it to the truncated state.
+func (c *Chain) emitOmitted(rate float64, emit func(string, float64)) {
+	if c.failureCap > 0 {
+		c.exceededCap = true
+	} else {
+		emit(truncatedState, rate)
+	}
+}
+
+// emitKept is emitState for a state that does not have too many failures.
+func (c *Chain) emitKept(s model.Joint, rate float64, emit func(string, float64)) {
+	if c.ignoresCrewOrder && c.repairOrderMatters(s) { // lumping would get this transition wrong
+		emit(truncatedState, rate)
+	} else {
+		emit(c.encodeState(s), rate)
+	}
 }
 
 // DomainsDown returns the number of failure domains that are not fully operational in state s.
@@ -236,18 +269,23 @@ func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, ra
 			continue
 		}
 		visitNext := func(next model.Joint, rate float64) { visit(clock.Clock, next, rate) }
-		if dist.Memoryless(clock.Law) {
-			// The distribution (Law) is exponential, so the clock fires at a constant rate.
-			c.fireClock(s, c.runningClocks, clock.Clock, clock.Speed/clock.Law.Mean(), visitNext)
-		} else {
-			c.endPhase(s, clock, visitNext)
-		}
+		c.followClock(s, c.runningClocks, clock, visitNext)
+	}
+}
+
+// followClock calls visit for each transition out of s that clock causes. running lists the clocks that run in s.
+func (c *Chain) followClock(s model.Joint, running []model.Running, clock model.Running, visit stateVisitor) {
+	if dist.Memoryless(clock.Law) {
+		// The distribution (Law) is exponential, so the clock fires at a constant rate.
+		c.fireClock(s, running, clock.Clock, clock.Speed/clock.Law.Mean(), visit)
+	} else {
+		c.endPhase(s, running, clock, visit)
 	}
 }
 
 // endPhase calls visit for each transition out of s in which the current phase of a non-exponential clock ends. The
-// clock then enters its next phase, or fires. c.runningClocks must list the clocks that run in s.
-func (c *Chain) endPhase(s model.Joint, clock model.Running, visit stateVisitor) {
+// clock then enters its next phase, or fires. running lists the clocks that run in s.
+func (c *Chain) endPhase(s model.Joint, running []model.Running, clock model.Running, visit stateVisitor) {
 	law := c.phases.fit(clock.Law) // the sequence of exponential phases that approximates the distribution
 	phase := s[c.phaseIndex(clock.Clock)]
 	rate := clock.Speed * law.rate[phase]
@@ -269,7 +307,7 @@ func (c *Chain) endPhase(s model.Joint, clock model.Running, visit stateVisitor)
 	if len(together) > 1 { // only clocks of scheduled maintenance are synchronous
 		c.endPlannedWork(s, together, rate*(1-continues), visit)
 	} else if continues < 1 {
-		c.fireClock(s, c.runningClocks, clock.Clock, rate*(1-continues), visit)
+		c.fireClock(s, running, clock.Clock, rate*(1-continues), visit)
 	}
 }
 
@@ -386,11 +424,12 @@ func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit
 // encodeState sorts s in place (see Sort) and returns its name, which is the same for all states lumped with s.
 func (c *Chain) encodeState(s model.Joint) string {
 	c.Sort(s)
-	c.nameBuffer = c.nameBuffer[:0]
-	for _, word := range s {
-		c.nameBuffer = append(c.nameBuffer, byte(word), byte(word>>8))
+	name := slices.Grow(c.nameBuffer[:0], 2*len(s))[:2*len(s)]
+	for i, word := range s {
+		binary.LittleEndian.PutUint16(name[2*i:], word)
 	}
-	return string(c.nameBuffer)
+	c.nameBuffer = name
+	return string(name)
 }
 
 // decodeState returns the state that has the given name (see encodeState). It reuses the storage of s.
@@ -400,70 +439,4 @@ func decodeState(name string, s model.Joint) model.Joint {
 		s = append(s, uint16(name[i])|uint16(name[i+1])<<8)
 	}
 	return s
-}
-
-// Sort reorders the interchangeable units in s, in place, so that s becomes the canonical representative of the states
-// lumped with it.
-func (c *Chain) Sort(s model.Joint) {
-	for _, units := range c.Symmetry {
-		// Insertion sort suits units that are almost sorted.
-		for i := 1; i < len(units); i++ {
-			for j := i; j > 0 && c.compareStates(s, units[j], units[j-1]) < 0; j-- {
-				c.swapUnits(s, units[j], units[j-1])
-			}
-		}
-	}
-	for _, g := range c.symmetricStandbys {
-		// A symmetric standby has one slot, with a clock, for each active member. SortSlots calls back whenever it
-		// swaps the slots first and first+1. Their phases must be swapped too.
-		c.SortSlots(s, g, func(first int) {
-			// The owners of clocks are the components and then the groups.
-			owner := len(c.Parts) + g
-			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1] // the group's phases in s; may be empty
-			if at := begin + first; at+1 < end {
-				s[at], s[at+1] = s[at+1], s[at]
-			}
-		})
-	}
-}
-
-// swapUnits exchanges the states and clock phases of units a and b of one Class in s.
-func (c *Chain) swapUnits(s model.Joint, a, b []int) {
-	for k := range a {
-		c.Swap(s, a[k], b[k])
-		x, y := c.phasesOf(s, a[k]), c.phasesOf(s, b[k])
-		for word := range x {
-			x[word], y[word] = y[word], x[word]
-		}
-	}
-}
-
-// compareStates compares units a and b of one Class by the states of their components in s. It returns -1, 0 or +1,
-// like cmp.Compare. See Class for the meaning of a unit.
-func (c *Chain) compareStates(s model.Joint, a, b []int) int {
-	parts := len(c.Parts)
-	for k, x := range a {
-		y := b[k]
-		// First compare the states of the automata and the positions in the crew's queue.
-		if order := cmp.Or(cmp.Compare(s[x], s[y]), cmp.Compare(s[parts+x], s[parts+y])); order != 0 {
-			return order
-		}
-		if waits := c.Waits(s, x); waits != c.Waits(s, y) { // for a start dependency
-			if waits {
-				return +1
-			}
-			return -1
-		}
-		// Then compare whether their data is lost, the phases of their clocks, and their roles in groups. The roles
-		// are compared in reverse, so that a component with a role comes before one without.
-		order := cmp.Or(
-			cmp.Compare(c.Gone(s, x), c.Gone(s, y)),
-			slices.Compare(c.phasesOf(s, x), c.phasesOf(s, y)),
-			cmp.Compare(c.Role(s, y), c.Role(s, x)),
-		)
-		if order != 0 {
-			return order
-		}
-	}
-	return 0
 }

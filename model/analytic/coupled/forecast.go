@@ -24,7 +24,8 @@ import (
 
 // These constants limit the cost of a forecast. They were chosen by hand, and cannot make it refuse a chain that fits.
 const (
-	visitsBeforeForecast = 256 // a chain with no more states than this gets no forecast
+	visitsBeforeForecast = 256 // the forecast is made after this many states have been visited
+	effortBeforeForecast = 2e7 // or after this much effort, if the states are costly
 	freeVisits           = 64  // the states of the skeleton that a forecast may visit in any case
 	statesPerVisit       = 8   // a forecast may make one more visit for every statesPerVisit states that it has counted
 )
@@ -65,13 +66,21 @@ func (c *Chain) exploreAnew(events []calendarEvent, opts markov.Options) (err er
 	if c.statesOfFreeFailures() > limit.states {
 		return tooManyStates(limit)
 	}
+	if err := c.refusalForQueues(limit); err != nil {
+		return err
+	}
 
 	// After a refusal no state has successors, which ends the exploration.
 	var refusal error
 	visits := 0
+	hasForecast := false
+	spentBefore := effort.Spent(c.ctx)
+	c.templates = c.newTemplateCache()
+	defer func() { c.templates = nil }()
 	next := func(name string, emit func(string, float64)) {
 		visits++
-		if visits == visitsBeforeForecast+1 {
+		if !hasForecast && (visits > visitsBeforeForecast || effort.Spent(c.ctx)-spentBefore > effortBeforeForecast) {
+			hasForecast = true
 			refusal = c.refusal(events, limit)
 		}
 		if refusal == nil {
@@ -239,9 +248,11 @@ func (c *Chain) skeleton() *Chain {
 	skeleton := *c
 	skeleton.phases.firstPhaseOnly = true
 	skeleton.ctx = effort.Limit(context.Background(), math.MaxInt64)
+	skeleton.templates = nil
 	skeleton.currentState = nil
 	skeleton.runningClocks = nil
 	skeleton.nameBuffer = nil
+	skeleton.members = memberSorter{}
 	return &skeleton
 }
 
@@ -266,6 +277,11 @@ func (c *Chain) sizeOf(s model.Joint) size {
 func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float64 {
 	// The number of combinations of phases for each owner of clocks: the components, then the groups, then the shocks.
 	byOwner := slices.Repeat([]float64{1}, len(c.phases.offsets)-1)
+	type slotClocks struct {
+		group int
+		law   *phaseType
+	}
+	equalBefore := map[slotClocks]float64{} // the clocks of symmetric standbys that have been counted
 	for _, clock := range running {
 		// These clocks never leave phase 0.
 		if clock.Speed == 0 || dist.Memoryless(clock.Law) || c.endsByCalendar(clock.Clock) {
@@ -274,14 +290,20 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 		if c.synchronousClocks(s, clock)[0] != clock.Clock {
 			continue // it shares its phase with an earlier clock
 		}
-		phases := float64(c.phases.fit(clock.Law).reachablePhases())
-		part, group, _ := c.Owner(clock.Clock)
+		law := c.phases.fit(clock.Law)
+		phases := float64(law.reachablePhases())
+		_, group, shock := c.Owner(clock.Clock)
 		owner := c.ownerOf(clock.Clock)
-		inOrderedGroup := part == model.None && group != model.None && !slices.Contains(c.symmetricStandbys, group)
-		if part != model.None || inOrderedGroup { // the owner's clocks take their phases independently
-			byOwner[owner] *= phases
-		} else { // the clocks of a symmetric standby are interchangeable, and those of a shock share their phase
+		switch {
+		case shock != model.None: // the clocks of a shock share their phase
 			byOwner[owner] = max(byOwner[owner], phases)
+		case slices.Contains(c.symmetricStandbys, group):
+			// The clocks with the same distribution are interchangeable, as in lumpCombinations.
+			kind := slotClocks{group: group, law: law}
+			byOwner[owner] *= (phases + equalBefore[kind]) / (equalBefore[kind] + 1)
+			equalBefore[kind]++
+		default: // the owner's clocks take their phases independently
+			byOwner[owner] *= phases
 		}
 	}
 	for _, units := range c.Symmetry {

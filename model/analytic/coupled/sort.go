@@ -1,0 +1,147 @@
+package coupled
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/model"
+)
+
+// Sort reorders the interchangeable units in s, in place, so that s becomes the canonical representative of the states
+// lumped with it.
+func (c *Chain) Sort(s model.Joint) {
+	for _, units := range c.Symmetry {
+		if g := c.symmetricStandbyOf(units); g != model.None {
+			c.sortMembers(s, g, units)
+			continue
+		}
+		// Insertion sort suits units that are almost sorted.
+		for i := 1; i < len(units); i++ {
+			for j := i; j > 0 && c.compareStates(s, units[j], units[j-1]) < 0; j-- {
+				c.swapUnits(s, units[j], units[j-1])
+			}
+		}
+	}
+	for _, g := range c.symmetricStandbys {
+		// A symmetric standby has one slot, with a clock, for each active member. SortSlots calls back whenever it
+		// swaps the slots first and first+1. Their phases must be swapped too.
+		c.SortSlots(s, g, func(first int) {
+			// The owners of clocks are the components and then the groups.
+			owner := len(c.Parts) + g
+			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1] // the group's phases in s; may be empty
+			if at := begin + first; at+1 < end {
+				s[at], s[at+1] = s[at+1], s[at]
+			}
+		})
+	}
+}
+
+// swapUnits exchanges the states and clock phases of units a and b of one Class in s.
+func (c *Chain) swapUnits(s model.Joint, a, b []int) {
+	for k := range a {
+		c.Swap(s, a[k], b[k])
+		x, y := c.phasesOf(s, a[k]), c.phasesOf(s, b[k])
+		for word := range x {
+			x[word], y[word] = y[word], x[word]
+		}
+	}
+}
+
+// compareStates compares units a and b of one Class by the states of their components in s. It returns -1, 0 or +1,
+// like cmp.Compare. See Class for the meaning of a unit.
+func (c *Chain) compareStates(s model.Joint, a, b []int) int {
+	for k, x := range a {
+		y := b[k]
+		if order := c.compareOwnStates(s, x, y); order != 0 {
+			return order
+		}
+		// Their roles in groups are compared in reverse, so that a component with a role comes before one without.
+		if order := cmp.Compare(c.Role(s, y), c.Role(s, x)); order != 0 {
+			return order
+		}
+	}
+	return 0
+}
+
+// compareOwnStates compares the components with the local indexes x and y by everything in s except their roles in
+// groups.
+func (c *Chain) compareOwnStates(s model.Joint, x, y int) int {
+	if s[x] != s[y] { // the states of their automata
+		return cmp.Compare(s[x], s[y])
+	}
+	if queue := s[len(c.Parts):]; queue[x] != queue[y] { // their positions in the crew's queue
+		return cmp.Compare(queue[x], queue[y])
+	}
+	if waits := c.Waits(s, x); waits != c.Waits(s, y) { // for a start dependency
+		if waits {
+			return +1
+		}
+		return -1
+	}
+	if order := cmp.Compare(c.Gone(s, x), c.Gone(s, y)); order != 0 { // whether their data is lost
+		return order
+	}
+	return slices.Compare(c.phasesOf(s, x), c.phasesOf(s, y))
+}
+
+// symmetricStandbyOf returns the group in c.symmetricStandbys whose members are units, or model.None.
+func (c *Chain) symmetricStandbyOf(units Class) int {
+	if len(c.symmetricStandbys) == 0 || len(units[0]) != 1 {
+		return model.None
+	}
+	// The members of a symmetric standby belong to no other group, and form one class.
+	roles := c.Ties[units[0][0]].Roles
+	if len(roles) == 1 && slices.Contains(c.symmetricStandbys, roles[0].Group) {
+		return roles[0].Group
+	}
+	return model.None
+}
+
+// A memberSorter holds the buffers of sortMembers.
+type memberSorter struct {
+	duties   []model.Duty // by member
+	unsorted model.Joint  // a copy of the state before sorting
+	sorted   []int        // the local indexes of the members, in the order in which their states belong
+	held     []int        // by unit: the local index of the member whose state it holds at present
+}
+
+// sortMembers sorts units, the members of the symmetric standby g, in s.
+//
+// Members that are otherwise equal are ordered by the states of their slots. Without that, m failed members that wait
+// for a spare would give a different state for each of the m! orders of their queue.
+func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
+	m := &c.members
+	m.duties = c.Duties(s, g, m.duties)
+	m.unsorted = append(m.unsorted[:0], s...)
+	slotPhases := c.phasesOf(m.unsorted, len(c.Parts)+g) // by slot; empty if the standby's times are exponential
+	compare := func(x, y int) int {
+		if order := c.compareOwnStates(m.unsorted, x, y); order != 0 {
+			return order
+		}
+		a, b := m.duties[c.Ties[x].Roles[0].Member], m.duties[c.Ties[y].Roles[0].Member]
+		if order := a.Compare(b); order != 0 || a.Slot == model.None || len(slotPhases) == 0 {
+			return order
+		}
+		return cmp.Compare(slotPhases[a.Slot], slotPhases[b.Slot])
+	}
+	m.held = m.held[:0]
+	for _, unit := range units {
+		m.held = append(m.held, unit[0])
+	}
+	m.sorted = append(m.sorted[:0], m.held...)
+	slices.SortStableFunc(m.sorted, compare)
+
+	// An exchange takes a pass over all slots, so leave a member in place if it equals the one that belongs there.
+	for i, wanted := range m.sorted {
+		if compare(m.held[i], wanted) == 0 {
+			continue
+		}
+		// Take an equal of the wanted member from a later position at which it does not belong.
+		j := i + 1
+		for compare(m.held[j], wanted) != 0 || compare(m.held[j], m.sorted[j]) == 0 {
+			j++
+		}
+		c.swapUnits(s, units[i], units[j])
+		m.held[i], m.held[j] = m.held[j], m.held[i]
+	}
+}

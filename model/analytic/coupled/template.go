@@ -1,0 +1,189 @@
+package coupled
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/dist"
+	"nines/model/internal/effort"
+)
+
+// Most states of a large chain differ only in the phases of their clocks. The rules of the model do not see the phases.
+// So in all such states the same clocks run, and a clock that fires has the same outcomes. A template records these
+// once, which is much faster than applying the rules in every state.
+
+// A template holds the events of all states that differ only in their phases.
+type template struct {
+	running []model.Running // the clocks that run or are paused
+	events  []event         // one for each clock that causes transitions
+}
+
+// An event describes what one clock of a template does.
+type event struct {
+	clock model.Running
+	rate  float64    // for an exponential clock: how often it fires per second
+	law   *phaseType // for any other clock: its phases
+	word  int        // the index of its phase in a state, if law is not nil
+
+	// synchronous is set if the clock may pass through its phases together with other clocks. Its effect then depends
+	// on their phases.
+	synchronous bool
+
+	hits   []model.Hit // for a shock: the components that it can strike
+	firing *firing     // nil until the clock first fires
+}
+
+// A firing holds the outcomes of one clock that fires.
+type firing struct {
+	kept    []outcome
+	omitted float64 // the probability of the outcomes that have too many failures for the chain
+	effort  int     // the effort that finding the outcomes is charged
+}
+
+// An outcome is a state that a firing leads to. Each phase in it is 1 if that clock keeps its phase, and 0 if it is
+// reset.
+type outcome struct {
+	state model.Joint
+	prob  float64
+}
+
+// maxTemplateBytes limits the memory of the templates of a chain. They are all discarded when they exceed it.
+const maxTemplateBytes = 32 << 20
+
+// A templateCache holds the templates of a chain while it is explored.
+type templateCache struct {
+	byName map[string]*template // by the name of a state without its phases
+	bytes  int                  // an estimate of their memory
+	next   model.Joint          // a buffer for the successor of a state
+}
+
+// newTemplateCache returns an empty cache for c, or nil if c cannot use templates. A chain without phases would use
+// each template only once. If failures destroy data by chance, the lumping of their outcomes depends on the phases.
+func (c *Chain) newTemplateCache() *templateCache {
+	if !c.HasPhases() || c.Risky {
+		return nil
+	}
+	return &templateCache{byName: map[string]*template{}}
+}
+
+// templateOf returns the template of s, which is the state with the given name.
+func (c *Chain) templateOf(name string, s model.Joint) *template {
+	const bytesPerClock = 160
+	cache := c.templates
+	key := name[:2*c.phases.offsets[0]] // the phases come last, and each word takes two bytes
+	if t := cache.byName[key]; t != nil {
+		return t
+	}
+	if cache.bytes > maxTemplateBytes {
+		clear(cache.byName)
+		cache.bytes = 0
+	}
+	c.runningClocks = c.Running(s, c.runningClocks)
+	t := &template{running: slices.Clone(c.runningClocks), events: make([]event, 0, len(c.runningClocks))}
+	for _, clock := range t.running {
+		if clock.Speed == 0 || c.endsByCalendar(clock.Clock) {
+			continue
+		}
+		e := event{clock: clock, hits: c.Hits(s, clock.Clock)}
+		if dist.Memoryless(clock.Law) {
+			e.rate = clock.Speed / clock.Law.Mean()
+		} else {
+			e.law = c.phases.fit(clock.Law)
+			e.word = c.phaseIndex(clock.Clock)
+			e.synchronous = c.isPlanned(clock.Clock)
+		}
+		t.events = append(t.events, e)
+	}
+	cache.byName[key] = t
+	cache.bytes += bytesPerClock * len(t.running)
+	return t
+}
+
+// followTemplate calls emit with the destination and rate of each transition out of s, whose template is t. It charges
+// the same effort as Follow, so the templates do not affect which chains fit within a limit.
+func (c *Chain) followTemplate(t *template, s model.Joint, emit func(string, float64)) {
+	effort.Spend(c.ctx, c.firingEffort()*len(t.running))
+	for i := range t.events {
+		e := &t.events[i]
+		if e.firing == nil && c.ctx.Err() != nil { // only the first firing can take long
+			return
+		}
+		if e.synchronous || c.hasAged(s, e.hits) {
+			c.followClock(s, t.running, e.clock, func(next model.Joint, rate float64) { c.emitState(next, rate, emit) })
+			continue
+		}
+		if e.law == nil {
+			c.replayFiring(t, e, s, e.rate, emit)
+			continue
+		}
+		rate := e.clock.Speed * e.law.rate[s[e.word]]
+		continues := e.law.continueProb[s[e.word]]
+		if continues > 0 {
+			next := append(c.templates.next[:0], s...)
+			c.templates.next = next
+			next[e.word]++
+			emit(c.encodeState(next), rate*continues)
+		}
+		if continues < 1 {
+			c.replayFiring(t, e, s, rate*(1-continues), emit)
+		}
+	}
+}
+
+// hasAged reports whether any component in hits has a clock that is past its first phase in s. The recorded outcomes of
+// a shock do not apply then, because they lump the components regardless of their phases.
+func (c *Chain) hasAged(s model.Joint, hits []model.Hit) bool {
+	for _, h := range hits {
+		for _, phase := range c.phasesOf(s, h.Part) {
+			if phase > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// replayFiring calls emit for each transition in which the clock of e fires in s, at the given total rate. t is the
+// template of s, and e is one of its events.
+func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64, emit func(string, float64)) {
+	if e.firing == nil {
+		e.firing = c.recordFiring(s, t.running, e.clock.Clock)
+	} else if e.firing.effort > 0 {
+		effort.Spend(c.ctx, e.firing.effort)
+	}
+	for _, o := range e.firing.kept {
+		next := append(c.templates.next[:0], o.state...)
+		c.templates.next = next
+		for word := c.phases.offsets[0]; word < len(next); word++ {
+			next[word] *= s[word] // keep or reset the phase
+		}
+		c.emitKept(next, rate*o.prob, emit)
+	}
+	if e.firing.omitted > 0 {
+		c.emitOmitted(rate*e.firing.omitted, emit)
+	}
+}
+
+// recordFiring returns the outcomes of clock in the states that differ from s only in their phases. running lists the
+// clocks that run in s.
+func (c *Chain) recordFiring(s model.Joint, running []model.Running, clock int) *firing {
+	const bytesPerOutcome = 48 // besides the words of its state
+	// Firing leaves a phase alone or sets it to 0. Start with 1 everywhere to see which.
+	marked := append(c.templates.next[:0], s...)
+	c.templates.next = marked
+	for word := c.phases.offsets[0]; word < len(marked); word++ {
+		marked[word] = 1
+	}
+	f := new(firing)
+	before := effort.Spent(c.ctx)
+	c.fireClock(marked, running, clock, 1, func(next model.Joint, p float64) {
+		if c.hasTooManyFailures(next) {
+			f.omitted += p
+		} else {
+			f.kept = append(f.kept, outcome{state: next, prob: p})
+		}
+	})
+	f.effort = int(effort.Spent(c.ctx) - before)
+	c.templates.bytes += len(f.kept) * (bytesPerOutcome + 2*len(s))
+	return f
+}

@@ -1,0 +1,56 @@
+package model
+
+import "cmp"
+
+// A Duty describes what one member of a standby is doing in a joint state, without naming any member. If two identical
+// members have equal duties, exchanging them changes nothing but the order of the standby's slots. A slot is the
+// position of one active member.
+type Duty struct {
+	Role Role // 0 for a spare
+	Slot int  // the position of the member's slot among the slots of the standby, or None for a spare
+
+	phase uint16 // the phase of the slot
+	turn  uint16 // the position of the slot in the queue for spares, if it waits for one
+}
+
+// Compare orders two duties, and ignores their Slot. It returns -1, 0 or +1, like cmp.Compare. A member with a role
+// comes before a spare.
+func (d Duty) Compare(other Duty) int {
+	switch {
+	case d.Role != other.Role:
+		return cmp.Compare(other.Role, d.Role)
+	case d.phase != other.phase:
+		return cmp.Compare(d.phase, other.phase)
+	}
+	return cmp.Compare(d.turn, other.turn)
+}
+
+// Duties returns the duty of each member of standby g in s, in the order of the members. It reuses the storage of dst.
+// It takes one pass over the slots, whereas Role takes a pass for each member.
+func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
+	duties := dst[:0]
+	for range c.members[g] {
+		duties = append(duties, Duty{Slot: None})
+	}
+	for position, p := range c.slotsOf[g] {
+		w := c.slotState(s, p)
+		assign := func(m uint16, role Role) {
+			if m == noMember {
+				return
+			}
+			duty := Duty{Role: duties[m].Role | role, Slot: position, phase: w[phaseWord]}
+			if !holdsCandidate(w) { // the word holds a position in the queue, and not a member
+				duty.turn = w[candidateWord]
+			}
+			duties[m] = duty
+		}
+		assign(w[memberWord], Active)
+		if holdsCandidate(w) {
+			assign(w[candidateWord], Candidate)
+		}
+		if !holdsMember(w) {
+			assign(w[formerWord], Former)
+		}
+	}
+	return duties
+}
