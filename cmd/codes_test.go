@@ -28,6 +28,7 @@ var recognizedOnly = map[string][]string{
 	"cmd/internal/pitfall": {"W119"},
 	"cmd/internal/report":  {"N211"},
 	"cmd/internal/summary": {"N232"},
+	"dsl/draft":            {"E161", "E163"},
 }
 
 // TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one
