@@ -2,6 +2,7 @@ package answer
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -33,6 +34,28 @@ system s = any of part x 2`), dsl.Options{})
 	for _, c := range explained[0].Spread.Causes {
 		if c.Kind != "component" || c.Begins.Low > 0.5 || c.Begins.High < 0.5 {
 			t.Errorf("%s %s begins %+v of the outages, want half", c.Kind, c.Name, c.Begins)
+		}
+	}
+}
+
+// TestRecheckHarm makes up a first simulation which says that a change adds downtime. recheckHarm must replace it with
+// the saving of a change that in fact halves the repair time, and with the loss of a change that doubles it.
+func TestRecheckHarm(t *testing.T) {
+	withRepair := func(hours int) *model.System {
+		return load(t, fmt.Sprintf("component c { fails every 98h repair %dh }\nsystem s = c", hours))
+	}
+	const before = 0.02
+	r := &rater{
+		ctx:       t.Context(),
+		explained: &model.Explanation{Result: model.Result{Target: withRepair(2).Targets[0]}, Down: before},
+		before:    model.Value{Method: model.Exact, Value: before},
+		effort:    Effort{}.withDefaults(),
+	}
+	for _, hours := range []int{1, 4} {
+		fix := model.Improvement{Saved: -2, SavedLow: -3, SavedHigh: -1}
+		want := (before - float64(hours)/float64(98+hours)) * model.Year
+		if !r.recheckHarm(&fix, withRepair(hours)) || math.Abs(fix.Saved/want-1) > 0.05 {
+			t.Errorf("repair %dh: got a saving of %g s a year, want %g", hours, fix.Saved, want)
 		}
 	}
 }

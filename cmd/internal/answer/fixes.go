@@ -18,7 +18,7 @@ const (
 	wantedFixes       = 2       // until this many fixes clearly help, less promising ones are tried too
 	enoughFixes       = 3       // once this many fixes clearly help, another is tried only if it may beat one of them
 	leastSaving       = 0.01    // share of the downtime below which a fix does not count as helping
-	secondTry         = 4       // multiplies the events when a fix within the noise is simulated again
+	secondTry         = 4       // multiplies the events when a fix is simulated again
 	leastLikelySaving = 0.02    // share of the downtime below which a fix is not promising
 	solverShare       = 20      // the solver may spend Work divided by this on one fix
 )
@@ -188,7 +188,27 @@ func (r *rater) rate(fix *model.Improvement) bool {
 	if changed == nil {
 		return false
 	}
-	return r.solve(fix, changed) || r.simulate(fix, changed, r.effort.EventsPerFix)
+	if r.solve(fix, changed) {
+		return true
+	}
+	return r.simulate(fix, changed, r.effort.EventsPerFix, Seed) && r.recheckHarm(fix, changed)
+}
+
+// recheckHarm simulates a fix again if its first simulation says that it adds downtime, and replaces that result. A
+// short simulation of several fixes now and then finds harm by chance, and the report would advise against the fix.
+// The second simulation is longer and independent of the first. recheckHarm reports false if it gives no result.
+func (r *rater) recheckHarm(fix *model.Improvement, changed *model.System) bool {
+	if fix.SavedHigh >= 0 {
+		return true
+	}
+	second := *fix
+	if !r.simulate(&second, changed, secondTry*r.effort.EventsPerFix, Seed+1) {
+		fix.Simulated = nil
+		r.setEffect(fix, math.NaN())
+		return false
+	}
+	*fix = second
+	return true
 }
 
 // solve sets the effect of a fix from the solver's result for the changed system. It reports false unless the results
@@ -222,7 +242,7 @@ func (r *rater) solve(fix *model.Improvement, changed *model.System) bool {
 // simulate sets the effect of a fix from a simulation of the changed system with at most the given number of events.
 // It reports false and changes nothing if that gives no useful confidence interval, or if the unavailability before the
 // fix has an unknown error.
-func (r *rater) simulate(fix *model.Improvement, changed *model.System, events int64) bool {
+func (r *rater) simulate(fix *model.Improvement, changed *model.System, events int64, seed uint64) bool {
 	if Unranged(r.before) { // the difference would have an unknown error too
 		return false
 	}
@@ -231,7 +251,7 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 		Measures: []model.Measure{model.Unavailability},
 		Until:    defaultUntil / 2, // stop at twice the usual precision
 		Events:   events,
-		Seed:     Seed,
+		Seed:     seed,
 	})
 	if err != nil || found.Partial {
 		return false
@@ -261,7 +281,7 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 func (r *rater) refine(fix *model.Improvement) {
 	changed := r.opts.Text.Load(fix.Edits)
 	if changed != nil && !r.compare(fix, changed) {
-		r.simulate(fix, changed, secondTry*r.effort.EventsPerFix)
+		r.simulate(fix, changed, secondTry*r.effort.EventsPerFix, Seed)
 	}
 }
 
