@@ -50,7 +50,8 @@ func (c *Chance) exists(f Ref) Ref {
 		return f
 	}
 	m := c.w.m
-	// The cache key (f, True, vars) means f with vars quantified existentially.
+	// The key (f, True, c.all) means f with the drawn variables quantified existentially. No other operation uses True
+	// in the second place, so the key cannot collide with theirs; see cache.
 	if g, ok := m.cache.get(f, True, c.all); ok {
 		return g
 	}
@@ -120,18 +121,20 @@ type weightedRef struct {
 	p float64
 }
 
-// A verdict is the set of states in which a residual reaches the threshold. Another residual with the same functions
-// has the same set of states if its probabilities are within the two margins.
+// A verdict is the set of states in which a residual reaches the threshold. It can be reused for another residual with
+// the same functions, if the probabilities of these functions differ so little that no state crosses the threshold.
+// The margins less and more say how little.
 type verdict struct {
 	residual
 	states Ref
-	less   float64 // the probabilities may decrease by at most this much in total
-	more   float64 // they must increase by less than this in total
+	less   float64 // if the probabilities fall by at most this in total, no state drops below the threshold
+	more   float64 // if they rise by less than this in total, no further state reaches it
 }
 
-// decide returns the set of states in which the probability of the residual s reaches the threshold, and the margins
-// within which that answer holds. It reuses the verdict of an earlier residual that is equal to s or within those
-// margins. It makes the manager fail once it has stored more verdicts than the node limit.
+// decide returns the set of states in which the probability of s reaches l.threshold. s is a residual, a random choice
+// among subfunctions. The result also says by how much the probabilities in s may change without changing that set.
+// decide reuses the verdict of an earlier residual that is equal to s or within those margins. It makes the manager
+// fail once it has stored more verdicts than the node limit.
 func (l *thresholdSearch) decide(s residual) verdict {
 	m := l.w.m
 	most := s.sure                // an upper bound on the probability in any state
@@ -175,8 +178,9 @@ func (l *thresholdSearch) decide(s residual) verdict {
 	return v
 }
 
-// branch decides the residual s by expanding the variable at the given level, which must be its topmost. It averages
-// over a drawn variable, and creates a node for a state variable.
+// branch returns the set of states in which the probability of s, a random choice among subfunctions, reaches
+// l.threshold. It expands the variable at the given level, which must be the topmost in s. It averages over a variable
+// that is drawn at random, and creates a node for a state variable.
 func (l *thresholdSearch) branch(s residual, level int32) verdict {
 	m := l.w.m
 	top := m.varAt[level]
@@ -195,6 +199,8 @@ func (l *thresholdSearch) branch(s residual, level int32) verdict {
 			hi[i].p *= x.P
 		}
 		v := l.decide(mergeTerms(lo, hi, sure))
+		// The merged residual has the same probability as s in every state, so its verdict holds for s. The margins hold
+		// too: x.P + x.Q is 1, so splitting the terms of s cannot enlarge a total change in their probabilities.
 		v.residual = s
 		return v
 	}

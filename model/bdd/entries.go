@@ -10,9 +10,9 @@ type Entry struct {
 	Reach float64 // the probability that the variables above the group lead there
 }
 
-// Entries calls visit for every Entry of f that has a Reach above 0, from the top group to the bottom. A path on which
-// f does not depend on a group has no entry in that group. visit must not create functions, or call Entries on the same
-// Weights.
+// Entries calls visit for each node at which a path from the root of f enters a group of variables, if the probability
+// of getting there (Reach) is above 0. It goes from the top group to the bottom. A path on which f does not depend on
+// a group has no entry in that group. visit must not create functions, or call Entries on the same Weights.
 //
 // Entries and Cases together give failure frequencies. Suppose that a group encodes the state of a component. Then the
 // frequency at which f becomes false because the component goes from state s to state t is the sum of
@@ -54,13 +54,15 @@ type expected struct {
 	enteredRound, withinRound uint32
 }
 
-// total returns the expected total gain of a path from the root of f. It first discards outdated cached results.
+// total returns the expected sum of x.gain over all groups of variables that a random path from the root of f enters.
+// It first discards outdated cached results.
 func (x *expectation) total(f Ref) float64 {
 	x.w.refresh()
 	return x.enter(f)
 }
 
-// enter returns the expected gain of a path that enters a group at the root of f, including the gain of that group.
+// enter returns the expected sum of x.gain over the groups of variables that a random path from the root of f enters.
+// The sum includes the group of the root itself. It is 0 for a constant. The result is cached.
 func (x *expectation) enter(f Ref) float64 {
 	if f.constant() {
 		return 0
@@ -78,7 +80,8 @@ func (x *expectation) enter(f Ref) float64 {
 	return known.entered
 }
 
-// within returns the expected gain that a path from the root of f collects in the groups below the group of that root.
+// within returns the expected sum of x.gain over the groups of variables that a random path from the root of f enters.
+// The sum leaves out the group of the root itself. The result is cached.
 func (x *expectation) within(f Ref) float64 {
 	known := &x.known.at(f.node())[f.sign()]
 	if known.withinRound != x.w.round {
@@ -97,8 +100,8 @@ func (x *expectation) within(f Ref) float64 {
 	return known.within
 }
 
-// afterEdge returns the expected gain of a path after it has taken the edge from a node to its child g. It returns 0
-// without any work if p, the probability of that edge, is 0.
+// afterEdge returns the expected sum of x.gain over the groups of variables that a random path enters once it takes
+// the edge from the node from to its child g. It returns 0 without any work if p, the probability of that edge, is 0.
 func (x *expectation) afterEdge(from *node, g Ref, p float64) float64 {
 	m := x.w.m
 	switch {

@@ -270,7 +270,8 @@ func randomMultiValued(rng *rand.Rand, groups int, monotone bool) multiValued {
 	return r
 }
 
-// digits returns the value of each group in a state.
+// digits decodes the number of a state into the value of each group of variables. Digit g has the base r.values[g],
+// and the first digit is the least significant.
 func (r *multiValued) digits(state int) []int {
 	d := make([]int, len(r.values))
 	for g, n := range r.values {

@@ -90,7 +90,8 @@ func (m *Manager) branchLevels(x Ref, low, high []Level) (levels []Level) {
 	return levels
 }
 
-// mergeLevels sorts levels by probability, and merges those whose probabilities differ only by rounding.
+// mergeLevels sorts levels by probability, and merges those whose probabilities differ only by rounding. A level is a
+// set of states in which a function has one probability.
 func (m *Manager) mergeLevels(levels []Level) (merged []Level) {
 	slices.SortStableFunc(levels, func(a, b Level) int { return cmp.Compare(a.P, b.P) })
 	for _, level := range levels {

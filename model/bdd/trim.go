@@ -38,7 +38,8 @@ type trimming struct {
 	done  map[Ref]Ref     // caches the results of trim
 }
 
-// trim returns f with every subfunction that is worth at most t.least replaced by False.
+// trim returns f with every subfunction that is worth at most t.least replaced by False. The worth of a subfunction
+// (t.worth) is the probability of the paths to True that pass through it.
 func (t *trimming) trim(f Ref) Ref {
 	switch {
 	case f.constant():

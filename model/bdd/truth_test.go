@@ -127,7 +127,8 @@ type bench struct {
 	made []judged
 }
 
-// newBench returns a bench whose first functions are the n variables. It adds variables to m as needed.
+// newBench returns a generator of random Boolean functions of n variables, each with its truth table. Its first
+// functions are the variables themselves. It adds variables to m as needed.
 func newBench(m *Manager, n int, seed uint64) *bench {
 	b := &bench{m: m, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for m.Vars() < n {
@@ -197,7 +198,8 @@ var operations = []func(b *bench) judged{
 	},
 }
 
-// make creates, records and returns a new function. op selects one of operations, modulo their number.
+// make creates a random Boolean function from the earlier ones, appends it to b.made, and returns it with its truth
+// table. op selects the entry of operations that builds it, modulo their number.
 func (b *bench) make(op int) judged {
 	j := operations[op%len(operations)](b)
 	b.made = append(b.made, j)

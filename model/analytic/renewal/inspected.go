@@ -153,7 +153,8 @@ func (r *inspectedFromStart) since(k int, t float64) float64 {
 }
 
 // refailed returns the expected number of failures up to t that follow a repair begun at one of the first n
-// inspections. That is the sum of u(k) P(d(k) + R + X <= t) over k < n.
+// inspections. That is the sum of u(k) P(d(k) + R + X <= t) over k < n. Here u(k) is the probability that a repair
+// begins at the inspection time d(k), R is the repair time and X the life.
 func (r *inspectedFromStart) refailed(t float64, n int) float64 {
 	end := r.cycleMesh.end()
 	total := 0.0
@@ -176,7 +177,8 @@ func (r *inspectedFromStart) hidden(t float64, n int) float64 {
 	return max(0, firstFailure+r.refailed(t, n)-r.refailedBefore[n-1])
 }
 
-// extend computes repairBegins and refailedBefore for the first n inspections.
+// extend fills two tables up to the first n inspections. r.repairBegins gets the probability that a repair begins at
+// each inspection. r.refailedBefore gets the expected number of failures up to that inspection that follow a repair.
 func (r *inspectedFromStart) extend(n int) {
 	for k := len(r.repairBegins); k < n; k++ {
 		date := r.date(k)

@@ -18,9 +18,9 @@ type Profile struct {
 	Operational float64   // the steady-state probability of being fully operational
 }
 
-// NewProfile returns the profile of the component a up to age, in seconds. ok is false if a hazard rate or a repair
-// time is unbounded, which includes a failure that is never repaired. A component that never fails has no hazards and
-// is always operational.
+// NewProfile summarizes the component a up to age, in seconds: its highest hazard rates, its repair times, and the
+// probability that it is fully operational. ok is false if a hazard rate or a repair time is unbounded, which includes
+// a failure that is never repaired. A component that never fails has no hazards and is always operational.
 func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	states := a.States
 	p = Profile{Hazards: make([]float64, len(states)), Constant: true, Operational: 1}

@@ -61,9 +61,9 @@ type Tail struct {
 // maxBreakpoints limits the breakpoints of the quadrature for a sum of durations.
 const maxBreakpoints = 100
 
-// Tails returns the Tail of the sum of one or two independent durations with the given distributions, at each of times,
-// which must increase. It returns an error if two distributions have too many breakpoints, or if the distribution of
-// their sum cannot be calculated.
+// Tails returns P(T > t) and the mean of max(0, T - t) for each t in times, which must increase. T is the sum of one
+// or two independent durations with the distributions in laws. It returns an error if two distributions have too many
+// breakpoints, or if the distribution of their sum cannot be calculated.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	survival := func(t float64) float64 {
 		if len(laws) == 1 {

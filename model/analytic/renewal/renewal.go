@@ -100,8 +100,9 @@ func withPairSums(some, others []float64, end float64) []float64 {
 	return all[:min(len(all), maxKinks)]
 }
 
-// tabulateCycle computes r.stateAtAge and r.cycleDensity. Each failure mode is a sequence of states, and each state
-// adds one convolution.
+// tabulateCycle tabulates one cycle of the component, from new until it is renewed. It sets r.stateAtAge to the
+// probability of each state at each age, and r.cycleDensity to the density of the cycle's length. Each failure mode is
+// a sequence of states, and each state adds one convolution.
 func (r *Solution) tabulateCycle() {
 	states := r.part.States
 	r.stateAtAge = make([]func(float64) float64, len(states))

@@ -125,9 +125,10 @@ func arrayAround(sys *model.System, domain int) []int {
 	return members
 }
 
-// gainsAgainstDomains reports whether adding replicas to c, by the change how, may let its group survive the loss of a
-// failure domain that takes it down now. It assumes that the replicas are spread evenly over the array of domains. It
-// is false if they are in no domain.
+// gainsAgainstDomains reports whether adding replicas to the candidate c, a set of replicas, may let their group
+// survive the loss of a failure domain that takes it down now. It adds two replicas if how is model.TwoMore, and
+// otherwise one. It assumes that the replicas are spread evenly over the array of domains. It is false if they are in
+// no domain.
 func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) bool {
 	members := c.partsByCopy[0] // the replicas of one copy of the group
 	place := sys.Parts[members[0]].Place
@@ -156,7 +157,8 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 func mostPerDomain(replicas, domains int) int { return (replicas + domains - 1) / domains }
 
 // spreadOut proposes to spread out each of sets that could occupy more failure domains than it does. It is one fix for
-// all of them, because a service survives the loss of a domain only if all of its groups do.
+// all of them, because a service survives the loss of a domain only if all of its groups do. ok is false if no set can
+// be spread further, or if the fix has no new text edits.
 func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool) {
 	var names []string
 	var at []model.Pos

@@ -20,7 +20,8 @@ type proposer struct {
 	proposed map[string]bool    // the edits proposed so far; several candidates may lead to the same edits
 }
 
-// newProposer returns a proposer for sys that has proposed nothing yet.
+// newProposer returns a proposer, which suggests fixes that improve the availability of sys. It has proposed nothing
+// yet.
 func newProposer(sys *model.System, opts Options) proposer {
 	return proposer{sys: sys, text: opts.Text, asked: opts.Asked, proposed: map[string]bool{}}
 }
@@ -30,7 +31,9 @@ var timingChanges = []model.Change{
 	model.HalfRepair, model.HalfDetect, model.HalfFailed, model.Careful, model.Singly, model.HalfOften,
 }
 
-// timingFix proposes one of the timingChanges for c, a candidate for improvement such as a set of replicas.
+// timingFix proposes the change how for c, a candidate for improvement such as a set of replicas. how changes a repair
+// time, a detection time, a failover or a maintenance schedule (see timingChanges). ok is false if c does not allow
+// the change, or if there is source text but the fix has no new edits.
 //
 // affectsOthers reports that the fix changes more than one time of c. Either other components share the edited
 // declaration, and the fix then names them all, or other times are derived from the halved one (see hasDerivedTimes).
@@ -84,8 +87,9 @@ func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others [
 	return names, others
 }
 
-// fewerBadDeploys proposes halving the share of bad deploys of c. If several services share that value, the fix names
-// no service.
+// fewerBadDeploys proposes halving the share of bad deploys of the service that the candidate c represents. If several
+// services share that value, the fix names no service. ok is false if c is not about deploys, if there is no source
+// text, or if the fix has no new edits.
 func (p *proposer) fewerBadDeploys(c *candidate) (fix model.Improvement, ok bool) {
 	if p.text == nil || !c.isDeploys() {
 		return fix, false

@@ -48,7 +48,8 @@ func (l *candidateList) addSharedStartParts(shared []int) {
 	}
 }
 
-// addWaits adds to the weight of each candidate the share of the downtime in which other parts wait for it.
+// addWaits raises the weight of each candidate for improvement in l. It adds the share of the downtime, taken from
+// shares, in which other parts cannot start because they wait for the candidate's parts.
 func (l *candidateList) addWaits(shares causeShares) {
 	if !l.sys.HasStartNeeds() {
 		return

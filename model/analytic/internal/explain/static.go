@@ -50,9 +50,10 @@ type unlumpedChain struct {
 	values map[*structure.Block][]int // the results of staticModel.valuesOf
 }
 
-// newStaticModel returns the static model of l. That is the structure of l itself if no components interact, or if some
-// have too many states once identical components are told apart. It returns an error if the context ends or the static
-// structure cannot be built.
+// newStaticModel returns the static model of l: a structure in which failovers and shocks are parts of their own, next
+// to the components. The model is the structure of l itself if no components interact, or if some have too many states
+// once identical components are told apart. It returns an error if the context ends or the static structure cannot be
+// built.
 func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	s := l.Structure
 	m = &staticModel{Structure: s, domains: s.Domains, addedParts: map[int]*addedPart{}}
@@ -209,8 +210,8 @@ func (m *staticModel) addFailovers(sys *model.System, node int) {
 	sys.Nodes[node] = group
 }
 
-// allStruckTogether returns the probability that a shock holds all of its parts down in every one of the given
-// submodels, which are independent within each scenario of the situation.
+// allStruckTogether returns the probability that shock holds all of its parts down in every one of the submodels in
+// cells. It is a weighted sum over situation.Scenarios, the conditions under which the submodels are independent.
 func allStruckTogether(situation *longrun.Situation, cells []*unlumpedChain, shock *model.Shock) (total float64) {
 	for _, s := range situation.Scenarios {
 		p := s.Weight
@@ -223,7 +224,8 @@ func allStruckTogether(situation *longrun.Situation, cells []*unlumpedChain, sho
 	return total
 }
 
-// weighByChain gives b the probabilities that the steady state of its chain implies, if it belongs to a chain.
+// weighByChain sets b.Pi, the probability of each value of the block b, from the steady state of the Markov chain that
+// contains the part of b. It does nothing if no chain contains that part.
 func (m *staticModel) weighByChain(b *structure.Block) {
 	if chain := m.chainOf(b); chain != nil {
 		// Pi holds the probability of each value of the block.
@@ -244,8 +246,9 @@ func (m *staticModel) subject(b *structure.Block) model.Event {
 	return subject
 }
 
-// chainOf returns the chain that contains the part of b, or nil if there is none. For an added part it returns the
-// chain that is recorded in m.addedParts.
+// chainOf returns the Markov chain of interacting components that contains the part of block b, or nil if there is
+// none. For an added part, which represents failovers or a shock, it returns the chain that is recorded in
+// m.addedParts.
 func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
 	if added := m.addedParts[b.Part]; added != nil {
 		return added.chain
@@ -254,7 +257,8 @@ func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
 	return m.chainWith(func(c *unlumpedChain) bool { return c.Local(b.Part) != model.None })
 }
 
-// chainWith returns the first chain for which has holds, or nil.
+// chainWith returns the first of m.chains, the Markov chains of interacting components, for which has returns true. It
+// returns nil if there is none.
 func (m *staticModel) chainWith(has func(*unlumpedChain) bool) *unlumpedChain {
 	if i := slices.IndexFunc(m.chains, has); i >= 0 {
 		return m.chains[i]
@@ -262,13 +266,15 @@ func (m *staticModel) chainWith(has func(*unlumpedChain) bool) *unlumpedChain {
 	return nil
 }
 
-// everHappens reports whether the block of an added part is down in any state of its chain.
+// everHappens reports whether b is down in any state of its Markov chain. b is the block of an added part, which
+// represents the failovers of a group or a shock.
 func (m *staticModel) everHappens(b *structure.Block) bool {
 	chain := m.chainOf(b)
 	return slices.ContainsFunc(m.valuesOf(chain, b), func(value int) bool { return value != 0 })
 }
 
-// valuesOf returns the value of a block in each state of its chain. The result is cached.
+// valuesOf returns the value of block b in each state of the Markov chain c, where 0 means up (see valueIn). The
+// result is cached in c.
 func (m *staticModel) valuesOf(c *unlumpedChain, b *structure.Block) []int {
 	values, known := c.values[b]
 	if !known {

@@ -14,7 +14,7 @@ import (
 // A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
 
-// newSubset returns an empty subset.
+// newSubset returns an empty set of parts and nodes of a system.
 func newSubset() subset {
 	return subset{parts: map[int]bool{}, nodes: map[int]bool{}}
 }

@@ -37,7 +37,8 @@ import (
 )
 
 // Standbys returns, sorted, the nodes that t depends on and that are standbys of stacks. Standbys nested in another
-// such standby are left out.
+// such standby are left out. A stack is a member that is a whole service, such as a region, and not a single
+// component.
 func Standbys(sys *model.System, t model.Target) []int {
 	var standbys []int
 	for _, node := range structure.Below(sys, t.Node, sys.Stacked) {
@@ -258,7 +259,9 @@ type stackLosses struct {
 	allDown    float64       // the share of time in which all stacks are known to be down
 }
 
-// sumLosses adds up the losses of stacks, weighting each stack by the share of time in which it is active.
+// sumLosses adds up the losses of stacks, the services that are the members of the standby. The losses are outages
+// that are not yet detected, partial outages, failed requests and failovers. Each stack is weighted by the share of
+// time in which it is active. The result also has the share of time in which all stacks are known to be down.
 func (f *failover) sumLosses(stacks []stack) stackLosses {
 	sum := stackLosses{allDown: 1}
 	for i, active := range f.activeShares(stacks) {
@@ -425,7 +428,8 @@ func (f *failover) stackTargets() []model.Target {
 	return targets
 }
 
-// solveStacks computes the outages of each stack. Identical stacks are solved only once.
+// solveStacks computes the outages of each stack, that is, of each service that is a member of the standby f.node.
+// Identical stacks are solved only once.
 func (f *failover) solveStacks() ([]stack, error) {
 	actual, known := f.views()
 	alike := copies.Find(actual.System, f.stackTargets())
@@ -568,8 +572,9 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 	return process.Scaled(shares, 1/process.Sum(shares))
 }
 
-// addEquivalentPart adds to f.after a part with one failure mode for each spell that has any downtime. It returns the
-// index of the part's leaf node.
+// addEquivalentPart adds a part to f.after, the rewritten system, and returns the index of the part's leaf node. Each
+// of spells is a kind of outage, given by its share of time and its rate. The part gets one failure mode for each
+// spell that has any downtime.
 func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outside.Spell) int {
 	down := 0.0
 	for _, s := range spells {

@@ -36,7 +36,8 @@ type absorption struct {
 	relError    float64 // a further relative error of down, truncated and regenerated
 }
 
-// absorbedBy returns where and when the first passage p to the absorbing states of space ends.
+// absorbedBy summarizes p, the first passage of the chain in space to its absorbing states. The result has the
+// probability of ending in each absorbing state, the mean time until then, and whether the passage may never end.
 func absorbedBy(space *markov.Space[string], p *markov.Passage) absorption {
 	a := absorbedIn(space, p.Hit)
 	a.mean = p.Mean
@@ -44,7 +45,8 @@ func absorbedBy(space *markov.Space[string], p *markov.Passage) absorption {
 	return a
 }
 
-// absorbedIn sums prob, a distribution over the states of space, into the four probabilities of an absorption.
+// absorbedIn sums prob, a distribution over the states of space, into four probabilities: one each for the absorbing
+// states stateDown, stateTruncated and stateRegenerated, and up for all other states.
 func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 	for i, name := range space.States {
 		switch name {
@@ -64,9 +66,10 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 // unresolved returns the probability that the chain has exceeded the limit on simultaneous failures before any outage.
 func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
-// absorbedAtEnd returns the absorption at the end of the mission, and reports whether it could compute it. A chain with
-// more than tinyChain states uses the result of asymptotic if that is practically exact. Otherwise the chain gets a
-// transient solution. If that is too much work, the result of asymptotic is accepted up to the error maxUsefulError.
+// absorbedAtEnd returns the probabilities that the chain is still up, or in each absorbing state, at the end of the
+// mission. It reports whether it could compute them. A chain with more than tinyChain states uses the result of
+// asymptotic if that is practically exact. Otherwise the chain gets a transient solution. If that is too much work,
+// the result of asymptotic is accepted up to the error maxUsefulError.
 func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 	if p.space.Len() > tinyChain {
 		a, ok = p.asymptotic()

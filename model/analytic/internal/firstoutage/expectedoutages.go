@@ -156,8 +156,9 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	return s.lifetimeByCycles(t, parts, down)
 }
 
-// lifetimeByCycles bounds the lifetime of t by its regeneration cycles. All parts must have constant failure rates.
-// down holds the known bounds on the probability of an outage during the mission, which the result narrows.
+// lifetimeByCycles bounds the time to the first outage of t by its regeneration cycles, the periods between two
+// returns to the state in which all parts are fully operational. All parts must have constant failure rates. down
+// holds the known bounds on the probability of an outage during the mission, which the result narrows.
 func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Interval) *Lifetime {
 	// Further failures prolong a repair. As for the busy period of a queue, that divides residual and overlapping by
 	// 1-load.

@@ -31,7 +31,9 @@ var methods = []Method{
 	{name: "states", applies: func(*Solver, *Target) bool { return true }, lifetime: (*Solver).lifetimeByStates},
 }
 
-// methodsFor lists the methods that apply to t and are not switched off. The last method applies to every target.
+// methodsFor lists the methods that can find the time to the first outage of t, in the order in which to try them. It
+// leaves out those that method.Without has switched off. The last method, a joint Markov chain, applies to every
+// target.
 func (s *Solver) methodsFor(t *Target) []Method {
 	var usable []Method
 	for _, m := range methods {

@@ -19,7 +19,8 @@ type cachedPassage struct {
 	passage *markov.Passage // nil until a result is missing from the cache
 }
 
-// newCachedPassage returns the passage of space. It solves nothing yet.
+// newCachedPassage returns the first passage of the Markov chain in space to its absorbing states. It solves nothing
+// yet. Results are computed on demand and kept in c.
 func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[string]) *cachedPassage {
 	p := &cachedPassage{ctx: memo.Metered(ctx), cache: c, space: space, digest: space.Digest(), named: map[string]int{}}
 	for i, name := range space.States {
@@ -30,13 +31,15 @@ func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[s
 	return p
 }
 
-// key returns the cache key for the passage from the distribution start.
+// key returns the cache key for the first passage of p's chain to its absorbing states, if the chain begins with the
+// state distribution start.
 func (p *cachedPassage) key(start []float64) memo.Key {
 	key, _ := memo.KeyOf(nil, "passage", p.digest, p.named, start) // all of these can be encoded
 	return key
 }
 
-// solve sets p.passage if it is not set yet.
+// solve computes the first passage of p's chain from its initial state to its absorbing states, and stores it in
+// p.passage. It does nothing if p.passage is already set.
 func (p *cachedPassage) solve() (err error) {
 	if p.passage == nil {
 		p.passage, err = p.space.Passage(nil, p.space.Where(isAbsorbing), markov.Options{Context: p.ctx})

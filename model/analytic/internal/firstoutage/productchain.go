@@ -72,7 +72,8 @@ const (
 	stateRegenerated = "back"      // like stateTruncated, but everything is repaired before anything else fails
 )
 
-// isAbsorbing reports whether name is the name of one of the three absorbing states.
+// isAbsorbing reports whether name is stateDown, stateTruncated or stateRegenerated. These are the states that the
+// joint chain never leaves, for an outage and for too many simultaneous failures.
 func isAbsorbing(name string) bool {
 	return name == stateDown || name == stateTruncated || name == stateRegenerated
 }
@@ -163,7 +164,8 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	return symmetry
 }
 
-// value returns the value that component i shows to the structure function in the current state.
+// value returns the value that component i has in p.currentState. A value is a class of the component's states that
+// look the same to the structure function, which decides whether the target is up.
 func (p *productChain) value(i int) int { return p.components[i].Values[p.currentState[i]] }
 
 // start resets the current state so that every component is new, and returns the name of that state.

@@ -78,9 +78,10 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance
 	return all
 }
 
-// buildPeriodQuadrature sets situation.Scenarios to the nodes of a quadrature over the calendar's period, and fills
-// situation.Dates. It refines the quadrature until the curves of all targets are smooth on each panel. It returns
-// markov.ErrWork if the scenarios would take too much memory.
+// buildPeriodQuadrature prepares the averaging of results over the common period of maintenance and inspections. It
+// sets situation.Scenarios to the times and weights of a quadrature over that period, and fills situation.Dates. It
+// refines the quadrature until the curves of all targets are smooth on each panel. It returns markov.ErrWork if the
+// scenarios would take too much memory.
 func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	const maxProbabilities = 1 << 24 // of all states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(situation.Blocks))

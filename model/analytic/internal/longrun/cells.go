@@ -76,8 +76,8 @@ func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
 	return c
 }
 
-// roundedCount returns the number of cells rounded up to a power of 2, so that a system with one more cell can usually
-// reuse the cached scenarios.
+// roundedCount returns the number of cells (submodels) of the kind k, rounded up to a power of 2. So a system with one
+// more cell can usually reuse the cached scenarios.
 func (k *cellKind) roundedCount() int {
 	return 1 << bits.Len(uint(len(k.cells)-1))
 }
@@ -205,9 +205,9 @@ func mergeIntoStandIns(g *structure.Group, standIns []int) error {
 // SharedDomain returns the Markov process of l.Domains[k], a failure domain that cells share.
 func (l *Solution) SharedDomain(k int) environment.Domain { return l.sharedDomains.domains[k] }
 
-// ByEvents returns a situation of all targets whose scenarios distinguish the given number of latest events of the
-// shared domains. Two scenarios are merged if that changes no probability by more than tolerance. mergeError is the
-// total error from merging.
+// ByEvents returns all targets together with the scenarios to average their results over. Each scenario is a recent
+// history of the shared failure domains, and events is how many of their latest events it distinguishes. Two scenarios
+// are merged if that changes no probability by more than tolerance. mergeError is the total error from merging.
 func (l *Solution) ByEvents(events int, tolerance float64) (situation *Situation, mergeError float64) {
 	// Round the tolerance down, so that other evaluations find the scenarios in the cache.
 	tolerance = math.Pow(10, math.Floor(math.Log10(tolerance)))
@@ -215,8 +215,9 @@ func (l *Solution) ByEvents(events int, tolerance float64) (situation *Situation
 	return l.situationFromHistories(fmt.Sprint(events, tolerance), find)
 }
 
-// situationFromHistories converts the environment scenarios that find returns into a situation of all targets. The
-// result of find is cached under name. mergeError is the total error from merging scenarios.
+// situationFromHistories converts the histories of the shared failure domains that find returns into scenarios, one
+// for each history. It returns them together with all targets of l. The result of find is cached under name.
+// mergeError is the total error from merging scenarios.
 func (l *Solution) situationFromHistories(name string,
 	find func(*environment.Environment) []environment.Scenario) (situation *Situation, mergeError float64) {
 	s := l.sharedDomains
@@ -253,7 +254,8 @@ func (l *Solution) situationFromHistories(name string,
 	return situation, mergeError
 }
 
-// environment returns the environment of the shared domains and their cells, building it on first use.
+// environment returns the model of the shared failure domains and of the cells (submodels) in them, from which the
+// likely histories of the domains are calculated. It builds the model on first use.
 func (l *Solution) environment() *environment.Environment {
 	s := l.sharedDomains
 	if s.environment != nil {

@@ -83,8 +83,8 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	return means.olderEventsError < minRelativeError/4*t.Down
 }
 
-// hasStrongCommonCause reports whether any target of the solved situation rough owes more than 2 % of its
-// unavailability to cells that one event of a domain hits together. tolerance is as in ByEvents.
+// hasStrongCommonCause reports whether any target in rough, a solved set of targets and scenarios, owes more than 2 %
+// of its unavailability to cells (submodels) that one event of a domain hits together. tolerance is as in ByEvents.
 func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
 	functions := make([]bdd.Ref, len(rough.Targets))
 	for i, t := range rough.Targets {
@@ -101,8 +101,9 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 	return false
 }
 
-// solveByEvents returns the situation that ByEvents gives for events and tolerance, with the mean results of all
-// targets.
+// solveByEvents averages the results of all targets over the recent histories of the shared failure domains. It
+// returns the targets, these histories (the scenarios) and the means. events and tolerance select the histories, as in
+// ByEvents.
 //
 // An outage begins either with a move of one block, or with the failure of a domain, which affects all its cells at
 // once. The frequency of the second kind is that of being down right after a domain failure, minus that of being down
@@ -213,7 +214,9 @@ const (
 	causedByRepair                         // any other move of a domain
 )
 
-// causeOfTransition returns the cause of the transition from state i to state j in a cell of kind c.
+// causeOfTransition returns the cause of the transition from state i to state j in a cell (submodel) of kind c. That
+// is causedByFailure if a shared domain fails or a shock strikes, causedByRepair if a domain changes in another way,
+// and otherwise causedByCell.
 func (l *Solution) causeOfTransition(c *cellKind, i, j int) transitionCause {
 	// States gives the state of each domain around the cell.
 	for k, from := range c.States[i] {

@@ -90,14 +90,15 @@ type surrogateCells struct {
 	withoutCells float64                  // the probability that f is false if none of these cells fails
 }
 
-// allCells selects every cell for probabilityFalse.
+// allCells returns true for every cell (submodel). Passed to probabilityFalse, it makes all cells never fail.
 func allCells(int) bool { return true }
 
-// noCells selects no cell for probabilityFalse.
+// noCells returns false for every cell (submodel). Passed to probabilityFalse, it lets all cells fail.
 func noCells(int) bool { return false }
 
-// probabilityFalse returns the probability that c.f is false if the cells that perfect selects never fail, and the
-// surrogate's other cells have the distributions pi.
+// probabilityFalse returns the probability that the Boolean function c.f is false if the cells (submodels) of c for
+// which perfect returns true never fail. Each block b in the other cells of c has the distribution pi(b). Blocks
+// outside these cells have their steady-state distribution.
 func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
 	return c.solution.Weigh(func(b *structure.Block) []float64 {
 		k, has := c.cellOf[b]

@@ -116,7 +116,9 @@ type Scenario struct {
 	Domains   []int                                // the states of the shared domains
 }
 
-// Process returns the probabilities of the values of b, and the frequencies of its moves, in the scenario.
+// Process returns the probabilities of the values of block b, and the frequencies of the moves between them, under the
+// condition s. s is a history of the shared domains or a time in the calendar. A block that does not depend on s keeps
+// its steady-state process.
 func (s *Scenario) Process(b *structure.Block) renewal.Process {
 	if p, depends := s.Processes[b]; depends {
 		return p
@@ -156,12 +158,13 @@ type Situation struct {
 	weights []*bdd.Weights  // by scenario; nil until WeightsOf is called
 }
 
-// countsOutages reports whether the frequency of outages is wanted for any target of s.
+// countsOutages reports whether the frequency of outages is wanted for any of s.Targets.
 func (s *Situation) countsOutages() bool {
 	return slices.ContainsFunc(s.Targets, func(t *structure.Target) bool { return t.Counted })
 }
 
-// SituationOf returns the situation that t belongs to, or nil if t is not solved yet.
+// SituationOf returns the Situation that contains t, or nil if t is not solved yet. A Situation is a set of targets
+// together with the weighted scenarios over which their results are averaged.
 func (l *Solution) SituationOf(t *structure.Target) *Situation {
 	for _, situation := range l.Situations {
 		// A situation that has all targets needs no search.
@@ -184,8 +187,9 @@ func (l *Solution) scenarioWeights(situation *Situation) (w *bdd.Weights, set fu
 	return w, func(s *Scenario) { w.Change(l.VarsIn(s), last.First) }
 }
 
-// WeightsOf returns the decision diagram weights of each scenario of situation. All callers get the same weights, so
-// the probabilities of shared subfunctions are calculated once. The weights must not be changed.
+// WeightsOf returns, for each of situation.Scenarios, the weights that give the probability of any function of the
+// decision diagram in that scenario. All callers get the same weights, so the probabilities of shared subfunctions are
+// calculated once. The weights must not be changed.
 func (l *Solution) WeightsOf(situation *Situation) []*bdd.Weights {
 	if situation.weights == nil {
 		for i := range situation.Scenarios {
@@ -272,9 +276,9 @@ type scenarioMeans struct {
 	olderEventsError  float64 // the part of error that is due to domain events before the last one
 }
 
-// averageOverScenarios computes the mean measures of the targets of situation, and stores them in situation.means. If
-// newVisitor is not nil, it is called once with the weights, and the function that it returns is called in each
-// scenario.
+// averageOverScenarios computes the measures of each of situation.Targets, such as its availability, as a weighted
+// mean over situation.Scenarios. It stores them in situation.means. If newVisitor is not nil, it is called once with
+// the decision diagram weights, and the function that it returns is called in each scenario.
 func (l *Solution) averageOverScenarios(situation *Situation, newVisitor func(*bdd.Weights) func(*Scenario)) {
 	situation.means = make([]scenarioMeans, len(situation.Targets))
 	countsOutages := situation.countsOutages()

@@ -88,7 +88,8 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 // the share of requests that fail.
 type effect [3]float64
 
-// equals reports whether two effects are the same apart from rounding.
+// equals reports whether e and other agree to a relative 1e-12 in all three of their numbers: the probability that
+// some requests fail, the probability that all fail, and the share that fails.
 func (e effect) equals(other effect) bool {
 	const rounding = 1e-12
 	for i := range e {
@@ -99,7 +100,9 @@ func (e effect) equals(other effect) bool {
 	return true
 }
 
-// effects returns the effect on the subsystem of each value of block, while all other blocks are in their steady state.
+// effects returns the effect on the subsystem of each value of block, while all other blocks are in their steady
+// state. An effect consists of the probability that some requests fail, the probability that all fail, and the share
+// that fails.
 func (s *Subsystem) effects(block *structure.Block) []effect {
 	all := make([]effect, len(block.Pi))
 	for value := range all {

@@ -17,7 +17,7 @@ type Spell struct {
 	Rate  float64 // how often per second it begins
 }
 
-// Minus subtracts the share and rate of t from those of s. Negative results become 0.
+// Minus returns s with the share of time and the rate of t subtracted from its own. Negative results become 0.
 func (s Spell) Minus(t Spell) Spell {
 	return Spell{Share: max(0, s.Share-t.Share), Rate: max(0, s.Rate-t.Rate)}
 }
@@ -27,8 +27,8 @@ func (s Spell) Plus(factor float64, t Spell) Spell {
 	return Spell{Share: s.Share + factor*t.Share, Rate: s.Rate + factor*t.Rate}
 }
 
-// Mode returns a failure mode, with exponential times to failure and repair, that has the share and rate of s.
-// up is the availability of the part that gets the mode.
+// Mode returns a failure mode, with exponential times to failure and repair, that is down for the share s.Share of the
+// time and begins s.Rate times per second. up is the availability of the part that gets the mode.
 func (s Spell) Mode(up float64, pos model.Pos) model.Mode {
 	return model.Mode{
 		Every:  dist.Exponential{MeanTime: up / s.Rate},

@@ -125,7 +125,9 @@ type groupSolutions struct {
 	others map[*structure.Block][]matrixByDomainState // by block and time; the same in all scenarios
 }
 
-// solveGroups calls groupJointProbs for the dependence groups among blocks. Cells of one kind are solved once.
+// solveGroups returns the joint distribution of the value now and at each of times for every dependence group (set of
+// interacting components) among blocks; see groupJointProbs. Cells, the groups that share failure domains, are solved
+// for each of scenarios, and only once per kind. Other groups are solved in their steady state.
 func solveGroups(ctx context.Context, blocks []*structure.Block, scenarios []longrun.Scenario, times []float64,
 	least float64) (*groupSolutions, error) {
 	solved := &groupSolutions{
@@ -228,8 +230,9 @@ type stateClass struct {
 	value   int    // of the group's block
 }
 
-// classifyStates returns the distinct classes of the given states of g. classOf[n] is the index in classes of the class
-// of states[n].
+// classifyStates sorts the given states of the Markov chain of g into classes. States are in one class if they give
+// the block of g the same value, and agree on the states of the shared failure domains. classOf[n] is the index in
+// classes of the class of states[n].
 func classifyStates(g *structure.Group, states []int) (classes []stateClass, classOf []int) {
 	classOf = make([]int, len(states))
 	for n, i := range states {
@@ -275,8 +278,8 @@ func givenLaterDomains(joint [][]float64, classes []stateClass) matrixByDomainSt
 	return matrices
 }
 
-// singleJointProbs returns blockJointProbs for each of times, and for each of blocks that is no dependence group.
-// Identical replicas share their matrices.
+// singleJointProbs returns, by block and for each of times, the joint distribution of the block's value now and that
+// many seconds later. It skips the blocks that are dependence groups. Identical replicas share their matrices.
 func singleJointProbs(sys *model.System, blocks []*structure.Block, times []float64) map[*structure.Block][]jointMatrix {
 	all := map[*structure.Block][]jointMatrix{}
 	byKind := map[memo.Key][]jointMatrix{}

@@ -66,7 +66,8 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	return c
 }
 
-// summarize sets Changes, Repaired and Fastest from the transitions of c.
+// summarize sets three fields from the transitions of c: Changes to the distinct changes of value, Fastest to the
+// highest exit rate of any state, and Repaired to true if any transition lowers the number of failed components.
 func (c *Chain) summarize() {
 	c.Changes = c.Moves(func(int, int) bool { return true })
 	c.Fastest = Fastest(c.Chain)

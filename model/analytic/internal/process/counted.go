@@ -39,8 +39,9 @@ type headcount [5]int32
 // maxHeadcounts limits the states of the Markov chain of a Counted.
 const maxHeadcounts = 200_000
 
-// buildChain builds the Markov chain whose states are headcounts. The result has no markov.Chain if there would be too
-// many states, or if failure domains take down only a subset of the members.
+// buildChain builds the Markov chain of the identical members of p. Each state counts how many members are in each
+// state of a single member's chain. The result has no markov.Chain if there would be too many states, or if failure
+// domains take down only a subset of the members.
 func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	single, err := p.member.Chain(ctx)
 	if err != nil {
@@ -85,7 +86,8 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	return c, nil
 }
 
-// missedThresholds returns the value of the process while the given number of members work.
+// missedThresholds returns how many of p.thresholds, counted from the first, need more than the given number of
+// working members. That count is the value of the process.
 func (p *Counted) missedThresholds(working int) int {
 	missed := 0
 	for missed < len(p.thresholds) && working < p.thresholds[missed].Least {
@@ -143,11 +145,12 @@ func (p *Counted) changes(single []renewal.Move) (all []renewal.Move) {
 	return all
 }
 
-// Kinks implements Process.Kinks. The times are the same as for a single member.
+// Kinks returns the times up to end at which the transient solution is not smooth, and false if they are unknown. The
+// times are the same as for a single member.
 func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.member.Kinks(end) }
 
-// Course implements Process.Course. It derives the solution from the solution of a single member, and never computes
-// Course.Leaving.
+// Course returns the probability of each value of the process at each of times, starting from new. It derives them
+// from the solution of a single member, and never computes Course.Leaving.
 func (p *Counted) Course(ctx context.Context, times []float64, _ bool) (*Course, error) {
 	single, err := p.member.Course(ctx, times, false)
 	if err != nil {

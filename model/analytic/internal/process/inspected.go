@@ -40,7 +40,8 @@ func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 	return model.NewAutomaton(late)
 }
 
-// Course implements Process.Course. It uses the renewal solution if there is one, and the Markov chain otherwise.
+// Course returns the probability of each value of the inspected component at each of times, starting from new (see
+// Process.Course). It uses the renewal solution if there is one, and the Markov chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	if p.renewalSolution == nil {
 		return p.Group.Course(ctx, times, rates)

@@ -32,7 +32,7 @@ type Kinds struct {
 	renewalsSolved int                     // calls of renewal.Solve so far
 }
 
-// NewKinds returns an empty Kinds.
+// NewKinds returns an empty Kinds, a cache that lets components and standbys that behave alike share one solution.
 func NewKinds() *Kinds {
 	return &Kinds{
 		behaviours:   map[string]*sharedProcess{},
@@ -85,9 +85,10 @@ func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRu
 	return &Part{k.behaviours[key]}
 }
 
-// Course implements Process.Course. It solves the Markov chain if no distribution is approximated by phases. Otherwise
-// it uses the closed form for a component that is never repaired, or the renewal equation for one that is. If that
-// fails, it falls back on the approximate chain.
+// Course returns the probability of each value of the component at each of times, starting from new (see
+// Process.Course). It solves the Markov chain if no distribution is approximated by phases. Otherwise it uses the
+// closed form for a component that is never repaired, or the renewal equation for one that is. If that fails, it falls
+// back on the approximate chain.
 func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c, err := p.Chain(ctx)
 	if err != nil {
@@ -146,9 +147,10 @@ func (p *Part) solve(end float64) *renewal.Solution {
 	return p.solution
 }
 
-// Kinks implements Process.Kinks. Without repair, the times are the breakpoints of the component's distributions. With
-// repair, there are none if the Markov chain is exact or not yet built. Otherwise they come from the renewal equation,
-// and are unknown if that has no solution.
+// Kinks returns the times up to end at which the component's transient solution is not smooth, and false if they are
+// unknown. Without repair, the times are the breakpoints of the component's distributions. With repair, there are none
+// if the Markov chain is exact or not yet built. Otherwise they come from the renewal equation, and are unknown if
+// that has no solution.
 func (p *Part) Kinks(end float64) ([]float64, bool) {
 	if !p.part.Automaton.Renews() { // the component is never repaired
 		var breaks []float64

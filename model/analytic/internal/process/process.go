@@ -69,7 +69,8 @@ func Steps(c *markov.Chain, at float64) float64 {
 }
 
 // Transient calls visit with the state distribution of c at each of times, as markov.Chain.Transient does. It returns
-// markov.ErrWork without solving if c exceeds both MostFollowed and MostSteps.
+// markov.ErrWork without solving if c has more than MostFollowed states and also needs more than MostSteps
+// multiplications.
 func Transient(c *markov.Chain, initial, times []float64, opts markov.Options, visit func(markov.Moment)) error {
 	if c.Len() > MostFollowed && Steps(c, times[len(times)-1]) > MostSteps {
 		return markov.ErrWork
@@ -96,7 +97,8 @@ type markovian struct {
 // LongRun returns the steady-state solution that the process was created with.
 func (p *markovian) LongRun() renewal.Process { return p.longRun }
 
-// Kinks implements Process.Kinks. It reports no times, because a Markov chain evolves smoothly.
+// Kinks returns the times at which the transient solution is not smooth. It always returns nil and true, because a
+// Markov chain evolves smoothly.
 func (p *markovian) Kinks(float64) ([]float64, bool) { return nil, true }
 
 // Chain returns the Markov chain of the process, building it on first use.
@@ -107,7 +109,8 @@ func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
 	return p.chain, err
 }
 
-// Course implements Process.Course by solving the Markov chain, which must have been built.
+// Course returns the probability of each value of the process at each of times, starting from new. If rates is set, it
+// also computes the frequencies of the moves out of value 0. It solves the Markov chain, which must have been built.
 func (p *markovian) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c := p.chain
 	values := len(p.longRun.Pi)

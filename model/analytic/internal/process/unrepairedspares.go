@@ -27,7 +27,8 @@ func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	return &Spares{Group: g, solve: k.spareSolvers[key]}
 }
 
-// Kinks implements Process.Kinks. There are none if the phase-type approximation is used.
+// Kinks returns the times at which the transient solution of the standby is not smooth, and always true. There are
+// none if the phase-type approximation is used.
 func (p *Spares) Kinks(float64) ([]float64, bool) {
 	if s := p.solve(); s != nil {
 		return s.Kinks, true
@@ -35,8 +36,9 @@ func (p *Spares) Kinks(float64) ([]float64, bool) {
 	return nil, true
 }
 
-// Course implements Process.Course by convolving the members' lifetimes. It falls back on the Markov chain of the group
-// if that is not possible, or if rates is set.
+// Course returns the probability of each value of the standby at each of times, starting from new (see
+// Process.Course). It convolves the members' lifetimes. It falls back on the Markov chain of the group if that is not
+// possible, or if rates is set.
 func (p *Spares) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	s := p.solve()
 	if s == nil || rates {

@@ -45,8 +45,9 @@ const (
 	ObservesLost                         // Lost (failed but not yet detected) is distinguished from Down
 )
 
-// Observe returns condition c as it appears under o: Stale looks Up unless o has ObservesStale, and Lost looks Down
-// unless o has ObservesLost.
+// Observe returns the condition c of a component as it appears to an observer that distinguishes only the conditions
+// in o. Stale looks Up unless o has ObservesStale. Lost (failed but not yet detected) looks Down unless o has
+// ObservesLost. Any other condition is unchanged.
 func (o Observable) Observe(c model.Condition) model.Condition {
 	switch {
 	case c == model.Stale && o&ObservesStale == 0:
@@ -208,7 +209,8 @@ func (b *Block) Always(value int) []float64 {
 // has failed.
 func Failed(pi []float64) float64 { return process.Sum(pi[1:]) }
 
-// Member returns the block of a single member if b is a population, and b itself otherwise.
+// Member returns the block of a single member if b is a population, which counts identical components. Otherwise it
+// returns b itself.
 func (b *Block) Member() *Block {
 	if b.Population != nil {
 		return b.Population.One

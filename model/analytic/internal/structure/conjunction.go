@@ -57,7 +57,8 @@ func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	}
 }
 
-// factorsOf returns the factors of any node. A node that is not a conjunction is its own only factor.
+// factorsOf returns the factors of node: the Boolean functions whose AND is the node's function. A node that was not
+// added as a conjunction has its whole function as its only factor, or no factor if that function is always true.
 func (c *conjunctions) factorsOf(node int) []factor {
 	if _, known := c.factors[node]; !known {
 		c.factors[node] = c.factor(c.other(node))
@@ -65,7 +66,8 @@ func (c *conjunctions) factorsOf(node int) []factor {
 	return c.factors[node]
 }
 
-// of returns the function of any node. The diagram of a conjunction is built on first use.
+// of returns the Boolean function of node. For a node that was added as a conjunction, that is the AND of its factors,
+// which is built on first use. For any other node, it comes from c.other.
 func (c *conjunctions) of(node int) bdd.Ref {
 	all, known := c.factors[node]
 	if !known {

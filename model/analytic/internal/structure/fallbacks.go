@@ -60,7 +60,8 @@ type simplifier struct {
 	done   map[factor][]factor // the results of simplify
 }
 
-// simplifyAll returns the sorted results of simplify for all factors.
+// simplifyAll returns factors, the terms of a conjunction, sorted and with each fallback simplified by assuming that
+// all of s.needed are true. It leaves out the factors that become true.
 func (s *simplifier) simplifyAll(factors []factor) []factor {
 	var all []factor
 	for _, f := range factors {
@@ -70,8 +71,9 @@ func (s *simplifier) simplifyAll(factors []factor) []factor {
 	return all
 }
 
-// simplify returns a list with the one factor that replaces f, or an empty list if f becomes true. Only a fallback
-// changes.
+// simplify simplifies f, a term of a conjunction, by assuming that all of s.needed are true. Only a fallback changes:
+// it loses those terms from both of its sides. The result is a list with the one factor that replaces f, or an empty
+// list if f becomes true.
 func (s *simplifier) simplify(f factor) []factor {
 	sides, isFallback := s.fallbacks[f]
 	if !isFallback {

@@ -106,7 +106,8 @@ type gateSet struct {
 	last    int // the node of that gate
 }
 
-// nodes returns the gates of a set, in the order in which they were added.
+// nodes returns the node indexes of the gates in g[set], in the order in which they were added. It returns nil for
+// noGates and singledOut.
 func (g gateSets) nodes(set int) []int {
 	var nodes []int
 	for ; set > 0; set = g[set].without {
@@ -260,7 +261,8 @@ func (s *Structure) isSmallGate(size, limit int) bool {
 	return size <= limit
 }
 
-// sectionsOf groups components by their failure domain and causes. The Spared field of the sections is not yet set.
+// sectionsOf divides parts into sections whose components have the same failure domain and the same causes (other
+// components that take them down). The Spared field of the sections is not yet set.
 func (s *Structure) sectionsOf(parts []int) []Section {
 	surroundings := func(part int) string { return fmt.Sprint(s.Sys.Parts[part].Place, s.Sys.Parts[part].Causes) }
 	var sections []Section
@@ -286,8 +288,9 @@ func (s *Structure) onlyUpOrDown(p *Population) bool {
 	return !slices.Contains(p.One.Conditions, model.Wrong) && !slices.Contains(p.One.Conditions, model.Stale)
 }
 
-// findThresholds sets p.Thresholds to the thresholds that gates may test. It returns false if there are none or too
-// many, or if they cannot be ordered so that each implies the next.
+// findThresholds sets p.Thresholds to the conditions of the form "at least k of n members work" that gates may test,
+// hardest first. It returns false if there are none or too many, or if they cannot be ordered so that each implies the
+// next.
 func (p *Population) findThresholds(gates []*countingGate) bool {
 	spared := []int{0} // the numbers of members that the failure domains may leave up
 	// Each section is up or down as a whole, so these are the sums of all subsets of the section sizes.

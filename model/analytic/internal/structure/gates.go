@@ -201,12 +201,14 @@ func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answe
 	return answer{ok: s.M.And(s.M.AtLeast(n.K, healthy), ok)}
 }
 
-// inSeries returns the answer of a gate that needs every one of the answers in all. See quorumAnswer.
+// inSeries combines the answers of children, in all, for a gate that needs every child. A request succeeds if it
+// succeeds at every child. It gets a wrong answer if every child answers and at least one is wrong.
 func (s *Structure) inSeries(all []answer) answer {
 	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.And(each...) })
 }
 
-// atLeast returns the answer of a gate that needs at least k of the answers in all. See quorumAnswer.
+// atLeast combines the answers of children, in all, for a gate that needs k children. A request succeeds if at least k
+// children succeed and none is wrong. Otherwise it gets a wrong answer if at least k children answer.
 func (s *Structure) atLeast(k int, all []answer) answer {
 	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
 }

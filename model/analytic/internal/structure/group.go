@@ -247,7 +247,9 @@ func (g *Group) Condition(state model.Joint, k int) model.Condition {
 	return g.observable[k].Observe(g.Seen(state, g.SeenParts[k]))
 }
 
-// ValueIn returns the value of the block in a state, and false if no state of the chain looks like it.
+// ValueIn returns the value of g's block, its variable in the decision diagram, when the components of g are in state.
+// States that look the same from outside g share a value. It returns false if no state of g's Markov chain looks like
+// state.
 func (g *Group) ValueIn(state model.Joint) (int, bool) {
 	v, known := g.valueOfObserved[g.observedState(state)]
 	return v, known

@@ -48,8 +48,9 @@ func (s *Structure) addAllVariables(inputs []int) {
 	}
 }
 
-// cellsInSeries reports whether only conjunctions depend on the cells in shared failure domains. Then their place in
-// the variable order makes no difference to the size of the diagram.
+// cellsInSeries reports whether all nodes above the cells (submodels that share failure domains) are plain ANDs of
+// their children: series, services or calls without a capacity limit. Then the place of the cells in the variable
+// order makes no difference to the size of the diagram.
 func (s *Structure) cellsInSeries() bool {
 	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].IsCell }
 	aboveCell := make([]bool, len(s.Sys.Nodes)) // by node: it is known to depend on a cell

@@ -34,7 +34,9 @@ type earlyAnswers struct {
 	known map[int]answer
 }
 
-// of returns the answer of a node whose variables exist. If a dependency cycle does not settle, it sets e.err.
+// of returns the Boolean functions for a successful and for a wrong answer of node, whose variables must exist. It
+// composes them from those of the node's children, and caches them. If a dependency cycle does not settle, it sets
+// e.err.
 func (e earlyAnswers) of(node int) answer {
 	if a, found := e.known[node]; found || e.err != nil {
 		return a

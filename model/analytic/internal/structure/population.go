@@ -39,7 +39,8 @@ type countingGate struct {
 	otherChildren []int
 }
 
-// FromMember returns the distribution of the values of b, given member, the distribution of b.Member().
+// FromMember returns the distribution of the values of b if b counts identical components that each have the
+// distribution member. For any other block it returns member itself.
 func (b *Block) FromMember(member []float64) []float64 {
 	if b.Population != nil {
 		return b.Population.ValuesGiven(0, 0, member)

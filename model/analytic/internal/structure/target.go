@@ -31,7 +31,8 @@ type Target struct {
 	Truncation *Truncation // nil if no states are left out
 }
 
-// NewTarget returns the Target of root, which must be one of s.Roots. Its report is empty.
+// NewTarget returns the Target of root, which must be one of s.Roots. It holds the Boolean functions that say when
+// root is up and when a request to it succeeds, and an empty report.
 func (s *Structure) NewTarget(root model.Target) *Target {
 	t := &Target{
 		Report:     result.New(root),
@@ -47,8 +48,9 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 	return t
 }
 
-// FindBlocks sets t.Deciding and t.Affecting. It is separate from NewTarget because it is slow for thousands of
-// targets, and not all measures need it.
+// FindBlocks finds the blocks (variables of the system's state) that t depends on. It sets t.Deciding to those that
+// decide whether t is up, and t.Affecting to those that affect whether a request succeeds. It is separate from
+// NewTarget because it is slow for thousands of targets, and not all measures need it.
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
@@ -59,7 +61,8 @@ func (s *Structure) FindBlocks(t *Target) {
 	t.DependOn(s.Support(functions...))
 }
 
-// DependOn sets t.Affecting to blocks, and derives t.Drawn and t.CanFail from them (see result.Report).
+// DependOn records blocks in t.Affecting, as the variables that affect whether a request to t succeeds. It sets
+// t.CanFail if the value of any of them is uncertain, and t.Drawn if any is drawn once at the start and never changes.
 func (t *Target) DependOn(blocks []*Block) {
 	t.Affecting = blocks
 	// Drawn means that some component is up or down at random from the start, and never changes.
@@ -67,8 +70,8 @@ func (t *Target) DependOn(blocks []*Block) {
 	t.CanFail = slices.ContainsFunc(blocks, func(b *Block) bool { return !b.Member().IsCertain() })
 }
 
-// CountOutages marks t as Counted, so that its outage frequencies are computed. If the structure has no modules, it
-// also sets t.Serving.
+// CountOutages marks t as Counted, so that its outage frequencies are computed. If s.Modules is nil, it also sets
+// t.Serving to the states in which some requests to t succeed.
 func (s *Structure) CountOutages(t *Target) {
 	t.Counted = true
 	if s.Modules == nil {
@@ -76,7 +79,8 @@ func (s *Structure) CountOutages(t *Target) {
 	}
 }
 
-// Functions returns t.Up, t.Right, t.Wrong and t.Full, from which the steady-state measures follow.
+// Functions returns the four Boolean functions from which the steady-state measures of t follow: t is up (Up), a
+// request succeeds (Right), a request gets a wrong answer (Wrong), and t is up and not degraded (Full).
 func (t *Target) Functions() []bdd.Ref { return []bdd.Ref{t.Up, t.Right, t.Wrong, t.Full} }
 
 // IsStatic reports whether t depends on components that have only a failure probability, and on nothing that changes

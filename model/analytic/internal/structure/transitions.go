@@ -12,7 +12,8 @@ import (
 // the system's state, such as the condition of a component, and takes up several variables of the diagram.
 type Moves [][]renewal.Move
 
-// MovesOf returns the moves of all blocks, calling of for each block.
+// MovesOf returns of(b), the transitions between the values of b, for each block b of s. The result is indexed by the
+// block's first variable in the diagram.
 func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
 	moves := make(Moves, s.M.Vars())
 	for _, b := range s.Blocks {
@@ -40,7 +41,8 @@ func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) floa
 	})
 }
 
-// Under returns the weights, and the result of ExitRates for them, when each block b follows the process of(b).
+// Under evaluates the diagram for the case that each block b follows the process of(b). It returns the weights that
+// give the probability of any function, and a function that computes how often per second f turns from true to false.
 func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f bdd.Ref) float64) {
 	moves := make(Moves, s.M.Vars())
 	w := s.Weigh(func(b *Block) []float64 {

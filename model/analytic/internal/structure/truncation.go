@@ -22,9 +22,10 @@ type Truncation struct {
 	missedOutageRate float64 // how often per second outages may begin in the omitted states or on entering them
 }
 
-// truncationOf returns the Truncation of root, or nil if no group that root depends on is truncated. It takes the
-// dependencies from the system and not from the diagram, since a target can depend on a group even if none of the
-// group's kept states affects it.
+// truncationOf returns bounds on the error that root has because Markov chains leave out the states with many
+// failures. It returns nil if no group that root depends on has such a chain. It takes the dependencies from the
+// system and not from the diagram, since a target can depend on a group even if none of the group's kept states
+// affects it.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
 	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
 	hasGroups := s.partReferences != nil

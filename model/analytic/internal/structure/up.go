@@ -28,8 +28,9 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 	return s.up(upKey{node: node, threshold: upAt})
 }
 
-// findUp computes the result of Up. It removes the coins, the variables that are drawn anew for each request, from the
-// node's success function.
+// findUp returns the states in which at least the share key.threshold of the requests to key.node succeed, where 0
+// means all requests. It removes the coins, the variables that are drawn anew for each request, from the node's
+// success function.
 func (s *Structure) findUp(key upKey) bdd.Ref {
 	f := s.Delivered(key.node)
 	switch {

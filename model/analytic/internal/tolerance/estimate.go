@@ -20,7 +20,7 @@ const (
 
 // Worst returns a copy of the rewritten system in which the equivalent parts are as bad as their estimated errors
 // allow, times the safety factor errorMargin. It also returns the targets that are not refused and depend on an
-// equivalent part with a nonzero error.
+// equivalent part with a nonzero error. An equivalent part is a single component that replaces a subsystem.
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {

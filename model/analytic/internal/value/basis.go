@@ -17,12 +17,13 @@ type Basis struct {
 	Estimated bool   // the bounds are estimates rather than guaranteed; see model.Value
 }
 
-// Sound reports whether bounds with this basis hold for the model as written: no distribution is approximated by
-// phases and nothing is neglected.
+// Sound reports whether bounds that were calculated with the approximations in b hold for the model as written. That
+// is so if no distribution is approximated by phases (exponential stages) and no effect is neglected.
 func (b Basis) Sound() bool { return len(b.Phases) == 0 && b.Leaves == "" }
 
-// And returns the basis of a result computed from two results with bases b and other. For Note and for Leaves, it keeps
-// the text of b unless that is empty. It concatenates the Phases, and is Estimated if either basis is.
+// And merges b and other, the records of the approximations behind two results, for a result computed from both. For
+// Note (how the bounds were found) and Leaves (what is neglected), it keeps the text of b unless that is empty. It
+// concatenates the Phases, and is Estimated if either basis is.
 func (b Basis) And(other Basis) Basis {
 	return Basis{
 		Note:      cmp.Or(b.Note, other.Note),
