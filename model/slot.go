@@ -42,13 +42,15 @@ const (
 // noMember marks a word that names no member. Adding 1 wraps around to the first member.
 const noMember = math.MaxUint16
 
-// slotState returns the words of s that hold the state of slot p. Changing them changes s.
+// slotState returns the words of s that hold the state of slot p. Changing them changes s. A slot is a role that one
+// member fills at a time: the leader of a quorum, or an active member of a standby.
 func (c *Coupled) slotState(s Joint, p int) Joint {
 	at := 2*len(c.Parts) + slotWords*p // the slots come after two words for each part
 	return s[at : at+slotWords]
 }
 
-// setHolder sets the slot state w to the given phase and member, with no candidate and no former member.
+// setHolder sets the slot state w to the given phase and member, with no candidate and no former member. A slot is a
+// role that one member fills at a time: the leader of a quorum, or an active member of a standby.
 func setHolder(w Joint, phase, member uint16) {
 	w[phaseWord] = phase
 	w[memberWord] = member
@@ -56,10 +58,12 @@ func setHolder(w Joint, phase, member uint16) {
 	w[formerWord] = 0
 }
 
-// slotNode returns the node of the group that slot p belongs to.
+// slotNode returns the node of the standby or electing quorum that slot p belongs to. A slot is a role that one member
+// fills at a time: the leader of a quorum, or an active member of a standby.
 func (c *Coupled) slotNode(p int) *Node { return &c.System.Nodes[c.Groups[c.slots[p].group]] }
 
-// slotMembers returns all members of the group that slot p belongs to.
+// slotMembers returns all members of the standby or electing quorum that slot p belongs to. A slot is a role that one
+// member fills at a time: the leader of a quorum, or an active member of a standby.
 func (c *Coupled) slotMembers(p int) []member { return c.members[c.slots[p].group] }
 
 // isActive reports whether part i (a position in c.Parts) is an active member of any standby in s. In a split brain,
@@ -186,7 +190,7 @@ func (c *Coupled) reactGroups(old, s Joint) {
 }
 
 // promoteInTurn lets each slot in queue try to promote a member, in the order in which they began to wait. The slots
-// that find no member get new positions in the queue, from 1.
+// that find no member get new positions in the queue, from 1. A slot is the role of one active member of a standby.
 func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	oldPosition := func(p int) int {
 		if position := c.slotState(s, p)[candidateWord]; position != 0 {
@@ -206,8 +210,10 @@ func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	}
 }
 
-// reactToSlot lets the other slots react in s, after the phase of one slot has ended between old and s. It does nothing
-// unless a change in one slot can affect others.
+// reactToSlot updates s after the phase of one slot, such as a promotion, has ended between old and s. Other groups
+// may then begin a failover or an election, and waiting parts may start. It does nothing unless a change in one slot
+// can affect others. A slot is a role that one member fills at a time: the leader of a quorum, or an active member of
+// a standby.
 func (c *Coupled) reactToSlot(old, s Joint) {
 	if !c.groupsLinked {
 		return

@@ -24,7 +24,8 @@ type stack struct {
 	shares      sync.Map   // caches the results of stackShares
 }
 
-// newStack extracts a node and its dependencies as a subsystem, and maps its parts and groups to those of c.
+// newStack returns the stack of node: a subsystem with only that node and its dependencies, which can be evaluated
+// alone. The stack records where its parts and groups are in c.
 func (c *Coupled) newStack(node int) *stack {
 	r := newRelevance(c.System, nil) // collects the parts and nodes that the stack depends on
 	r.addNode(node)
@@ -46,7 +47,8 @@ func (c *Coupled) newStack(node int) *stack {
 }
 
 // asDetected returns the state as monitoring sees it: s without the undetected failures and split brains inside stack
-// x. It returns nil if there are none.
+// x. It returns nil if there are none. A stack is a node with all its dependencies, such as a whole service that is a
+// member of a standby.
 func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 	isHidden := func(i int) bool { return i != None && s[i] != 0 && c.state(s, i).Condition.Hidden() }
 	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
@@ -74,8 +76,9 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 	return seems
 }
 
-// stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and no
-// bad deploy is live. Results are cached.
+// stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
+// no bad deploy is live. Results are cached. A stack is a node with all its dependencies, such as a whole service that
+// is a member of a standby.
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	key := c.appendStackKey(make([]byte, 0, 64), s, x) // most calls find the key, so they should not allocate
 	if shares, ok := x.shares.Load(string(key)); ok {
@@ -86,8 +89,9 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	return shares
 }
 
-// appendStackKey appends to key an encoding of everything in s that evaluateStack reads. It leaves out the parts that
-// are in state 0, so that the key is short.
+// appendStackKey appends to key a cache key for the state of stack x in s, and returns the result. It encodes
+// everything that evaluateStack reads, except the parts that are in state 0, so that the key is short. A stack is a
+// node with all its dependencies, such as a whole service that is a member of a standby.
 func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
 	// Parts and members are encoded as their number plus 1, so a zero byte can end each list.
 	for k, i := range x.parts {
@@ -107,7 +111,9 @@ func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
 	return key
 }
 
-// evaluateStack is stackShares without the cache.
+// evaluateStack returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
+// no bad deploy is live. Unlike stackShares, it uses no cache. A stack is a node with all its dependencies, such as a
+// whole service that is a member of a standby.
 func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 	conditions := make([]Condition, len(x.parts))
 	for k, i := range x.parts {
@@ -142,7 +148,8 @@ func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 }
 
 // tracksActive reports whether it matters to a stack which members of group g are active. It does if g is a standby
-// whose members are stacks themselves, or whose capacity depends on the active members.
+// whose members are stacks themselves, or whose capacity depends on the active members. A stack is a node with all its
+// dependencies, such as a whole service that is a member of a standby.
 func (c *Coupled) tracksActive(g int) bool {
 	return c.System.Stacked(c.Groups[g]) || c.System.Nodes[c.Groups[g]].CapacityVaries()
 }
@@ -161,7 +168,8 @@ func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 	return c.Outcome(s, g), c.Active(s, g)
 }
 
-// condition returns the condition in s of member m of the group of slot p; see memberCondition.
+// condition returns the condition in s, such as Up or Down, of member m of the standby or quorum that slot p belongs
+// to. A member that is a whole service is judged by the share of its requests that succeed; see memberCondition.
 func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
 	return c.memberCondition(s, c.slotMembers(p)[m])
 }
@@ -258,7 +266,7 @@ func (s *System) Stacked(node int) bool {
 	return n.Kind == Standby && slices.ContainsFunc(n.Children, isStack)
 }
 
-// HasStacks reports whether any group of c is Stacked.
+// HasStacks reports whether c has a standby with a member that is a whole service (a stack), and not a single part.
 func (c *Coupled) HasStacks() bool { return slices.ContainsFunc(c.Groups, c.System.Stacked) }
 
 // StandbyOf returns the node of the standby that a target consists of, or None. It looks through calls and series that

@@ -67,8 +67,8 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 	})
 }
 
-// promote begins a failover of slot p to the next eligible member in cyclic order. If there is none, or a dependency of
-// the failover is down, the slot waits.
+// promote begins a failover of slot p to the next eligible member in cyclic order. If there is none, or a dependency
+// of the failover is down, the slot waits. A slot is the role of one active member of a standby.
 func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) }
 
 // promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
@@ -250,7 +250,8 @@ func (c *Coupled) isSharedSpare(m member) bool {
 	return m.part != None && len(c.Ties[m.part].Roles) > 1
 }
 
-// canSwitch reports whether everything that a failover of slot p depends on is up in s.
+// canSwitch reports whether the standby of slot p can fail over in s, because all dependencies of its failover are up.
+// A slot is the role of one active member of a standby.
 func (c *Coupled) canSwitch(s Joint, p int) bool {
 	for _, dependency := range c.switchNeeds[c.slots[p].group] {
 		if !c.stackShares(s, dependency).Up(dependency.upAt) {
@@ -275,7 +276,8 @@ func (c *Coupled) eligible(s Joint, p int, m uint16) bool {
 	return condition != Down && !c.isTaken(s, p, m)
 }
 
-// isTaken reports whether a slot other than p holds or is promoting member m of p's standby.
+// isTaken reports whether a slot other than p holds or is promoting member m of p's standby. A slot is the role of one
+// active member of a standby.
 func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
 	if !c.slotsCompete {
 		return false

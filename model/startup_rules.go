@@ -18,7 +18,8 @@ type startupIndex struct {
 	firstWord int        // the position in a Joint of one word for each part, which is 1 while the part waits
 }
 
-// indexStartups records the start dependencies and cold starts of the parts. Call it after indexGroups and indexShocks.
+// indexStartups fills in c.startups: the start dependencies of each part, the parts that may wait for them, and the
+// timers of cold starts. Call it after indexGroups and indexShocks.
 func (c *Coupled) indexStartups() {
 	stacks := map[int]*stack{} // by node
 	for i, part := range c.Parts {
@@ -90,7 +91,8 @@ func (c *Coupled) missingStartNeed(s Joint, i int) int {
 	return slices.IndexFunc(c.startups.needs[i], func(x *stack) bool { return !c.stackShares(s, x).isAcceptable(x.upAt) })
 }
 
-// restarts reports whether part i is in the middle of a restart in s. The timer of a cold start is not.
+// restarts reports whether part i is down in s because of a failure that ends with a restart (FailRestart). It is
+// always false for the part that times a cold start.
 func (c *Coupled) restarts(s Joint, i int) bool {
 	p := &c.behaviour[c.Parts[i]]
 	state := &p.Automaton.States[s[i]]

@@ -88,7 +88,9 @@ func (st *Structure) Cycles() [][]int {
 	return list
 }
 
-// findComponents fills in Components and Component, using Tarjan's algorithm for strongly connected components (1972).
+// findComponents finds the strongly connected components of the dependency graph, by Tarjan's algorithm (1972). It
+// sets st.Components to the nodes of each component, dependencies first, and st.Component to the component of each
+// node.
 func (st *Structure) findComponents() {
 	n := len(st.System.Nodes)
 	number := make([]int, n)  // by node: the order of discovery, from 1

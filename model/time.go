@@ -187,7 +187,9 @@ func (s *System) Counted(targets []Target) map[string]bool {
 	return found
 }
 
-// Counts reports whether the measure Failures is calculated by default for t. See Counted.
+// Counts reports whether the expected number of failures (the measure Failures) is calculated by default for t. It is
+// if t has a requirement on that measure. It is also calculated if t depends on a part that ages and is repaired, and
+// the mission time is set to something other than a year.
 func (s *System) Counts(t Target) bool { return s.Counted([]Target{t})[t.Name] }
 
 // Defines reports whether a measure has a meaning for a target. If the target counts only long outages, it has only the

@@ -229,7 +229,9 @@ const (
 	fails   = 1 - 0.8*0.8
 )
 
-// passes returns how many requests reach a side of a dependency for each request that the service gets.
+// passes returns how many requests reach a.of[side] for each request that the calling service gets. For a mix, that is
+// the share of that side, and for a fallback the share that it covers. For a call, it is the mean number of tries that
+// arrive, and behind a cache the share of misses. Otherwise it is 1.
 func (a *dependency) passes(side int) float64 {
 	share := float64(a.share) / 100
 	switch {

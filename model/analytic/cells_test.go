@@ -34,8 +34,9 @@ type design struct {
 // is 0 if the value is exact.
 type referenceValue struct{ value, noise float64 }
 
-// referencesOf returns the reference for each of downAndOutages of the named design, which is the system sys. If
-// referenceFile lacks the design and UPDATE is set, it computes the references and appends them to the file.
+// referencesOf returns the reference values of the unavailability and the outage rate of the named design, which is
+// the system sys. It reads them from referenceFile. If the file lacks the design, the test fails unless UPDATE is set.
+// The values are then computed and appended to the file.
 func referencesOf(t *testing.T, name string, sys *model.System) (refs [2]referenceValue) {
 	t.Helper()
 	file, err := os.ReadFile(referenceFile)
@@ -88,7 +89,7 @@ func computeReference(t *testing.T, sys *model.System) model.Result {
 	return simulated.Results[0]
 }
 
-// mainOptions returns the options that ask for downAndOutages of the target "main" in the steady state.
+// mainOptions returns the options that ask for the steady-state unavailability and outage rate of the target "main".
 func mainOptions() analytic.Options {
 	return analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages}
 }
@@ -108,7 +109,8 @@ func randomDesigns(generator string, generate func(seed uint64) string, count in
 }
 
 // TestCells compares the estimates by cells with the references on random designs. Every value must be within 1 % or
-// within its stated error, and 19 of 20 values must be within both.
+// within its stated error, and 19 of 20 values must be within both. A cell is a submodel of interacting components
+// with its own Markov chain.
 func TestCells(t *testing.T) {
 	compareRandom(t, randomDesigns("Design", modeltest.Design, modeltest.Cases(6, 200)))
 }

@@ -56,7 +56,8 @@ func zoned(rng *rand.Rand) *sketch.Builder {
 	return s
 }
 
-// inDomainsIf returns the plan that solves the groups of s as cells if divided is true, and as one joint chain otherwise.
+// inDomainsIf returns a solver plan for s. If divided is true, the plan solves each redundancy group as a submodel (a
+// cell) with its own Markov chain. Otherwise it is the default plan, with one joint chain.
 func inDomainsIf(s *sketch.Builder, divided bool) structure.Plan {
 	if !divided {
 		return structure.Plan{}

@@ -45,7 +45,8 @@ const (
 	forExplanation                // the diagram is explained, so everything with a name needs its own variables
 )
 
-// needsDiagram reports whether the caller uses the decision diagram itself, and not only the reports.
+// needsDiagram reports whether an evaluation for purpose p must keep its decision diagram, and not only return
+// reports. That is so for an explanation, and for the downtime due to announced maintenance.
 func (p purpose) needsDiagram() bool { return p == forPlannedWork || p == forExplanation }
 
 // inner returns a job for a nested evaluation that computes measures for purpose p. It inherits the context, mission

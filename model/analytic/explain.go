@@ -141,8 +141,9 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 	})
 }
 
-// outlineRest returns an outline for each named target that has no explanation in explained. It returns nil if there
-// is no such target, if opts.Text is nil, or if the outlines fail or take more than opts.Work.
+// outlineRest returns an outline for each named target that has no explanation in explained. An outline is the part of
+// an explanation that follows from the structure alone; see Outline. It returns nil if there is no such target, if
+// opts.Text is nil, or if the outlines fail or take more than opts.Work.
 func outlineRest(ctx context.Context, sys *model.System, names []string, explained []model.Explanation, opts ExplainOptions) []model.Explanation {
 	opts.Targets = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return slices.ContainsFunc(explained, func(x model.Explanation) bool { return x.Target.Name == name })

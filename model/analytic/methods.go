@@ -44,7 +44,8 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 	first := 0 // index of the first target of the current section
 	// Plan for a few targets at a time, each batch on the section of sys that it depends on.
 	for _, section := range sys.Divide(targets, sectionSize) {
-		// WithoutIdleThresholds removes the detection times of standbys that can never fail over.
+		// If the members of a standby always fail together, it never fails over. Its detection time (a threshold on
+		// the length of outages) then has no effect, so WithoutIdleThresholds sets it to 0.
 		p := newPlanner(j, failover.WithoutIdleThresholds(section), len(targets))
 		for _, m := range methods {
 			var open []int
@@ -62,7 +63,7 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 				for k := range problem.index {
 					problem.index[k] += first
 				}
-				// The problem is not the remainder of an earlier attempt, so solve starts with its first plan.
+				// isRest is false because no diagram has been tried for this problem yet. solve then ignores tryModules.
 				if err := s.solve(problem, false, false); err != nil {
 					return nil, err
 				}
@@ -97,10 +98,11 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	if structure.Couplings(sys, sys.Targets) == nil { // no components interact in time
 		return p
 	}
-	// Cells give only estimates. A very low limit on states asks for the proven bounds of truncation instead.
+	// Cells give only estimates, while a truncated chain gives proven bounds. A caller who sets MaxStates below
+	// FewStates is taken to want the bounds, so cells are not used.
 	asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates
 	cellsWanted := !asksForBounds && !method.Off(j.ctx)["cells"]
-	// Cells may not handle a feature of sys that package fields does not know.
+	// fields.Unknown returns "" if sys sets only fields that have been reviewed. Cells might ignore any other field.
 	if cellsWanted && fields.Unknown(sys) == "" && cellsHandleRecovery(sys) {
 		p.division = cells.Divide(sys, sys.Targets)
 	}
@@ -115,8 +117,8 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	return p
 }
 
-// withBenefit returns the targets in open whose cellBenefit is one of benefits. open holds indexes into p.sys.Targets.
-// It returns nil if nothing in the system interacts in time.
+// withBenefit returns the targets in open whose gain from decomposition into submodels (cells) is one of benefits.
+// open and the result hold indexes into p.sys.Targets. It returns nil if nothing in the system interacts in time.
 func (p *planner) withBenefit(open []int, benefits ...cellBenefit) []int {
 	if p.dependenceSets == nil {
 		return nil
@@ -130,12 +132,13 @@ func (p *planner) withBenefit(open []int, benefits ...cellBenefit) []int {
 	return selected
 }
 
-// cellsHandleRecovery reports whether the decomposition into cells accounts for the start dependencies and the reduced
-// service of sys. It is true if sys has neither. Otherwise it is true only if sys has no crews, no scheduled
-// maintenance, no shocks and no standby of whole services.
+// cellsHandleRecovery reports whether decomposing sys into submodels (cells) accounts for its two recovery features. A
+// start dependency is something that a component needs before it can start again. Reduced service is a time after a
+// failover in which a standby does not yet serve in full.
 //
-// Cells can model both features. The exception is that a crew, a maintenance or a standby of whole services is
-// replaced with a simplified component (a surrogate), which models neither feature.
+// The result is true if sys has neither feature. Otherwise it is true only if sys has no repair crews, no scheduled
+// maintenance, no shocks (events that fail several components at once) and no standby of whole services. The
+// decomposition replaces crews, maintenance and such standbys with simplified components, which model neither feature.
 func cellsHandleRecovery(sys *model.System) bool {
 	if !sys.HasStartNeeds() && !sys.HasReducedService() {
 		return true

@@ -22,7 +22,8 @@ type oracle struct {
 	t *testing.T
 }
 
-// newOracle returns the oracle for sys.
+// newOracle returns an oracle, which checks results against the reference interpreter of sys. It fails the test if the
+// interpreter cannot be built.
 func newOracle(t *testing.T, sys *model.System) oracle {
 	t.Helper()
 	in, err := reference.New(sys)

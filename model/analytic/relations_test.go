@@ -10,7 +10,7 @@ import (
 	"nines/model/modeltest"
 )
 
-// renamed returns the name that replaces name in a renamed model.
+// renamed returns name with the prefix "x", which is how it appears in a renamed model.
 func renamed(name string) string { return "x" + name }
 
 // relations lists ways to rewrite a model that have a known effect on its results, usually none.

@@ -134,8 +134,9 @@ func subproblems(sys *model.System, targets []dependenceSets) (all []*subproblem
 	return all
 }
 
-// addSets records the sets of interacting components of a target that joins s. The arguments are the same as for
-// admits, which must have accepted them.
+// addSets records in s which set each component and shock belongs to, for a target that joins s. sets are the target's
+// sets of interacting components, and maintained is the set that scheduled maintenance couples, or nil. shocks lists,
+// by component, the shocks that strike it. admits must have accepted these arguments.
 func (s *subproblem) addSets(sets [][]int, maintained []int, shocks [][]int) {
 	if maintained != nil {
 		s.maintainedSet = maintained

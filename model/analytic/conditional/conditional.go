@@ -32,8 +32,8 @@ type Diagram struct {
 	privateVars [][]int         // by module: the variables that only it depends on
 }
 
-// New returns an empty Diagram. Its modules will be functions in the full diagram, which the argument "of" manages.
-// opts configures the new upper level.
+// New returns an empty Diagram, the upper level of a two-level decision diagram. Each of its variables will represent
+// a module, which is a function in the full diagram that the argument "of" manages. opts configures the upper level.
 func New(of *bdd.Manager, opts bdd.Options) *Diagram {
 	return &Diagram{Manager: bdd.New(opts), fullDiagram: of, moduleIndex: map[bdd.Ref]int{}}
 }
@@ -54,8 +54,9 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	return d.Literal(k) // variable k as a function
 }
 
-// Share sets d.Shared to the variables that several modules depend on, and reports whether there are at most
-// MostShared. Call it once, after the last call of Module.
+// Share finds the variables of the full diagram that several modules depend on, and stores them in d.Shared. It
+// reports whether there are at most MostShared. A module is a function of the full diagram that d treats as one
+// variable. Call Share once, after the last call of Module.
 func (d *Diagram) Share() bool {
 	users := make([]int, d.fullDiagram.Vars()) // by variable: the number of modules that depend on it
 	for _, f := range d.Modules {
@@ -90,7 +91,8 @@ type Slopes struct {
 }
 
 // conditionOnShared returns a Slopes with one case for each assignment in under and each state of the shared variables
-// that has positive probability. It computes the probabilities of the modules in each case.
+// that has positive probability. It computes the probabilities of the modules in each case. Modules are functions of
+// the full diagram, and the shared variables are those that several modules depend on.
 func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	s := &Slopes{Diagram: d}
 	for i, vars := range under {
@@ -148,8 +150,9 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	return all
 }
 
-// Slopes prepares the derivatives of the upper-level functions fs. Each element of under assigns a probability to every
-// variable of the full diagram.
+// Slopes returns the data from which Slopes.Of computes the derivatives of the probabilities of fs. The functions fs
+// belong to the upper-level diagram d, whose variables represent functions of the full diagram. Each element of under
+// assigns a probability to every variable of the full diagram.
 func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	s := d.conditionOnShared(under)
 	s.functionProbs = d.Manager.Probs(fs, s.moduleProbs)

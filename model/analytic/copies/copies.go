@@ -89,7 +89,8 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	return found
 }
 
-// hasUncomparedField reports whether sys sets a field that is not among comparedFields.
+// hasUncomparedField reports whether sys sets a field that the search for duplicate targets does not compare, which is
+// any field that comparedFields does not list.
 func hasUncomparedField(sys *model.System) bool {
 	v := reflect.ValueOf(*sys)
 	for i := range v.NumField() {
@@ -169,10 +170,12 @@ func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
 	return p.comparisons <= maxComparisons && same(a, b)
 }
 
-// matchNodes pairs node a with node b and reports whether they correspond. See match.
+// matchNodes pairs node a with node b, and reports whether one is a copy of the other, with corresponding
+// dependencies. If either is already paired, it reports whether they are paired with each other.
 func (p *pairing) matchNodes(a, b int) bool { return p.match(p.nodes, a, b, p.sameNodes) }
 
-// matchParts pairs component a with component b and reports whether they correspond. See match.
+// matchParts pairs component a with component b, and reports whether one is a copy of the other. If either is already
+// paired, it reports whether they are paired with each other.
 func (p *pairing) matchParts(a, b int) bool { return p.match(p.parts, a, b, p.sameParts) }
 
 // sameNodes reports whether nodes a and b are equal apart from their names and positions, and have corresponding

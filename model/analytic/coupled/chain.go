@@ -169,7 +169,8 @@ func (c *Chain) countOutcomes(s model.Joint, hits []model.Hit) int {
 	return n
 }
 
-// firingEffort returns the effort that is charged for firing one clock.
+// firingEffort returns how many steps of the work limit are charged for firing one clock (timer) of c. The cost grows
+// with the number of components, and with the number of active members of the largest standby.
 func (c *Chain) firingEffort() int {
 	// Finding the role of a member searches all active positions of its standby. partEffort covers this many positions,
 	// which was measured on standbys with 16 and 128 active members.
@@ -210,8 +211,9 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 	c.Follow(c.currentState, func(_ int, s model.Joint, rate float64) { c.emitState(s, rate, emit) })
 }
 
-// emitState passes the transition from c.currentState to s on to emit, with the state of the chain that represents s.
-// It may reorder s.
+// emitState calls emit with the name of the chain's state for s and with rate, for a transition from c.currentState to
+// s. If s has too many failures for the chain, the transition is dropped or leads to the truncated state instead. It
+// may reorder s.
 func (c *Chain) emitState(s model.Joint, rate float64, emit func(string, float64)) {
 	if c.hasTooManyFailures(s) {
 		c.emitOmitted(rate, emit)
@@ -220,14 +222,16 @@ func (c *Chain) emitState(s model.Joint, rate float64, emit func(string, float64
 	}
 }
 
-// hasTooManyFailures reports whether the chain omits s, because it is capped or truncated at fewer failures.
+// hasTooManyFailures reports whether s has more simultaneous failures than the chain keeps states for. The limit is
+// c.failureCap or c.MaxFailed. The result is false if neither is set.
 func (c *Chain) hasTooManyFailures(s model.Joint) bool {
 	limit := cmp.Or(c.failureCap, c.MaxFailed) // a chain has at most one of the two
 	return limit > 0 && c.Failed(s) > limit
 }
 
-// emitOmitted is emitState for a state with too many failures. A capped chain drops the transition, and a truncated
-// chain redirects it to the truncated state.
+// emitOmitted handles a transition of the given rate to a state that has too many failures for the chain. If
+// c.failureCap is set, it drops the transition and sets c.exceededCap. Otherwise it calls emit with the truncated
+// state, which represents all omitted states.
 func (c *Chain) emitOmitted(rate float64, emit func(string, float64)) {
 	if c.failureCap > 0 {
 		c.exceededCap = true
@@ -236,7 +240,9 @@ func (c *Chain) emitOmitted(rate float64, emit func(string, float64)) {
 	}
 }
 
-// emitKept is emitState for a state that does not have too many failures.
+// emitKept calls emit with the name of s and with rate, for a transition to a state that does not have too many
+// failures. If merging identical components would get the order of repairs wrong, it emits the truncated state
+// instead, which represents all omitted states. It may reorder s.
 func (c *Chain) emitKept(s model.Joint, rate float64, emit func(string, float64)) {
 	if c.ignoresCrewOrder && c.repairOrderMatters(s) { // lumping would get this transition wrong
 		emit(truncatedState, rate)

@@ -109,8 +109,8 @@ func (c *Chain) exploreAnew(events []calendarEvent, opts markov.Options) (err er
 	return err
 }
 
-// refusal returns an error if the forecast for c exceeds limit, and nil otherwise. The error comes from tooManyStates
-// if there are too many states, and is a workForecast if there are too many steps.
+// refusal returns an error if a quick lower bound on the size of c (its forecast) exceeds limit, and nil otherwise.
+// The error comes from tooManyStates if there are too many states, and is a workForecast if there are too many steps.
 //
 // Only a refusal is charged the effort of the forecast. Otherwise the forecast itself could use up the work that a
 // chain within the limit needs.
@@ -199,7 +199,8 @@ func (c *Chain) freeFailures() []int {
 }
 
 // forecast returns a lower bound on the size of c, and the effort of finding it. It searches the skeleton depth first,
-// toward the states with the most phases. It stops when the bound exceeds limit or grows too slowly.
+// toward the states with the most phases. It stops when the bound exceeds limit or grows too slowly. The skeleton is
+// the same chain with only one phase for each clock.
 func (c *Chain) forecast(events []calendarEvent, limit size) (least size, spent int64) {
 	type unvisited struct {
 		name   string
@@ -256,8 +257,8 @@ func (c *Chain) skeleton() *Chain {
 	return &skeleton
 }
 
-// sizeOf returns a lower bound on the size of the part of c that s, a state of the skeleton, represents. It overwrites
-// c.runningClocks.
+// sizeOf returns a lower bound on the number of states of c that differ from s only in the phases of their clocks, and
+// on the steps of work to visit them. All phases of s must be 0. It overwrites c.runningClocks.
 func (c *Chain) sizeOf(s model.Joint) size {
 	c.runningClocks = c.Running(s, c.runningClocks)
 	firings := len(c.runningClocks)

@@ -255,8 +255,9 @@ func symmetryGivenOrdered(
 	return NewSymmetry(c.System, local, describeCoupling, references)
 }
 
-// describeModes returns a part of the signature of the component with local index i. It records which failure modes
-// wait for the repair crew, and which a shock triggers. The component's automaton shows neither.
+// describeModes returns a text that lists which failure modes of the component with local index i wait for the repair
+// crew, and which a shock triggers. The component's automaton shows neither. Components are interchangeable only if
+// their texts are equal.
 func describeModes(c *model.Coupled, i int) string {
 	part := c.Parts[i]
 	modes := c.System.Parts[part].Modes
@@ -337,7 +338,8 @@ func (c *Chain) repairOrderMatters(s model.Joint) bool {
 	return false
 }
 
-// aloneInLump reports whether s is lumped with no other state, because all interchangeable units are in the same state.
+// aloneInLump reports whether exchanging interchangeable components never changes s, so that no other state is merged
+// (lumped) with it. That is so if, in each class of interchangeable units, all units are in the same state.
 func (c *Chain) aloneInLump(s model.Joint) bool {
 	for _, units := range c.Symmetry {
 		for _, u := range units[1:] {

@@ -177,8 +177,9 @@ func newPhaseLayout(c *model.Coupled, fixedEnds bool) phaseLayout {
 	return p
 }
 
-// reserveWords sets p.offsets and p.stateWords from p.clocks, given the number of owners. The first word has the index
-// begin in a state.
+// reserveWords reserves elements (words) of the state vector for the phases of the non-exponential clocks in p.clocks,
+// starting at the index begin. owners is the number of components, groups and shocks that can own clocks. It sets
+// p.offsets to the first word of each owner, and p.stateWords to the number of words.
 func (p *phaseLayout) reserveWords(begin, owners int) {
 	words := make([]int, owners) // by owner
 	for _, t := range p.clocks {
@@ -224,7 +225,8 @@ func (c *Chain) phasesOf(s model.Joint, part int) model.Joint {
 // Rank is the position of the clock among those of its owner.
 func (c *Chain) phaseIndex(clock int) int { return c.phases.offsets[c.ownerOf(clock)] + c.Rank(clock) }
 
-// ownerOf returns the number of the component, group or shock that owns clock. See clockInfo.
+// ownerOf returns the number of the component, group or shock that owns clock. Components are numbered first, then
+// groups, then shocks.
 func (c *Chain) ownerOf(clock int) int {
 	owner, group, shock := c.Owner(clock)
 	switch {

@@ -12,8 +12,9 @@ import (
 // replacement failed during the failover. These two kinds can occur in any order, so the number of states doubles with
 // each active member. A search of the states would show that only after most of the work is spent.
 
-// refusalForQueues returns an error if the queue of a standby has so many orders that c would exceed limit. The error
-// is the one with which an exploration would end: markov.ErrWork, or that of tooManyStates.
+// refusalForQueues returns an error if one standby alone gives c more states or steps than limit, and nil otherwise.
+// It counts the orders in which the standby's failed members can queue for a spare. The error is the one with which an
+// exploration would end: markov.ErrWork, or that of tooManyStates.
 func (c *Chain) refusalForQueues(limit size) error {
 	for _, g := range c.symmetricStandbys {
 		least := c.sizeOfQueues(g)
@@ -29,7 +30,8 @@ func (c *Chain) refusalForQueues(limit size) error {
 }
 
 // sizeOfQueues returns a lower bound on the size of c, from the states in which the symmetric standby g has no spare
-// left. The bound is 0 if c limits the number of simultaneous failures, or if hasMixedQueues is false.
+// left. The bound is 0 if c limits the number of simultaneous failures, or if hasMixedQueues is false. A symmetric
+// standby is one whose members are all interchangeable.
 func (c *Chain) sizeOfQueues(g int) size {
 	if c.failureCap > 0 || c.MaxFailed > 0 || !c.hasMixedQueues(g) {
 		return size{}

@@ -8,7 +8,7 @@ import (
 )
 
 // Sort reorders the interchangeable units in s, in place, so that s becomes the canonical representative of the states
-// lumped with it.
+// lumped with it. A unit is a component, or a failure domain with everything inside it.
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
 		if g := c.symmetricStandbyOf(units); g != model.None {
@@ -36,7 +36,8 @@ func (c *Chain) Sort(s model.Joint) {
 	}
 }
 
-// swapUnits exchanges the states and clock phases of units a and b of one Class in s.
+// swapUnits exchanges the states and clock phases of units a and b of one Class in s. A unit is a component, or a
+// failure domain with everything inside it.
 func (c *Chain) swapUnits(s model.Joint, a, b []int) {
 	for k := range a {
 		c.Swap(s, a[k], b[k])
@@ -47,8 +48,8 @@ func (c *Chain) swapUnits(s model.Joint, a, b []int) {
 	}
 }
 
-// compareStates compares units a and b of one Class by the states of their components in s. It returns -1, 0 or +1,
-// like cmp.Compare. See Class for the meaning of a unit.
+// compareStates compares the interchangeable units a and b by the states of their components in s. It returns -1, 0 or
+// +1, like cmp.Compare. A unit is a component, or a failure domain with everything inside it.
 func (c *Chain) compareStates(s model.Joint, a, b []int) int {
 	for k, x := range a {
 		y := b[k]
@@ -84,7 +85,8 @@ func (c *Chain) compareOwnStates(s model.Joint, x, y int) int {
 	return slices.Compare(c.phasesOf(s, x), c.phasesOf(s, y))
 }
 
-// symmetricStandbyOf returns the group in c.symmetricStandbys whose members are units, or model.None.
+// symmetricStandbyOf returns the index in c.Groups of the symmetric standby whose members are units, or model.None. A
+// symmetric standby is one whose members are all interchangeable.
 func (c *Chain) symmetricStandbyOf(units Class) int {
 	if len(c.symmetricStandbys) == 0 || len(units[0]) != 1 {
 		return model.None

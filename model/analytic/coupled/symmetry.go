@@ -152,13 +152,14 @@ func (f *symmetryFinder) causesOfBehaviour(part int) []int {
 	return f.candidatesAmong(f.sys.Behaviour[part].Causes)
 }
 
-// isCandidate reports whether part is one of the components to classify.
+// isCandidate reports whether part is one of the components that f classifies as interchangeable or not.
 func (f *symmetryFinder) isCandidate(part int) bool {
 	_, ok := f.localIndex[part]
 	return ok
 }
 
-// candidatesAmong returns a new slice with the elements of parts that are candidates.
+// candidatesAmong returns a new slice with the elements of parts that are candidates. The candidates are the
+// components that f classifies as interchangeable or not.
 func (f *symmetryFinder) candidatesAmong(parts []int) []int {
 	var candidates []int
 	for _, p := range parts {
@@ -169,8 +170,9 @@ func (f *symmetryFinder) candidatesAmong(parts []int) []int {
 	return candidates
 }
 
-// classify groups parts, which are candidates in the same failure domain, by signature, and adds each class of two or
-// more to f.found. It first classifies the candidates inside each of parts.
+// classify finds the interchangeable components among parts, which are in the same failure domain. It groups them by
+// signature (see describe), and adds each class of two or more to f.found. It first does the same for the components
+// inside each of parts.
 func (f *symmetryFinder) classify(parts []int) {
 	for _, p := range parts {
 		f.classify(f.candidatesIn(p))
@@ -187,14 +189,16 @@ func (f *symmetryFinder) classify(parts []int) {
 	}
 }
 
-// candidatesIn lists the candidates directly inside a failure domain, ordered by signature.
+// candidatesIn lists the candidates directly inside the failure domain part, sorted by their signatures, which are
+// equal for interchangeable components. The candidates are the components that f classifies as interchangeable or not.
 func (f *symmetryFinder) candidatesIn(part int) []int {
 	parts := f.candidatesAmong(f.partsInside[part])
 	slices.SortStableFunc(parts, func(p, q int) int { return cmp.Compare(f.signature(p), f.signature(q)) })
 	return parts
 }
 
-// exchangeableUnit returns the local indexes of a component and of all candidates inside it, at any depth.
+// exchangeableUnit returns the local indexes of a component and of all candidates inside it, at any depth. The
+// candidates are the components that f classifies as interchangeable or not.
 func (f *symmetryFinder) exchangeableUnit(part int) []int {
 	unit := []int{f.localIndex[part]}
 	for _, inside := range f.candidatesIn(part) {

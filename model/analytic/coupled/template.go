@@ -57,8 +57,11 @@ type templateCache struct {
 	next   model.Joint          // a buffer for the successor of a state
 }
 
-// newTemplateCache returns an empty cache for c, or nil if c cannot use templates. A chain without phases would use
-// each template only once. If failures destroy data by chance, the lumping of their outcomes depends on the phases.
+// newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them. A template records the
+// running clocks and their outcomes for all states that differ only in their clocks' phases.
+//
+// The result is nil for a chain without phases, which would use each template only once. It is also nil if failures
+// destroy data by chance, because the lumping of their outcomes depends on the phases.
 func (c *Chain) newTemplateCache() *templateCache {
 	if !c.HasPhases() || c.Risky {
 		return nil
@@ -66,7 +69,9 @@ func (c *Chain) newTemplateCache() *templateCache {
 	return &templateCache{byName: map[string]*template{}}
 }
 
-// templateOf returns the template of s, which is the state with the given name.
+// templateOf returns the template of s, which is the state with the given name. It builds and caches the template if
+// needed. A template records the running clocks and their outcomes for all states that differ only in their clocks'
+// phases.
 func (c *Chain) templateOf(name string, s model.Joint) *template {
 	const bytesPerClock = 160
 	cache := c.templates
@@ -100,7 +105,8 @@ func (c *Chain) templateOf(name string, s model.Joint) *template {
 }
 
 // followTemplate calls emit with the destination and rate of each transition out of s, whose template is t. It charges
-// the same effort as Follow, so the templates do not affect which chains fit within a limit.
+// the same effort as Follow, so the templates do not affect which chains fit within a limit. A template records the
+// running clocks and their outcomes for all states that differ only in their clocks' phases.
 func (c *Chain) followTemplate(t *template, s model.Joint, emit func(string, float64)) {
 	effort.Spend(c.ctx, c.firingEffort()*len(t.running))
 	for i := range t.events {
@@ -143,8 +149,9 @@ func (c *Chain) hasAged(s model.Joint, hits []model.Hit) bool {
 	return false
 }
 
-// replayFiring calls emit for each transition in which the clock of e fires in s, at the given total rate. t is the
-// template of s, and e is one of its events.
+// replayFiring calls emit for each transition in which the clock of e fires in s, at the given total rate. It records
+// the outcomes in e the first time, and reuses them for states that differ only in the phases of their clocks. t is
+// the template that holds such records for s, and e is one of its events.
 func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64, emit func(string, float64)) {
 	if e.firing == nil {
 		e.firing = c.recordFiring(s, t.running, e.clock.Clock)

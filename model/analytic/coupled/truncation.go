@@ -67,7 +67,8 @@ func (c *Chain) On(space *markov.Space[int]) *Chain {
 	return &derived
 }
 
-// Truncated returns the index of the truncated state, or model.None.
+// Truncated returns the index of the truncated state, which represents all states with too many simultaneous failures.
+// It returns model.None if the chain has no such state.
 func (c *Chain) Truncated() int {
 	if c.MaxFailed == 0 {
 		return model.None

@@ -50,7 +50,8 @@ type subcase struct {
 	floor, ceiling float64
 }
 
-// gap returns how much c contributes to the distance between the bounds of its Enclosure.
+// gap returns how much the case c contributes to the distance between the bounds of its Enclosure. That is the
+// probability of the case times the distance between its own bounds.
 func (c *subcase) gap() float64 { return c.probability * (c.high - c.low) }
 
 // Enclose returns initial bounds on the probability of root, which Improve then narrows. inputs holds the probability

@@ -74,12 +74,15 @@ func (m *modularTree) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 	return d, d.build()
 }
 
-// newDiagram returns a Diagram that has not been built yet.
+// newDiagram returns an empty Diagram for m, with a new BDD manager. order lists the input of each variable. Call
+// build to construct the decision diagrams.
 func (m *modularTree) newDiagram(order []int, opts bdd.Options) *Diagram {
 	return &Diagram{tree: m, m: bdd.New(opts), order: order}
 }
 
-// build creates the variables of d and the functions of its roots and modules. It returns the error of the manager.
+// build creates a BDD variable for each input in d.order, and builds the decision diagrams d.roots and d.modules. It
+// returns an error if the BDD manager has reached a limit. A module is a subtree that shares no input with the rest of
+// the tree.
 func (d *Diagram) build() error {
 	m := d.tree
 	inputs := make([]bdd.Ref, m.inputs+len(m.modules))
@@ -92,7 +95,8 @@ func (d *Diagram) build() error {
 	return d.m.Err()
 }
 
-// size estimates the number of nodes that the roots have when all modules are expanded in place.
+// size estimates the number of nodes that the roots have when all modules are expanded in place. A module is a subtree
+// that shares no input with the rest of the tree.
 func (d *Diagram) size() int {
 	// By input: the nodes that it expands to. That is 1 for an ordinary input, and the size of its diagram for a
 	// module.
@@ -111,7 +115,8 @@ func (d *Diagram) size() int {
 	return count(d.roots...)
 }
 
-// Order lists the inputs of the tree from the top of the diagram to the bottom, with each module expanded in place.
+// Order lists the inputs of the tree from the top of the diagram to the bottom, with each module expanded in place. A
+// module is a subtree that shares no input with the rest of the tree.
 func (d *Diagram) Order() []int {
 	var found []int
 	var expand func(functions ...bdd.Ref)

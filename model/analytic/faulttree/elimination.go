@@ -86,7 +86,8 @@ func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float
 	return best
 }
 
-// tablesWith returns the tables with the probabilities of the inputs filled in: Q for false, and P for true.
+// tablesWith returns the tables that variable elimination multiplies, with the table of each input i set to inputs[i]:
+// Q for false, and P for true. e is not changed.
 func (e *Elimination) tablesWith(inputs []bdd.Prob) [][]float64 {
 	tables := slices.Clone(e.tables)
 	for i, p := range inputs {

@@ -12,10 +12,11 @@ type modularTree struct {
 	modules []Literal // each uses earlier modules only
 }
 
-// modularise divides the tree below roots into modules. inputs is the number of inputs of t.
+// modularise divides the tree below roots into modules. A module is a subtree that shares no input with the rest of
+// the tree. inputs is the number of inputs of t.
 //
-// It also makes new modules by splitting conjunctions. For example, if no other gate uses a and b, then "a and b and c"
-// becomes "m and c" with the module m = "a and b".
+// It also makes new modules by splitting conjunctions. For example, if no other gate uses a and b, then "a and b and
+// c" becomes "m and c" with the module m = "a and b".
 func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m := &modularTree{Tree: New(), inputs: inputs}
 	addModule := func(l Literal) Literal { // returns the input that represents l
@@ -95,5 +96,6 @@ func (t *Tree) isModule(roots []Literal) []bool {
 	return found
 }
 
-// outputs returns the roots followed by the modules.
+// outputs returns the literals of the roots of m, followed by those of its modules. A module is a subtree that shares
+// no input with the rest of the tree.
 func (m *modularTree) outputs() []Literal { return slices.Concat(m.roots, m.modules) }

@@ -62,8 +62,9 @@ func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	})[0]
 }
 
-// newProducts returns the tables for the conjunction with the gate index root. inputs holds the probability of each
-// input. t must come from asConjunctions.
+// newProducts returns tables over binary variables whose product, summed over all values of the variables, is the
+// probability of the conjunction with the gate index root. inputs holds the probability of each input. t must come
+// from asConjunctions.
 func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	p := &products{value: make([]int, len(t.gates))}
 	parents := t.parentCounts([]Literal{literalOf(root)})

@@ -37,7 +37,9 @@ type attempt struct {
 	stop   func()                  // ends it, and must be called
 }
 
-// newAttempt returns an attempt that has not begun. It fails with bdd.ErrNodes if it needs more than maxNodes nodes.
+// newAttempt returns a coroutine that builds the decision diagram of m in the given variable order. It has not begun.
+// Each call of its resume runs it until it finishes or reaches its current limit on nodes. It fails with bdd.ErrNodes
+// if it needs more than maxNodes nodes.
 func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int) *attempt {
 	a := &attempt{}
 	a.resume, a.stop = iter.Pull(func(suspend func(struct{}) bool) {

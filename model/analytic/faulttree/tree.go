@@ -279,8 +279,8 @@ func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 	return t.And(args...)
 }
 
-// Simplify rebuilds the gates below the roots until the tree stops shrinking, and returns the new tree and roots. It
-// Each pass is a call of simplifyOnce, and there are at most maxSimplifyRounds.
+// Simplify returns an equivalent, simplified tree for the gates below roots, and the new roots. It repeats
+// simplifyOnce until the tree stops shrinking, at most maxSimplifyRounds times.
 func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	for range maxSimplifyRounds {
 		edges := t.edgeCount(roots)

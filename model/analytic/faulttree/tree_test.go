@@ -55,7 +55,8 @@ func (d *drawing) add(l Literal, of func(setting int) bool) {
 	d.tables = append(d.tables, table)
 }
 
-// draw returns a drawing with the given number of random gates.
+// draw returns a random tree with the given number of gates over drawnParts inputs, together with the truth table of
+// each of its literals.
 func draw(rng *rand.Rand, gates int) *drawing {
 	d := &drawing{Tree: New()}
 	d.add(falseLiteral, func(int) bool { return false })

@@ -55,7 +55,8 @@ type trimmer struct {
 // err returns the error of the diagram if it has reached a limit, or else the error of the context, if any.
 func (b *trimmer) err() error { return cmp.Or(b.m.Err(), b.ctx.Err()) }
 
-// build returns the bounds of a gate from the bounds of its arguments.
+// build returns two decision diagrams that bound the gate g from below and from above, given such bounds for its
+// arguments. For an input, both are the variable of that input.
 func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 	switch g.op {
 	case opInput:

@@ -143,7 +143,8 @@ func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 	return highest + failing
 }
 
-// blocksOf lists the blocks that affect the availability of any of targets, each block once.
+// blocksOf lists the blocks that affect the availability of any of targets, each block once. A block is a random
+// variable of the model, such as the condition of a component.
 func blocksOf(targets []*structure.Target) []*structure.Block {
 	var blocks []*structure.Block
 	for _, t := range targets {
@@ -221,7 +222,8 @@ func (c *transientSolutions) availabilities(targets []*structure.Target) [][]mod
 	return structure.Curves(c.RightProbs(targets, vars), len(c.times))
 }
 
-// isSettledAt reports whether all probabilities at c.times[k] equal those at the last time, apart from rounding.
+// isSettledAt reports whether the transient solutions in c have stopped changing by c.times[k]. That is so if all
+// their probabilities at that time equal those at the last time, apart from rounding.
 func (c *transientSolutions) isSettledAt(k int) bool {
 	last := len(c.times) - 1
 	// The negated comparison also counts NaN as the same.

@@ -24,8 +24,9 @@ import (
 // unavailability of any target. The causes of downtime need fewer digits than the unavailability itself.
 const mergeTolerance = 0.03
 
-// Add writes the causes of downtime into the report of each target of l. It divides the unavailability separately in
-// each scenario, and sums the results. It skips a target that is never down.
+// Add divides the unavailability of each target of l among its causes, and writes these causes of downtime into the
+// target's report. It does so separately in each scenario, such as a state of the shared failure domains, and sums the
+// results. It skips a target that is never down.
 func Add(l *longrun.Solution) {
 	// A situation is a set of targets with the scenarios to average over, such as the states of shared failure
 	// domains.

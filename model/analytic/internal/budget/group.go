@@ -23,8 +23,9 @@ type stateCauses struct {
 	causes   [][]int         // by state: the numbers of its causes
 }
 
-// stateCausesOf returns the causes of each state of g, for a target with the dependencies needs. It reuses the previous
-// result for g if that target depended on the same members of g.
+// stateCausesOf returns the causes of downtime to blame in each state of g, a set of interacting components, for a
+// target with the dependencies needs. It reuses the previous result for g if that target depended on the same members
+// of g.
 func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCauses {
 	reliance := needs.RelianceOn(g.Coupled)
 	// A member counts as needed directly if its own condition is visible outside the group.

@@ -63,8 +63,9 @@ type Share struct {
 	Tally *Tally  // receives the result
 }
 
-// Divide divides each of shares among its causes in scenario s, and adds the amounts, times s.Weight, to the share's
-// tally. If the amounts do not add up, or the context ends first, the tally is marked Incomplete.
+// Divide divides the unavailability in each of shares among its causes, by their Shapley values in scenario s. It adds
+// the amounts, times s.Weight, to the share's tally. If the amounts do not add up, or the context ends first, the
+// tally is marked Incomplete.
 func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 	var open []Share // the shares that are not divided yet
 	for _, share := range shares {
@@ -106,8 +107,9 @@ type quadrature struct {
 	diagram []*bdd.Weights // the probabilities in the decision diagram at each point
 }
 
-// shapley returns the Shapley values of the target of each share in scenario s. points is the number of quadrature
-// points on each panel; see panelEnds.
+// shapley returns, for the target of each of shares, how much of its unavailability in scenario s is due to each
+// block, to lost calls and to overload. These are Shapley values. A block is a random variable of the model, such as
+// the condition of a component. points is the number of quadrature points on each panel; see panelEnds.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
 	targets := make([]*structure.Target, len(shares))
 	for i, share := range shares {
@@ -294,7 +296,8 @@ func (d *Divider) addCauses(tally *Tally, t *structure.Target, x shapleyValues, 
 	}
 }
 
-// hasSeveralFailures reports whether b is a part whose users tell several failed conditions apart.
+// hasSeveralFailures reports whether b represents a single component with more than one failed condition that the rest
+// of the system can tell apart, such as down and answering wrongly.
 func hasSeveralFailures(b *structure.Block) bool {
 	return b.Part != model.None && len(b.Pi) > 2
 }

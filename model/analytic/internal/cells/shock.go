@@ -10,9 +10,9 @@ import (
 // (submodel). A shock is an event that can fail several parts at once. An outcome is the set of parts that it fails.
 const manyOutcomes = 256
 
-// sharedShocks returns the indexes of the shocks that would make a single cell too large, and that several cells can
-// share instead. Such a shock satisfies canBeShared. It also strikes several standbys or electing quorums, or
-// satisfies hasManyOutcomes.
+// sharedShocks returns the indexes of the shocks that would make a single submodel (cell) too large, and that several
+// cells can share instead. Such a shock must leave the cells independent given the times of its strikes (canBeShared).
+// It must also strike several standbys or electing quorums, or have many outcomes (hasManyOutcomes).
 func sharedShocks(sys *model.System) []int {
 	var shared []int
 	for k := range sys.Shocks {

@@ -74,7 +74,8 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 	return c
 }
 
-// index returns the index of the surroundings in which the k-th domain around the cell is in state(k).
+// index encodes the states of the failure domains around the cell as one number, the index of its surroundings.
+// state(k) is the state of the k-th of those domains, and is the k-th digit of a mixed-radix number.
 func (c *Kind) index(state func(k int) int) int {
 	// The index is a mixed-radix number with one digit for each domain.
 	at := 0
@@ -84,19 +85,22 @@ func (c *Kind) index(state func(k int) int) int {
 	return at
 }
 
-// surroundingsIn returns the index of the cell's surroundings, given the states of all domains.
+// surroundingsIn returns the index of the cell's surroundings, given the states of all domains. The surroundings are
+// the joint state of the failure domains around the cell.
 func (c *Kind) surroundingsIn(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
 
-// IsOwn reports whether the cell itself, and not a domain or a shock, causes the transition between two states.
+// IsOwn reports whether the cell's own components cause the transition between the states from and to. That is so if
+// no failure domain around the cell changes its state, and no shock strikes.
 func (c *Cell) IsOwn(from, to int) bool {
 	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) < 0
 }
 
-// afterJump returns the cell's state distribution right after its surroundings change from index from to index to.
-// p is the distribution just before the change. Each state follows its transitions into the new surroundings, in
-// proportion to their rates. A state that has none moves to the likeliest state there.
+// afterJump returns the cell's state distribution right after its surroundings change from index from to index to. p
+// is the distribution just before the change. Each state follows its transitions into the new surroundings, in
+// proportion to their rates. A state that has none moves to the likeliest state there. The surroundings are the joint
+// state of the failure domains around the cell.
 func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	if from == to {
 		return slices.Clone(p)
@@ -152,7 +156,8 @@ func advance(next, p [][]float64, m []blas64.General) {
 // vector returns a BLAS vector that shares the storage of p.
 func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
 
-// meanMatrix returns the weighted mean of the transition matrices for times, in the surroundings with index at.
+// meanMatrix returns the weighted mean of the transition matrices for times, in the surroundings with index at. The
+// surroundings are the joint state of the failure domains around the cell.
 func (c *Kind) meanMatrix(at int, times, weights []float64) blas64.General {
 	mean := zeros(len(c.statesIn[at]))
 	for k, t := range times {
@@ -190,7 +195,8 @@ func squared(m blas64.General) blas64.General {
 	return p
 }
 
-// uniformize returns the transition matrix in the surroundings with index at, for a time of at most 1/c.maxRate.
+// uniformize returns the transition matrix in the surroundings with index at, for a time of at most 1/c.maxRate. The
+// surroundings are the joint state of the failure domains around the cell.
 func (c *Kind) uniformize(at int, time float64) blas64.General {
 	n := len(c.statesIn[at])
 	weight := math.Exp(-c.maxRate * time) // the Poisson probability of k steps
@@ -208,7 +214,8 @@ func (c *Kind) uniformize(at int, time float64) blas64.General {
 	return total
 }
 
-// uniformizedStep returns P*m, where P is the one-step matrix of the uniformized chain in the surroundings at.
+// uniformizedStep returns P*m, where P is the one-step matrix of the uniformized chain in the surroundings at. The
+// surroundings are the joint state of the failure domains around the cell.
 func (c *Kind) uniformizedStep(at int, m blas64.General) blas64.General {
 	next := zeros(m.Rows)
 	for i := range m.Rows {

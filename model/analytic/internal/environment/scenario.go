@@ -251,7 +251,8 @@ func (e *Environment) overAllStates(scenarios []Scenario) []Scenario {
 	return scenarios
 }
 
-// valuesIn returns the probabilities of the values of each kind of cell in s, whose Cells must be as in a history. The
+// valuesIn returns, for each kind of cell (submodel), the probability of each of its values in s. A value is a class
+// of states that look the same to the rest of the system. s.Cells must cover only the states that match s.Domains. The
 // result is valid until the next call.
 func (e *Environment) valuesIn(s Scenario) [][]float64 {
 	for i, c := range e.cells {

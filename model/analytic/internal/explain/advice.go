@@ -104,8 +104,9 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 	}
 }
 
-// countSteps returns the number of steps in which tryAll evaluates candidates. Each candidate is one step, and so is each
-// of its redundancy groups, up to maxCandidates groups.
+// countSteps returns the total number of steps for the progress report on evaluating fixes. Each candidate is one
+// step, and so is each of its redundancy groups, up to maxCandidates groups. A candidate is something that a fix may
+// change, such as a component, a failover or a maintenance.
 func countSteps(sys *model.System, candidates []*candidate) int {
 	steps := len(candidates)
 	for _, c := range candidates {
@@ -114,7 +115,8 @@ func countSteps(sys *model.System, candidates []*candidate) int {
 	return steps
 }
 
-// finishStep counts one more step as done, and reports the progress to Options.FixProgress if that is set.
+// finishStep counts one more step of the search for fixes as done. It reports the steps done and their total to
+// Options.FixProgress, if that is set.
 func (a *adviser) finishStep() {
 	a.doneSteps++
 	if a.opts.FixProgress != nil {
@@ -173,8 +175,9 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	return groups[:maxCandidates]
 }
 
-// tryPerfect evaluates the downtime that would be saved if c never failed. It does nothing if the user asked how to
-// meet a requirement (Options.Asked), because nobody can apply this change. It also skips a candidate inside a stack.
+// tryPerfect evaluates and records the downtime that would be saved if c, such as a component, never failed. It does
+// nothing if the user asked how to meet a requirement (Options.Asked), because nobody can apply this change. It also
+// skips a c inside a stack, which is a whole service that is a member of a standby.
 func (a *adviser) tryPerfect(c *candidate) {
 	// a.sys differs from a.Sys, the system of the BDD, while the candidates inside stacks are tried.
 	if a.opts.Asked != nil || a.sys != a.Sys {
@@ -250,8 +253,8 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 	return b.Lump(renewal.Process{Pi: process.Scaled(pi, 1/process.Sum(pi))}).Pi
 }
 
-// tryRetriesAndCapacity evaluates the fixes of proposer.retriesAndCapacity. It drops a fix that has the same change and
-// effect as an earlier fix.
+// tryRetriesAndCapacity evaluates and records two kinds of fixes: one more retry for calls that fail, and more
+// capacity for overloaded nodes. It drops a fix that has the same change and effect as an earlier fix.
 func (a *adviser) tryRetriesAndCapacity() {
 	for _, p := range a.retriesAndCapacity(a.Structure, a.target) {
 		before := len(a.improvements)
@@ -319,8 +322,8 @@ const (
 	rated                     // the effect is known well enough
 )
 
-// leaveOpen records a change whose effect is known only within wide bounds. It ignores model.Perfect and changes that
-// soften a dependency.
+// leaveOpen appends the fix i to a.open with its effect set to NaN, because only a simulation could tell that effect.
+// It ignores model.Perfect and changes that soften a dependency.
 func (a *adviser) leaveOpen(i model.Improvement) {
 	if i.Change != model.Perfect && !i.Change.Softens() { // a softening is not worth a simulation of its own
 		setEffect(&i, math.NaN(), math.NaN())

@@ -33,8 +33,9 @@ type candidate struct {
 	domains         map[int]bool       // the failure domains that count toward weight
 }
 
-// addDomains adds the weight of each failure domain around part to that of c, unless it has been added before. A
-// replica in another domain could save that downtime too.
+// addDomains adds weightOf(domain) to c.weight for each failure domain around part that c has not counted yet. The
+// weight ranks c among the things that a fix may change. Domains count because a replica in another domain could save
+// their downtime too.
 func (c *candidate) addDomains(sys *model.System, part int, weightOf func(domain int) float64) {
 	if c.domains == nil {
 		c.domains = map[int]bool{}
@@ -61,8 +62,9 @@ type candidateList struct {
 	all            []*candidate // in the order of declarations
 }
 
-// add adds the event e of block b, with its weight, to the candidate that is declared at pos or else has the given
-// name. It returns that candidate, which it creates if necessary.
+// add adds the event e, its block b and its weight to the candidate that is declared at pos or else has the given
+// name. It returns that candidate, which it creates if necessary. A candidate is something that a fix may change, such
+// as a component, a failover or a maintenance. Candidates are ranked by their total weight.
 func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos model.Pos, weight float64) *candidate {
 	key := declaration{cause: e.Cause, name: model.Unindexed(name), pos: pos}
 	// A known position identifies the declaration by itself.
@@ -85,8 +87,10 @@ func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos 
 	return c
 }
 
-// addPart is like add for the failure of a part. All replicas of a component form one candidate, even in different
-// groups.
+// addPart adds part, its failure event and weight to the candidate for the part's declaration, and returns that
+// candidate. A candidate is something that a fix may change, such as a component, a failover or a maintenance. All
+// replicas of a component form one candidate, even in different groups. b is the variable of the decision diagram that
+// the part belongs to.
 func (l *candidateList) addPart(b *structure.Block, part int, weight float64) *candidate {
 	p := &l.sys.Parts[part]
 	e := structure.PartEvent(l.sys, part)
@@ -103,7 +107,8 @@ func (l *candidateList) addPart(b *structure.Block, part int, weight float64) *c
 	return c
 }
 
-// sorted returns the candidates with the largest weight first, each with its parts in ascending order.
+// sorted returns the candidates with the largest weight first, each with its parts in ascending order. A candidate is
+// something that a fix may change, such as a component, a failover or a maintenance.
 func (l *candidateList) sorted() []*candidate {
 	for _, c := range l.all {
 		slices.Sort(c.parts)
@@ -143,7 +148,8 @@ func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 // causeShares holds the share of the downtime of each cause, by the name and the kind of the cause.
 type causeShares map[[2]string]float64
 
-// sharesOf indexes the shares of causes. The detection time of a component counts toward the component.
+// sharesOf returns the share of the downtime of each of causes, keyed by the name and the kind of the cause. The
+// detection time of a component counts toward the component.
 func sharesOf(causes []model.Cost) causeShares {
 	shares := causeShares{}
 	for _, cost := range causes {
@@ -407,7 +413,9 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	return partAllows(sys, c.parts[0], how)
 }
 
-// maintenanceAllows reports whether the change how applies to m.
+// maintenanceAllows reports whether the fix how applies to the scheduled maintenance m. HalfRepair and HalfOften
+// always do. Singly applies if m takes out several components at a time. Careful applies if m does not wait for other
+// components to be up, and has others to wait for. No other fix applies.
 func maintenanceAllows(m *model.Maintenance, how model.Change) bool {
 	switch how {
 	case model.Singly:
@@ -419,7 +427,9 @@ func maintenanceAllows(m *model.Maintenance, how model.Change) bool {
 	return how == model.HalfRepair || how == model.HalfOften
 }
 
-// failoverAllows reports whether the change how applies to the failovers of n, a standby or an electing quorum.
+// failoverAllows reports whether the fix how applies to the failovers of n, a standby or an electing quorum.
+// HalfRepair, which halves the failover time, always does. HalfFailed applies if some failovers fail. No other fix
+// applies.
 func failoverAllows(n *model.Node, how model.Change) bool {
 	if how == model.HalfFailed {
 		// Waiting holds the failover settings of a standby. It is nil for a quorum.
@@ -428,7 +438,9 @@ func failoverAllows(n *model.Node, how model.Change) bool {
 	return how == model.HalfRepair // this halves the failover time
 }
 
-// partAllows reports whether how, which is HalfRepair or HalfDetect, applies to a component or a failure domain.
+// partAllows reports whether the fix how, which is HalfRepair or HalfDetect, applies to a component or a failure
+// domain. The part must be repairable, and must be neither bought nor a domain without a repair crew. HalfDetect also
+// needs a failure mode, other than a hang, that has a detection time.
 func partAllows(sys *model.System, part int, how model.Change) bool {
 	p := &sys.Parts[part]
 	hasCrew := slices.ContainsFunc(sys.Crews, func(crew model.Crew) bool { return slices.Contains(crew.Parts, part) })

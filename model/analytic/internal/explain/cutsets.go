@@ -74,7 +74,8 @@ func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []
 	return process.Sum(probabilities)
 }
 
-// isCoherent reports whether no failure ever ends the top event.
+// isCoherent reports whether the structure is coherent, which means that no further failure ever ends the top event.
+// The top event is the condition whose cut sets e describes, such as that some requests fail.
 func (e *events) isCoherent() bool {
 	// A failure can help only through a `not`, or by turning a wrong answer into no answer.
 	mayAnswerWrongly := func(b *structure.Block) bool { return b.Group != nil || slices.Contains(b.Conditions, model.Wrong) }
@@ -82,8 +83,9 @@ func (e *events) isCoherent() bool {
 	return !doubtful || e.M.Coherent(e.topEvent, e.choices)
 }
 
-// countPrimeImplicants returns the number of prime implicants of the top event, or nil if there are too many. Each block
-// must have at most one event.
+// countPrimeImplicants returns the number of prime implicants of the top event, or nil if there are too many. The top
+// event is the condition whose cut sets e describes, such as that some requests fail. Each block (a variable such as a
+// component) must have at most one failure event.
 func (e *events) countPrimeImplicants() *big.Int {
 	sets := bdd.NewFamilies(bdd.Options{MaxNodes: maxPrimeNodes, Context: e.Ctx})
 	// The first value of a choice is always "no failure".

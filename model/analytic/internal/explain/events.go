@@ -75,7 +75,8 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 	return e
 }
 
-// pi returns the probability of each value of b.
+// pi returns the probability of each value of block b, averaged over any scenarios. A block is a random variable of
+// the model, such as the condition of a component. Value 0 means no failure.
 func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
 // identify returns the identifier of the event that b has one of values. It is empty if values covers every failure of

@@ -45,7 +45,7 @@ type Options struct {
 type Evaluator func(ctx context.Context, sys *model.System, target string, q result.Request,
 	limits structure.Limits) (model.Result, error)
 
-// allows reports whether Only lets the advice include fix.
+// allows reports whether fix may be suggested. It is true if the filter o.Only is nil or accepts fix.
 func (o *Options) allows(fix model.Improvement) bool { return o.Only == nil || o.Only(fix) }
 
 // A Text is the source text that a system was read from. It can be edited and loaded again, see analytic.Text.
@@ -192,7 +192,9 @@ func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalys
 	return f
 }
 
-// useEndOfMission gives the blocks in f.average their probabilities at the end of the mission.
+// useEndOfMission replaces the steady-state probabilities in f.average by those at the end of the mission, assuming
+// that nothing is repaired. It does so for each block of the target that changes over time. A block is a random
+// variable of the model, such as the condition of a component.
 func (f *failureAnalysis) useEndOfMission() {
 	for _, b := range f.blocks {
 		if b.IsStatic() {
@@ -208,8 +210,9 @@ func (f *failureAnalysis) useEndOfMission() {
 	}
 }
 
-// useScenarios replaces f.scenarios by those of a situation. It also adds to f.blocks the shared failure domains around
-// the target's submodels.
+// useScenarios sets f.scenarios to the scenarios of situation, each with its BDD weights. A scenario is a condition
+// under which the target's submodels are independent, such as a recent history of their shared failure domains. It
+// also adds the shared failure domains around those submodels to f.blocks.
 func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 	f.scenarios = nil
 	for i, weights := range f.WeightsOf(situation) {
@@ -226,10 +229,12 @@ func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 	}
 }
 
-// hasScenarios reports whether the blocks are independent only within each of f.scenarios, and not on average.
+// hasScenarios reports whether the target's probabilities must be averaged over f.scenarios, such as the states of
+// shared failure domains. Its components are then independent only within each scenario, and not on average.
 func (f *failureAnalysis) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
 
-// probability returns the mean probability of a function over the scenarios.
+// probability returns the probability that the Boolean function "of" is true. It is the weighted mean over
+// f.scenarios, such as the states of shared failure domains.
 func (f *failureAnalysis) probability(of bdd.Ref) float64 {
 	mean := 0.0
 	for _, s := range f.scenarios {
@@ -284,7 +289,8 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	return x
 }
 
-// causesAtEndOfMission divides the probability of being down among its causes. They have shares, but no yearly downtime.
+// causesAtEndOfMission divides the probability that the target is down at the end of the mission among its causes, and
+// returns them. They have shares, but no yearly downtime.
 func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
 	tally := budget.NewTally(f.Sys, f.target.Target)
 	budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: f.target, Down: f.downProbability, Tally: tally}}, &f.average)
@@ -293,7 +299,8 @@ func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
 	return r.Budget
 }
 
-// eventsThatOverload returns the events of static that make node drop requests on their own.
+// eventsThatOverload returns the failure events that each suffice to overload node, so that it drops requests. static
+// is the model in which they are searched.
 func (f *failureAnalysis) eventsThatOverload(static *staticModel, node int) []model.Event {
 	sheds := static.Shedding[node]
 	var events []model.Event

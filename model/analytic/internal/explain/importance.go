@@ -17,8 +17,9 @@ import (
 // components, or a set of interacting components. Its value 0 means no failure. A section holds the members of a
 // population that are in the same failure domain.
 
-// conditionOnBlocks calculates the probability that the target is down given each value of each block. It sets
-// downGivenValue and riseOverFirstValue.
+// conditionOnBlocks sets f.downGivenValue to the probability that the target is down given each value of each block.
+// It sets f.riseOverFirstValue to the same probabilities minus the one for value 0, which means no failure. A block is
+// a random variable of the model, such as the condition of a component.
 func (f *failureAnalysis) conditionOnBlocks() {
 	// Right is "a request succeeds". The results are indexed by b.First, the first variable of each block b.
 	down := f.target.Right.Not()
@@ -98,8 +99,9 @@ func (f *failureAnalysis) importance() []model.Importance {
 	return slices.Concat(all...)
 }
 
-// importanceOfMembers returns the result of importanceOf for each member of b, a population of identical components.
-// Members of the same section have equal measures. total is as in importanceOf.
+// importanceOfMembers returns the importance measures of each member of b, a population of identical components. See
+// importanceOf. Members have equal measures if they share a failure domain and the same other components take them
+// down. total is the target's number of outages per second, or 0 if that is unknown.
 func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (all [][]model.Importance) {
 	p := b.Population
 	member := f.average.Pi(b.Member())
@@ -252,7 +254,8 @@ type cause struct {
 // anyCause identifies the failure of a block in any way.
 var anyCause = cause{part: model.None, mode: model.None, event: model.None}
 
-// partCause identifies a failure mode of a part. Either index may be model.None.
+// partCause returns the cause that identifies the given failure mode of the given part. Either index may be
+// model.None.
 func partCause(part, mode int) cause { return cause{part: part, mode: mode, event: model.None} }
 
 // subevents returns the ways in which b can have failed, with their steady-state probabilities. For interacting

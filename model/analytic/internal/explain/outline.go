@@ -62,7 +62,9 @@ type outliner struct {
 	added       map[int]*addedPart // the components that independent has and whole lacks
 }
 
-// inOneDiagram returns the outlines of targets from one decision diagram of the independent system.
+// inOneDiagram returns the outline of each of targets: the part of its explanation that follows from the structure
+// alone, such as its cut sets. It builds one decision diagram for all targets from o.independent, a version of the
+// system whose components fail independently.
 func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, error) {
 	roots := slices.Clone(targets)
 	// The independent system ignores the length of outages and the time of the week.
