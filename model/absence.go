@@ -192,8 +192,9 @@ func (r Reason) Because(subjects ...string) string {
 	return strings.ReplaceAll(reasons[r].because, "%s", named)
 }
 
-// Absence returns the record that measures are absent for the reason r. It sets Why to r.Because(subjects...), and
-// takes Infinite, Open and Limit from the kind of r in the table reasons.
+// Absence returns the record that the given measures have no value for the reason r. Its Why is r.Because(subjects...).
+// The kind of r in the table reasons decides three flags: whether the measures are +Inf (Infinite), whether a
+// simulation may estimate them (Open), and whether the calculation ended without any result (Limit).
 func (r Reason) Absence(measures []Measure, subjects ...string) Absence {
 	kind := reasons[r].kind
 	return Absence{

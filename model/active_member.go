@@ -48,7 +48,8 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	return nil
 }
 
-// wouldFailBack reports whether slot p, which is running in s, would at once begin to switch to a preferred member.
+// wouldFailBack reports whether a standby would at once begin to switch slot p back to a preferred member, in state s.
+// A slot is the role of one active member. Slot p must be in normal operation. s is not changed.
 func (c *Coupled) wouldFailBack(s Joint, p int) bool {
 	next := slices.Clone(s)
 	c.failBack(next, p)

@@ -28,7 +28,8 @@ func (c Condition) Answers() bool { return c != Lost && c != Down }
 // Hidden reports whether c is a failure that has not been detected.
 func (c Condition) Hidden() bool { return c == Lost || c == Wrong }
 
-// Outcome returns the outcome of a request to a part in this condition.
+// Outcome returns the outcome of a request to a part in condition c. That is OK if c is Up or Stale, WrongAnswer if it
+// is Wrong, and otherwise NoAnswer.
 func (c Condition) Outcome() Outcome {
 	switch c {
 	case Up, Stale:
@@ -53,7 +54,8 @@ type State struct {
 	Clocks    []Clock
 }
 
-// Laws returns the distributions of the state's clocks.
+// Laws returns the probability distribution of each of s.Clocks, in order. A clock times one transition out of the
+// state, such as a failure or a repair.
 func (s *State) Laws() []dist.Law {
 	all := make([]dist.Law, len(s.Clocks))
 	for i, c := range s.Clocks {
@@ -144,7 +146,8 @@ func (a *Automaton) awaitsReadmission(state int) bool {
 	return now.Condition == Down && before.Condition == Down && before.Mode == now.Mode
 }
 
-// StaticAutomaton returns the automaton of a static part: an up state and a down state, without clocks.
+// StaticAutomaton returns the state machine of a part that has only a probability of being up. It has an up state and a
+// down state, and no transitions.
 func StaticAutomaton() Automaton {
 	return Automaton{States: []State{{Condition: Up, Mode: None}, {Condition: Down, Mode: None}}}
 }
@@ -256,7 +259,8 @@ var hangInfo = KindInfo{
 	About:   "Looks healthy, but does not respond until it recovers by itself",
 }
 
-// Info returns the description of k. The loader, the writer and the engines all get it from here.
+// Info returns the properties of the kind of failure k, such as its name and the condition that it first puts a part
+// in. The loader, the writer and the engines all get them from here.
 func (k ModeKind) Info() *KindInfo {
 	if k == FailHang {
 		return &hangInfo

@@ -236,7 +236,8 @@ func (s *Shift) maxElapsed(length float64) float64 {
 // repair time.
 type repairsInRow map[int]float64
 
-// at returns the entry for a part. It is 1 for a part that never waits for a crew.
+// at returns how long a failure of the part lasts if its repair crew is busy, as a multiple of the part's own mean
+// repair time. It is at least 1, and is 1 for a part that never waits for a crew.
 func (r repairsInRow) at(part int) float64 { return max(1, r[part]) }
 
 // crewQueues estimates, for each part with a shared crew, how long a failure lasts if the crew is busy. A part waits

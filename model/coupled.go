@@ -72,7 +72,8 @@ type Membership struct {
 	Member int // its position among the members of that group
 }
 
-// Local converts an index of System.Parts to a local index. It returns None if the part is not in the set.
+// Local returns the local index of a part, which is its position in c.Parts. part is an index of System.Parts. The
+// result is None if c.Parts does not have the part.
 func (c *Coupled) Local(part int) int {
 	if i, ok := c.local[part]; ok {
 		return i

@@ -4,8 +4,9 @@ package model
 // Structure.Components. A "coin" is a random choice that a node makes once per request, such as a cache hit or miss.
 // A coin is open until the evaluation fixes it at one of its values.
 
-// cycle returns the outcome distribution of a node in a dependency cycle. It first conditions on every coin that can
-// affect the cycle, so that each node has a single outcome. Then it finds the greatest fixed point.
+// cycle returns the outcome distribution of a node in the dependency cycle e.st.Components[component]. It averages over
+// the values of every coin (a per-request random variable) that can affect the cycle. With all coins fixed, each node
+// has a single outcome, which is the greatest fixed point of the cycle.
 func (e *Evaluation) cycle(component, node int) value {
 	if coin, open := e.openCoin(component); open {
 		return e.conditionOn(node, coin) // calls cycle again for each value of the coin
@@ -16,8 +17,9 @@ func (e *Evaluation) cycle(component, node int) value {
 	return e.values[node]
 }
 
-// openCoin returns a node whose coin is still random and can affect the given dependency cycle, and whether there is
-// such a node. The node is in the cycle or among its dependencies.
+// openCoin returns a node whose coin (its per-request random variable) is not fixed in e and can affect the dependency
+// cycle e.st.Components[component]. It also reports whether there is such a node. The node is in the cycle or among its
+// dependencies.
 func (e *Evaluation) openCoin(component int) (int, bool) {
 	for _, node := range e.st.Components[component] {
 		n := &e.st.System.Nodes[node]

@@ -8,8 +8,9 @@ import "slices"
 // a set of coupled parts (a Joint) has a "loss word" for each part. The word has one bit for the part itself and one
 // for each failure domain around it. A bit is set while a failure of that part or domain has destroyed the copy.
 
-// Gone returns the loss word of part i in s. i is a local index, that is, a position in c.Parts. The word is 0 unless a
-// failure has destroyed the part's copy of the data by chance.
+// Gone returns a bit set of the failures that have destroyed part i's copy of the data by chance, in state s. There is
+// a bit for the part itself and for each failure domain around it. The result is 0 if no such failure has destroyed the
+// copy. i is a local index, that is, a position in c.Parts.
 func (c *Coupled) Gone(s Joint, i int) uint16 {
 	if !c.Risky {
 		return 0

@@ -13,8 +13,9 @@ type Duty struct {
 	turn  uint16 // the position of the slot in the queue for spares, if it waits for one
 }
 
-// Compare orders two duties, and ignores their Slot. It returns -1, 0 or +1, like cmp.Compare. A member with a role
-// comes before a spare.
+// Compare orders two duties, each of which says what one member of a standby is doing. It compares by Role, descending,
+// so a member with a role comes before a spare. Ties go by the failover phase, and then by the position in the queue
+// for spares. It ignores Slot, and returns -1, 0 or +1, like cmp.Compare.
 func (d Duty) Compare(other Duty) int {
 	switch {
 	case d.Role != other.Role:
@@ -25,8 +26,9 @@ func (d Duty) Compare(other Duty) int {
 	return cmp.Compare(d.turn, other.turn)
 }
 
-// Duties returns the duty of each member of standby g in s, in the order of the members. It reuses the storage of dst.
-// It takes one pass over the slots, whereas Role takes a pass for each member.
+// Duties returns what each member of standby g is doing in state s, in the order of the members. A member is active,
+// is being promoted, was active before, or is a spare. g is an index of c.Groups. Duties reuses the storage of dst, and
+// is faster than calling Role for each member.
 func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
 	duties := dst[:0]
 	for range c.members[g] {

@@ -44,8 +44,9 @@ func (c *Coupled) appendVoters(members []int, s Joint, p int) (_ []int, wrong in
 	return members, wrong
 }
 
-// reactQuorum updates slot p of an electing quorum in s after its members have changed. The quorum stops if it has too
-// few voters. It starts an election if it has regained enough voters or has lost its leader.
+// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. p is
+// the quorum's slot, which is the place in s that records its leader. The quorum stops if it has too few voters. It
+// starts an election if it has regained enough voters or has lost its leader.
 func (c *Coupled) reactQuorum(s Joint, p int) {
 	w := c.slotState(s, p)
 	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
@@ -61,8 +62,9 @@ func (c *Coupled) reactQuorum(s Joint, p int) {
 	}
 }
 
-// fireElection ends the election in slot p. It calls visit once for each voter, with the probability that the voter
-// wins and the state in which it leads.
+// fireElection ends the leader election of a quorum in state s. p is the quorum's slot, which is the place in s that
+// records its leader. Every voter is equally likely to win. fireElection calls visit once for each voter, with that
+// probability and a copy of s in which the voter leads.
 func (c *Coupled) fireElection(s Joint, p int, visit func(p float64, next Joint)) {
 	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
 	for _, m := range voters {

@@ -113,8 +113,8 @@ func (e *Evaluation) allDelivered() *Evaluation {
 	return e.lossless
 }
 
-// withCoin returns a new evaluation of the same state in which one more coin is fixed. coin is the node that owns it,
-// and drawn is its value.
+// withCoin returns a new evaluation of the same state in which one more coin is fixed. A coin is a per-request random
+// variable, such as whether the request is a cache hit. coin is the node that owns it, and drawn is its value.
 func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 	g := &Evaluation{
 		st:         e.st,

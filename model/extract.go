@@ -67,13 +67,14 @@ type extraction struct {
 // A renumbering maps the old index of each extracted part or node to its new index.
 type renumbering map[int]int
 
-// omits reports whether the given old index is not extracted.
+// omits reports whether the part or node with the index old in the full system is left out of the extracted subsystem.
 func (r renumbering) omits(old int) bool {
 	_, found := r[old]
 	return !found
 }
 
-// orNone returns the new index for an old one, or None if it is not extracted.
+// orNone returns the index in the extracted subsystem of the part or node that has the index old in the full system. It
+// returns None if the subsystem leaves it out.
 func (r renumbering) orNone(old int) int {
 	if index, found := r[old]; found {
 		return index
@@ -81,7 +82,8 @@ func (r renumbering) orNone(old int) int {
 	return None
 }
 
-// list returns the new indexes for a list of old ones. It drops those that are not extracted.
+// list converts indexes of parts or nodes in the full system to their indexes in the extracted subsystem. It drops
+// those that the subsystem leaves out.
 func (r renumbering) list(old []int) []int {
 	var indexes []int
 	for _, i := range old {
@@ -92,7 +94,8 @@ func (r renumbering) list(old []int) []int {
 	return indexes
 }
 
-// renumberParts updates the indexes within the given extracted parts, in place.
+// renumberParts makes the given parts refer to other parts and nodes by their indexes in the extracted subsystem,
+// instead of those in the full system. It changes the elements of parts in place.
 func (x *extraction) renumberParts(parts []Part) {
 	for i := range parts {
 		p := &parts[i]
@@ -108,7 +111,8 @@ func (x *extraction) renumberParts(parts []Part) {
 	}
 }
 
-// renumberNodes updates the indexes within the extracted nodes, and copies the Deploys of the services among them.
+// renumberNodes makes the nodes of the extracted subsystem, x.to, refer to parts and nodes by their indexes in x.to,
+// instead of those in the full system. It also copies the Deploys of their services to x.to.
 func (x *extraction) renumberNodes() {
 	for i := range x.to.Nodes {
 		n := &x.to.Nodes[i]
@@ -143,7 +147,8 @@ func (x *extraction) renumberNodes() {
 	}
 }
 
-// renumberedWaiting returns the failover settings w with new indexes. It returns w itself if w holds no indexes.
+// renumberedWaiting returns a copy of a standby's failover settings w for the extracted subsystem, with the indexes of
+// parts and nodes that apply there. It returns w itself if w holds no indexes.
 func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
 	if w.Needs == nil && w.Reduced == nil {
 		return w

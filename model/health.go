@@ -77,8 +77,9 @@ func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 	return h.respond(f, noticed, h.readmission().Sample(r))
 }
 
-// respond is Respond for given values of the random delays. noticed is the time from the failure until the group would
-// remove the member, and readmission is the time from its recovery until a health check takes it back.
+// respond returns the seconds in which a member with the fault f still receives requests (lost), and the seconds in
+// which it is then removed from its group (down). noticed is the time from the failure until the group would remove the
+// member, and readmission is the time from its recovery until a health check takes it back.
 func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, down float64) {
 	// harmful is the time for which requests fail. For a hang it is less than the duration, because the last requests
 	// can wait until the member recovers.

@@ -17,7 +17,9 @@ type HealthCache struct {
 // mostCachedCourses limits the entries of a HealthCache, which then take a few megabytes. A full cache is emptied.
 const mostCachedCourses = 1024
 
-// courses returns h.courses(m, triggered), from the cache if possible. The caller must not change the result.
+// courses returns how the faults of mode m can go under the health settings h: the shares that are detected and that
+// end first, each with its undetected and removed times. triggered says whether a shock triggers m. The result is that
+// of h.courses, from the cache if possible. The caller must not change it.
 func (c *HealthCache) courses(h *Health, m Mode, triggered bool) []faultCourse {
 	key := fmt.Sprintf("%#v %d %#v %#v %t", *h, m.Kind, m.Detect, m.Repair, triggered)
 	c.mutex.Lock()

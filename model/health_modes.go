@@ -31,12 +31,12 @@ type ModeError struct {
 	Reason error // ErrRateVaries, ErrInspected or ErrSharedHang
 }
 
-// Error returns a description of the problem.
+// Error returns a message that a group's settings cannot be applied to a failure mode, followed by e.Reason.
 func (e *ModeError) Error() string {
 	return "the group's settings cannot be applied to a failure mode: " + e.Reason.Error()
 }
 
-// Unwrap returns the reason.
+// Unwrap returns e.Reason, which is ErrRateVaries, ErrInspected or ErrSharedHang.
 func (e *ModeError) Unwrap() error { return e.Reason }
 
 // negligibleShare is the share of the faults of a mode below which they get no mode of their own.
@@ -81,7 +81,8 @@ func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 	return nil
 }
 
-// faultOf returns the kind of fault that mode m causes. Its times are not filled in.
+// faultOf returns a MemberFault that says whether a failure in mode m is a hang, a silent failure or, for any other
+// kind, a crash. Its times are not filled in.
 func faultOf(m Mode) MemberFault {
 	return MemberFault{Hang: m.Kind == FailHang, Silent: m.Kind == FailSilent}
 }
@@ -138,8 +139,10 @@ type faultCourse struct {
 	lost, down dist.Law // the times in the two states
 }
 
-// courses returns the ways in which the faults of mode m can affect requests. They depend only on the kind of m and on
-// its detection and repair times. triggered says whether a shock triggers m.
+// courses returns how the faults of mode m can go under the health settings h. A fault is either detected or ends
+// before that. Each result has the share of the faults that go that way, and the times for which the member is
+// undetected and removed. The results depend only on the kind of m and on its detection and repair times. triggered
+// says whether a shock triggers m.
 func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 	duration := m.Repair
 	if m.Kind == FailHang {
@@ -222,9 +225,10 @@ func ownDetections(m Mode, detection dist.Law) []quadratureNode {
 	return newQuadrature(m.Detect).nodes(newQuadrature(detection).edges...)
 }
 
-// integrate calls visit with the result of respond for a set of weighted faults of mode m. The weights add up to 1, and
-// weighted sums of the results approximate their expected values. duration is the distribution of a fault's length. For
-// a silent failure, it excludes the time until the failure's own detection.
+// integrate calls visit for a set of weighted faults of mode m. For each fault, lost is the seconds in which the failed
+// member still receives requests, and down is the seconds in which it is removed from its group. The weights add up to
+// 1, and weighted sums of these times approximate their expected values. duration is the distribution of a fault's
+// length. For a silent failure, it excludes the time until the failure's own detection.
 func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, down float64)) {
 	f := faultOf(m)
 	detection := h.detection(f)

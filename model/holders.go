@@ -6,8 +6,8 @@ import "slices"
 // active member, and the "holder" of a slot is the member that fills it. g is an index of Coupled.Groups, and a member
 // is a position among the children of the standby.
 
-// AppendHolders appends the active member of each slot of standby g to dst. It appends nothing while the standby is
-// Busy, that is, in any phase but normal operation.
+// AppendHolders appends to dst the members of standby g that are active in state s, as positions in its member list. It
+// appends nothing while the standby is Busy, that is, in any phase but normal operation.
 func (c *Coupled) AppendHolders(dst []int, s Joint, g int) []int {
 	if c.Busy(s, g) {
 		return dst

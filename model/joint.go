@@ -237,7 +237,9 @@ func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 // isSpare reports whether part i (a local index) belongs to a group, but is not an active member in s.
 func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0 && !c.isActive(s, i) }
 
-// slotClockNumber returns the number of the clock that ends the phases of slot p.
+// slotClockNumber returns the number of the clock (event timer) that ends each phase of slot p, such as a failover or
+// an election. A slot is the role of a quorum's leader, or of one active member of a standby. These numbers follow
+// those of the parts' clocks.
 func (c *Coupled) slotClockNumber(p int) int { return len(c.Parts)*clocksPerPart + p }
 
 // Owner returns the part, group or shock that a clock belongs to, as an index of c.Parts, c.Groups or c.Shocks. The
@@ -255,7 +257,8 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	return clock / clocksPerPart, None, None
 }
 
-// strikeClockNumber returns the number of the clock that triggers c.strikes[k].
+// strikeClockNumber returns the number of the clock (event timer) that triggers c.strikes[k], which is one stream of
+// events of a shock. These numbers follow those of the clocks of the parts and groups.
 func (c *Coupled) strikeClockNumber(k int) int { return c.slotClockNumber(len(c.slots) + k) }
 
 // Cause returns the owner of a clock that is running in s. Results that do not apply are None.
@@ -485,19 +488,21 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 	}
 }
 
-// hasActive reports whether w[memberWord] refers to a member, where w is the state of slot p. It does not in a quorum
-// without a leader.
+// hasActive reports whether w[memberWord] refers to a member. w is the state of slot p, which is the role of a quorum's
+// leader or of one active member of a standby. The result is always true for a standby, and true for a quorum while it
+// has a leader.
 func (c *Coupled) hasActive(w Joint, p int) bool {
 	return c.slotNode(p).Kind == Standby || w[phaseWord] == led // led is the phase of a quorum with a leader
 }
 
-// hasCandidate reports whether slot p, with the state w, belongs to a standby and is promoting a member.
+// hasCandidate reports whether slot p belongs to a standby and is promoting a member. A slot is the role of one active
+// member or of a quorum's leader, and w is its state.
 func (c *Coupled) hasCandidate(w Joint, p int) bool {
 	return c.slotNode(p).Kind == Standby && holdsCandidate(w)
 }
 
-// hasFormer reports whether slot p, with the state w, belongs to a standby and is vacant, so that w[formerWord] is in
-// use.
+// hasFormer reports whether slot p belongs to a standby and is vacant, so that w[formerWord] can hold the member that
+// was active before. A slot is the role of one active member or of a quorum's leader, and w is its state.
 func (c *Coupled) hasFormer(w Joint, p int) bool {
 	return c.slotNode(p).Kind == Standby && !holdsMember(w)
 }

@@ -74,7 +74,8 @@ func (n *Node) Load(of func(cache int) Shares) float64 {
 	return total
 }
 
-// arriving returns the requests per second that pass all fronts of l. of is as in Node.Load.
+// arriving returns the requests per second of l.Demand that are left after all l.Fronts. A front is a cache or the
+// primary side of a fallback, which answers some requests first. of returns the outcome distribution of a front's node.
 func (l *Load) arriving(of func(cache int) Shares) float64 {
 	demand := l.Demand
 	for _, f := range l.Fronts {

@@ -39,7 +39,7 @@ type Inspection struct {
 	First float64 // the time of the first inspection in seconds
 }
 
-// schedule returns the times of m's rounds as an Inspection.
+// schedule returns the period of the maintenance m and the time of its first round, as an Inspection.
 func (m *Maintenance) schedule() Inspection {
 	return Inspection{Every: m.Every, First: m.First}
 }
@@ -59,8 +59,8 @@ type Due struct {
 // MostDues is the largest number of Dues in a Calendar.
 const MostDues = 1 << 15
 
-// NewCalendar returns the calendar of some maintenances. ok is false unless they have a common period of whole
-// milliseconds with at most MostDues dues.
+// NewCalendar lists the times at which the given maintenances are due, over their common period. ok is false unless
+// each of their periods is a whole number of milliseconds, and the list has at most MostDues times.
 func NewCalendar(all []Maintenance) (c Calendar, ok bool) {
 	const unit = 1e-3 // seconds
 	units := func(time float64) int64 { return int64(math.Round(time / unit)) }
@@ -154,8 +154,9 @@ func (c *Coupled) Calendar() Calendar { return c.plannedWork.Calendar }
 // maintenance returns the maintenance at position k of c.Maintenances.
 func (c *Coupled) maintenance(k int) *Maintenance { return &c.System.Maintenances[c.Maintenances[k]] }
 
-// NextDue returns the clock of the calendar in s, which runs for the fixed time from the last due to the next one. ok
-// is false if nothing is ever due. Running does not list this clock, because it belongs to no part.
+// NextDue returns the clock (event timer) that runs in state s until scheduled maintenance is next due. Its duration is
+// the fixed time from the last due time to the next one. ok is false if nothing is ever due. Running does not list this
+// clock, because it belongs to no part.
 func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	dues := c.plannedWork.Dues
 	if len(dues) == 0 {
@@ -173,10 +174,12 @@ func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	return Running{Clock: c.calendarClockNumber(), Law: dist.Fixed{Time: next - since}, Speed: 1}, true
 }
 
-// calendarClockNumber returns the number of the clock that NextDue describes.
+// calendarClockNumber returns the number of the clock (event timer) that fires when scheduled maintenance is next due.
+// It follows the numbers of all other clocks.
 func (c *Coupled) calendarClockNumber() int { return c.strikeClockNumber(len(c.strikes)) }
 
-// fireCalendar advances s to the next due of the calendar, and begins or queues the rounds that are due then.
+// fireCalendar advances the state s to the next time at which scheduled maintenance is due. It begins or queues the
+// rounds of maintenance that are due then.
 func (c *Coupled) fireCalendar(s Joint) {
 	word := &s[c.plannedWork.firstWord+duesWord]
 	n := int(*word) % len(c.plannedWork.Dues)

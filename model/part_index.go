@@ -21,7 +21,8 @@ type influence struct {
 	kind PartKind
 }
 
-// indexStates fills c.parts.states and c.parts.seenStates.
+// indexStates stores the automaton states of each part of c, for fast lookup by position in c.Parts. c.parts.states
+// gets them from c.behaviour, and c.parts.seenStates from c.System.Parts. The two differ only in a System.DataView.
 func (c *Coupled) indexStates() {
 	c.parts.states = make([][]State, len(c.Parts))
 	c.parts.seenStates = make([][]State, len(c.Parts))
@@ -31,7 +32,8 @@ func (c *Coupled) indexStates() {
 	}
 }
 
-// indexInfluences fills c.parts.influences and c.parts.around. It needs c.Ties.
+// indexInfluences records, for each part of c, the other parts of c that can take it down. c.parts.influences gets its
+// own failure domain and causes. c.parts.around gets these and also the indirect ones. c.Ties must be filled in.
 func (c *Coupled) indexInfluences() {
 	c.parts.influences = make([][]influence, len(c.Parts))
 	for i, p := range c.Parts {
@@ -52,7 +54,8 @@ func (c *Coupled) indexInfluences() {
 	}
 }
 
-// appendAround appends to list the direct and indirect influences of part i that it does not contain yet.
+// appendAround appends to list the parts that can take part i down: its failure domain and causes, then theirs, and so
+// on. It skips those that list already has. Parts are given by their positions in c.Parts.
 func (c *Coupled) appendAround(list []int, i int) []int {
 	for _, other := range c.parts.influences[i] {
 		if !slices.Contains(list, other.part) {
@@ -73,7 +76,8 @@ func (c *Coupled) isUndisturbed(s Joint, i int) bool {
 	return !c.HasStartNeeds()
 }
 
-// indexOwnFailures fills c.parts.ownFailures. Call it after indexGroups and indexStartups.
+// indexOwnFailures records in c.parts.ownFailures, for each part, whether its failure clocks are independent of other
+// parts and groups while it is up. Call it after indexGroups and indexStartups.
 func (c *Coupled) indexOwnFailures() {
 	c.parts.ownFailures = make([]bool, len(c.Parts))
 	for i := range c.Parts {

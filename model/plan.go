@@ -23,7 +23,8 @@ type Plan struct {
 	Partial bool // the search was interrupted, and Steps are those found until then
 }
 
-// Method returns the less certain of the methods of Before and After. If neither is exact, Simulated takes precedence.
+// Method returns how the plan's unavailabilities, p.Before and p.After, were calculated. If their methods differ, it
+// returns the less certain one. Exact is the most certain, and Simulated the least.
 func (p *Plan) Method() Method {
 	if p.Before.Method == Exact || p.After.Method == Simulated {
 		return p.After.Method
@@ -63,7 +64,7 @@ func (p *Plan) Edits() []Edit {
 // however short they are.
 func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }
 
-// Most returns the upper bound of v if it has one, and otherwise its value. Plans are based on it.
+// Most returns the upper bound of v if it has one, and otherwise its value. A Plan is based on this pessimistic number.
 func (v Value) Most() float64 {
 	if v.Bounded {
 		return v.High

@@ -23,7 +23,8 @@ type View struct {
 	Priority Priority
 }
 
-// Original returns the node that the given node is a View of, or the node itself if it is not a view.
+// Original returns the node that the given node was copied from, if it is a View: a copy that represents the requests
+// of one priority. It follows copies of copies. Any other node is returned unchanged.
 func (s *System) Original(node int) int {
 	for s.Nodes[node].View != nil && s.Nodes[node].View.Of != None {
 		node = s.Nodes[node].View.Of
@@ -36,7 +37,9 @@ func (n *Node) ServesFirst(l Load) bool {
 	return n.View != nil && n.View.Priority != AnyPriority && l.Priority > n.View.Priority
 }
 
-// LoadAhead is like Load, but returns the requests per second that n serves before the requests that it represents.
+// LoadAhead returns the requests per second that reach n with a higher priority than the requests that n represents.
+// They use its capacity first. Requests that a cache or the primary side of a fallback answers do not count. of returns
+// the outcome distribution of such a node.
 func (n *Node) LoadAhead(of func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {
@@ -47,8 +50,9 @@ func (n *Node) LoadAhead(of func(cache int) Shares) float64 {
 	return total
 }
 
-// ShedAfter is like Shed, for requests that get only the capacity that is left after the load ahead has been served.
-// All arguments are in requests per second.
+// ShedAfter returns the outcome distribution s after the requests beyond the capacity are rejected. load is the rate of
+// the requests that s describes. ahead is the rate of the requests with a higher priority, which use the capacity
+// first. All arguments are in requests per second. See Shed.
 func (s Shares) ShedAfter(capacity, ahead, load float64) Shares {
 	if ahead == 0 {
 		return s.Shed(capacity, load)

@@ -39,7 +39,8 @@ var (
 	}
 )
 
-// newQuadrature returns the quadrature of a distribution.
+// newQuadrature prepares to approximate expected values over law by weighted sums. It divides a continuous distribution
+// into intervals (panels) at its quantiles and kinks. For a discrete distribution, it lists the values.
 func newQuadrature(law dist.Law) quadrature {
 	q := quadrature{law: law}
 	switch {
@@ -80,7 +81,8 @@ func withoutWidePanels(edges []float64) []float64 {
 	return all
 }
 
-// nodes returns the nodes for a function that is smooth except at the given cuts. Their weights add up to 1.
+// nodes returns the points and weights with which a weighted sum approximates the expected value of a function over
+// q.law. The function must be smooth except at the given cuts. The weights add up to 1.
 func (q quadrature) nodes(cuts ...float64) []quadratureNode {
 	var nodes []quadratureNode
 	if q.discrete {
@@ -102,12 +104,14 @@ func (q quadrature) nodes(cuts ...float64) []quadratureNode {
 	return nodes
 }
 
-// surrounds reports whether a value lies strictly between the first and the last edge.
+// surrounds reports whether value lies strictly inside the range that the quadrature covers, which runs from the first
+// to the last of q.edges.
 func (q quadrature) surrounds(value float64) bool {
 	return value > q.edges[0] && value < q.edges[len(q.edges)-1]
 }
 
-// appendPanel appends the nodes for the values between low and high.
+// appendPanel appends to nodes the points and weights of the 5-point Gauss-Legendre rule for q.law between low and
+// high. The weights add up to the probability of that interval. It appends nothing if that probability is 0.
 func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []quadratureNode {
 	// Subtract the smaller pair of probabilities, which keeps the digits in both tails.
 	chance := q.law.Survival(low) - q.law.Survival(high)
@@ -164,7 +168,8 @@ func (q quadrature) periodicNodes(start, period float64, steps int) []quadrature
 	return nodes
 }
 
-// twoNodes returns at most two nodes that have the mean and variance of a symmetric distribution.
+// twoNodes returns weighted points that have the mean and variance of law, which should be symmetric. These are the
+// mean minus and plus one standard deviation, each with the weight 0.5, or only the mean if the variance is 0.
 func twoNodes(law dist.Law) []quadratureNode {
 	deviation := math.Sqrt(law.Variance())
 	if deviation == 0 {

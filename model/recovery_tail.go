@@ -6,7 +6,8 @@ package model
 // RecoveryCause is the Cause of the downtime in a recovery tail.
 const RecoveryCause = "recovery"
 
-// HasTail reports whether n prolongs the failures of its child. See Node.Recovers.
+// HasTail reports whether n has a recovery tail: it keeps failing requests for a while after its child has recovered.
+// That is so for a Tolerant node with a positive Recovers.
 func (n *Node) HasTail() bool { return n.Kind == Tolerant && n.Recovers > 0 }
 
 // RecoveryEvent returns the event that the recovery tail at node is under way. It is named after the dependency and has
@@ -34,7 +35,9 @@ func PassesTail(held, now float64) Prob {
 	return Prob{P: (1 - held) / (1 - now), Q: (held - now) / (1 - now)}
 }
 
-// passesTail is PassesTail for the recovery tail at node in the state of e. Calls that are lost at random do not count.
+// passesTail returns the probability that a request to node succeeds in the state of e, given that its dependency
+// answers it. The node has a recovery tail: it keeps failing the largest share of requests that the dependency has
+// failed recently. Calls that are lost at random do not count. See PassesTail.
 func (e *Evaluation) passesTail(node int) Prob {
 	held := e.base.lasted[node] // the largest share that the dependency has failed recently
 	if held == 0 {

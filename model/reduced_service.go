@@ -112,7 +112,8 @@ func (s *System) withReducedTimer(parts []int, node int) []int {
 	return parts
 }
 
-// indexReducedService records the timers of reduced service in c. Call it after indexGroups and indexShocks.
+// indexReducedService fills c.reducedTimers with the timer of each standby that serves only some requests for a while
+// after a failover. The timer is a part that is down during this period. Call it after indexGroups and indexShocks.
 func (c *Coupled) indexReducedService() {
 	for g, node := range c.Groups {
 		timer := c.Local(c.System.ReducedTimer(node))
@@ -131,7 +132,8 @@ func (c *Coupled) indexReducedService() {
 	}
 }
 
-// beginReducedService starts a period of reduced service in s, if the standby of slot p has one.
+// beginReducedService starts, in state s, the period after a failover in which a standby serves only some requests. The
+// standby is the group of c.slots[p]. It does nothing if the standby has no such period.
 func (c *Coupled) beginReducedService(s Joint, p int) {
 	if timer, has := c.reducedTimers[c.slots[p].group]; has {
 		s[timer] = 1 // state 1 of the timer is down, which means that the period is under way

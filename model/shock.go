@@ -78,7 +78,8 @@ func (c *Coupled) indexShocks() {
 	}
 }
 
-// newStrike converts a Strike to local indexes, and marks its failure modes as triggered. shock must be the last one in
+// newStrike returns s, one stream of events of the shock, with a Hit for each part of c that it can take down. It marks
+// the failure modes of these hits in c.triggered, so that only the shock begins them. shock must be the last one in
 // c.Shocks.
 func (c *Coupled) newStrike(shock *Shock, s Strike) strike {
 	k := strike{shock: len(c.Shocks) - 1, law: s.Every}
@@ -332,7 +333,8 @@ func (s *Shock) With(part, like int) Shock {
 	return more
 }
 
-// addPartLike adds a part that is struck in the same modes as the n-th part of from.
+// addPartLike appends part to s.Parts, so that the shock s affects it too. In each of s.Strikes, the part fails in the
+// same mode as from.Parts[n] does in the corresponding strike of from.
 func (s *Shock) addPartLike(from *Shock, part, n int) {
 	s.Parts = append(s.Parts, part)
 	for i := range s.Strikes {

@@ -101,7 +101,12 @@ func (u *update) notModeledNote() *model.Diagnostic {
 		return nil
 	}
 
-	// Choose the singular or plural wording for each piece of the message.
+	// Choose the singular or plural wording for each piece of the message. With one caller and one host, it reads:
+	//
+	//	Downtime may be too low: web calls pay, which is not modeled.
+	//	Add pay as a dependency of web, then delete the comment on line 7.
+	//
+	// Here subject is "web calls", verb is "is", action is "pay as a dependency", and owner is "web".
 	subject := listOf(callers, 0) + " call"
 	owner := "the services that call it"
 	if len(callees) > 1 {
@@ -168,8 +173,10 @@ func listOf(items []string, unnamed int) string {
 	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
-// isConnected reports whether a service has dependencies or is a dependency of another service.
-// A service's own dependencies do not count if an import adds them without finding a call; see isInfrastructureOf.
+// isConnected reports whether the model has a call from or to the named service. It looks at each service that is the
+// named one or mentions it. Any dependency of such a service counts as a call, with one exception. A hard dependency of
+// the named service on its own quorum, the load balancer or the ingress controller does not count, because an import
+// adds these without finding a call.
 func (u *update) isConnected(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {
@@ -195,7 +202,11 @@ func (u *update) isConnected(name string) bool {
 }
 
 // isInfrastructureOf reports whether a dependency of the service b is one that an import adds without finding a call.
-// These are its own quorum, the load balancer, and the ingress controller, which like b receives user traffic.
+// There are three such dependencies:
+//
+//   - The load balancer, which is named "lb".
+//   - The quorum of b's own instances, which is named after b, as in "etcd-members".
+//   - The ingress controller. It is recognized by the comments that mark both it and b as receiving user traffic.
 func (u *update) isInfrastructureOf(b *block, dependency string) bool {
 	if dependency == "lb" || dependency == b.name+"-members" {
 		return true

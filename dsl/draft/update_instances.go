@@ -10,8 +10,8 @@ import (
 )
 
 // updateReplicaCount writes the new number of instances of s into its declaration b, and adjusts `k of` to fit. If the
-// user has changed or removed the count, it only reports the difference. Was is the record of s. Both b and was may be
-// nil.
+// user has changed or removed the count, it only reports the difference. The argument was is what the last import
+// recorded about s. Both b and was may be nil.
 func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.Service) {
 	m := u.instancesOf(b) // in `2 of pod x 3`, m.K is 2 and m.Size is 3
 	name := u.nameOf(s.Name)
@@ -91,8 +91,9 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 	}
 }
 
-// previousSchedule returns the Kubernetes settings that the service b had at the last import. current holds the
-// settings that it has now.
+// previousSchedule returns the Kubernetes settings, such as a pinned zone, that the service b had at the last import.
+// It reads them from the record that the import left in the model. A generated `fails` line for deploys in b also
+// proves that a deploy stopped all replicas. current holds today's settings, and helps to recognize an edited line.
 func (u *update) previousSchedule(b *block, current schedule) schedule {
 	recorded, _ := u.recordedSchedule(b.name)
 	// Earlier releases of nines did not record that a deploy stops all replicas. They only wrote a `fails` line for it,

@@ -142,14 +142,16 @@ type useFinder struct {
 	found   []use
 }
 
-// mark records u as the context of each expression in list that is a reference.
+// mark stores u in f.context for each expression in list that is a reference to a name. u describes the syntax around
+// these references, such as a `k of` list or a call with a timeout.
 func (f *useFinder) mark(u use, list ...syntax.Expr) {
 	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		f.context[ref] = u
 	}
 }
 
-// visitStatements collects the uses in list, including those in nested statements.
+// visitStatements appends to f.found each place where the statements in list, or those nested in them, refer to the
+// component f.name.
 func (f *useFinder) visitStatements(list []syntax.Statement) {
 	for _, s := range list {
 		switch s := s.(type) {
@@ -176,7 +178,8 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 	}
 }
 
-// visitExpr collects x if it refers to f.name. For any other expression, it records the context of the operands.
+// visitExpr appends x to f.found if x is a reference to the component f.name. If x is a list, a series, a parallel or a
+// path through a network, it notes that in f.context for the references directly inside x, which are visited later.
 func (f *useFinder) visitExpr(x syntax.Expr) {
 	switch x := x.(type) {
 	case *syntax.Members:

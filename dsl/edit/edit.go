@@ -49,7 +49,7 @@ type start struct {
 	line, column int
 }
 
-// startOf returns the start of a position in a model.System.
+// startOf returns the file, line and column at which the source range p begins, for use as a map key.
 func startOf(p model.Pos) start { return start{file: p.File, line: p.Line, column: p.Column} }
 
 // Takeover is the default failover time of an added standby. Zero would overstate the saving.
@@ -85,7 +85,8 @@ func (t *Text) Load(edits []model.Edit) *model.System {
 	return sys
 }
 
-// open reads the file name, which the file from refers to, and keeps its text.
+// open reads the file with the given name through t.opts.Open, and stores its text in t.files. from is the file that
+// refers to it. It returns errNoFiles if t.opts.Open is nil.
 func (t *Text) open(from, name string) (dsl.File, error) {
 	if t.opts.Open == nil {
 		return dsl.File{}, errNoFiles

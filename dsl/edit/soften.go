@@ -127,7 +127,8 @@ func (d dependency) tolerate(length string) []model.Edit {
 	return insert(d.end, " tolerates "+length)
 }
 
-// makeOptional returns the edits that make d optional, or nil if it cannot be.
+// makeOptional returns the edits that turn the hard dependency d into a soft one, by marking it `optional`. It returns
+// nil if d is a `calls` clause, which cannot be optional.
 func (d dependency) makeOptional() []model.Edit {
 	switch {
 	case d.need == nil: // `calls` cannot be optional

@@ -162,7 +162,8 @@ func (b *batcher) endsBefore(w indexedToken) bool {
 	return true
 }
 
-// stopDropping makes the batcher keep tokens again, starting with the three that it has read ahead.
+// stopDropping ends the mode in which the batcher discards the rest of a statement that exceeds a size limit. It resets
+// the pending tokens, b.tokens, to the three that have been read ahead.
 func (b *batcher) stopDropping() {
 	b.dropping = false
 	b.tokens = b.tokens[:0]

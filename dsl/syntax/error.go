@@ -34,7 +34,7 @@ type Place struct {
 	Text     string // a label, such as "opened here"
 }
 
-// placeOf returns the position of t with a label.
+// placeOf returns the source range of the token t as a Place, whose Text is label.
 func placeOf(t lexer.Token, label string) *Place {
 	return &Place{Pos: t.Pos, End: extent(t).EndPos, Text: label}
 }

@@ -66,7 +66,8 @@ var examples = map[string]string{
 // inBody is appended to the keyword of a clause, to distinguish it from a statement with the same keyword.
 const inBody = " (clause)"
 
-// clauseExample returns the key in examples for the clause that starts with keyword.
+// clauseExample returns the key under which the table examples has a sample of the clause that starts with keyword.
+// That is usually keyword itself. If a statement has the same keyword, the key has a suffix, as in "crew (clause)".
 func clauseExample(keyword string) string {
 	if examples[keyword+inBody] != "" {
 		return keyword + inBody

@@ -521,8 +521,9 @@ func (r *reader) requiredCount(m *Members) (err error) {
 	return r.expect("of")
 }
 
-// memberItems reads the members themselves into m, after any "k of". first is the first token of the whole group, and
-// group is the flag of members.
+// memberItems reads the members of a group into m, after any "k of". The forms are "2oo3 pod", "3 pod", a list in
+// parentheses, and members that start with a name. first is the first token of the whole group. The flag group is set
+// inside a group statement, such as a pool, and in a "runs" clause.
 func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err error) {
 	switch k := votePrefix(first.Value); {
 	case k > 0: // "2oo3 pod"
@@ -549,7 +550,8 @@ func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err err
 }
 
 // bareMembers reads members that start with a name into m: replicas such as "pod x 3 in zone", an array, or a list
-// without parentheses. The arguments are those of memberItems.
+// without parentheses. first is the first token of the whole group. The list is allowed only if the flag group is set,
+// as it is inside a group statement, such as a pool, and in a "runs" clause.
 func (r *reader) bareMembers(m *Members, first lexer.Token, group bool) error {
 	if err := r.sizedRef(m); err != nil {
 		return err

@@ -57,7 +57,8 @@ func (r *Runs) Balancing() Balancing {
 // Given reports whether any of the options is set.
 func (b Balancing) Given() bool { return b != Balancing{} }
 
-// parts returns the options for printing.
+// parts returns the health check and the "eject for", "timeout" and "deadline" options of b, in that order, for the
+// printer. An option that is not set gives an empty part.
 func (b Balancing) parts() []part {
 	return []part{
 		option("", b.Check),
@@ -198,7 +199,8 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	return f, err
 }
 
-// missingHangOptions returns the required options that the hang f lacks.
+// missingHangOptions returns the keywords that the "hangs" clause f still needs: "every" if it has no frequency, and
+// "for" if it has no duration.
 func (f *Fails) missingHangOptions() []string {
 	var missing []string
 	if !f.hasFrequency() {

@@ -15,8 +15,9 @@ import (
 //
 // matches(t, "a b") reports whether the token t is one of the space-separated words.
 
-// ideaAdvice returns help for the idea behind the unexpected token, or "" if it recognizes none. It also returns an
-// edit if the text can have only one meaning.
+// ideaAdvice guesses what the user meant by the unexpected token at s, such as a "retry" on a dependency, and returns
+// help that shows how the language expresses it. The guess depends on s.node, the statement or clause being read. The
+// help is "" if there is no guess. It also returns an edit if the text can have only one meaning.
 func (s site) ideaAdvice() (help string, edit Edit) {
 	if help := s.startIdea(); help != "" {
 		return help, Edit{}

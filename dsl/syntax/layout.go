@@ -29,7 +29,8 @@ type part struct {
 	nodes []Node
 }
 
-// end returns where the last node of the part ends.
+// end returns the source position where q ends, which is the end of its last node. q is an option, a list item or a
+// clause to be printed, and must have a node.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
 // alignmentKinds classifies a layout that is printed on one line, to decide which neighbors it is aligned with.
@@ -107,8 +108,8 @@ func Declares(s Statement) (keyword string, name *Name) {
 	return keyword, l.name
 }
 
-// layoutOf returns the layout of a statement, a clause, a setting or a dependency. If the node was
-// written with synonyms, the layout keeps the original wording.
+// layoutOf returns how to print a statement, a clause, a setting or a dependency: its leading text, followed by its
+// options or clauses. If the node was written with synonyms, the layout keeps the original wording.
 func layoutOf(n Node) layout {
 	l := canonicalLayout(n)
 	if t, ok := n.(worded); ok && t.original().words != nil {

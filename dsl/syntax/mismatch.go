@@ -185,7 +185,8 @@ func (p *parser) siteOf(m *mismatch) site {
 	return s
 }
 
-// nearby returns the source text around the token, and the offset of the token in that text.
+// nearby returns up to 80 bytes of source text on each side of the start of the unexpected token, s.token. It also
+// returns the offset of that token in the text.
 func (s site) nearby() (text string, at int) {
 	const reach = 80 // bytes on each side
 	offset := min(s.token.Pos.Offset, len(s.src))
@@ -193,7 +194,8 @@ func (s site) nearby() (text string, at int) {
 	return s.src[from:min(len(s.src), offset+reach)], offset - from
 }
 
-// span returns the range to underline. At the end of the file, that is the end of the last token.
+// span returns the source range to underline in a syntax error, which is that of the unexpected token, s.token. At the
+// end of the file, it is an empty range at the end of the last token.
 func (s site) span() Span {
 	if !s.token.EOF() {
 		return extent(s.token)
@@ -205,7 +207,8 @@ func (s site) span() Span {
 	return Span{Pos: end, EndPos: end}
 }
 
-// continuesLine reports whether the token is on the same line as the one before it, and does not follow a brace.
+// continuesLine reports whether the unexpected token, s.token, is on the same line as the token before it, and does not
+// follow a brace.
 func (s site) continuesLine() bool {
 	return s.before.Pos.Line == s.token.Pos.Line && s.before.Value != "{" && s.before.Value != "}"
 }
@@ -273,7 +276,8 @@ func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 // closers maps each opening bracket to its closing bracket.
 var closers = map[string]string{"(": ")", "[": "]", "{": "}"}
 
-// closingHelp says how to close a bracket that is still open at s.
+// closingHelp returns the help for a syntax error at s, where the given bracket is still open. The help tells the user
+// to add the closing bracket, as in "Add `)` after `db` on line 3."
 func (p *parser) closingHelp(s site, bracket lexer.Token) string {
 	closer := closers[bracket.Value]
 	switch {

@@ -35,7 +35,8 @@ var (
 	grammars []reflect.Type
 )
 
-// The tables are filled here because the rules refer to them, which would be an initialization cycle.
+// init fills the parser's tables statements, bodies and clauseStarts. They cannot have initializers, because the rules
+// in them refer to the tables, which would be an initialization cycle.
 func init() {
 	statements = statementRules()
 	bodies = clauseRules()

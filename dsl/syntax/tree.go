@@ -39,7 +39,8 @@ type wording struct {
 	typed bool // asks the parser to fill words, because the other fields of the node do not record how it was written
 }
 
-// keepTyped asks the parser to store the original tokens of the node.
+// keepTyped sets w.typed, which asks the parser to store the source tokens of the statement or clause that embeds w.
+// The printer then keeps the user's own words.
 func (w *wording) keepTyped() { w.typed = true }
 
 // worded is implemented by every statement and clause, because they embed a wording.

@@ -9,7 +9,7 @@ type Unit struct {
 	Time, Requests int   // the exponents of the base units; for example, requests per second has -1 and 1
 }
 
-// Worth returns the exact size of the unit in base units, such as 3600 for "h".
+// Worth returns the exact size of u in the base units, which are the second and the request. It is 3600 for "h".
 func (u Unit) Worth() *big.Rat { return big.NewRat(u.num, u.den) }
 
 // day is the length of a day in seconds.

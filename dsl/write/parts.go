@@ -95,7 +95,7 @@ func (w *writer) splitArrays() {
 	w.arrays = arrays
 }
 
-// indexArrays fills w.arrayOf from w.arrays.
+// indexArrays records in w.arrayOf, for each part of the system, the index in w.arrays of the array that contains it.
 func (w *writer) indexArrays() {
 	for i, a := range w.arrays {
 		for k := range a.count {
