@@ -174,7 +174,9 @@ func (p *program) showSkipped(files []string) {
 	report.Failure(p.stderr, problem, help, p.style(p.stderr))
 }
 
-// checkScenario checks one model in one scenario, and shows its errors and warnings.
+// checkScenario loads the model in paths, applies the named scenario, and returns the verdicts on its requirements. It
+// shows the errors and warnings that were not shown before. Errors in the model are part of the result, and are not
+// returned as an error.
 func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) (report.Check, error) {
 	m, err := p.files.Open(p.ctx, paths, f.inScenario(scenario).variant())
 	if err != nil {

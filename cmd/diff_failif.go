@@ -155,8 +155,9 @@ func (c *condition) violations(before, after *report.Report, edited bool) (certa
 	return certain, possible
 }
 
-// allowedChange returns bounds on the allowed change, in the unit of the measure. They differ if the amount is a share
-// of an old value that is not exact.
+// allowedChange returns bounds on how much the --fail-if condition c lets its measure change, in the unit of the
+// measure. For a percentage, the bounds are that share of the lower and of the upper bound of old. For a downtime,
+// both bounds are that downtime. Without an amount, both are 0.
 func (c *condition) allowedChange(old model.Value) (least, most float64) {
 	if c.maxRelative > 0 {
 		old = report.WithBounds(old)
@@ -169,8 +170,9 @@ func (c *condition) allowedChange(old model.Value) (least, most float64) {
 	return allowed, allowed
 }
 
-// change returns bounds on how far the measure has moved in the direction of the condition. A probability near 1 is
-// compared by its complement, which loses fewer digits to rounding.
+// change returns bounds on how far the measure has moved from before to after. They are positive if it has moved in
+// the direction that c names, such as "drops" or "worsens". A probability near 1 is compared by its complement, which
+// loses fewer digits to rounding.
 func (c *condition) change(before, after model.Value) (least, most float64) {
 	// falls says whether the condition is about a decrease of the value.
 	falls := c.direction == "drops"

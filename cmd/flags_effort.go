@@ -35,7 +35,8 @@ type decideFlags struct {
 	workers    int
 }
 
-// bind adds the flags for deciding requirements to a command, including the solver's limits.
+// bind adds the flags for deciding requirements to a command: --simulate, --confidence, --time, --seed, --workers,
+// --max-nodes and --max-states.
 func (f *decideFlags) bind(c *cobra.Command) {
 	f.confidence = share{p: model.ProbOf(analyze.DefaultConfidence), text: "99%"}
 	flags := c.Flags()
@@ -47,7 +48,8 @@ func (f *decideFlags) bind(c *cobra.Command) {
 	f.limitFlags.bind(c)
 }
 
-// configure gives an analyzer the limits, the seed and the workers, and returns the options for deciding.
+// configure copies the solver's limits, the seed and the number of workers from the flags to a. It returns the options
+// for deciding requirements that --simulate, --confidence and --time ask for.
 func (f *decideFlags) configure(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Limits = f.limits
 	a.Seed = f.seed

@@ -57,7 +57,8 @@ func (l *wordList) String() string { return strings.Join(l.chosen, ",") }
 // Type names the kind of value for package pflag.
 func (l *wordList) Type() string { return "words" }
 
-// Set adds the comma-separated words in s. It returns an error if one of them is neither valid nor l.former.
+// Set adds the comma-separated words in s to the chosen words, without duplicates. It returns an error for a word that
+// is not one of the choices, unless it is l.former, an outdated word that is still accepted.
 func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
 		isFormer := l.former != "" && word == l.former

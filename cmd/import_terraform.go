@@ -198,7 +198,8 @@ func repositoryOf(folder string) (top, inside string) {
 // A workTree gives access to the files of a repository, except those of git itself, which can hold credentials.
 type workTree struct{ root *os.Root }
 
-// check returns an error if a name is invalid, or leads into a folder named .git.
+// check returns fs.ErrPermission if name is not a valid path within the repository (see fs.ValidPath), or if it leads
+// into a folder named .git once symbolic links are followed. Otherwise it returns nil.
 func (w workTree) check(name string) error {
 	// If the links cannot be followed, opening the file fails too.
 	target, _ := filepath.EvalSymlinks(filepath.Join(w.root.Name(), name))

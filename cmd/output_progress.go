@@ -87,7 +87,8 @@ func (p *program) showProgress(activity string) {
 	}()
 }
 
-// showCount adds a text such as "3 of 8 done" to the line of showProgress.
+// showCount sets the count, such as "3 of 8 done", that the progress line shows with the current activity. It replaces
+// the previous count, and does nothing if there is no progress line.
 func (p *program) showCount(text string) {
 	if line := p.progressLine.Load(); line != nil {
 		line.mutex.Lock()
@@ -120,7 +121,8 @@ func (o progressObserver) RatedFixes(target string, done, all int) {
 	o.p.showCount(fmt.Sprintf("%d of %d fixes for %s", done, all, target))
 }
 
-// BeginSimulation returns the callback that shows the progress of a simulation.
+// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
+// at the precision until or after the time limit. The callback uses both to estimate the time left.
 func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
 	// "auto" is the default of --progress, which shows a line on a terminal.
 	return o.p.simulationProgress("auto", stoppingRule{until: until, time: limit})
@@ -188,7 +190,8 @@ func (r stoppingRule) left(now analyze.SimulationProgress) float64 {
 	return max(left, 0)
 }
 
-// json returns the progress as one line of JSON.
+// json returns the progress of a simulation as one line of JSON: the runs, the events, the events per second, the
+// elapsed seconds, the precision, and the seconds left under r. It omits the last two unless they are finite.
 func (r stoppingRule) json(now analyze.SimulationProgress) []byte {
 	ifFinite := func(x float64) *float64 {
 		if quantity.Finite(x) {

@@ -55,7 +55,8 @@ func usageError(hint, format string, args ...any) *exitError {
 	return &exitError{code: exitWrong, err: sentence(format, args...), hint: hint}
 }
 
-// undecided returns the error of a command that could not reach a result.
+// undecided returns the error of a command that could not reach a result. It has the exit code exitUndecided, the
+// formatted message, and the hint.
 func undecided(hint, format string, args ...any) *exitError {
 	return &exitError{code: exitUndecided, err: sentence(format, args...), hint: hint}
 }
@@ -133,7 +134,9 @@ func (p *program) printError(err error) int {
 	return e.code
 }
 
-// refuse shows the errors in some files, and returns the error that ends the command.
+// refuse writes the errors among diagnostics, which are about the given files, to standard error. It hides them if
+// they could quote a file behind a symbolic link (see load.Redact). It returns an error without a message that ends
+// the command with exitWrong.
 func (p *program) refuse(files []string, diagnostics ...model.Diagnostic) error {
 	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Error)

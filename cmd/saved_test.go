@@ -13,8 +13,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// saved is the script command "saved FORM FROM TO". It copies a file into one of the forms in which other programs save
-// text.
+// saved is the script command "saved FORM FROM TO". It copies the text file FROM to TO, and converts it to the line
+// endings, encoding or compression that FORM names, such as crlf, utf-16 or gzip.
 func saved(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 || forms[args[0]] == nil {
 		ts.Fatalf("usage: saved form from to")

@@ -185,7 +185,8 @@ type simulation struct {
 	analyzer *analyze.Analyzer
 }
 
-// run simulates and writes the result.
+// run simulates the loaded model with opts, shows the progress as --progress asks, and writes the report. It returns
+// an error if the simulation fails, is interrupted, or does not reach the precision of --until.
 func (s *simulation) run(opts analyze.SimulateOptions) error {
 	// The program and the flags both have a member named progress, so the selector must be written in full.
 	opts.Progress = s.simulationProgress(s.simulateFlags.progress.value, stoppingRule{until: opts.Until, time: opts.Time})

@@ -114,7 +114,7 @@ type watchedModel struct {
 	lineEnding string          // of file, when it was last read
 }
 
-// noteUsedFiles remembers the files that were read for the model.
+// noteUsedFiles adds every file that files has read, except the model's own file, to the set of watched files f.used.
 func (f *watchedModel) noteUsedFiles(files *load.Files) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()

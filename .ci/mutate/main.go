@@ -227,8 +227,8 @@ func run(program string, args []string, model string) (code int, complaint strin
 		complaint = fmt.Sprintf("took %v", cpu)
 	case usage != nil && usage.Maxrss<<10 > maxRSS: // Maxrss is in KiB
 		complaint = fmt.Sprintf("took %d MB", usage.Maxrss>>10)
-		// The output may quote a NaN or an infinity that is in the model itself.
 	case notANumber.MatchString(out.String()) && !notANumber.Match(text):
+		// The output may quote a NaN or an infinity only if the model itself contains one.
 		complaint = "printed " + notANumber.FindString(out.String())
 	}
 	return code, complaint

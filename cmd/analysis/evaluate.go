@@ -37,7 +37,8 @@ type Simulation struct {
 	Confidence float64 // the confidence level of the intervals or verdicts, such as 0.95
 }
 
-// newSimulation converts the description of a simulation. nil stays nil.
+// newSimulation copies the seed, the numbers of runs and events, and the confidence level of s into the public type.
+// It returns nil if s is nil.
 func newSimulation(s *analyze.Simulation) *Simulation {
 	if s == nil {
 		return nil

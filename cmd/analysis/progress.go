@@ -25,7 +25,8 @@ type observer struct {
 	callback func(Progress)
 }
 
-// report calls the callback. Calls from several goroutines take turns.
+// report tells the user's progress callback that done of the total steps of an activity are finished. Calls from
+// several goroutines take turns.
 func (o *observer) report(activity string, done, total int) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()

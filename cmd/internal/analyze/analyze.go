@@ -53,7 +53,8 @@ func NewLimits() Limits {
 	return Limits{cache: new(analytic.Cache)}
 }
 
-// Solver returns the solver's options for some targets. nil means all targets.
+// Solver returns solver options for the named services and systems, with the limits of l on nodes and states, and its
+// shared cache. If targets is nil, the options cover all services and systems.
 func (l Limits) Solver(targets []string) analytic.Options {
 	return analytic.Options{Targets: targets, MaxNodes: l.MaxNodes, MaxStates: l.MaxStates, Cache: l.cache}
 }
@@ -64,7 +65,9 @@ func IsLimit(err error) bool { return answer.IsLimit(err) }
 // Timed reports whether the user has asked about a particular period, by setting At or overriding the mission time.
 func (a *Analyzer) Timed() bool { return a.At > 0 || a.Variant.Mission > 0 }
 
-// Headline returns the services and systems that a summary is about.
+// Headline returns the names of the services and systems that the summary at the top of a report is about. Those are
+// the ones that the user has selected (a.Targets). Without a selection, they are normally the model's top-level ones,
+// and one with a requirement is preferred (see summary.Choose).
 func (a *Analyzer) Headline() []string { return summary.Choose(a.System, a.Targets) }
 
 // isSelected reports whether a.Targets contains the named service or system. An empty a.Targets selects every name.

@@ -11,7 +11,8 @@ import (
 // A causeKey identifies a cause of downtime across two versions of a model: by its name without indexes, and its kind.
 type causeKey struct{ name, cause string }
 
-// keyOf returns the key of a cause of downtime.
+// keyOf returns the map key for a cause of downtime: its name without indexes, and its kind of cause. So db[1] and
+// db[2] have the same key for the same kind of cause.
 func keyOf(e model.Event) causeKey { return causeKey{name: model.Unindexed(e.Name), cause: e.Cause} }
 
 // introducedBy compares two versions of a model, to find what has changed for the named target. That can be a new hard

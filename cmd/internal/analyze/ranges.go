@@ -200,8 +200,9 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 	return nil
 }
 
-// setChance records in v the share of the samples that meet its requirement, unless one of them leaves it undecided.
-// If sure is above 0, that share decides the verdict.
+// setChance records in v the share of the samples that meet its requirement. A sample holds the results for one choice
+// of the uncertain params. If sure is above 0, v passes if that share is at least sure, and fails otherwise. v stays
+// unchanged if any sample leaves the requirement undecided.
 func (a *Analyzer) setChance(v *model.Verdict, samples [][]model.Result, sure float64) {
 	target := a.System.Targets[v.Requirement.Target]
 	met := 0
@@ -241,7 +242,8 @@ func rangesLeftOut(sys *model.System, help string) []model.Diagnostic {
 	}}
 }
 
-// rangesUnknown returns the note for an error of evaluateSamples.
+// rangesUnknown returns a note that the likely range of the result is unknown, with err as the reason. The note
+// suggests narrowing or removing the ranges of params.
 func rangesUnknown(err error) []model.Diagnostic {
 	return []model.Diagnostic{{
 		Severity: model.Note,

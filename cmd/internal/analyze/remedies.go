@@ -154,8 +154,9 @@ func startWith(v, forChange *model.Verdict, fixesChange func(model.Improvement) 
 	*v = *forChange
 }
 
-// addSimulatedRemedies simulates the changes whose effect the solver cannot calculate. It does so for at most
-// maxSimulated requirements.
+// addSimulatedRemedies looks for fixes of missed requirements by simulation, and records them in the verdicts. It
+// covers requirements on a share of time windows, and those that have no sufficient fix yet but have fixes whose
+// effect the solver could not calculate. It stops after maxSimulated requirements.
 func (a *Analyzer) addSimulatedRemedies(
 	ctx context.Context, missed []*model.Verdict, text *edit.Text, confidence float64,
 ) {

@@ -15,7 +15,8 @@ type SimulateOptions = montecarlo.Options
 // A SimulationMethod is a way to simulate the steady state.
 type SimulationMethod = montecarlo.Method
 
-// SimulationMethods returns the names of the methods. The first is the default.
+// SimulationMethods returns the names of the simulation methods: automatic choice, plain Monte Carlo, and rare-event
+// simulation. The first is the default.
 func SimulationMethods() []string {
 	return []string{string(montecarlo.Auto), string(montecarlo.Plain), string(montecarlo.Rare)}
 }
@@ -77,7 +78,7 @@ func (a *Analyzer) MergeShards(ctx context.Context, opts SimulateOptions, states
 	return a.newSimulated(ctx, found, opts), nil
 }
 
-// Story returns the timeline of the worst of opts.Runs runs.
+// Story simulates the model opts.Runs times, and returns the timeline of the events in the worst run.
 func (a *Analyzer) Story(ctx context.Context, opts SimulateOptions) (*model.Story, error) {
 	a.Progress().Begin("simulating")
 	return montecarlo.Tell(ctx, a.System, opts)

@@ -102,11 +102,14 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 		Seed:     cmp.Or(opts.Seed, Seed),
 		Progress: opts.Simulating,
 	}
-	followUp := simulation // for the shorter simulations that fill the gaps which the main one leaves
-	if opts.Until == 0 {   // Without a requested precision, limit the events instead.
+	// The main simulation is for the targets whose results are in doubt. Two follow-up simulations may then add missing
+	// measures and missing causes of downtime.
+	followUp := simulation
+	if opts.Until == 0 { // Without a requested precision, limit the events instead. The follow-ups get fewer.
 		simulation.Events = cmp.Or(opts.Events, maxEvents)
 		followUp.Events = cmp.Or(opts.Events, fewEvents)
 	}
+	// opts.Budget is not a limit. It is true if the caller wants the causes of downtime.
 	if err := a.simulateDoubtful(ctx, sys, simulation, opts.Budget); err != nil {
 		return nil, err
 	}
@@ -120,8 +123,8 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 			return nil, err
 		}
 	}
-	// If no simulated run saw a failure, say, then the reliability has only a bound. Estimate such values from the
-	// steady state.
+	// If all simulated runs ended alike, a measure has only a bound, so estimate its value from the steady state. For
+	// example, that happens to the reliability if no run saw a failure.
 	for i := range a.Results {
 		estimateFromLongRun(&a.Results[i])
 	}
@@ -194,7 +197,9 @@ func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([
 		results, err = analytic.Bounds(ctx, sys, opts)
 		return results, nil, err
 	}
-	// Otherwise only the targets that hit a limit of their own get bounds.
+	// Otherwise only the targets that hit a limit of their own get bounds. Narrow opts to those targets, and ask again
+	// whether bounds apply, because that depends on the targets. Bounds are only an extra here, so every return below
+	// gives the error of the first attempt.
 	opts.Targets = Unanswered(results)
 	if opts.Targets == nil || !analytic.HasBounds(sys, opts) {
 		return results, notes, err

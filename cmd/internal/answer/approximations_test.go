@@ -80,8 +80,8 @@ system s = g`, model.Unavailability, 1.4735e-4},
 	}
 }
 
-// TestSolverDoesNotCountTurnsInARow checks that the solver gives either the right number of outages for
-// turnsInARow, or none at all.
+// TestSolverDoesNotCountTurnsInARow solves a model whose weekly maintenance takes several components of a series out
+// of service. The solver must give about 53 outages a year, or no number at all.
 func TestSolverDoesNotCountTurnsInARow(t *testing.T) {
 	results, _, err := Calculate(t.Context(), load(t, turnsInARow), analytic.Options{LongRun: true})
 	if err != nil {

@@ -38,8 +38,9 @@ func missing(r *model.Result) []model.Measure {
 	return all
 }
 
-// complete simulates the missing measures of all results, and adds those that come out precise enough. If opts.Measures
-// is not nil, it simulates only those measures.
+// complete simulates the measures for which a.Results has no usable value, such as an absent time to failure (see
+// missing). It stores the values that come out precise enough in a.Results. If opts.Measures is not nil, it simulates
+// only those measures.
 func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	wanted := opts.Measures
 	opts.Targets = nil

@@ -19,7 +19,8 @@ type Effort struct {
 	Fixes        int // the number of fixes that are simulated for each service
 }
 
-// withDefaults returns e with the default in place of each zero.
+// withDefaults returns a copy of e in which each limit that is 0 has its default. The limits are the events to
+// simulate for the explanation, the events for each fix, and the number of fixes to rate.
 func (e Effort) withDefaults() Effort {
 	return Effort{
 		Events:       cmp.Or(e.Events, explainEvents),
@@ -192,7 +193,7 @@ func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) b
 	return math.IsNaN(x.Down) || hasWideBounds || lacksCauses(sys, &x.Result)
 }
 
-// setResult makes r the result that x explains.
+// setResult stores r in x.Result, and its unavailability in x.Down. x.Down is NaN if r has no unavailability.
 func setResult(x *model.Explanation, r model.Result) {
 	x.Result = r
 	x.Down = math.NaN()
@@ -309,8 +310,9 @@ func isExact(r *model.Result) bool {
 	return down.Method == model.Exact
 }
 
-// simulationNotes returns the solver's notes without those that a simulation has made untrue, and with notes on that
-// simulation.
+// simulationNotes updates the solver's notes after the simulation found, and returns them. It removes the notes that a
+// target has no answer, and those on aging components of a simulated target. If any explanation in list is simulated,
+// it adds the simulator's warnings and a note that names the simulated targets.
 func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *montecarlo.Report) []model.Diagnostic {
 	var names []string
 	isSimulatedAt := map[model.Pos]bool{} // by the position of the target

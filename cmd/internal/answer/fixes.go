@@ -97,9 +97,11 @@ type rater struct {
 	solverFailed bool // the solver could not rate an earlier fix, so it is not asked again
 }
 
-// rateOpenFixes rates the open fixes in the order of their likely saving, until a limit is reached. It records in
-// Untried how much the remaining ones might save. Only the fixes that could not be rated stay open. While too few fixes
-// help, it simulates some of those whose effect is within the noise a second time.
+// rateOpenFixes finds how much downtime each fix in r.explained.Open saves, and adds the fix to that explanation. Open
+// fixes are those whose effect is still unknown. It takes them in the order of their likely saving, and skips those
+// that are unpromising or beyond its limits. It records in Untried the most that a skipped fix might save. Only the
+// fixes that it tried and failed to rate stay open. While too few fixes help, it simulates some of those whose effect
+// is within the simulation's noise a second time.
 func (r *rater) rateOpenFixes() {
 	x := r.explained
 	candidates := slices.Clone(x.Open)
@@ -139,8 +141,9 @@ func (r *rater) rateOpenFixes() {
 	r.addUnclear(unclear)
 }
 
-// addUnclear adds fixes whose effect is within the noise to the explanation. While too few fixes clearly help, it first
-// simulates a fix a second time. At most wantedFixes fixes get that second try.
+// addUnclear adds fixes whose simulated saving cannot be told from noise to the explanation r.explained. While fewer
+// than wantedFixes fixes clearly help, it first simulates a fix again, more precisely. At most wantedFixes fixes get
+// that second try, and none that softens a dependency or adds a component.
 func (r *rater) addUnclear(unclear []model.Improvement) {
 	x := r.explained
 	tries := wantedFixes
@@ -276,8 +279,9 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 	return true
 }
 
-// refine simulates a fix whose effect is within the noise once more. It uses common random numbers if it can, and
-// otherwise more events.
+// refine simulates a fix again whose saving could not be told from noise, and updates that saving in place. If it can,
+// it simulates the model with and without the fix on the same random numbers. Otherwise it simulates the changed model
+// alone, with more events than before.
 func (r *rater) refine(fix *model.Improvement) {
 	changed := r.opts.Text.Load(fix.Edits)
 	if changed != nil && !r.compare(fix, changed) {
@@ -285,8 +289,9 @@ func (r *rater) refine(fix *model.Improvement) {
 	}
 }
 
-// compare simulates the changed system side by side with the unchanged one, and keeps the result if its interval is
-// narrower than the one that the fix has. It reports false if the systems cannot be simulated side by side.
+// compare estimates the downtime that a fix saves by simulating changed, the model with the fix, side by side with the
+// original. It stores that saving in fix if its confidence interval is narrower than the one that fix has. It reports
+// false only if the two models cannot be simulated side by side.
 func (r *rater) compare(fix *model.Improvement, changed *model.System) bool {
 	changes, err := montecarlo.Compare(r.ctx, r.sys, changed, montecarlo.Options{
 		Targets: []string{r.explained.Target.Name},

@@ -66,8 +66,9 @@ func leadOf(m model.Measure) model.Measure {
 	return m.Basis()
 }
 
-// simulateDoubtful simulates the targets whose results are in doubt or fail the cross-check, and keeps the better values.
-// If withCauses is set, the simulation also divides their downtime among its causes.
+// simulateDoubtful simulates the targets whose results in a.Results are unreliable, and keeps the better values. A
+// result is unreliable if the solver hit a limit or was too imprecise (see doubtAbout), or if a short simulation
+// contradicts its estimates. If withCauses is set, the simulation also divides the downtime among its causes.
 func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts montecarlo.Options, withCauses bool) error {
 	if ctx.Err() != nil {
 		return nil

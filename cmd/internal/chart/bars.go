@@ -112,13 +112,15 @@ func (b *Bars) defaultHeight(width vg.Length) vg.Length {
 // Size returns the default size. The height grows with the number of rows, up to a limit.
 func (b *Bars) Size() (width, height vg.Length) { return defaultWidth, b.defaultHeight(defaultWidth) }
 
-// Narrow returns a size for a phone.
+// Narrow returns the size of the chart on a phone: phoneWidth, and a height that grows with the number of rows, up to
+// a limit.
 func (b *Bars) Narrow() (width, height vg.Length) { return phoneWidth, b.defaultHeight(phoneWidth) }
 
 // Fits reports whether there is room for all rows.
 func (b *Bars) Fits(width, height vg.Length) bool { return b.height(width, len(b.Rows)) <= height }
 
-// legend returns one entry for each group. With a single group, it explains the alarm color if a row has it.
+// legend returns one entry for each group of bars if there are several groups. Otherwise it has entries only if some
+// row is in the alarm color. They give b.Alarm for that color and b.Calm for the color of the other rows.
 func (b *Bars) legend(t *Theme) []Key {
 	list := keysOf(b.Groups, t)
 	hasAlarmRow := slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Alarm })

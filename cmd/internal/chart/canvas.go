@@ -46,7 +46,7 @@ func (m matrix) angle() float64 {
 	return math.Atan2(m.b, m.a)*180/math.Pi + 0 // adding 0 turns -0 into 0
 }
 
-// scaled converts a length to the units of the document.
+// scaled converts a length from drawing units to document units, by the scale factor of the current transform.
 func (s *canvas) scaled(l vg.Length) float64 {
 	m := s.pen.transform
 	// The determinant is the factor for areas, so its root is the factor for lengths.

@@ -34,7 +34,7 @@ type Mark struct {
 	At   float64
 }
 
-// Size returns the default size.
+// Size returns the default size of the chart, which does not depend on its data.
 func (g *Curves) Size() (width, height vg.Length) { return defaultWidth, 450 }
 
 // Fits reports whether the caption and the legend leave at least half of the height for the curves.

@@ -22,10 +22,11 @@ type Distribution struct {
 // A Bin is one bar of a histogram: the share of the values that lie between From and To.
 type Bin struct{ From, To, Share float64 }
 
-// Size returns the default size.
+// Size returns the default size of the chart, which does not depend on its data.
 func (g *Distribution) Size() (width, height vg.Length) { return defaultWidth, 560 }
 
-// Fits reports whether there is enough height for both plots.
+// Fits reports whether the caption leaves enough of the height for the two plots, the survival curve and the
+// histogram.
 func (g *Distribution) Fits(width, height vg.Length) bool {
 	const plotsHeight = 320
 	return g.WithNote(g.Finding).FrameHeight(width, nil)+plotsHeight <= height

@@ -34,7 +34,7 @@ type DotRow struct {
 // error.
 func (r *DotRow) fails(d Dot) bool { return r.Required > 0 && d.Value > r.Required*(1+1e-9) }
 
-// Worst returns the highest of the row's known values, or 0.
+// Worst returns the highest value among the dots of the row. It ignores NaN, and returns 0 if no value is above 0.
 func (r *DotRow) Worst() float64 {
 	worst := 0.0
 	for _, d := range r.Dots {
@@ -107,7 +107,8 @@ func (g *Dots) defaultHeight(width vg.Length) vg.Length {
 // Size returns the default size. The height grows with the number of rows, up to a limit.
 func (g *Dots) Size() (width, height vg.Length) { return defaultWidth, g.defaultHeight(defaultWidth) }
 
-// Narrow returns a size for a phone.
+// Narrow returns the size of the chart on a phone: phoneWidth, and a height that grows with the number of rows, up to
+// a limit.
 func (g *Dots) Narrow() (width, height vg.Length) { return phoneWidth, g.defaultHeight(phoneWidth) }
 
 // Fits reports whether there is room for all rows and all columns.

@@ -37,7 +37,8 @@ func (f *Fall) rowHeight(width vg.Length) vg.Length {
 	return fallBarHeight + spacing
 }
 
-// height returns the minimum height of the chart with n steps, plus the rows for From and To.
+// height returns the minimum height of the waterfall chart with n steps. That includes the caption, the legend, and
+// two rows for the amounts before and after all steps.
 func (f *Fall) height(width vg.Length, n int) vg.Length {
 	return vg.Length(n+2)*f.rowHeight(width) + f.FrameHeight(width, f.legend(ThemeOf("light")))
 }
@@ -50,20 +51,22 @@ func (f *Fall) defaultHeight(width vg.Length) vg.Length {
 // Size returns the default size. The height grows with the number of steps, up to a limit.
 func (f *Fall) Size() (width, height vg.Length) { return defaultWidth, f.defaultHeight(defaultWidth) }
 
-// Narrow returns a size for a phone.
+// Narrow returns the size of the chart on a phone: phoneWidth, and a height that grows with the number of steps, up to
+// a limit.
 func (f *Fall) Narrow() (width, height vg.Length) { return phoneWidth, f.defaultHeight(phoneWidth) }
 
 // Fits reports whether there is room for all steps.
 func (f *Fall) Fits(width, height vg.Length) bool { return f.height(width, len(f.Steps)) <= height }
 
-// hasMixedSteps reports whether some steps are needed and others are not.
+// hasMixedSteps reports whether the waterfall chart has both kinds of step: those without which its goal cannot be
+// reached (Needed), and others.
 func (f *Fall) hasMixedSteps() bool {
 	return slices.ContainsFunc(f.Steps, func(d Drop) bool { return d.Needed }) &&
 		slices.ContainsFunc(f.Steps, func(d Drop) bool { return !d.Needed })
 }
 
-// legend returns an entry for the goal line. If some steps are needed, it adds one for their color, and one for the
-// color of the other steps if there are any.
+// legend returns an entry for the goal line. If the goal cannot be reached without some steps (Needed), it adds
+// "required change" for their color. If there are other steps too, it also adds "has alternatives".
 func (f *Fall) legend(t *Theme) []Key {
 	list := []Key{{Name: f.Goal.Text, Color: t.Alarm, Upright: true}}
 	if slices.ContainsFunc(f.Steps, func(d Drop) bool { return d.Needed }) {

@@ -130,8 +130,9 @@ func escapeXML(text string) string {
 // A Shade pairs a color of the light theme with its counterpart in the dark theme, both as "#rrggbb".
 type Shade struct{ Light, Dark string }
 
-// Inline returns p as an SVG element for an HTML page, in the light theme. It also returns the shade of each shape,
-// from which the caller can write CSS rules for dark mode. The element has no ids, so a page can hold many.
+// Inline returns p as an SVG element for an HTML page, in the light theme. It also returns the color of each shape in
+// both the light and the dark theme, from which the caller can write CSS rules for dark mode. The element has no ids,
+// so a page can hold many.
 func Inline(p Picture, width, height vg.Length) (element string, shades []Shade) {
 	// Draw the picture in both themes. The shapes come in the same order, so their colors pair up by index.
 	light := newSVG(width, height, p.Title())

@@ -61,13 +61,14 @@ func (l *Timeline) rowsHeight() vg.Length {
 // fixedHeight returns the height of the gaps and the time axis, which does not grow with the picture.
 func (l *Timeline) fixedHeight() vg.Length { return vg.Length(len(l.Panels)*panelGap + timeAxisHeight) }
 
-// shadeColor returns the color of l.Shades[i].
+// shadeColor returns the translucent color of a timeline's i-th kind of shaded interval (Timeline.Shades). It is the
+// theme's line color i+1.
 func shadeColor(t *Theme, i int) color.Color {
 	const opacity = 0.35
 	return translucent(t.Line(1+i), opacity)
 }
 
-// legend returns a key for each kind of shade.
+// legend returns a key with the name and color of each kind of shaded interval in l.Shades.
 func (l *Timeline) legend(t *Theme) []Key {
 	var keys []Key
 	for i, shade := range l.Shades {

@@ -60,10 +60,10 @@ type zoomed struct {
 	factor vg.Length
 }
 
-// SetLineWidth sets the line width, magnified by the factor.
+// SetLineWidth sets the line width of the underlying canvas to width times the zoom factor.
 func (z zoomed) SetLineWidth(width vg.Length) { z.Canvas.SetLineWidth(width * z.factor) }
 
-// SetLineDash sets the dash pattern, magnified by the factor.
+// SetLineDash sets the dash pattern of the underlying canvas, with all lengths multiplied by the zoom factor.
 func (z zoomed) SetLineDash(pattern []vg.Length, offset vg.Length) {
 	pattern = slices.Clone(pattern)
 	for i := range pattern {
@@ -72,22 +72,22 @@ func (z zoomed) SetLineDash(pattern []vg.Length, offset vg.Length) {
 	z.Canvas.SetLineDash(pattern, offset*z.factor)
 }
 
-// Translate moves the origin by an offset, magnified by the factor.
+// Translate moves the origin of the underlying canvas by an offset times the zoom factor.
 func (z zoomed) Translate(by vg.Point) { z.Canvas.Translate(by.Scale(z.factor)) }
 
-// Stroke draws the outline of p, magnified by the factor.
+// Stroke draws the outline of p on the underlying canvas, magnified by the zoom factor.
 func (z zoomed) Stroke(p vg.Path) { z.Canvas.Stroke(z.path(p)) }
 
-// Fill fills the shape p, magnified by the factor.
+// Fill fills the shape p on the underlying canvas, magnified by the zoom factor.
 func (z zoomed) Fill(p vg.Path) { z.Canvas.Fill(z.path(p)) }
 
-// FillString writes text at a point, magnified by the factor.
+// FillString writes text on the underlying canvas, with its position and font size multiplied by the zoom factor.
 func (z zoomed) FillString(face font.Face, at vg.Point, text string) {
 	face.Font.Size *= z.factor
 	z.Canvas.FillString(face, at.Scale(z.factor), text)
 }
 
-// path returns a copy of p with all coordinates and radii multiplied by the factor.
+// path returns a copy of p with all coordinates and radii multiplied by the zoom factor.
 func (z zoomed) path(p vg.Path) vg.Path {
 	p = slices.Clone(p)
 	for i := range p {

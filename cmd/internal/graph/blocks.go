@@ -48,7 +48,8 @@ type blockDiagram struct {
 	drawn map[string][]int // by node ID, the indexes of the blocks that represent it
 }
 
-// add appends node n, connects the loose ends to it, and returns its outgoing loose end.
+// add appends node n to the diagram, and connects ends to it. ends are loose ends, which are edges that have no
+// destination yet. It returns one new loose end that starts at n.
 func (d *blockDiagram) add(n Node, ends []Edge) []Edge {
 	to := len(d.out.Nodes)
 	d.out.Nodes = append(d.out.Nodes, n)
@@ -59,12 +60,14 @@ func (d *blockDiagram) add(n Node, ends []Edge) []Edge {
 	return []Edge{{From: to}}
 }
 
-// junction joins the loose ends in a junction with an optional label, and returns its outgoing loose end.
+// junction adds a junction node with an optional label, and connects ends to it. ends are edges that have no
+// destination yet. It returns one new such edge that starts at the junction.
 func (d *blockDiagram) junction(label string, ends []Edge) []Edge {
 	return d.add(Node{ID: fmt.Sprintf("joint %d", len(d.out.Nodes)), Name: label, Kind: Junction, Parent: -1}, ends)
 }
 
-// block is like add, but allows the same node to appear several times. It numbers the IDs of the repeats.
+// block adds n to the diagram, and connects ends to it. ends are edges that have no destination yet. It returns one
+// new such edge that starts at n. If the diagram already has a block with the ID of n, the new ID gets a number.
 func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	blocks := append(d.drawn[n.ID], len(d.out.Nodes))
 	d.drawn[n.ID] = blocks
@@ -74,7 +77,8 @@ func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	return d.add(n, ends)
 }
 
-// collapsed attaches a model node to the loose ends as a single block, without its contents.
+// collapsed adds the model node with the index node as a single block, without its contents, and connects ends to it.
+// ends are edges that have no destination yet. It returns one new such edge that starts at the block.
 func (d *blockDiagram) collapsed(node int, ends []Edge) []Edge {
 	n := &d.System.Nodes[node]
 	if n.Kind != model.Leaf {
@@ -93,8 +97,9 @@ func (d *blockDiagram) collapsed(node int, ends []Edge) []Edge {
 	return d.block(g, ends)
 }
 
-// attach attaches a model node to the loose ends. A service or a named system becomes one block, and any other node is
-// expanded.
+// attach adds the model node with the index node to the diagram, and connects ends to it. ends are edges that have no
+// destination yet, and so is the result, at which the diagram continues. A service or a named system becomes one
+// block. Any other node is expanded into its children, in series or in parallel (see expand).
 func (d *blockDiagram) attach(node int, ends []Edge) []Edge {
 	node = d.System.Original(node)
 	n := &d.System.Nodes[node]

@@ -42,8 +42,8 @@ type arrayKey struct {
 // An event identifies a cause of downtime by what failed, such as "pg", and the kind of cause, such as "component".
 type event struct{ name, cause string }
 
-// newBuilder returns a builder with an empty graph. It evaluates the system with and without the failed parts, and
-// returns an error if that is not possible.
+// newBuilder returns a builder with an empty graph for s. It evaluates s.System twice: with everything up, and with
+// the parts in s.Down failed. It returns an error if those failures leave a dependency cycle without a stable state.
 func newBuilder(s *Subject) (*builder, error) {
 	b := &builder{Subject: s, g: &Graph{Failed: len(s.Down) > 0}, index: map[string]int{}, edges: map[Edge]bool{}}
 	b.buildIndexes()
@@ -70,8 +70,9 @@ func newBuilder(s *Subject) (*builder, error) {
 	return b, nil
 }
 
-// buildIndexes fills the lookup tables results, arrays, alike, crews, shares and singles from the subject. Without
-// them, building a graph would take quadratic time.
+// buildIndexes fills the builder's lookup tables, without which building a graph would take quadratic time. They give
+// the results of each model node, the members of each array, the members that are drawn as one node, and the repair
+// crew of each part. For each cause of downtime, they give its shares and whether it is a single point of failure.
 func (b *builder) buildIndexes() {
 	b.results = map[int][]int{}
 	for k := range b.Results {
@@ -141,7 +142,8 @@ func (b *builder) partsOf(leaves []int) []int {
 	return parts
 }
 
-// countUp returns how many of the parts are up, given the subject's failures.
+// countUp returns how many of the parts with the given indexes are up when the parts in b.Down have failed. A part in
+// a failed failure domain is not up.
 func (b *builder) countUp(parts []int) int {
 	up := 0
 	for _, p := range parts {

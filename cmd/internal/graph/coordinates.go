@@ -34,7 +34,8 @@ func (s *layering) assignCoordinates() {
 // sides selects the neighbors of a vertex by their rank.
 type sides struct{ above, below bool }
 
-// minDistance returns the minimum distance between the centers of two adjacent vertices in a rank.
+// minDistance returns the minimum distance between the centers of two adjacent vertices in a row of the layout: half
+// of each width, plus a gap. The gap is edgeGap if both are only points on links, and otherwise nodeGap.
 func minDistance(a, b *vertex) float64 {
 	gap := nodeGap
 	if !a.node && !b.node { // both are points on links that pass through the rank

@@ -95,7 +95,8 @@ type Graph struct {
 // addNote appends a sentence to the graph's note.
 func (g *Graph) addNote(sentence string) { g.Note = strings.TrimSpace(g.Note + " " + sentence) }
 
-// Caused returns the word for what Node.Share measures: "downtime" or "failures".
+// Caused returns the word for what Node.Share is a share of. That is "failures" if the graph is about the end of a
+// mission, and otherwise "downtime".
 func (g *Graph) Caused() string {
 	if g.AtMissionEnd {
 		return "failures"

@@ -123,7 +123,9 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 	return size{width: max(whole.width-2*nodeGap+boxGap, 0), height: max(whole.height-nodeGap, 0)}
 }
 
-// paths converts each chain of vertices to a path for Layout.Edges, with two points in each rank.
+// paths returns the points through which each link is drawn. A chain lists the vertices of one link, one in each row
+// of the layout. The path has two points in each row. It runs from the bottom of the first vertex to the top of the
+// last.
 func (s *layering) paths(chains [][]int) [][]Point {
 	// The links of a node leave it and enter it at different points, which are called ports.
 	fromStart := func(chain []int, k int) int { return chain[k] }

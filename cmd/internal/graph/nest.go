@@ -25,7 +25,7 @@ type packer struct {
 }
 
 // nest returns the layout of a graph whose nodes are drawn inside their parents. It packs the boxes into rows no wider
-// than maxRow, and prefers the proportion compact at every level.
+// than maxRow. At every level of nesting, it prefers an aspect ratio of 1.5.
 func (g *Graph) nest(measure Measure, maxRow float64) *Layout {
 	return packer{Graph: g, measure: measure, outer: compact, inner: compact}.layout(maxRow)
 }

@@ -10,8 +10,9 @@ import (
 // model represents that as a series of two nodes: the standby itself, and a node that lets only that share through
 // while a timer runs. model.System.ReducedShare returns the second node of such a series.
 
-// addReducedStandby returns the index of the graph node for a standby with reduced service, adding it if necessary.
-// node is the series that applies the reduced service, which appears as a line of text in the standby's box.
+// addReducedStandby returns the index of the graph node for a standby group with reduced service, adding it if
+// necessary. Such a group serves only a share of the requests after a failover, and a line in its box says so. node is
+// the index of the model's series node that combines the group with that share.
 func (b *builder) addReducedStandby(node int) int {
 	n := &b.System.Nodes[node]
 	if i, exists := b.index[n.Name]; exists {
@@ -29,8 +30,9 @@ func (b *builder) addReducedStandby(node int) int {
 	return i
 }
 
-// attachReducedStandby attaches a standby to the loose ends, followed by a block for its reduced service. node is the
-// series that applies the reduced service. It returns the new loose ends.
+// attachReducedStandby draws a standby group that serves only a share of the requests after a failover. It connects
+// the group to ends, which are edges without a destination yet, and adds a block for the reduced service after it.
+// node is the model's series node that combines the two. It returns a new such edge that starts at that block.
 func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	ends = d.expand(d.System.Nodes[node].Children[0], ends)
 	e := d.reducedServiceEvent(node)
@@ -40,7 +42,8 @@ func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	return d.block(block, ends)
 }
 
-// reducedServiceEvent returns the cause of downtime for the reduced service that the series node applies.
+// reducedServiceEvent returns the cause of downtime for a standby group's reduced service, in which it serves only a
+// share of the requests after a failover. node is the model's series node that combines the group with that share.
 func (b *builder) reducedServiceEvent(node int) event {
 	// The first child of the ReducedShare node is the leaf of the timer.
 	timer := b.System.Nodes[b.System.ReducedShare(node).Children[0]].Part

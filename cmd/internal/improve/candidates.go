@@ -75,7 +75,8 @@ func (p *planner) selectCandidates(before float64) error {
 // change the order.
 func largerFirst(a, b float64) int { return cmp.Compare(float32(b), float32(a)) }
 
-// setUpSearch makes list the candidates of the search, and records their savings, conflicts and prices.
+// setUpSearch resets p.search to look for the cheapest set of the changes in list that reaches the goal. It records
+// each change with its largest saving, its price, and the other changes whose edits overlap its own.
 func (p *planner) setUpSearch(list []candidate) {
 	p.search = search{
 		goal:       p.opts.Allowed,

@@ -16,7 +16,8 @@ type confirmation struct {
 	err   error
 }
 
-// confirm returns the simulated unavailability of the target with a set of changes, and caches it.
+// confirm simulates the model with the chosen candidate changes, and returns the unavailability of the planner's
+// target service. It caches the result, including an error.
 func (p *planner) confirm(chosen set) (model.Value, error) {
 	c, known := p.confirmed[chosen]
 	if !known {
@@ -30,8 +31,9 @@ func (p *planner) confirm(chosen set) (model.Value, error) {
 	return c.value, c.err
 }
 
-// confirmedOutcome returns the outcome of a set of changes, with a simulated upper bound in place of an approximation
-// of unknown error. If the simulation fails, the unavailability is +Inf.
+// confirmedOutcome returns an upper bound on the unavailability, and the added monthly cost, of the model with the
+// chosen changes. If the solver has only an approximation of unknown error, the bound comes from a simulation. If that
+// simulation fails, the bound is +Inf.
 func (p *planner) confirmedOutcome(chosen set) outcome {
 	o := p.outcomeOf(p.edits(chosen))
 	if !o.unconfirmed {
@@ -45,7 +47,8 @@ func (p *planner) confirmedOutcome(chosen set) outcome {
 	return o
 }
 
-// surelyReaches reports whether a set of changes reaches the goal by a result whose error is known.
+// surelyReaches reports whether an upper bound on the unavailability with the chosen changes is at most p.goal. If the
+// solver has only an approximation of unknown error, the bound comes from a simulation.
 func (p *planner) surelyReaches(chosen set) bool {
 	return p.confirmedOutcome(chosen).down <= p.goal
 }

@@ -336,8 +336,9 @@ func (p *planner) fallBack(plan *model.Plan, first set) set {
 	return first
 }
 
-// isConclusive reports whether the outcome of the search is certain. It is not if anything was simulated, or if the
-// untried changes could make a difference.
+// isConclusive reports whether the search for plan has a certain outcome. It never has if anything was simulated. If
+// the plan reaches its goal or breaks a requirement, the changes that were not tried must have a negligible saving.
+// Otherwise the goal must be out of reach even with all candidates and that saving.
 func (p *planner) isConclusive(plan *model.Plan) bool {
 	if p.events != 0 {
 		return false
@@ -406,7 +407,7 @@ func (p *planner) calculate(sys *model.System) (model.Value, error) {
 // mergeEdits joins lists of edits into one list without duplicates.
 func mergeEdits(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
 
-// edits returns the edits that make a set of changes, without duplicates.
+// edits returns the edits to the model's source text that make the chosen changes of p.changes, without duplicates.
 func (p *planner) edits(chosen set) []model.Edit {
 	var edits [][]model.Edit
 	for _, i := range chosen.members() {

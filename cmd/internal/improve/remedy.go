@@ -136,8 +136,9 @@ func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text T
 	}
 }
 
-// recommend makes one change the remedy. value is the required measure with the change, and enough says whether the
-// requirement is then met. If it is not, value is shown only if it surely misses the requirement.
+// recommend records fix as the remedy in the verdict on the missed requirement, s.verdict. value is the required
+// measure with the fix, and enough says whether the requirement is then met. If it is not, value is recorded only if
+// it surely misses the requirement.
 func (s *remedySearch) recommend(fix model.Improvement, value *model.Value, enough bool) {
 	fix.Unavailability = math.NaN() // unknown
 	if enough || s.judge(*value) == model.Fail {
@@ -252,7 +253,8 @@ func (s *remedySearch) setPlan(before, after attempt) {
 	v.Together = plan
 }
 
-// setEffect sets the result and the saving of a change from the attempts before and after it.
+// setEffect fills in the effect of change from two simulations, one without it (before) and one with it (after). It
+// sets the required measure and the unavailability with the change, the yearly downtime saved, and the nines gained.
 func (s *remedySearch) setEffect(change *model.Improvement, before, after attempt) {
 	target := s.target()
 	change.Value = &after.value
@@ -274,7 +276,9 @@ func allEdits(changes []model.Improvement) []model.Edit {
 	return mergeEdits(edits)
 }
 
-// load returns the model with some changes, and its version of the requirement. Both are nil if that fails.
+// load applies changes to the model's source and compiles it. It returns the new model, and its requirement with the
+// same text and service as the missed one in s.verdict. Both are nil if the new model is invalid or lacks that
+// requirement, or if the context has ended.
 func (s *remedySearch) load(changes []model.Improvement) (*model.System, *model.Requirement) {
 	if s.ctx.Err() != nil {
 		return nil, nil
@@ -293,8 +297,9 @@ func (s *remedySearch) load(changes []model.Improvement) (*model.System, *model.
 	return nil, nil
 }
 
-// rate estimates the required measure and the unavailability with some changes by a short simulation. known is false
-// if the changed model is invalid, or if the simulation gives no confidence interval.
+// rate runs a short simulation of the model with some changes. It returns the changes with two estimates: the measure
+// that the missed requirement limits, and the unavailability. known is false if the changed model is invalid, or if
+// the simulation gives no confidence interval.
 func (s *remedySearch) rate(changes []model.Improvement) (t attempt, known bool) {
 	sys, q := s.load(changes)
 	if sys == nil {
@@ -378,9 +383,9 @@ func (s *remedySearch) firstThatMeets(attempts []attempt) *attempt {
 	return nil
 }
 
-// meets reports whether an attempt meets the requirement. If its estimate does, a second simulation with fresh random
-// numbers decides, because the best of many short simulations tends to look better than it is. It may replace t.value
-// with the second result.
+// meets reports whether the changes in t make the model meet the missed requirement. If the estimate in t misses it,
+// the answer is no. Otherwise a second simulation with fresh random numbers decides, because the best of many short
+// simulations tends to look better than it is. meets may replace t.value with the second result.
 func (s *remedySearch) meets(t *attempt) bool {
 	// Marking the estimate as exact makes judge ignore its confidence interval.
 	guess := t.value

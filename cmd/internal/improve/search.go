@@ -106,7 +106,8 @@ func (s *search) resolveConflicts(chosen set) set {
 // reaches reports whether the unavailability with a set of changes is at most the goal.
 func (s *search) reaches(chosen set) bool { return s.unavailability(chosen) <= s.goal }
 
-// price returns the sum of the prices of the changes in a set, without the surcharge.
+// price returns the sum of the individual prices of the chosen changes. It leaves out what they cost extra when they
+// are made together (see fullPrice).
 func (s *search) price(chosen set) (sum float64) {
 	for _, i := range chosen.members() {
 		sum += s.prices[i]
@@ -114,7 +115,8 @@ func (s *search) price(chosen set) (sum float64) {
 	return sum
 }
 
-// fullPrice returns the price of a set including its surcharge.
+// fullPrice returns the sum of the prices of the chosen changes, plus what they cost extra when they are made together
+// (s.surcharge).
 func (s *search) fullPrice(chosen set) float64 {
 	if s.surcharge == nil {
 		return s.price(chosen)
@@ -176,8 +178,8 @@ func (s *search) run() (best set, found, proven bool) {
 	return s.breakTies(s.best), s.found, proven
 }
 
-// offer makes a set the best one if it reaches the goal, has no conflicts, is acceptable, and is the cheapest so far.
-// It reports whether it did.
+// offer records chosen in s.best if it is the cheapest valid set of changes so far, and reports whether it did. A set
+// is valid if it brings the unavailability down to the goal, has no conflicting changes, and passes s.acceptable.
 func (s *search) offer(chosen set) bool {
 	if !s.reaches(chosen) || s.resolveConflicts(chosen) != chosen {
 		return false
@@ -192,7 +194,8 @@ func (s *search) offer(chosen set) bool {
 	return true
 }
 
-// bySavingPerPrice returns the changes in a set, sorted by descending ratio of saving to price.
+// bySavingPerPrice returns the indexes of the chosen changes, sorted by descending ratio of saving to price. The
+// saving of a change is the largest known drop in unavailability from it.
 func (s *search) bySavingPerPrice(chosen set) []int {
 	list := chosen.members()
 	slices.SortStableFunc(list, func(a, b int) int {
@@ -293,8 +296,9 @@ func (s *search) bestExchange(chosen set) set {
 	return chosen
 }
 
-// couldReach reports whether a set would reach the goal if each change had its largest saving, multiplied by synergy.
-// It is an optimistic estimate that does not evaluate the set.
+// couldReach reports whether the chosen changes might bring the unavailability down to the goal. It assumes that each
+// saves the most that it is known to, with an allowance (synergy) for changes that save more together than apart. This
+// estimate is optimistic, and does not evaluate the set.
 func (s *search) couldReach(chosen set) bool {
 	missing := s.unavailability(0) - s.goal
 	for _, i := range chosen.members() {

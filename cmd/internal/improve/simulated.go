@@ -78,8 +78,9 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Allowed is the goal, as the highest acceptable unavailability.
-	if p.opts.Next { // the user gave no goal, so aim for the missed requirement or the next nine
+	// Allowed is the goal, as the highest acceptable unavailability. Next means that the user gave no goal. The goal is
+	// then the limit of a requirement that the target misses, or else the next power of ten below its unavailability.
+	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
 	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed}
@@ -91,7 +92,9 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	s.plan = plan
 	s.causes = causes
 	s.findProspects()
-	maxSteps := p.opts.Most // 0 means no limit
+	// The option Most limits the number of steps, and 0 means no limit. The method Most of a value is unrelated. It
+	// returns the upper confidence bound.
+	maxSteps := p.opts.Most
 	for plan.After.Most() > plan.Allowed && (maxSteps == 0 || len(plan.Steps) < maxSteps) {
 		best := s.bestProspect()
 		if best == nil {
@@ -134,12 +137,14 @@ func (s *greedySearch) findProspects() {
 			softenings = append(softenings, fix)
 		}
 	}
+	// Keep the softenings whose saving a simulation confirms, and list the names of the dependencies that they soften.
 	s.plan.Softenable = s.softenable(s.confirmedSoftenings(softenings))
 }
 
-// confirmedSoftenings simulates the most promising of some softenings on the unchanged model, and returns those that
-// clearly save minSofteningShare of its downtime. The causes alone cannot tell, because a service may also need the
-// same components in another way.
+// confirmedSoftenings simulates the most promising softenings, one at a time, on the unchanged model. A softening
+// makes a dependency optional or tolerates its outages. It returns those that clearly save minSofteningShare of the
+// downtime. A dependency's share of the downtime does not prove such a saving, because the service may still need the
+// same components through another dependency.
 func (s *greedySearch) confirmedSoftenings(softenings []model.Improvement) []model.Improvement {
 	model.RankByCauses(softenings, s.causes)
 	var confirmed []model.Improvement
@@ -212,8 +217,9 @@ func (s *greedySearch) try(c *prospect) (after model.Value, known bool) {
 	return after, known && after.Bounded // Bounded means that it has a confidence interval
 }
 
-// addStep simulates the plan with one more change and fresh random numbers, and makes the change a step if it still
-// helps. Either way it removes the change from the prospects. A new step also removes the prospects that conflict with it.
+// addStep simulates the plan so far plus the change c, with fresh random numbers. If that lowers the upper bound on
+// the unavailability, it appends c to s.plan.Steps. Either way it removes c from s.prospects, the changes that are
+// still to be tried. A new step also removes the prospects whose edits conflict with it.
 func (s *greedySearch) addStep(c *prospect) {
 	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return other == c })
 	changed := s.loadWith(c)
@@ -261,7 +267,8 @@ func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, [
 	return down, found.Results[0].Budget, nil
 }
 
-// simulation returns the options with which the unavailability of the target is simulated.
+// simulation returns the options for simulating the unavailability of the planner's target with the given seed. The
+// simulation stops at a precision of 1 %, or after the given number of events.
 func (p *planner) simulation(events int64, seed uint64) montecarlo.Options {
 	return montecarlo.Options{
 		Targets:  []string{p.target.Name},

@@ -60,7 +60,8 @@ func (e *evaluation) allFixes(ctx context.Context) []Fix {
 	return e.bestFixes(&explained[0])
 }
 
-// fixOptions returns the options with which the solver looks for fixes of the shown service.
+// fixOptions returns the options with which the solver looks for fixes of the service that the page shows. They have a
+// low limit on states, and include fixes that make a dependency optional or tolerate its outages.
 func (e *evaluation) fixOptions(ctx context.Context) analytic.ExplainOptions {
 	options := e.options
 	options.Targets = []string{e.shown.Target.Name}

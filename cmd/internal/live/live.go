@@ -106,8 +106,8 @@ func Of(ctx context.Context, request Request) Answer {
 	})
 }
 
-// Complete is like Of, but it evaluates the shown service as `nines eval` does, which can take seconds. It leaves out
-// the graph.
+// Complete returns the page's full answer for the model in request: the summary, the verdicts and the fixes, but no
+// graph. Unlike the quick answer of Of, it evaluates the shown service as `nines eval` does, which can take seconds.
 func Complete(ctx context.Context, request Request) Answer {
 	return respond(ctx, request, func(e *evaluation, a *Answer) {
 		e.solveFully(ctx)

@@ -39,8 +39,9 @@ type Cause struct {
 	Share    float64 `json:"share"`
 }
 
-// summarize returns the summary of the shown service. If pending is set, values that Complete may still find are not
-// reported as unknown.
+// summarize returns the page's summary of the service that it shows: the headline, the result lines, the causes of
+// downtime, the legend and the notes. pending says that a slower evaluation will follow. A missing time to failure
+// that it may still find then reads "calculating…".
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
 	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
@@ -91,7 +92,8 @@ func mayBeSimulated(r *model.Result, m model.Measure) bool {
 	return reason == nil || reason.Open
 }
 
-// timeToFailureLine returns the index of the time to failure among the lines of a summary that has one.
+// timeToFailureLine returns the index of the time to failure in s.Lines, which must have one. The index is 1 in a
+// summary about durability, where the time to data loss comes first, and otherwise 0.
 func timeToFailureLine(s summary.Summary) int {
 	if s.Measure == model.Durability { // the time to data loss comes first
 		return 1

@@ -23,7 +23,8 @@ type projectFiles struct {
 	folders []string // the absolute paths of the folders that may be read
 }
 
-// projectOf returns the files that the given inputs of an importer may refer to.
+// projectOf returns access to the files that the inputs of an importer may refer to. Those are the files in each
+// input's git repository or, if an input is in none, in its own folder and below.
 func (f *Files) projectOf(inputs []topology.File) projectFiles {
 	p := projectFiles{files: f}
 	for _, input := range inputs {
@@ -43,8 +44,8 @@ func locate(from, name string) string {
 	return filepath.Join(filepath.Dir(from), name)
 }
 
-// confine returns the readable folder that contains a file, and the path of the file within it. It returns an error if
-// the file must not be read.
+// confine returns the folder of p.folders that contains file, and the path of the file within it. Only those folders
+// may be read. It returns an error if the file is outside all of them, or is in a folder named .git.
 func (p projectFiles) confine(file string) (folder, name string, err error) {
 	absolute, err := filepath.Abs(file)
 	if err != nil {
@@ -71,8 +72,9 @@ func hasGitFolder(file string) bool {
 	return slices.ContainsFunc(strings.Split(filepath.ToSlash(file), "/"), isGit)
 }
 
-// Open returns the file that the file from refers to by name, and adds it to p.files. A file that p.files already has
-// is not read again. Any other file must be one that confine allows.
+// Open reads the file name, which the file from refers to, and adds it to p.files. A relative name starts at the
+// folder of from. A file that p.files already has is not read again. Any other file must be inside p.folders and
+// outside .git.
 func (p projectFiles) Open(from, name string) (topology.File, error) {
 	file := locate(from, name)
 	if text, known := p.files.Texts[file]; known {

@@ -136,7 +136,8 @@ func instanceSuffix(name *dsl.Name, instance string) string {
 	return " (" + instance + ")"
 }
 
-// describeShares returns a phrase for each of the first few shares, which must be in descending order.
+// describeShares returns a phrase such as "12.5 % of the downtime of shop" for each of the first three shares. It
+// stops at a share below 0.05 %. The shares must be in descending order.
 func describeShares(shares []downtimeShare) []string {
 	const maxShares = 3
 	const minShare = 0.0005 // Anything smaller would print as 0.0 %.
