@@ -207,7 +207,8 @@ func isArrayDomainOfCopy(sys *model.System, p *model.Part, declaration model.Pos
 	return enclosing.Place == model.None && startsWithin(enclosing.Pos, declaration)
 }
 
-// share moves every part of sys from the domains of the later copies into those of the first copy.
+// share edits sys so that all copies of a service share one array of failure domains. A part in a domain of a later
+// copy, such as shop[2].node[3], moves to the matching domain of the first copy, shop[1].node[3].
 func (a copiedArray) share(sys *model.System) {
 	for part := range sys.Parts {
 		if same, replaced := a.counterpart[sys.Parts[part].Place]; replaced {

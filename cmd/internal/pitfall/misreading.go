@@ -151,8 +151,9 @@ func differ(a, b model.Value, ratio float64) bool {
 	return b.Value >= ratio*a.Value && low > high // the lower bound of b is above the upper bound of a
 }
 
-// compareAbove applies change and compares the downtime of each top target that depends on node. It returns the first
-// comparison whose values differ by at least ratio, or nil if there is none. It never simulates.
+// compareAbove applies change to a copy of the system, and compares the downtime before and after for each top-level
+// service or system that depends on node. It returns the first comparison whose values differ by at least the factor
+// ratio, or nil if there is none. It never simulates.
 func (c *misreadingCheck) compareAbove(node int, ratio float64, change func(*model.System)) *comparison {
 	for _, t := range c.tops {
 		if !t.below[node] {
@@ -228,7 +229,8 @@ func (c *misreadingCheck) solve(sys *model.System) (model.Value, bool) {
 	return c.solveFor(sys, model.Unavailability)
 }
 
-// solveFor is like solve, for any steady-state measure.
+// solveFor returns a steady-state measure of the only target of sys. It reports whether the solver, with little work,
+// found a value that is precise enough to compare (see isPrecise).
 func (c *misreadingCheck) solveFor(sys *model.System, measure model.Measure) (model.Value, bool) {
 	results, _, err := analytic.Evaluate(c.ctx, sys, analytic.Options{
 		MaxNodes:  maxNodes,
@@ -245,7 +247,8 @@ func (c *misreadingCheck) solveFor(sys *model.System, measure model.Measure) (mo
 	return v, isPrecise(v)
 }
 
-// simulate is like solve, but uses a short simulation.
+// simulate estimates the unavailability of the only target of sys with a short simulation. It reports whether it found
+// a value that is precise enough to compare (see isPrecise).
 func (c *misreadingCheck) simulate(sys *model.System) (model.Value, bool) {
 	result := c.shortSimulation(sys, nil)
 	if result == nil {

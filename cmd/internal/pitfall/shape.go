@@ -17,9 +17,9 @@ import (
 // plainTimes begins the summary of the notes in this file.
 const plainTimes = "A plain time, such as `%s`, is the mean of an exponential distribution, and that shape decides %s. "
 
-// fixedTimesNote returns a note for the first top target whose downtime doubles or halves when exponential durations
-// are replaced by fixed ones. It tries only targets with at most maxFixedParts parts for which a rough estimate
-// suggests such an effect. It returns nil if the model names the exponential distribution anywhere.
+// fixedTimesNote returns a note for the first top-level service or system whose downtime doubles or halves when
+// exponential durations are replaced by fixed ones. It tries only those with at most maxFixedParts parts for which a
+// rough estimate suggests such an effect. It returns nil if the model names the exponential distribution anywhere.
 func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
 	if c.choosesExponential() {
 		return nil
@@ -74,17 +74,19 @@ type shapeEffect struct {
 	decides string  // what the shape decides, for the note
 }
 
-// clause returns the time as the model language writes it, such as "repair 1h".
+// clause returns the model's clause for the duration that e is about. That is e.keyword followed by the mean duration,
+// as in "repair 1h".
 func (e shapeEffect) clause() string { return e.keyword + " " + literal(e.mean) }
 
-// help says how to choose the distribution of the time.
+// help returns the help text of a note about the duration that e.keyword names, such as a repair time. The text shows
+// how to write that duration with a fixed, lognormal or explicitly exponential distribution.
 func (e shapeEffect) help() string {
 	return fmt.Sprintf("If the times vary little, write them like `%s fixed(%s)`, or use `lognormal(median T, p99 T)`. "+
 		"To keep the default, write `exponential(mean %[2]s)`.", e.keyword, literal(e.mean))
 }
 
-// largestShapeEffect returns the largest effect on t, but with its share replaced by the total of all effects. So one
-// value says which time a note should name, and how much the downtime may change in all.
+// largestShapeEffect estimates how much the unavailability of t would change if its exponential durations were fixed.
+// The result names the duration with the largest effect, and its share is the sum of the effects of all durations.
 //
 // Effects come from a minimum outage length, tolerated outages, timeouts on exponential latencies, and shocks with an
 // exponential repair time. The result is zero if t has none of these.
@@ -137,9 +139,9 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 	return largest
 }
 
-// shockEffect returns the shape effect of the repair time of a shock. With a fixed time, all components that the shock
-// hits stay down until the same moment, which can only add downtime. The estimate of that downtime is the share of time
-// spent repairing a shock that has hit two given components.
+// shockEffect estimates how much the unavailability would change if the exponential repair time of the shock s were
+// fixed. All components that the shock hits then stay down until the same moment, which can only add downtime. The
+// estimate is based on the share of time spent repairing a shock that has hit two given components.
 func shockEffect(s model.Shock) shapeEffect {
 	hitsBoth := s.Each.P * s.Each.P
 	timeBetweenShocks := s.Strikes[0].Every.Mean()
@@ -160,8 +162,9 @@ const (
 	excessOnly  = false // only the time beyond the threshold counts
 )
 
-// thresholdEffects returns the shape effects of the repairs, failovers and rollbacks that node depends on, given that
-// only outages longer than threshold count. whole is wholeOutage or excessOnly.
+// thresholdEffects returns an estimate for each exponential repair, failover or rollback time that node depends on:
+// how much the unavailability would change if that time were fixed. Only outages longer than threshold seconds count.
+// They count in full if whole is set, and otherwise only with the time beyond the threshold.
 func thresholdEffects(sys *model.System, node int, threshold float64, whole bool) []shapeEffect {
 	var effects []shapeEffect
 	// add records the effect of outages that occur at the given rate. Each lasts for a delay of before seconds, plus a
@@ -225,8 +228,9 @@ func timeOverThreshold(mean, threshold float64, whole bool) (exponential, fixed 
 	return exponential, fixed
 }
 
-// fixedWindowNote returns a note for the first requirement on a share of good windows, if fixed times change its verdict
-// or greatly change how often it is missed. It returns nil if the model names the exponential distribution anywhere.
+// fixedWindowNote examines the first requirement that must be met in a share of time windows, such as 99 % of months.
+// It returns a note if replacing exponential durations with fixed ones changes the verdict, or greatly changes how
+// many windows miss it. It returns nil if the model names the exponential distribution anywhere.
 func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	// Confidence.P is the share of windows that must meet the requirement, or 0 if it is about an average.
 	i := slices.IndexFunc(c.System.Requirements, func(q model.Requirement) bool { return q.Confidence.P > 0 })
@@ -303,7 +307,8 @@ func (c *misreadingCheck) missedWindows(sys *model.System) (model.Value, bool) {
 	return model.Value{}, false
 }
 
-// fixTimes replaces the exponential durations in an editableCopy with their means. Times to failure stay random.
+// fixTimes replaces the exponential durations in sys, such as repair, detection and failover times, with their means.
+// Times to failure stay random. sys must come from editableCopy.
 func fixTimes(sys *model.System) {
 	for i := range sys.Parts {
 		editModes(&sys.Parts[i], func(m *model.Mode) {

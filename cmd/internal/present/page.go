@@ -86,7 +86,7 @@ type pageBuilder struct {
 	results []model.Result // the results behind page.Answer, the most interesting first
 }
 
-// newReport returns a report without results.
+// newReport returns a report of the `report` command on the page's model. It has no results yet.
 func (b *pageBuilder) newReport() report.Report { return newSelectedReport("report", b.Analyzer) }
 
 // noteOmission adds a note on what the page leaves out.
@@ -210,7 +210,8 @@ func (b *pageBuilder) addCauses(ctx context.Context) error {
 	return nil
 }
 
-// explainedNames returns the names of the explained services, the most interesting first.
+// explainedNames returns the names of the services whose causes of downtime are on the page. They are in the page's
+// order, with the most interesting first.
 func (b *pageBuilder) explainedNames() []string {
 	var names []string
 	for _, x := range b.page.Explained.Explanations {
@@ -238,8 +239,9 @@ func (b *pageBuilder) addFixes(ctx context.Context) error {
 	return err
 }
 
-// addPlans looks for the changes with which the first services reach their SLO, or else the next nine. It does nothing
-// unless the model is in the nines language. If a search takes too long, the page gets a note instead of that plan.
+// addPlans adds a plan to the page for each of the first maxPlans explained services. A plan lists the changes with
+// which the service reaches its missed SLO, or else the next nine. addPlans does nothing unless the model is in the
+// nines language. If a search takes too long, the page gets a note instead of that plan.
 func (b *pageBuilder) addPlans(ctx context.Context) error {
 	text := b.Editable(ctx)
 	if text == nil {
@@ -267,7 +269,8 @@ func (b *pageBuilder) addPlans(ctx context.Context) error {
 	return nil
 }
 
-// addSimulation simulates the distributions of the explained services, if the options ask for them.
+// addSimulation simulates the services whose causes are on the page, and stores the report in b.page.Simulated. The
+// report has their distributions, such as the downtime per window. It does nothing unless b.opts.Simulate is set.
 func (b *pageBuilder) addSimulation(ctx context.Context) error {
 	if !b.opts.Simulate || b.explainedNames() == nil {
 		return nil

@@ -85,7 +85,8 @@ func Plot(ctx context.Context, models []*load.Model, names []string, opts PlotOp
 	return PlotKinds[kind].draw(p, ctx)
 }
 
-// newVariant returns one of the models that a chart compares.
+// newVariant wraps the report r as a variant with the given name. A variant is one of the model files or scenarios
+// that a chart compares.
 func newVariant(name string, r report.Report) report.Variant {
 	return report.Variant{Name: name, Explained: &report.Explained{Report: r}}
 }

@@ -18,14 +18,16 @@ func newReport(command string, m *load.Model) report.Report {
 	return newReportOn(command, m, m.System)
 }
 
-// newReportOn is like newReport, with sys in place of the model's own system.
+// newReportOn returns a report on sys, without results. The file name, scenario and params that were set come from m.
+// command is the name of the command that makes the report.
 func newReportOn(command string, m *load.Model, sys *model.System) report.Report {
 	r := report.New(command, report.NewInput(m.Name(), m.Variant.Scenario, m.Variant.Set, sys), sys)
 	r.FaultTree = m.Format().FaultTree
 	return r
 }
 
-// newSelectedReport is like newReport, and records whether the user has asked for particular services or periods.
+// newSelectedReport returns a report of the named command on the model of a, without results. The report records
+// whether the user has asked for particular services or periods.
 func newSelectedReport(command string, a *analyze.Analyzer) report.Report {
 	r := newReport(command, a.Model)
 	r.Selected = len(a.Targets) > 0
@@ -102,7 +104,7 @@ func Check(m *load.Model, c *analyze.Check) report.Check {
 	return r
 }
 
-// setDecision records in r the verdicts of d and the evidence for them.
+// setDecision copies to r the verdicts of d, the results and the simulation behind them, and whether d is partial.
 func setDecision(r *report.Check, d *analyze.Decision) {
 	r.Partial = d.Partial
 	setSimulation(&r.Report, d.Simulation)

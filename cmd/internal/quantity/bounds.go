@@ -70,7 +70,8 @@ func writeComplement(q float64, digits int) string {
 // The argument more is the number of extra digits that it may show beyond the usual number.
 func Between(v model.Value, more int) string { return between(v, more, inTables).text }
 
-// FormBetween returns the form in which Between writes v, given the same arguments.
+// FormBetween returns the form of the text that Between(v, more) writes, such as a plain number, a rounded number, a
+// range or a single bound.
 func FormBetween(v model.Value, more int) Form { return between(v, more, inTables).form }
 
 // between implements Between. It picks the format that suits the measure of v. n says whether times are written for a
@@ -276,7 +277,8 @@ func AtLeast(p model.Prob) string { return shareBound(p, roundDown) }
 // AtMost formats an upper bound on a probability. It rounds up, so that the text is still an upper bound.
 func AtMost(p model.Prob) string { return shareBound(p, roundUp) }
 
-// shareBound formats p like Share, but rounds it in direction dir.
+// shareBound formats the probability p as Share does, usually as a percentage. It rounds up or down as dir says, so
+// that the text is still a valid bound.
 func shareBound(p model.Prob, dir direction) string {
 	switch {
 	case p.P == 0 || p.Q == 0:

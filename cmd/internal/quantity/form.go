@@ -37,7 +37,8 @@ type written struct {
 	form Form
 }
 
-// FormOf returns the form in which Shown writes v.
+// FormOf returns the form of the text that Shown writes for v, such as a plain number, a rounded number, a range, a
+// single bound or a simulated value. It returns Missing if v is not finite.
 func FormOf(v model.Value) Form {
 	if !Finite(v.Value) {
 		return Missing

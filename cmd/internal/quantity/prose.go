@@ -15,10 +15,12 @@ const (
 	inProse
 )
 
-// InProse writes a value as Shown does, but for a sentence.
+// InProse formats v for a sentence, in the unit of its measure and with any "≈", bounds or confidence interval. Unlike
+// Shown, it writes times like "2.8 min" and "13.9 million y".
 func InProse(v model.Value) string { return inProse.write(v).text }
 
-// ProseDuration writes a time in seconds as Duration does, but for a sentence.
+// ProseDuration formats a time in seconds for a sentence. Unlike Duration, it uses "min" for whole minutes and words
+// for large numbers of years, as in "13.9 million y".
 func ProseDuration(seconds float64) string { return inProse.duration(seconds) }
 
 // RoughDuration writes a time in seconds with two significant digits and ApproxSign, as in "≈ 24 min".

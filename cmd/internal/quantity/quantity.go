@@ -196,7 +196,8 @@ func Interval(x, low, high float64) string {
 	return format(x) + " ± " + format(arm)
 }
 
-// Of formats measure m of a result with Shown. It returns "" if the result has no finite value for m.
+// Of formats measure m of a result for a table, with its unit and any "≈", bounds or confidence interval. It returns
+// "" if the result has no finite value for m.
 func Of(r *model.Result, m model.Measure) string {
 	v, ok := r.Find(m)
 	if !ok || !Finite(v.Value) {
@@ -215,11 +216,12 @@ func InNines(v model.Value) model.Value {
 	return v
 }
 
-// Written is like Shown, but never marks the value as approximate. It writes any interval as a confidence interval.
+// Written formats v for a table, in the unit of its measure. Unlike Shown, it never marks the value as approximate,
+// and it writes any interval as a confidence interval.
 func Written(v model.Value) string { return inTables.number(v) }
 
-// number implements Written. It picks the format that suits the measure of v. The notation n says whether times are
-// written for a table or for a sentence.
+// number formats v and any interval in the way that suits its measure: as a probability, nines, money, a time or a
+// plain number. It never adds "≈". The notation n says whether times are written for a table or for a sentence.
 func (n notation) number(v model.Value) string {
 	switch m := v.Measure; {
 	case m.NearOne():

@@ -16,7 +16,8 @@ const (
 // than wideRatio times as large.
 func isWide(low, high float64) bool { return low >= 0 && high > wideRatio*low }
 
-// wideInterval writes both bounds with two digits, or only the upper one if the lower one is 0.
+// wideInterval formats the bounds low and high with two significant digits, rounded outward, and joins them with
+// separator. If low is 0, it writes only "< " and the upper bound.
 func wideInterval(low, high float64, separator string) string {
 	// plain.bound formats an ordinary number with the given significant digits, rounded in the given direction.
 	upper := plain.bound(high, minDigits, roundUp)

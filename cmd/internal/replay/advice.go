@@ -72,8 +72,8 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	return "the model expects it to survive them", "If it cannot, " + edit + "."
 }
 
-// addDependency returns the instruction to make the target depend on name: to add `needs` if the target is a service,
-// and otherwise a general one.
+// addDependency returns advice to make the replayed service or system depend on name. For a service it reads "add
+// `needs db` to `shop`", and otherwise "make `shop` depend on `db`". It does not change the model.
 func (l *faultLog) addDependency(name string) string {
 	if l.sys.Nodes[l.target.Node].Kind == model.Service {
 		return fmt.Sprintf("add `needs %s` to `%s`", name, model.Unindexed(l.target.Name))
@@ -147,7 +147,8 @@ func meanLength(faults []fault) float64 {
 	return total / float64(len(faults))
 }
 
-// failsClause returns the clause of the model language for a failure with the given mean times.
+// failsClause returns a clause of the model language such as "fails every 30d repair 1h". every and repair are the
+// mean times to failure and to repair, in seconds.
 func failsClause(every, repair float64) string {
 	return "fails every " + literal(every) + " repair " + literal(repair)
 }

@@ -56,7 +56,8 @@ type suspect struct {
 	faults []fault
 }
 
-// suspects groups some faults by their subjects, and returns the subjects with at least leastCount faults.
+// suspects groups faults by their subject, which is the component or service that the log names. It returns each
+// subject that has at least leastCount faults, together with those faults.
 func suspects(faults []fault) []suspect {
 	var all []suspect
 	for _, same := range lists.Group(faults, func(f fault) *subject { return f.subject }) {
@@ -67,8 +68,8 @@ func suspects(faults []fault) []suspect {
 	return all
 }
 
-// pooledSuspects is like suspects, but takes the faults of all replicas of a declaration together. It leaves out the
-// declarations that have only one subject in the log.
+// pooledSuspects groups faults by their name without indexes, so that web[1] and web[2] count together as web. It
+// returns the groups that have at least leastCount faults, of at least two different replicas.
 func pooledSuspects(faults []fault) []suspect {
 	var all []suspect
 	for _, same := range lists.Group(faults, func(f fault) string { return model.Unindexed(f.Name) }) {
@@ -137,8 +138,8 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	return found
 }
 
-// overlaps returns how many faults are within the slack of an outage, and how many would be if the faults had happened
-// at random times.
+// overlaps returns how many faults overlap an outage or are at most m.exposure.slack seconds from one. expected is how
+// many would be if the faults had happened at random times.
 func (m *matcher) overlaps(faults []fault, outages []stretch) (count int, expected float64) {
 	slack := m.exposure.slack
 	reach := 0.0 // the time in which a fault of no length would be near an outage
@@ -219,7 +220,8 @@ func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidat
 	return frequent, candidates
 }
 
-// chance returns the probability of at least c.count coincidences, by the Poisson distribution. c.count must be above 0.
+// chance returns the probability that two suspects fail together at least c.count times by chance, by the Poisson
+// distribution with the mean c.expected. c.count must be above 0.
 func (c coincidence) chance() float64 { return mathext.GammaIncReg(float64(c.count), c.expected) }
 
 // countPairs returns how many faults of a can be paired with a different fault of b that begins within the slack.
@@ -257,8 +259,9 @@ func countPairsWithin(faults []fault, slack float64) int {
 	return count
 }
 
-// commonCause returns the diagnosis for some connected pairs of suspects. The numbers in the diagnosis
-// come from the pair that failed together most often.
+// commonCause returns a diagnosis that names components which failed together more often than the model expects, with
+// advice on how to model that. Each of pairs refers to two elements of all. The numbers in the diagnosis come from the
+// pair that failed together most often.
 func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 	involved := map[int]bool{}
 	for _, c := range pairs {

@@ -39,12 +39,12 @@ type window struct {
 	before     float64 // the integral of the weights of all earlier windows
 }
 
-// add appends a window, which must not begin before the end of the last one.
+// add appends the interval from start to end to t, with the given weight. It must not begin before the last one ends.
 func (t *timeline) add(start, end, weight float64) {
 	*t = append(*t, window{start: start, end: end, weight: weight, before: t.total()})
 }
 
-// total returns the integral of the weights over all windows.
+// total returns the sum of length times weight over all intervals of t.
 func (t timeline) total() float64 {
 	if len(t) == 0 {
 		return 0
@@ -58,7 +58,7 @@ func (t timeline) firstAfter(at float64) int {
 	return sort.Search(len(t), func(i int) bool { return t[i].end > at })
 }
 
-// until returns the integral of the weights up to a time.
+// until returns the sum of length times weight over the intervals of t, counting only the time before at.
 func (t timeline) until(at float64) float64 {
 	i := t.firstAfter(at)
 	if i == len(t) {
@@ -67,7 +67,7 @@ func (t timeline) until(at float64) float64 {
 	return t[i].before + t[i].weight*max(0, at-t[i].start)
 }
 
-// between returns the integral of the weights from start to end.
+// between returns the sum of length times weight over the intervals of t, counting only the time from start to end.
 func (t timeline) between(start, end float64) float64 { return t.until(end) - t.until(start) }
 
 // clip appends to dst the pieces of spans that lie within the windows, with one piece for each span and window.
@@ -83,9 +83,11 @@ func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 	return dst
 }
 
-// newExposure returns the exposure of a log's target. The observed time is that of the samples of the time series, or
-// else the whole period, limited to the service hours. Samples are weighted by their request rate if it was counted.
-// It returns an error if no part of the period was observed.
+// newExposure returns when the log's target was observed, and how much traffic it had. The observed time is that of
+// the samples of the time series, or else the whole period, limited to the service hours. Samples are weighted by
+// their request rate if it was counted. It returns an error if no part of the period was observed.
+//
+// threshold is the share of failed requests that an outage exceeds. Outages at most slack seconds apart count as one.
 func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 	e := &exposure{
 		length:      l.length,
@@ -154,7 +156,8 @@ func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 	}
 }
 
-// cover adds an interval to e.covered. If it begins where the last one ends, cover extends that one instead.
+// cover records the interval from start to end as observed time, in e.covered. If it begins where the last interval
+// ends, cover extends that one instead.
 func (e *exposure) cover(start, end float64) {
 	if last := len(e.covered) - 1; last >= 0 && start-e.covered[last].end < nudge {
 		e.covered[last].end = end
@@ -163,7 +166,8 @@ func (e *exposure) cover(start, end float64) {
 	}
 }
 
-// meanWeight returns the mean weight of the observed time. If the requests were counted, it is their mean rate.
+// meanWeight returns the target's mean traffic over the observed time. That is in requests per second if the requests
+// were counted, and otherwise a relative weight.
 func (e *exposure) meanWeight() float64 { return e.windows.total() / e.covered.total() }
 
 // downtime converts a span to downtime. A span is an interval in which the share Failing of the requests fail. Its
@@ -289,7 +293,8 @@ func (e *exposure) longEnough(spans []montecarlo.Span) []montecarlo.Span {
 	return kept
 }
 
-// merged joins the spans that are at most the slack apart into outages.
+// merged turns spans of failing requests, which must be in order, into outages with their downtime. Spans that are at
+// most e.slack seconds apart become one outage.
 func (e *exposure) merged(spans []montecarlo.Span) []stretch {
 	var outages []stretch
 	for _, s := range spans {
@@ -304,7 +309,8 @@ func (e *exposure) merged(spans []montecarlo.Span) []stretch {
 	return slices.Clone(outages) // drops the spare capacity, because the outages of all runs are kept
 }
 
-// addToProfile adds the failed share of a span to the columns that it overlaps, in proportion to the overlap.
+// addToProfile adds the span s to profile, which has the share of failed requests in each of profileColumns equal
+// slices of the period. Each slice gains s.Failing times the fraction of the slice that s covers.
 func (e *exposure) addToProfile(profile *[profileColumns]float64, s montecarlo.Span) {
 	width := e.length / profileColumns
 	for i := int(s.Start / width); i < profileColumns && float64(i)*width < s.End; i++ {
@@ -313,8 +319,9 @@ func (e *exposure) addToProfile(profile *[profileColumns]float64, s montecarlo.S
 	}
 }
 
-// totals returns the mean downtime, number of outages and profile of some measurements. The unavailability is that
-// downtime divided by the observed time, and at most 1.
+// totals averages some measurements, each of one run or of the observations. It returns their mean downtime, number of
+// outages and profile, which is the share of failed requests over time. The unavailability is that downtime divided by
+// the observed time, and at most 1.
 func (e *exposure) totals(all ...*measurement) Totals {
 	t := Totals{Profile: make([]float64, profileColumns)}
 	n := float64(len(all))

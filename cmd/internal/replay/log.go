@@ -106,7 +106,7 @@ func (l *faultLog) invalidRows() error {
 	return err
 }
 
-// moment formats a time of the period.
+// moment formats the time that is some seconds after the start of the replayed period, as in "2026-03-14 15:09".
 func (l *faultLog) moment(seconds float64) string { return quantity.MomentAfter(l.from, seconds) }
 
 // divideRows looks up the names in the fault log, and separates the faults from the outages of the target.

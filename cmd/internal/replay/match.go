@@ -70,7 +70,8 @@ func near(outages []stretch, start, end, slack float64) []stretch {
 	return outages[first:last]
 }
 
-// predicts reports whether at least rareShare of the runs have an outage within the slack of an interval.
+// predicts reports whether the model predicts an outage near the interval from start to end. It does if at least 5 %
+// (rareShare) of the simulated runs have an outage at most m.exposure.slack seconds from that interval.
 func (m *matcher) predicts(start, end float64) bool {
 	needed := rareShare * float64(len(m.runs))
 	found := 0.0
@@ -85,7 +86,8 @@ func (m *matcher) predicts(start, end float64) bool {
 	return false
 }
 
-// meanDowntime returns the mean downtime of the runs' outages that are at most slack away from an interval.
+// meanDowntime returns the downtime of the outages that are at most slack seconds from the interval from start to end.
+// It sums them within each simulated run, and averages over all runs.
 func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 	total := 0.0
 	for _, run := range m.runs {
@@ -96,7 +98,8 @@ func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 	return total / float64(len(m.runs))
 }
 
-// certainOutages returns the outages that all but rareShare of the runs have, with their mean start, end and downtime.
+// certainOutages returns the outages that occur in at least 95 % (1 - rareShare) of the simulated runs, with their
+// mean start, end and downtime.
 func (m *matcher) certainOutages() []stretch {
 	margin := m.exposure.slack / 2 // outages that are within the slack overlap if each is this much wider
 	var outages []stretch
@@ -123,7 +126,8 @@ func (m *matcher) certainOutages() []stretch {
 	return outages
 }
 
-// commonTimes returns the intervals in which all but rareShare of the runs are within margin of an outage.
+// commonTimes returns the intervals in which at least 95 % (1 - rareShare) of the simulated runs are in an outage, or
+// within margin seconds of one.
 func (m *matcher) commonTimes(margin float64) []stretch {
 	count := 0
 	for _, run := range m.runs {

@@ -36,7 +36,8 @@ type episode struct {
 	extends int
 }
 
-// newScript returns a script for runs that begin early seconds before the period.
+// newScript returns a script, which turns the rows of the fault log of s into the steps of simulated runs. The runs
+// begin early seconds before the replayed period.
 func newScript(s *scriptedSystem, early float64) *script {
 	c := &script{scriptedSystem: s, early: early, places: map[*site]int{}}
 	byName := map[string]int{}
@@ -103,7 +104,8 @@ func (c *script) drawEpisodes(random *rand.Rand) {
 	}
 }
 
-// drawSite picks one of the sites of a row that is healthy at the given time. If all have failed, it picks any.
+// drawSite picks at random where a logged fault happens. sites are the candidates, such as the replicas that the row
+// may mean. It picks one that has no ongoing fault at the given time, or any one if all have.
 func (c *script) drawSite(sites []*site, at float64, random *rand.Rand) *site {
 	if len(sites) == 1 {
 		return sites[0]

@@ -87,7 +87,8 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 	return s, nil
 }
 
-// partsBeforeStarts returns the parts that have start dependencies, with their failure domains and causes.
+// partsBeforeStarts returns the set of parts after whose faults a component must wait for a start dependency. Those
+// are the parts that have start dependencies, their failure domains, and the other causes that take them down.
 func partsBeforeStarts(sys *model.System) map[int]bool {
 	found := map[int]bool{}
 	for i := range sys.Parts {
@@ -161,8 +162,9 @@ func scriptedAutomaton(modes []model.Mode) model.Automaton {
 	return a
 }
 
-// newSite returns the site of the fault f in one member of its subject. It adds the parts and modes that the site
-// needs, and reports an error if the mode of f does not apply to the member.
+// newSite returns where and how the logged fault f is replayed on m, one of the components or services that its row
+// may mean. That place, the site, is a part or the deploys of a service. newSite adds the parts and modes that the
+// site needs to s.sys. If the mode of f does not apply to m, it reports an error and returns an empty site.
 func (s *scriptedSystem) newSite(m member, f fault) *site {
 	var declared []model.Mode
 	var health *model.Health
@@ -335,7 +337,9 @@ func (s *scriptedSystem) addNode(n model.Node) int {
 	return len(s.sys.Nodes) - 1
 }
 
-// locateSites finds the part or the deploys of each site by name, after s.sys has been reduced to what the target needs.
+// locateSites sets the index of the part or the deploys in each site, which is a place where a logged fault can
+// happen. It looks them up by name, after s.sys has been reduced to what the target needs. Sites that are gone get
+// model.None.
 func (s *scriptedSystem) locateSites() {
 	parts := map[string]int{}
 	for i := range s.sys.Parts {

@@ -46,10 +46,12 @@ type reach struct {
 	around map[int]bool // the failure domains and other causes that take down any of them
 }
 
-// newTies returns the ties of the model of a log.
+// newTies returns a helper that finds what two components or services in the log l have in common in its model, such
+// as a failure domain. Its cache starts empty.
 func newTies(l *faultLog) *ties { return &ties{sys: l.sys, reaches: map[*subject]*reach{}} }
 
-// reachOf returns the reach of a subject, and caches it.
+// reachOf returns the parts whose failures the log could report under the name of s. Those are the parts of s and of
+// its dependencies (own), and the failure domains and other causes that take them down (around). It caches the result.
 func (t *ties) reachOf(s *subject) *reach {
 	if r, known := t.reaches[s]; known {
 		return r
@@ -72,7 +74,7 @@ func (t *ties) reachOf(s *subject) *reach {
 	return r
 }
 
-// addAround adds everything that takes down a part to r.around.
+// addAround adds the failure domain of part and the other causes that take it down to the set r.around, recursively.
 func (t *ties) addAround(r *reach, part int) {
 	p := &t.sys.Parts[part]
 	for _, outer := range append([]int{p.Place}, p.Causes...) {
@@ -119,7 +121,8 @@ func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 	return rate, true
 }
 
-// shareShock reports whether one shock or common cause strikes own parts of both first and second.
+// shareShock reports whether one shock or common cause strikes both a part in first.own and a part in second.own. Each
+// of these sets holds the parts of a logged component or service, and of its dependencies.
 func (t *ties) shareShock(first, second *reach) bool {
 	for _, shock := range t.sys.Shocks {
 		if slices.ContainsFunc(shock.Parts, first.owns) && slices.ContainsFunc(shock.Parts, second.owns) {
@@ -129,7 +132,8 @@ func (t *ties) shareShock(first, second *reach) bool {
 	return false
 }
 
-// owns reports whether part is one of the own parts of r.
+// owns reports whether part is in r.own: whether it belongs to the logged component or service that r describes, or to
+// one of its dependencies.
 func (r *reach) owns(part int) bool { return r.own[part] }
 
 // shareIdleStandby reports whether first and second both have a member in a standby whose spares fail less often than
@@ -144,7 +148,8 @@ func (t *ties) shareIdleStandby(first, second *reach) bool {
 	return false
 }
 
-// hasMember reports whether a member of a group is one of the own parts of r.
+// hasMember reports whether a direct member of group is a part in r.own. That set holds the parts of a logged
+// component or service, and of its dependencies.
 func (t *ties) hasMember(group *model.Node, r *reach) bool {
 	return slices.ContainsFunc(group.Children, func(child int) bool {
 		return t.sys.Nodes[child].Kind == model.Leaf && r.own[t.sys.Nodes[child].Part]

@@ -323,7 +323,8 @@ func (v targetView) gain(i model.Improvement) string {
 	return quantity.Nines(-math.Log10(i.Unavailability))
 }
 
-// action describes a change as an instruction, and names the other components for which it has the same effect.
+// action returns the first fix in alike as an instruction. The other fixes have the same effect, and their components
+// follow, as in " (same for db, cache)".
 func (v targetView) action(alike []model.Improvement) string {
 	text := chart.Clean(alike[0].String())
 	var others []string

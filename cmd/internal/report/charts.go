@@ -20,7 +20,7 @@ type Variant struct {
 	*Explained
 }
 
-// firstView returns the first explained service of the variant.
+// firstView returns a view of the first service that the variant's report explains. There must be one.
 func (v Variant) firstView() targetView {
 	return targetView{Explained: v.Explained, Explanation: &v.Explanations[0]}
 }
@@ -91,7 +91,8 @@ func methodOf(values []model.Value) string {
 	return "exact for these inputs"
 }
 
-// longRunSource returns the source line of a chart of the unavailability of some variants.
+// longRunSource returns the last line of a chart of steady-state results. It names the model files of the variants,
+// and says whether their unavailabilities are exact, approximate or simulated.
 func longRunSource(list []Variant) string {
 	var values []model.Value
 	for _, v := range list {
@@ -183,7 +184,8 @@ func countMore(n int, singular, plural string) string {
 	return fmt.Sprintf("%d more %s", n, plural)
 }
 
-// notShown returns a function that words the note on the omitted rows of a bar chart.
+// notShown returns a function that writes the note for n omitted rows of a bar chart, as in "Not shown: 3 more
+// causes."
 func notShown(singular, plural string) func(int) string {
 	return func(n int) string { return "Not shown: " + countMore(n, singular, plural) + "." }
 }
@@ -412,7 +414,8 @@ type barIndex struct {
 	index map[string]int
 }
 
-// row returns the n-th row with the given name, appending it if it does not exist yet.
+// row returns the row of the bar chart with the given name, and appends one with empty bars if there is none yet. n
+// tells apart several rows that have the same name.
 func (r barIndex) row(name string, n int) *chart.Row {
 	key := fmt.Sprintf("%d %s", n, name)
 	i, seen := r.index[key]

@@ -54,7 +54,8 @@ func (c *Check) headerParts() (words []string, legend string) {
 	return words, fmt.Sprintf("%s is %s; verdicts have %s confidence", quantity.SimulatedSign, meaning, level)
 }
 
-// headline returns the header with its legend, as pieces to join with " · ".
+// headline returns the header of the check's output, as phrases to join with " · ". They name the input, say how exact
+// the values are, and explain the mark of any simulated values.
 func (c *Check) headline() []string {
 	words, legend := c.headerParts()
 	if legend != "" {
@@ -127,7 +128,9 @@ func (c *Check) rows(statuses ...model.Status) []requirementRow {
 	return c.rowsWithin(math.MaxInt, statuses)
 }
 
-// rowsWithin is like rows, but puts the result of a fix on a second line if the fix is wider than width.
+// rowsWithin returns a table row for each requirement that has one of the statuses, or for all if statuses is nil.
+// Copies of a service with the same outcome share a row. If a fix is wider than width columns, its result goes on a
+// second line.
 func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow {
 	var list []requirementRow
 	mixed := c.mixesMethods()

@@ -65,10 +65,11 @@ func csvText(rows [][]string) string {
 // number formats x with the fewest digits that represent it exactly.
 func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
-// finiteNumber formats x like number if it is finite. Otherwise it returns "".
+// finiteNumber formats x with the fewest digits that represent it exactly. It returns "" if x is infinite or NaN.
 func finiteNumber(x float64) string { return numberIf(x, true) }
 
-// numberIf formats x like number if applies is true and x is finite. Otherwise it returns "".
+// numberIf formats x with the fewest digits that represent it exactly. It returns "" if applies is false, or if x is
+// infinite or NaN.
 func numberIf(x float64, applies bool) string {
 	if !applies || !quantity.Finite(x) {
 		return ""

@@ -105,8 +105,9 @@ func (v targetView) amountOf(k cutGroup) float64 {
 	return k.probability * float64(k.count) * k.failing
 }
 
-// cutSetRow returns the row of jointCutSets for one group of cut sets. Its amounts are empty if the probability is
-// unknown or the service ends up down for good.
+// cutSetRow returns the table row for a group of similar cut sets. Its cells are their names, their probability, the
+// downtime that they cause and, if withImpact is set, the share of requests that fail. The probability and the
+// downtime are empty if the probability is unknown or the service ends up down for good.
 func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
 	row := []string{k.text(), "", "", ""}
 	if withImpact {

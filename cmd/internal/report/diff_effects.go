@@ -102,7 +102,9 @@ func (d *Diff) deservesBlock(c *resultChange) bool {
 	return d.Complete && len(d.otherRows(c)) > 0
 }
 
-// addWithoutBlock adds a service that deserves no block to the list of e that describes its change.
+// addWithoutBlock files the service c, which gets no before-and-after table of its own, in one of the lists of e. An
+// added or removed service goes to e.rest. Any other is named in e.unchanged, e.unknown, e.slight (no measure changes
+// visibly) or e.minor (only measures other than the main ones change).
 func (d *Diff) addWithoutBlock(e *sortedEffects, c *resultChange) {
 	name := chart.Clean(c.Name)
 	switch {
@@ -360,8 +362,9 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	return blocks
 }
 
-// block returns the table for an effect. It names at most limit services. It leaves out the sizes of the changes if
-// they do not fit into width.
+// block returns the table "Effect on NAME", with the measures before and after for the services that share the change
+// e. If their names do not fit into the caption, a footnote lists up to limit of the others. It leaves out the sizes
+// of the changes if the table would be wider than width columns.
 func (e *sharedEffect) block(limit, width int) table {
 	const (
 		mostNames   = 3  // in the caption
@@ -416,7 +419,8 @@ func (d *Diff) restBlock(list []*resultChange) table {
 	return t.withCaption(measureLabel(m, list[0].Before, list[0].After))
 }
 
-// otherMeasures returns a table of the changes that the blocks of e leave out. It is empty with --all, because the
+// otherMeasures returns a table of the changes in measures other than the main ones. It covers the first service of
+// each table in e.blocks, and a few services in which only such measures change. It is empty with --all, because the
 // blocks then show everything.
 func (d *Diff) otherMeasures(e sortedEffects) table {
 	if d.Complete {

@@ -60,9 +60,14 @@ func (d *Diff) inHeadline(name string) bool {
 	return d.Headline == nil || slices.Contains(d.Headline, name)
 }
 
-// serviceHeadlines describes the change of the headline service. It also describes another service if that one gets
-// worse while the headline service does not, or gets better while the headline service does not change.
-// For a new model, or if nothing changes noticeably, it returns one line that says so.
+// serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
+// first is about the headline service, which the summary is about. A second service is described in two cases:
+//
+//   - It gets worse, and the headline service does not.
+//   - It gets better, and the headline service does not change.
+//
+// The direction is worse if either service gets worse. For a new model, or if nothing changes noticeably, the result
+// is one line that says so.
 func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 	var main, others []*resultChange
 	for i := range d.Results {
@@ -186,9 +191,16 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 	return fill([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
 }
 
-// noChangeText returns the headline when no service changes by a known and noticeable amount. The headline measure of a
-// service may still have moved, although its change of downtime is unknown. The text then gives its old and new values.
-// Otherwise it says that the effect is unknown or slight, that services were added or removed, or that nothing changes.
+// noChangeText returns the headline of a diff in which no service has a change of known and noticeable size. It says
+// the first of these that applies:
+//
+//   - The headline measure of a service changes, although its change in downtime is unknown. Both values follow.
+//   - The effect is unknown, because a changed service has no known change in downtime.
+//   - The headline measure changes only slightly.
+//   - Services were added or removed.
+//   - Only other measures change.
+//   - No change was found, but some results are too imprecise to rule one out.
+//   - No results change.
 func (d *Diff) noChangeText() string {
 	m := d.headlineMeasure()
 	seen := map[string]bool{} // the kinds of change that occur

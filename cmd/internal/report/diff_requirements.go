@@ -19,7 +19,8 @@ type verdictChanges struct {
 	stillUnmet, stillMet []requirementChange
 }
 
-// verdictChanges classifies the requirements by how their verdicts change.
+// verdictChanges sorts the requirements of the diff into lists by how their verdicts change: removed, added (met or
+// not), now missed, now undecided, now met, still met, and still not met.
 func (d *Diff) verdictChanges() verdictChanges {
 	var v verdictChanges
 	for _, c := range d.Requirements {

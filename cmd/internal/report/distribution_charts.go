@@ -8,7 +8,8 @@ import (
 	"nines/model"
 )
 
-// simulationNote describes the simulation of a variant, for the source line of a chart.
+// simulationNote returns a phrase with the number of runs, the seed and the confidence level of the simulation of v,
+// for the last line of a chart.
 func simulationNote(v Variant) string {
 	s := v.Simulation
 	return fmt.Sprintf("simulated, %d runs, seed %d, with %g %% confidence intervals", s.Runs, s.Seed, 100*s.Confidence)

@@ -62,7 +62,7 @@ type spread struct {
 // statisticNames holds the names of the estimates that statistics returns, in the same order.
 var statisticNames = []string{"mean", "p50", "p90", "p95", "p99"}
 
-// statistics returns pointers to the mean and the four percentiles of s.
+// statistics returns pointers to the mean and to the 50th, 90th, 95th and 99th percentiles of s, in that order.
 func (s *spread) statistics() []*estimate {
 	return []*estimate{&s.Mean, &s.P50, &s.P90, &s.P95, &s.P99}
 }

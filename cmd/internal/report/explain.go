@@ -153,8 +153,11 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 	return notes
 }
 
-// isRelevant reports whether a diagnostic belongs in a text that shows the explanations of r, but not the hidden
-// services.
+// isRelevant reports whether the diagnostic d belongs in the text of explain, which leaves out the hidden services. In
+// general it does, unless it is about a hidden service only. The note on independent failures always belongs.
+//
+// It rejects some notes on why a measure has no value, which notesAbout adds where needed. It also rejects the notes
+// on simulation and on an infinite RRW if the text shows no such values.
 func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	switch d.Code {
 	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
@@ -275,7 +278,8 @@ type targetView struct {
 	*model.Explanation
 }
 
-// tablesWith returns the tables of a service that are not empty, with the given tables of causes and of cut sets.
+// tablesWith returns all tables that explain a service, in the order of the output, from its summary to its fixes and
+// importance measures. The caller supplies the tables of causes and of cut sets. Empty tables are left out.
 func (v targetView) tablesWith(causes, cutSets table) []table {
 	list := []table{
 		v.summary(), causes, v.outageCauses(), v.sensitivity(), cutSets, v.paths(), v.losses(), v.overloads(),
@@ -370,7 +374,8 @@ func (v targetView) total() model.Value {
 	return model.Value{Measure: model.Downtime, Method: model.Exact}
 }
 
-// isRough reports whether the amounts of the explanation are approximate.
+// isRough reports whether the service's yearly downtime is approximate or simulated, so that the amounts derived from
+// it are too.
 func (v targetView) isRough() bool { return quantity.FormOf(v.total()) != quantity.Plain }
 
 // hasDerivedValues reports whether the explanation has amounts that are derived from the total downtime. It does if it
@@ -380,7 +385,8 @@ func (v targetView) hasDerivedValues() bool {
 	return calculated || v.Budget != nil
 }
 
-// marked adds the mark of an approximation to a derived value, if the total is approximate.
+// marked puts "≈" before text, a formatted amount, if the service's yearly downtime is approximate or simulated.
+// Otherwise, or if text is "", it returns text unchanged.
 func (v targetView) marked(text string) string {
 	if text == "" || !v.isRough() {
 		return text
@@ -432,7 +438,8 @@ func (v targetView) shareText(share float64) string {
 	return text
 }
 
-// downHead returns the heading for a column of downText.
+// downHead returns the heading for a column of downtimes: "PROBABILITY" for a fault tree or a mission, and otherwise
+// "DOWN/YEAR".
 func (v targetView) downHead() string {
 	if v.inProbabilities() {
 		return "PROBABILITY"

@@ -160,7 +160,7 @@ func (v targetView) placeOf(c summary.Cause) string {
 	return v.place(c.Pos)
 }
 
-// unlisted names the single points of failure that are not in a list of causes.
+// unlisted returns the labels of the service's single points of failure that none of the given rows of causes covers.
 func (v targetView) unlisted(rows []summary.Cause) []string {
 	listed := map[[2]string]bool{} // by name and kind of cause
 	for _, c := range rows {
@@ -383,7 +383,8 @@ func (v targetView) lossOutcome(l model.Loss) string {
 	return text + " (" + model.JoinNames(inside) + verb + kind + ")"
 }
 
-// overloads lists what can be overloaded, and the single failures that overload it.
+// overloads returns the table "Over capacity". Each row names something that can be overloaded, the share of time that
+// it is, and the failures that are each enough to overload it.
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {

@@ -168,7 +168,8 @@ func (r *Explained) json() string {
 	return toJSON(out)
 }
 
-// add appends the explanation of one service to the lists in out.
+// add appends the explanation of the service v to the lists in out: its single points of failure, cut sets, path sets,
+// importance measures, effects of losing a failure domain, overloads and fixes.
 func (out *jsonExplanation) add(v targetView) {
 	name := v.Target.Name
 	for _, s := range v.Singles {

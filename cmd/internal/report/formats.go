@@ -17,7 +17,7 @@ type Header struct {
 // newHeader returns the header for the output of a command, with the current format version.
 func newHeader(command string) Header { return Header{FormatVersion: FormatVersion, Command: command} }
 
-// header implements Output for every struct that embeds a Header.
+// header returns h itself. It implements Output for every struct that embeds a Header.
 func (h *Header) header() *Header { return h }
 
 // A format writes one type of Output in one output format.

@@ -99,7 +99,8 @@ func joinOr(words []string) string {
 // confidence formats a confidence level from 0 to 1 as a percentage.
 func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
 
-// headline returns the header for the complete tables of r, as pieces to join with " · ".
+// headline returns the header for the complete tables of r, as phrases to join with " · ". They name the input, say
+// how exact the values are, and explain the mark of any simulated values.
 func (r *Report) headline() []string {
 	about, legend := r.heading(r.tabulated(), false) // the tables have no approximations besides their values
 	if legend != "" {

@@ -186,7 +186,7 @@ func (v *pageData) setTitle() {
 	}
 }
 
-// add appends a section, unless it is empty.
+// add appends a section with the given id, title and blocks to the HTML page, unless there are no blocks.
 func (v *pageData) add(id, title string, blocks []block) {
 	if len(blocks) > 0 {
 		v.Sections = append(v.Sections, section{ID: id, Title: title, Blocks: blocks})

@@ -100,7 +100,8 @@ func sourceLines(source []byte) []sourceLine {
 	return lines
 }
 
-// cleanLines is like chart.Clean, but keeps line breaks and turns tabs into spaces.
+// cleanLines makes a text of several lines safe to display. It keeps the line breaks, turns each tab into two spaces,
+// and replaces other control characters with U+FFFD.
 func cleanLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {

@@ -66,8 +66,8 @@ func importanceOf(name string) *importance {
 	return nil
 }
 
-// importance lists the measures that the user asked for, for each component and its failure modes. It is empty if the
-// user asked for none.
+// importance returns a table of the importance measures that the user asked for, such as Birnbaum importance. It has a
+// row for each component and its failure modes. It is empty if the user asked for no measure.
 func (v targetView) importance() table {
 	if len(v.Columns) == 0 { // the names of the measures that the user asked for
 		return table{}
@@ -96,7 +96,8 @@ func (v targetView) importance() table {
 	return t.withCaption("Importance of each component")
 }
 
-// importanceLegend defines the measures in the table of importance.
+// importanceLegend returns a block with one line for each importance measure that the user asked for, which says what
+// the measure means. The block is empty if the service has no importance values.
 func (v targetView) importanceLegend() table {
 	var t table
 	if len(v.Importance) > 0 {

@@ -98,7 +98,7 @@ func newEdits(edits []model.Edit) []edit {
 	return out
 }
 
-// newRequirements applies newRequirement to each verdict. It never returns nil, so that JSON shows an empty list.
+// newRequirements converts each verdict to its JSON form. It never returns nil, so that JSON shows an empty list.
 func newRequirements(verdicts []model.Verdict, sys *model.System) []requirement {
 	out := make([]requirement, len(verdicts))
 	for i, v := range verdicts {
@@ -218,8 +218,8 @@ func newRemedy(v *model.Verdict) *remedy {
 	return out
 }
 
-// measure returns the measure of the value. For a limit on the downtime in a window, it returns Met, the share of the
-// windows that stay within the limit.
+// measure returns the measure that the requirement limits, such as availability. For a limit on the downtime in a
+// window, it returns Met, the share of the windows that stay within the limit.
 func (r *requirement) measure() model.Measure {
 	if r.Limit != nil {
 		return model.Met
@@ -288,7 +288,8 @@ func requirementText(text, target string) string {
 	return chart.Clean(text)
 }
 
-// answer returns the measured value followed by the details.
+// answer returns the lines to print beside the requirement: its measured value, and then each of r.Details, such as
+// the shortfall and the fix. The lines are safe to display.
 func (r *requirement) answer() []string {
 	lines := []string{chart.Clean(r.Measured)}
 	for _, detail := range r.Details {

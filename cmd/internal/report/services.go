@@ -54,8 +54,8 @@ func (o *overview) serviceTables() []table {
 	return tables
 }
 
-// listedResults returns the results that get a row. A terminal leaves out the reads and writes of stores, unless the
-// summary is about them.
+// listedResults returns the results that get a row in the overview's tables of services. That is all of them, except
+// that output for a terminal leaves out the reads and writes of stores, unless the summary is about them.
 func (o *overview) listedResults() []Result {
 	var listed []Result
 	for _, res := range o.Results {

@@ -107,7 +107,8 @@ func (s *Sweep) pooled() *Report {
 	return r
 }
 
-// table returns a table with a row for each point and target. It marks the rows with the lowest total cost.
+// table returns the results of the sweep, with a row for each combination of param values and each service. A row has
+// those values and the requested measures. The rows with the lowest total cost are marked.
 func (s *Sweep) table() table {
 	var t table
 	for _, v := range s.Varied {

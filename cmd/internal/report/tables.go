@@ -84,7 +84,7 @@ func columnOf(m model.Measure) column {
 	return column{head: head, measure: m}
 }
 
-// columnsOf returns the columns of one of the tables of measures.
+// columnsOf returns a column for each measure that belongs in the table wanted, in the order of model.Measures.
 func columnsOf(wanted model.Table) []column {
 	var columns []column
 	for _, m := range model.Measures() {
@@ -182,8 +182,8 @@ func (c column) cell(r Measures) string {
 	return quantity.Shown(quantity.InNines(v.Not()))
 }
 
-// informativeColumns returns the columns that are informative for at least one result. The heading of a measure at a
-// given time includes that time.
+// informativeColumns returns the columns in which at least one result of r has a value that says something new, as
+// opposed to repeating another measure (see informative). The heading of a measure at a given time includes that time.
 func (r *Report) informativeColumns(columns []column) []column {
 	var kept []column
 	for _, c := range columns {

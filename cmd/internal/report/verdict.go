@@ -207,7 +207,8 @@ func widenedTo(x, other model.Value) model.Value {
 	return x
 }
 
-// valueText is quantity.InProse, but writes an exact or simulated unavailability as a percentage, unless it is tiny.
+// valueText formats x for a sentence, as quantity.InProse does. The exception is an exact or simulated unavailability,
+// which it writes as a percentage unless it is tiny.
 func valueText(x model.Value) string {
 	if x.Measure == model.Unavailability && x.Method != model.Approximate {
 		return quantity.Low(x)

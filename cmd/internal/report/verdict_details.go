@@ -150,7 +150,8 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 	return subject + " is " + w.derivedNumber(factor) + " times the limit"
 }
 
-// derivedNumber is like derived, but formats the result as a plain number without a unit.
+// derivedNumber applies convert to the verdict's value, and formats the absolute result as a plain number without a
+// unit. The text is marked as approximate unless the verdict's value is exact.
 func (w *verdictWriter) derivedNumber(convert conversion) string {
 	return w.derived(model.Outages, convert) // a count of outages is written as a plain number
 }

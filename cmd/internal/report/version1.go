@@ -22,7 +22,8 @@ const (
 // isVersion1 reports whether a format version is 1.x.
 func isVersion1(version string) bool { return strings.HasPrefix(version, "1.") }
 
-// noteVersion1 returns list with a note that warns about the different definitions in version 1.
+// noteVersion1 returns list with an added note. The note warns that the result was saved in format version 1, which
+// counted a service as up while any request succeeded.
 func noteVersion1(list diagnostics) diagnostics {
 	return append(list, model.Diagnostic{
 		Severity: model.Note,

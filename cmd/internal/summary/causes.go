@@ -65,8 +65,9 @@ func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	return rows[:listed], rest
 }
 
-// MainCauses is like Causes, but for a summary. It lists at most limit rows, or one more if that completes the list, and
-// moves two or more rows below 1 % into the rest.
+// MainCauses returns the rows for the largest causes of a service's downtime, for a summary. rest adds up the other
+// causes. There are at most limit rows, or one more if that completes the list. Rows below 1 % move into rest,
+// provided that it then holds at least two causes.
 func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 	rows, rest = Causes(causes, false)
 	listed := len(rows)
@@ -85,7 +86,8 @@ func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 	return rows[:listed], Sum(append(slices.Clone(rows[listed:]), rest))
 }
 
-// countAbove returns how many of the sorted rows reach a share. The first row always counts.
+// countAbove returns how many rows cause at least the given share of the downtime. The rows must be sorted, the
+// largest first. The first row always counts.
 func countAbove(rows []Cause, share float64) int {
 	small := slices.IndexFunc(rows, func(c Cause) bool { return c.Share < share })
 	if small < 0 {

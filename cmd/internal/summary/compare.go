@@ -16,19 +16,20 @@ type comparison struct {
 // A getter returns one value of a service, and whether it is known.
 type getter func(*Service) (model.Value, bool)
 
-// measure returns the getter for measure m.
+// measure returns a function that gives a service's value of m, and whether that is known and finite.
 func measure(m model.Measure) getter {
 	return func(s *Service) (model.Value, bool) { return s.value(m) }
 }
 
-// ninesOfData is the getter for the nines of durability.
+// ninesOfData returns the nines of durability of s, from its yearly probability of data loss, and whether they are
+// known.
 func ninesOfData(s *Service) (model.Value, bool) {
 	loss, known := s.value(model.DataLoss)
 	return ninesOfDurability(loss), known
 }
 
-// ninesOverMission is the getter for the nines of the average availability over the mission. They count as unknown if
-// the service is never down.
+// ninesOverMission returns the nines of the average availability of s over the mission, and whether they are known.
+// They count as unknown if the service is never down.
 func ninesOverMission(s *Service) (model.Value, bool) {
 	v, known := s.value(model.IntervalAvailability)
 	return quantity.InNines(v), known && v.Complement.Value > 0
@@ -101,7 +102,8 @@ func (c *comparison) availability() string {
 // An extreme is the lowest or the highest value, written out, with the name of its service.
 type extreme struct{ text, name string }
 
-// extremes returns the lowest and the highest value among the services that have one. The texts are "" if none has.
+// extremes returns the lowest and the highest value that get gives for the compared services, each formatted and with
+// the name of its service. Both are empty if no service has a value.
 func (c *comparison) extremes(get getter) (low, high extreme) {
 	var lowest, highest *Service
 	var least, most model.Value
@@ -123,7 +125,8 @@ func (c *comparison) extremes(get getter) (low, high extreme) {
 	return c.extremeOf(lowest, least), c.extremeOf(highest, most)
 }
 
-// extremeOf writes out value v of service s, and records that it appears.
+// extremeOf returns the value v, formatted, together with the name of its service s. It adds v to c.Shown, the values
+// that appear in the summary.
 func (c *comparison) extremeOf(s *Service, v model.Value) extreme {
 	text := c.show(s, v)
 	if v.Measure == model.Nines { // omit the confidence interval, because a range of two intervals is hard to read
@@ -140,7 +143,8 @@ func less(a, b model.Value) bool {
 	return a.Value < b.Value
 }
 
-// span writes the lowest and the highest value without names, or one value if both look the same.
+// span returns "LOW to HIGH" for the values that get gives for the compared services. It returns one value if both
+// look the same, and "" if no service has a value.
 func (c *comparison) span(get getter) string {
 	low, high := c.extremes(get)
 	if low.text == high.text {

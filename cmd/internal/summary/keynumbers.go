@@ -105,8 +105,8 @@ func Plainly(v model.Value) string {
 	return write(v)
 }
 
-// number returns the key number for a measure of the service, and records the value as shown. Its Value is "Unknown" if
-// the measure is missing or not finite.
+// number returns the service's value of m with the given label, as a key number, which a page shows in large type. It
+// adds the value to b.Shown. The result's Value is "Unknown" if the measure is missing or not finite.
 func (b *builder) number(m model.Measure, label string) KeyNumber {
 	v, known := b.service.value(m)
 	if !known {
@@ -116,8 +116,8 @@ func (b *builder) number(m model.Measure, label string) KeyNumber {
 	return KeyNumber{Value: Plainly(v), Label: label}
 }
 
-// shareNumber returns the key number for a probability near 1. Its detail gives the nines, unless they are unknown or
-// infinite.
+// shareNumber returns the service's value of m, a probability near 1, as a labeled number for a page to show in large
+// type. Its detail gives the nines, unless they are unknown or infinite.
 func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 	n := b.number(m, label)
 	// The measure Nines belongs to the availability. For other measures, calculate the nines, unless they are infinite.

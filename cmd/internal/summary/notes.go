@@ -39,14 +39,15 @@ var hints = map[string]string{
 	model.SimplifiedCode: verifyHint,
 }
 
-// WithHint returns d with its Help set from hints, unless it already has a Help.
+// WithHint returns d with its Help set to the command-line advice for its code, such as to run `nines simulate`. It
+// returns d unchanged if d already has a Help, or if there is no advice for the code.
 func WithHint(d model.Diagnostic) model.Diagnostic {
 	d.Help = cmp.Or(d.Help, hints[d.Code])
 	return d
 }
 
-// Optimistic returns the distinct codes of the notes which say that a result may be too good. Those are
-// IndependenceCode and MissingCallsCode.
+// Optimistic returns the distinct codes of the notes which say that a result may be too good. Such a result relies on
+// independent failures (IndependenceCode), or its imported model lacks dependencies (MissingCallsCode).
 func Optimistic(diagnostics []model.Diagnostic) []string {
 	var codes []string
 	for _, d := range diagnostics {
@@ -57,7 +58,8 @@ func Optimistic(diagnostics []model.Diagnostic) []string {
 	return lists.Unique(codes)
 }
 
-// Caveats is like Optimistic, but leaves out IndependenceCode unless a service of s has more than nine nines.
+// Caveats returns the distinct codes of the notes which say that a result may be too good, as Optimistic does. It
+// leaves out the note on independent failures unless a service of s has more than nine nines.
 func (s *Summary) Caveats(diagnostics []model.Diagnostic) []string {
 	codes := Optimistic(diagnostics)
 	if s.manyNines {

@@ -98,19 +98,22 @@ type builder struct {
 	service *Service
 }
 
-// add appends a line and returns it. The pointer is valid until the next line is added.
+// add appends a line with the given label and text to the summary, and returns it. The pointer is valid until the next
+// line is added.
 func (s *Summary) add(label string, text ...string) *Line {
 	s.Lines = append(s.Lines, Line{Label: label, Text: text})
 	return &s.Lines[len(s.Lines)-1]
 }
 
-// show writes a value of a service and records that it appears.
+// show returns the value v of a service, formatted for a sentence. It adds v to s.Shown, the values that appear in the
+// summary.
 func (s *Summary) show(service *Service, v model.Value) string {
 	s.Shown = append(s.Shown, Shown{Service: service.Target.Name, Value: v})
 	return write(v)
 }
 
-// text writes a measure of the service and records it as shown. It returns "" if the value is unknown or not finite.
+// text returns the service's value of m, formatted for a sentence. It adds the value to b.Shown, the values that
+// appear in the summary. It returns "" if the value is unknown or not finite.
 func (b *builder) text(m model.Measure) string {
 	v, known := b.service.value(m)
 	if !known {

@@ -12,8 +12,9 @@ import (
 // targetGroups lists the two names of the type of a target group.
 const targetGroups = "aws_lb_target_group aws_alb_target_group"
 
-// aws returns the tables for Amazon Web Services. A string in them may list several resource types or argument paths,
-// separated by spaces. See types.go for the meaning of each column.
+// aws returns the tables that tell the importer how to model each Terraform resource type of Amazon Web Services, and
+// which arguments link resources. A string in them may list several resource types or argument paths, separated by
+// spaces. See types.go for the meaning of each column.
 func aws() *provider {
 	return &provider{
 		kinds: map[string]kind{

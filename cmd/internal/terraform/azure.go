@@ -9,8 +9,9 @@ import (
 // azureZones is the number of zones in a region of Azure that has any.
 const azureZones = 3
 
-// azure returns the tables for Microsoft Azure. A string in them may list several resource types or argument paths,
-// separated by spaces. See types.go for the meaning of each column.
+// azure returns the tables that tell the importer how to model each Terraform resource type of Microsoft Azure, and
+// which arguments link resources. A string in them may list several resource types or argument paths, separated by
+// spaces. See types.go for the meaning of each column.
 func azure() *provider {
 	const appSettings = "app_settings connection_string storage_account"
 	return &provider{

@@ -81,8 +81,9 @@ type scan struct {
 // scriptPaths lists the settings that are startup scripts.
 var scriptPaths = strings.Fields("custom_data metadata_startup_script part.content user_data user_data_base64")
 
-// readResource adds the calls that the settings of r show. The name is that of the setting that refers to r, or "". It
-// reports whether any of the settings was resolved. Each resource is read only once.
+// readResource searches the settings of r, such as environment variables, for addresses, and adds them as dependencies
+// of the scanned service. name is the setting that refers to r, or "". It reports whether any setting was resolved,
+// which means that its destination is known or that it needs none. Each resource is read only once.
 func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
 	if found, done := s.visited[r]; done {
 		return found
@@ -120,8 +121,9 @@ func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
 	return settings
 }
 
-// read adds the calls that a value shows. The value is a setting with a name, or a collection of settings. read
-// reports whether any of them was resolved.
+// read searches value for addresses, and adds them as dependencies of the scanned service. value is one setting with
+// the given name, or a collection of settings. read reports whether any setting was resolved, which means that its
+// destination is known or that it needs none.
 func (s *scan) read(name string, value tfconfig.Value) bool {
 	found := false
 	for _, item := range value.Decoded().Items() {
@@ -134,8 +136,9 @@ func (s *scan) read(name string, value tfconfig.Value) bool {
 	return found
 }
 
-// readObject is like read, for an object. The object is either one setting, as in { name = "DB_HOST", value = ... }, or
-// a map of settings.
+// readObject adds the addresses in an object as dependencies of the scanned service. The object is either one setting,
+// as in { name = "DB_HOST", value = ... }, or a map of settings. It reports whether any setting was resolved, which
+// means that its destination is known or that it needs none.
 func (s *scan) readObject(object tfconfig.Value) bool {
 	name, hasName := object.Get("name").Text()
 	isOneSetting := hasName && hasValueField(object)
@@ -167,7 +170,9 @@ func hasValueField(setting tfconfig.Value) bool {
 	return false
 }
 
-// readSetting is like read, and records an assumption if a setting that seems to be an address is unknown.
+// readSetting adds the addresses in the named setting as dependencies of the scanned service. It reports whether the
+// setting was resolved, which means that its destination is known or that it needs none. If an unresolved setting is
+// named like an address, it records the assumption that the setting adds no dependency.
 func (s *scan) readSetting(name string, value tfconfig.Value) bool {
 	found := s.read(name, value)
 	if !found && value.IsSet() {
@@ -176,7 +181,8 @@ func (s *scan) readSetting(name string, value tfconfig.Value) bool {
 	return found
 }
 
-// reportUnresolved records an assumption if a setting that could not be resolved is named like an address.
+// reportUnresolved handles a setting whose destination is unknown. If the setting is named like an address, it records
+// the assumption that the setting adds no dependency to the scanned service. Otherwise it does nothing.
 func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
 	// With a dummy value, only the name of the setting decides the result. Ask means that it is used for requests.
 	addresses := topology.Addresses(name, "any-host")
@@ -213,7 +219,9 @@ func isNotAddress(name string) bool {
 		slices.ContainsFunc(words, func(word string) bool { return slices.Contains(sideWords, word) })
 }
 
-// readText adds the calls that the text of one setting shows. It reports whether the setting was resolved.
+// readText adds dependencies to the scanned service for the resources and hosts that the text of the named setting
+// refers to. It reports whether the setting was resolved, which means that its destination is known or that it needs
+// none, as with a password.
 func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if isNotAddress(name) {
 		return true
@@ -251,8 +259,9 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	return s.readHosts(name, text, len(refs) > 0, found)
 }
 
-// readHosts adds calls to the hosts in the text of a setting. hasRefs says whether the text is derived from references.
-// found says whether the setting is resolved already, and the result says whether it is now.
+// readHosts adds the hosts in the text of the named setting as dependencies of the scanned service. hasRefs says
+// whether the text is derived from references to other resources. It returns true if it recognized a host, and
+// otherwise found, which says whether the setting's destination was known already.
 func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
 	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == ""
 	for _, a := range topology.Addresses(name, text) {
@@ -281,9 +290,9 @@ func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
 	return found
 }
 
-// follow adds the calls that a reference in the named setting stands for, and reports whether it leads to anything
-// known. It adds a node for a dependency that has none yet, such as a database that is managed elsewhere. seen holds
-// the resources that have already been followed.
+// follow adds what ref, a Terraform reference in the named setting, leads to as a dependency of the scanned service.
+// It reports whether ref leads to anything known. It adds a node for a dependency that has none yet, such as a
+// database that is managed elsewhere. seen holds the resources that have already been followed.
 func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource]bool) bool {
 	r := ref.Resource
 	if seen[r] || !s.config.Spend(1) {
