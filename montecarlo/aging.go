@@ -130,8 +130,8 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	x.fireQuickly(module, x.drawTransition(s.firstOther, s.others))
 }
 
-// fireQuickly fires the transition way of a module. It has the same effect as fire, but is faster for the usual
-// transitions of a component that ages.
+// fireQuickly makes a module, one of the system's state machines, take the transition x.transitions[way]. It has the
+// same effect as fire, but is faster for the usual transitions of a component that ages.
 func (x *process) fireQuickly(module, way int32) {
 	to := x.transitions[way].to // negative if the next state is random or not yet known
 	mayShortcut := to >= 0 && x.modules[module].ages && !x.inBranch && x.log == nil && x.states[to].expanded

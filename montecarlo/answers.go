@@ -113,7 +113,8 @@ func (w *targetAnswer) hash() uint64 {
 	return mix(h ^ mix(uint64(w.target)))
 }
 
-// forget empties all caches, and keeps only a row for the state that was evaluated last.
+// forget empties all caches of a. It keeps only one row, which records how well each target serves requests in the
+// state that was evaluated last.
 func (a *answers) forget() {
 	clear(a.rowCache)
 	clear(a.passageCache[:])
@@ -135,8 +136,8 @@ func (a *answers) full() bool {
 	return len(a.rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxPassages
 }
 
-// find returns the index of the row for the state that was evaluated last, and adds that row if it is new. It compares
-// rows only by their hashes.
+// find returns the index in a.rows of the row for the state that was evaluated last, and adds that row if it is new. A
+// row records how well each target serves requests in a state. find compares rows only by their hashes.
 func (a *answers) find() int32 {
 	hash := a.hash
 	for i, b := range a.buffers { // rows also differ in the share that each buffer's dependency does not answer
@@ -159,8 +160,9 @@ func (a *answers) find() int32 {
 	return int32(len(a.rows) - 1)
 }
 
-// refresh propagates the pending changes through the evaluators, and returns the index of the resulting row.
-// It rereads only the targets that have changed, and stores the index in a.row.
+// refresh propagates the pending changes through the evaluators of the dependency graph, and rereads the targets that
+// have changed. It returns the index of the resulting row, which records how well each target serves requests. It also
+// stores that index in a.row.
 func (a *answers) refresh() int32 {
 	// A row also holds the state of each buffer's dependency, which can change while no target does.
 	changed := a.buffers != nil
@@ -180,7 +182,8 @@ func (a *answers) refresh() int32 {
 	return a.row
 }
 
-// read updates the observer of target t from the evaluators, and updates a.hash.
+// read stores in a.observers[t] how well target t serves requests in the current state of the evaluators. It also
+// updates a.hash, the sum of the hashes of these results for all targets.
 func (a *answers) read(t int32) {
 	a.observers[t].read(a.evs)
 	hash := a.observers[t].hash()
@@ -265,8 +268,8 @@ func (x *process) syncStructure() {
 	x.changed = x.changed[:0]
 }
 
-// spend adds time, in weighted seconds, to the time that the run has spent in row. When a row first gets time, it is
-// appended to a.visitedRows.
+// spend adds time, in weighted seconds, to the time that the run has spent in a.rows[row]. A row represents all states
+// in which the targets serve requests in the same way. When a row first gets time, it is appended to a.visitedRows.
 func (a *answers) spend(row int32, time float64) {
 	r := &a.rows[row]
 	if r.time == 0 && time != 0 {
@@ -275,8 +278,9 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
-// pass records a transition between two different rows. It adds weight to the count of that passage, and returns the
-// passage.
+// pass adds weight to the count of the passage (transition) between two different rows, and returns that passage. A row
+// records how well each target serves requests in a state. The passage is created on first use, and lists the targets
+// that go down in it.
 func (a *answers) pass(from, to int32, weight float64) *passage {
 	// Hash the two rows to 32 bits. The shift keeps the top 10 bits, which index the 1<<10 entries of the cache.
 	slot := &a.passageCache[(uint32(from)*0x9e3779b1^uint32(to)*0x85ebca6b)>>22]

@@ -78,8 +78,8 @@ type reservoir struct {
 	total  float64 // the sum of the weights offered
 }
 
-// offer adds a candidate moment with the given weight. It replaces the current pick with the probability
-// weight/d.total.
+// offer does one step of weighted reservoir sampling, to pick a moment at which another failure can be forced. It adds
+// weight to d.total, and then replaces d.moment by *at with the probability weight/d.total.
 func (d *reservoir) offer(at *moment, weight float64, s *stream) {
 	d.total += weight
 	if d.total == weight || s.Float64()*d.total < weight { // the first candidate is always picked
@@ -237,8 +237,11 @@ const stride = 7919
 // forcingStep is the step of the low-discrepancy sequence that assigns forcings to the branches of a run.
 const forcingStep = 0.5698402909980532
 
-// nthBranch simulates the nth branch of a run of the steady state, from an idle state with the given row. The first
-// failures and the forcings of a run's branches are spread evenly, starting from the two uniform random offsets.
+// nthBranch simulates the nth branch of a run of the steady state. A branch is a forced failure and the recovery from
+// it. row is the index of what the targets deliver in the idle state in which the branch begins.
+//
+// The branches of a run are spread evenly over the possible first failures, and over the numbers of failures to force.
+// failureOffset and forcingOffset are the uniform random offsets of these two choices.
 func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float64) {
 	plan := &x.p.branching
 	slot := n
@@ -562,7 +565,8 @@ type forcing struct {
 	share    float64 // the share of the branches that use it
 }
 
-// forcingAt returns the index of the forcing at the quantile u of their shares. A uniform u picks each by its share.
+// forcingAt returns the index of the element of b.forcings at the quantile u of their shares. A forcing says how many
+// failures a branch of rare-event simulation is forced to have. A uniform u picks each forcing by its share.
 func (b *branching) forcingAt(u float64) int {
 	return drawBy(len(b.forcings), u, func(i int) float64 { return b.forcings[i].share })
 }

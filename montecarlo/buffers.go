@@ -129,7 +129,9 @@ func (x *process) currentRowInTime() int32 {
 	return row
 }
 
-// recordBufferShare updates the timers of b for the share of requests that its dependency fails now.
+// recordBufferShare records that the dependency of b now fails the given share of requests. A buffer keeps the recent
+// history of a dependency with `tolerates` or `recovers in`, as timers. With `tolerates`, the share takes effect once
+// the dependency has failed at least that share for the tolerated time. With `recovers in`, it calls extendTail.
 func (x *process) recordBufferShare(b *buffer, share float64) {
 	m := &x.modules[b.module]
 	n := len(m.timers)

@@ -24,8 +24,8 @@ type capacityCase struct {
 	refused    bool     // the solver may leave it to the simulator
 }
 
-// check loads the model and checks its warning codes. It then compares the unavailability of s from the solver, the
-// simulator and, where it applies, the reference interpreter with c.want.
+// check loads the model c.text and checks its warning codes. It then compares the unavailability of the target named
+// "s" with c.want, for the solver, the simulator and, where it applies, the reference interpreter.
 func (c capacityCase) check(t *testing.T) {
 	sys, diagnostics := dsl.Load(c.name, []byte(c.text), dsl.Options{})
 	if sys == nil {

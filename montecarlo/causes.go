@@ -38,7 +38,8 @@ type division struct {
 // visits lists the divisions of the states in which a run has spent time, in the order of their first visit.
 type visits []*division
 
-// spend adds a weighted time in seconds to the division d. It appends d to v when d first gets a time other than 0.
+// spend adds a weighted time in seconds to d.time. d says how the failed requests of one state are divided among their
+// causes. spend appends d to v when d first gets a time other than 0.
 func (v *visits) spend(d *division, time float64) {
 	if d.time == 0 && time != 0 {
 		*v = append(*v, d)
@@ -54,7 +55,8 @@ type causeLog struct {
 	charges []charge // of this run so far; an account may appear several times
 }
 
-// mark returns the position at which the next charges will be added.
+// mark returns the number of charges in l, or 0 if l is nil. A charge is downtime that is attributed to one cause.
+// Callers pass the result to weigh or discard, to select the charges that were added since.
 func (l *causeLog) mark() int {
 	if l == nil {
 		return 0
@@ -62,14 +64,15 @@ func (l *causeLog) mark() int {
 	return len(l.charges)
 }
 
-// weigh multiplies the charges between two marks by a likelihood ratio.
+// weigh multiplies the downtime of each charge in l.charges[from:to] by weight, a likelihood ratio. A charge is
+// downtime that is attributed to one cause.
 func (l *causeLog) weigh(from, to int, weight float64) {
 	for i := from; i < to; i++ {
 		l.charges[i].amount *= weight
 	}
 }
 
-// discard drops the charges from a mark on.
+// discard truncates l.charges, the downtime attributed to causes in this run, to the length from. l may be nil.
 func (l *causeLog) discard(from int) {
 	if l != nil {
 		l.charges = l.charges[:from]
@@ -101,7 +104,9 @@ func (x *process) spend(row int32, time float64) {
 	}
 }
 
-// chargeTime counts a time in the present state toward the causes of the requests that fail in it.
+// chargeTime counts time, in weighted seconds, toward the causes of the requests that fail in the present state. row is
+// the index of what the targets deliver in that state. It does nothing if no request fails for a target whose causes
+// are wanted.
 func (x *process) chargeTime(row int32, time float64) {
 	if d := x.divisionOf(row); d != nil {
 		x.answers.causes.visited.spend(d, time)
@@ -124,7 +129,8 @@ func (l *ledgerCharges) add(d *division, time float64) {
 	}
 }
 
-// enter makes the charges of the present outage count, by moving them from l.open to l.entered.
+// enter moves the charges of the present outage from l.open to l.entered, once the outage has lasted long enough to
+// count. A charge is downtime that is attributed to one cause.
 func (l *ledgerCharges) enter() {
 	for _, c := range l.open {
 		l.entered = addCharge(l.entered, c.account, c.amount)
@@ -132,7 +138,8 @@ func (l *ledgerCharges) enter() {
 	l.open = l.open[:0]
 }
 
-// close moves the entered charges, multiplied by scale, to the log.
+// close appends the charges in l.entered to log, multiplied by scale, and empties l.entered. These charges are the
+// downtime, by cause, of the outages that have lasted long enough to count.
 func (l *ledgerCharges) close(log *causeLog, scale float64) {
 	for _, c := range l.entered {
 		log.charges = append(log.charges, charge{account: c.account, amount: c.amount * scale})

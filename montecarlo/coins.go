@@ -56,7 +56,8 @@ func newCoinFunctions() *coinFunctions {
 	return c
 }
 
-// forget discards all functions but the constant ones, and begins a new epoch.
+// forget discards all decision diagrams in c but the three constant outcomes, and empties the caches. It increments
+// c.epoch, which counts these resets.
 func (c *coinFunctions) forget() {
 	c.branches = c.branches[:0]
 	c.shares = c.shares[:0]

@@ -35,7 +35,8 @@ func (p *program) countsMembers() bool {
 	return slices.ContainsFunc(p.counted, func(c *countedStandby) bool { return c != nil })
 }
 
-// newCountedStandby returns the rule for a set that is countable.
+// newCountedStandby returns the rule that simulates the standby in set by counting how many of its members are in each
+// state. set must consist of one large standby with identical members; see isCountable.
 func newCountedStandby(set *model.Coupled) *countedStandby {
 	node := &set.System.Nodes[set.Groups[0]]
 	c := &countedStandby{
@@ -181,8 +182,8 @@ func (c *countedStandby) warmUpTime() float64 {
 const entriesPerEvent = 0.5
 
 // extraCost estimates the extra cost of an event of the standby, in events of a small system. member is the steady
-// state of one member. The cost grows with the mean number of entries, because states with several entries seldom
-// recur and so must be built anew.
+// state of one member. The cost is proportional to the mean number of failed members that the state must list one by
+// one, as entries. States with several entries seldom recur, and so must be built anew.
 func (c *countedStandby) extraCost(member *equilibrium) float64 {
 	entries := float64(len(c.members)) * member.recovery / member.cycle // the mean number of failed members
 	if c.countsFailed {

@@ -71,10 +71,13 @@ func (c *countedStandby) start() model.Joint {
 	return s
 }
 
-// entries returns the number of entries in s, including unused ones.
+// entries returns the number of entries in the standby's state s, including unused ones. An entry describes one member
+// or active position (slot) that the state lists individually, such as a member that is being promoted.
 func (c *countedStandby) entries(s model.Joint) int { return (len(s) - len(c.states)) / entryWords }
 
-// entry returns the words of entry e in s. Changing them changes s. An entry beyond the end of the list is unused.
+// entry returns the slice of the standby's state s that holds entry e. An entry describes one member or active position
+// (slot) that the state lists individually. Changing the result changes s. If e is beyond the end of the list, the
+// result is a new, unused entry of zeros.
 func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 	if e >= c.entries(s) {
 		return make(model.Joint, entryWords)
@@ -83,8 +86,9 @@ func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 	return s[first : first+entryWords]
 }
 
-// entryOf returns the index of the entry whose member has the given clock. It is negative for a clock of counted
-// members. The numbering of clocks is described at firstSlotClock.
+// entryOf returns the index of the entry of the member that owns clock, the number of a pending failure or recovery. An
+// entry describes a member that the standby's state lists individually. The result is negative if the clock belongs to
+// members that are only counted. The numbering of clocks is described at firstSlotClock.
 func (c *countedStandby) entryOf(clock int) int { return clock/c.stride - 1 - len(c.states) }
 
 // troubledSlots returns the number of slots in s that lack a healthy active member.
@@ -223,7 +227,9 @@ func (c *countedStandby) next(s model.Joint, clock int, occurs func(model.Prob) 
 // isUnused reports whether the entry w describes neither a member nor a slot.
 func isUnused(w model.Joint) bool { return w[entryState] == 0 && w[entryRole] == roleFree }
 
-// add records a member or slot in the first unused entry of s, and returns s, which may have grown.
+// add records a member or an active position (slot) in the first unused entry of the standby's state s. It returns s,
+// which may have grown. state is the state of the member's automaton, and role is its step in a failover, such as
+// roleDetecting. place is the slot's position in the queue for a spare, or 0.
 func (c *countedStandby) add(s model.Joint, state, role, place uint16) model.Joint {
 	e := 0
 	for e < c.entries(s) && !isUnused(c.entry(s, e)) {
@@ -239,7 +245,9 @@ func (c *countedStandby) add(s model.Joint, state, role, place uint16) model.Joi
 	return s
 }
 
-// moveMember changes s for the failure or the step of a recovery that clock represents, and returns it.
+// moveMember changes the standby's state s for the event with the number clock, which is a member's failure or a step
+// of its recovery. It returns s, which may have grown. The failure of an active member begins a detection. A member
+// that recovers before a spare is being promoted in its place becomes active again.
 func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	// after returns the state to which clock leads a member from the given state.
 	after := func(state int) uint16 { return uint16(c.states[state].Clocks[clock%c.stride].To) }
@@ -273,7 +281,10 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	return s
 }
 
-// endPhase changes s for the end of a detection or a promotion in entry e, and returns it.
+// endPhase ends the current step of the failover in entry e of the standby's state s. It returns s, which may have
+// grown. After a detection, the active position (slot) joins the queue for a spare. After a promotion, the member
+// becomes active, with two exceptions. If the member has failed meanwhile, the slot joins the queue again. If occurs
+// decides that an automatic promotion fails, a manual promotion begins.
 func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) bool) model.Joint {
 	w := c.entry(s, e)
 	switch {
@@ -297,7 +308,9 @@ func promotionFails(succeeds model.Prob, occurs func(model.Prob) bool) bool {
 	return succeeds.Q > 0 && (succeeds.P == 0 || !occurs(succeeds))
 }
 
-// countFreeMembers replaces the entries of failed free members in s by counts, unless these members have timers.
+// countFreeMembers shrinks the description of failed members in the standby's state s. For each one that is neither
+// active nor being promoted, it clears the member's own entry and increments the counter of the member's state. It does
+// nothing if failed members need timers (c.countsFailed is false).
 func (c *countedStandby) countFreeMembers(s model.Joint) {
 	if !c.countsFailed {
 		return

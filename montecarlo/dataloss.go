@@ -202,7 +202,9 @@ func (b *branching) favorForcing(failures int, share float64) {
 	b.forcings[i].share += share
 }
 
-// lossState returns the sum of the lossStates of all modules in their current states.
+// lossState returns three totals over the current states of all modules (state machines) of x: the number of components
+// and domains that have lost their data, the rate of the short harmless (background) failures, and the rate of all
+// other failures.
 func (x *process) lossState() (total lossState) {
 	for i := range x.modules {
 		s := x.lossStateOf(&x.modules[i])
@@ -213,7 +215,9 @@ func (x *process) lossState() (total lossState) {
 	return total
 }
 
-// lossStateOf returns the lossState of the current state of m, computing it on first use.
+// lossStateOf returns three numbers for the current state of the module m: how many of its components and domains have
+// lost their data, the rate of its short harmless (background) failures, and the rate of its other failures. The result
+// is cached with the state.
 func (x *process) lossStateOf(m *moduleState) *lossState {
 	detail := &x.details[m.state]
 	f := x.p.focus

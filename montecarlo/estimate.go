@@ -189,7 +189,7 @@ func (s sample) rate(events, time int) estimate {
 	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), varianceOfCounts)
 }
 
-// countPerRun estimates the mean of the figure events in one run.
+// countPerRun estimates the mean count in one run of the statistic with the index events, such as outages.
 func (s sample) countPerRun(events int) estimate { return s.rate(events, length).times(s.mean[length]) }
 
 // rounding is the least relative half-width of weighted sums, which may have no sampling error at all.

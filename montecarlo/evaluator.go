@@ -262,8 +262,9 @@ func (ev *evaluator) markParent(n int32, p edge) {
 	ev.mark(p.component)
 }
 
-// set stores the value of node n and whether it is full. If either has changed, it updates the counts of the node's
-// parents and marks them for evaluation.
+// set stores v, the shares of the requests to node n with each outcome, and whether n is full (up and not degraded). If
+// either has changed, it updates the counts of the node's parents and marks them for evaluation. It then also appends
+// the node's targets to ev.changed.
 func (ev *evaluator) set(n int32, v value, full bool) {
 	s := &ev.nodes[n]
 	node := &ev.g.nodes[n]

@@ -51,7 +51,7 @@ func (p *program) findStandby(node int) standby {
 	panic("a standby belongs to no module")
 }
 
-// setOf returns the coupled components of the module of a standby.
+// setOf returns the set of interacting components that the standby s is simulated in.
 func (p *program) setOf(s standby) *model.Coupled { return p.rules[p.modules[s.module].rule].set }
 
 // planFailovers makes sure that steady-state results do not depend on which members are active at the start. It chooses

@@ -170,7 +170,8 @@ func (b *branching) branchesPerTimer(mission float64) int {
 	return max(1, int(float64(b.count)/timers))
 }
 
-// excludeFailedTargets keeps branches from counting the targets that have already failed in the mission.
+// excludeFailedTargets sets x.branches.failed for exactly the targets that are not alive in the current mission. The
+// branches of rare-event simulation then count no first failure for a target that has already failed.
 func (x *process) excludeFailedTargets() {
 	for t, l := range x.lives {
 		x.branches.failed[t] = !l.alive

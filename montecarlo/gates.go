@@ -6,13 +6,18 @@ import (
 	"nines/model"
 )
 
-// value calculates the value of node n, which is the shares of its requests with each outcome. The counts of its
-// children's outcomes are usually enough. If a child's requests have mixed outcomes, it combines the children's
-// functions of the coins, which are the random variables drawn for each request (see coins.go).
+// value calculates the shares of the requests to node n that succeed, get a wrong answer and get no answer. Usually all
+// requests to a child have the same outcome, and it is enough to count the children with each outcome.
+//
+// Otherwise the children's outcomes may be correlated, because they can depend on the same random choice for a request
+// (a coin), such as which pool member gets it. valueByCoins then combines decision diagrams that give each child's
+// outcome for every combination of these choices.
 func (ev *evaluator) value(n int32) value {
 	node := &ev.g.nodes[n]
 	s := &ev.nodes[n]
-	if node.selects { // a standby that delivers what its active members deliver
+	// ev.groups[n] is the outcome that the simulation of failovers and elections has set for node n. A standby of
+	// whole services (selects) also depends on how well its active services work, so that outcome is not enough.
+	if node.selects {
 		switch {
 		case ev.groups[n] == model.WrongAnswer: // a split brain
 			return certain(model.WrongAnswer)
@@ -22,7 +27,7 @@ func (ev *evaluator) value(n int32) value {
 		return ev.valueByCoins(n) // combines the active members
 	}
 	switch {
-	case node.timed: // any other standby, or an electing quorum: the simulation has set its outcome
+	case node.timed: // a standby of components, or an electing quorum: its own state decides the outcome
 		return ev.shed(n, model.Always(ev.groups[n]))
 	case node.kind == model.Leaf:
 		// ev.effective holds the condition of each part, including the effects of its failure domains.
@@ -145,6 +150,8 @@ func (ev *evaluator) shed(n int32, s model.Shares) value {
 		}
 		// The load on a node depends on how well the caches in front of it work.
 		sharesOf := func(cache int) model.Shares { return ev.nodes[cache].value.Shares }
+		// Requests of higher priority (LoadAhead) are served first. The requests that n represents (Load) get the
+		// capacity that is left after them.
 		s = s.ShedAfter(capacity, sys.Nodes[n].LoadAhead(sharesOf), sys.Nodes[n].Load(sharesOf))
 	}
 	return valueOf(s)

@@ -121,7 +121,8 @@ func newGraph(sys *model.System) *graph {
 	return g
 }
 
-// findCountedParts sets the fields counted and group of each part that matters only as a member of one group.
+// findCountedParts finds the parts that matter only as a member of one group, which just counts its members. For each
+// such part, it sets counted in g.places, and stores the edge to that group there.
 func (g *graph) findCountedParts() {
 	for i := range g.places {
 		at := &g.places[i]
@@ -136,7 +137,8 @@ func (g *graph) findCountedParts() {
 	}
 }
 
-// rankNodes numbers the nodes in the order of their components, and records the dependency cycles in g.loops.
+// rankNodes sets the rank of each node to its position when the nodes are sorted by strongly connected component. It
+// also records the nodes of each dependency cycle in g.loops.
 func (g *graph) rankNodes() {
 	rank := int32(0)
 	for c, nodes := range g.st.Components {

@@ -24,7 +24,8 @@ type impact struct {
 	harm              float64 // what it adds to the statistic, per second
 }
 
-// magnitude returns the binary exponent of the harm of one occurrence.
+// magnitude returns the binary exponent of i.harm/i.rate. That ratio is what one occurrence of the sequence of failures
+// adds to a statistic of a target, such as its downtime.
 func (i *impact) magnitude() int { return math.Ilogb(i.harm / i.rate) }
 
 // singleImpacts tries out all initiators in x, and adds their impacts to p.impacts. It returns each initiator's share
@@ -136,9 +137,12 @@ func (p *program) tryInitiators(x *process) []impact {
 	return all
 }
 
-// try follows the trial t, appends its impacts and those of further failures during it to *all, and then undoes it. It
-// returns the mean time until the module has recovered, in seconds, and the mean number of nodes evaluated for each
-// transition.
+// try fires the failure that t describes, follows the typical recovery from it, and then restores the state. It appends
+// to *all the impacts, which are the harm that the failure does to each statistic of each target. It also appends the
+// impacts of further failures during the recovery, and of unlucky outcomes such as a failed failover.
+//
+// It returns the mean time until the failed module has recovered, in seconds, and the mean number of nodes evaluated
+// for each transition.
 func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
 	// A step is one state of the trial. It holds the position in the undo log that restores the state, the probability
 	// of reaching it, and its duration in seconds.

@@ -167,7 +167,8 @@ func survivalKnots(l dist.Law) []float64 {
 	return slices.DeleteFunc(times, func(t float64) bool { return t <= 0 || math.IsNaN(t) || math.IsInf(t, 1) })
 }
 
-// draw returns a random age, in seconds.
+// draw returns how many seconds a component has already spent in its current state, at a random moment of the steady
+// state. The density of that age is proportional to the probability that none of the times a.laws has ended by then.
 func (a *ageLaw) draw(s *stream) float64 {
 	total := a.areas[len(a.areas)-1]
 	for {

@@ -92,7 +92,8 @@ type initiatorSampler struct {
 	upTo  []float64 // the cumulative sums of share
 }
 
-// newInitiatorSampler returns the distribution that is proportional to weights. It takes ownership of weights.
+// newInitiatorSampler returns a sampler that draws initiator i with a probability proportional to weights[i]. An
+// initiator is a failure that can begin a branch of rare-event simulation. The sampler takes ownership of weights.
 func newInitiatorSampler(weights []float64) initiatorSampler {
 	o := initiatorSampler{share: shares(weights)}
 	total := 0.0

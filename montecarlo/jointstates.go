@@ -40,7 +40,8 @@ type jointState struct {
 	expanded     bool    // its transitions have been listed; until then only key is set
 }
 
-// firstScheduled returns the index of the first scheduled transition of s.
+// firstScheduled returns the index in process.transitions at which the scheduled transitions of s begin. A timer or
+// another module fires these transitions, so they are not drawn by rate.
 func (s *jointState) firstScheduled() int32 { return s.firstOther + s.others }
 
 // A jointDetail holds the parts of a state that are rarely needed, so that jointState stays small.

@@ -132,7 +132,8 @@ func (x *process) tryStrata(s *strata) bool {
 	return true
 }
 
-// enterStratum puts the modules of s into stratum i, and resets the counts of the branches that leave it.
+// enterStratum puts the modules of s into their idle states for stratum i, which is one choice of the active members of
+// standbys. It records i as the start of the next branches, and resets the counts of the branches that end elsewhere.
 func (x *process) enterStratum(s *strata, i int) {
 	for k, module := range s.modules {
 		x.goTo(module, x.state(x.modules[module].rule, s.states[i][k]))
@@ -142,8 +143,9 @@ func (x *process) enterStratum(s *strata, i int) {
 	x.branches.handovers = 0
 }
 
-// stratum returns the index of the stratum that the modules are in. During planning it adds a new stratum if necessary,
-// until there are more than maxStrata. Otherwise an unknown state counts as the stratum in which the branch began.
+// stratum returns the index of the stratum, or choice of active standby members, that matches the current state of x.
+// During planning it adds a new stratum if none matches, until there are more than maxStrata. Otherwise an unknown
+// state counts as the stratum in which the current branch of rare-event simulation began.
 func (x *process) stratum() int {
 	b := &x.branches
 	is := func(module int32, s model.Joint) bool {

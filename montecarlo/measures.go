@@ -181,8 +181,8 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	}
 }
 
-// leavesToBranches reports whether the study of lives s has given up on target t because its lives are too long, and
-// branches give its mean time to failure instead.
+// leavesToBranches reports whether s, a study of runs until the first outage, has given up on target t because these
+// runs are too long, and rare-event simulation (branches) gives the target's mean time to failure instead.
 func (s *study) leavesToBranches(t int) bool { return s.fallback && s.abandoned[t] }
 
 // addDataMeasures adds the measures of data loss that study s gives for its target t, the data of a store. found is

@@ -107,7 +107,8 @@ func (p *program) addModule(m module, r *rule) {
 	p.modules = append(p.modules, m)
 }
 
-// nextKeyFactor returns a pseudorandom odd key factor for the module that is added next.
+// nextKeyFactor returns a pseudorandom odd number for the module that is added to p next. The hash of the system's
+// state is the sum of the hashes of the modules' states, each multiplied by the module's factor.
 func (p *program) nextKeyFactor() uint64 { return mix(uint64(len(p.modules))) | 1 }
 
 // addSetModules adds the modules for p.sets[s]. That is normally one module. If the set consists of pieces that share

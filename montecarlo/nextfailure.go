@@ -35,9 +35,9 @@ const (
 	byPartner = 0.6 // among the partners of the failed components
 )
 
-// countRelevantFailures returns the number of current failures that may contribute to an outage. Each module that is
-// not in its normal state counts as one. The exception is a set of interacting components in which some have failed.
-// It counts as the number of its failed components that have partners.
+// countRelevantFailures returns the number of current failures that may contribute to an outage. Each module (state
+// machine) that is recovering or has a changed failure rate counts as one. The exception is a set of interacting
+// components in which some have failed. It counts as the number of its failed components that others back up.
 func (x *process) countRelevantFailures() (n int) {
 	// x.away lists the modules (independent state machines) that are recovering or have a changed failure rate.
 	for _, a := range x.away {

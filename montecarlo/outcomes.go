@@ -20,7 +20,9 @@ type fork struct {
 // are negative, and count down from firstFork.
 func forkIndex(n int32) int32 { return firstFork - n }
 
-// addFork adds a fork with unknown results, and returns the reference to it.
+// addFork appends a fork to x.forks, and returns the negative number that refers to it; see forkIndex. A fork is a node
+// in the decision tree of a transition with a random outcome. Its event occurs with the probability chance. The states
+// that follow it are not known yet.
 func (x *process) addFork(chance model.Prob) int32 {
 	x.forks = append(x.forks, fork{chance: chance, next: [2]int32{notAsked, notAsked}})
 	x.tableBytes += 24 // the size of a fork
@@ -67,10 +69,12 @@ type forkAnswer struct {
 	side int32 // an index of that fork's field next
 }
 
-// occurred reports whether the event of the fork occurred.
+// occurred reports whether the random event at the fork a.fork occurred, such as a successful promotion. A fork is a
+// node in the decision tree of a transition with a random outcome.
 func (a forkAnswer) occurred() bool { return a.side == 1 }
 
-// askFork calls occurs to decide the event of the fork that reference refers to.
+// askFork calls occurs with the probability of a fork's event, and returns the fork's index with the answer. A fork is
+// a node in the decision tree of a transition with a random outcome. reference identifies it; see forkIndex.
 func (x *process) askFork(reference int32, occurs func(model.Prob) bool) forkAnswer {
 	answer := forkAnswer{fork: forkIndex(reference)}
 	if occurs(x.forks[answer.fork].chance) {

@@ -189,7 +189,9 @@ func (plan *placementPlan) assignments(dst []assignment, standbys []standby, pla
 	return dst
 }
 
-// flowsFrom estimates the rates from one placement to the others, by a run of branches in the standbys alone.
+// flowsFrom estimates the rates per second at which failovers lead from the placement from to each other one, indexed
+// by placement. A placement is a choice of the active members of the plan's standbys. flowsFrom does one run of
+// rare-event simulation in alone, a process that simulates only these standbys and what they depend on.
 func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	alone.branches.placements = plan
 	alone.active = plan.assignments(alone.active[:0], plan.inAlone, from)
@@ -203,9 +205,9 @@ func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	return flows
 }
 
-// placement returns the index of the placement in which a branch has ended. During planning it adds a new placement if
-// necessary. Otherwise an unknown placement, or an unfinished failover, counts as the placement in which the branch
-// began.
+// placement returns the index of the placement, or choice of active standby members, in which a branch of rare-event
+// simulation has ended. During planning it adds a new placement if necessary. Otherwise an unknown placement counts as
+// the placement in which the branch began. So does an unfinished failover.
 func (x *process) placement() int {
 	b := &x.branches
 	plan := b.placements
@@ -229,8 +231,9 @@ func (x *process) placement() int {
 	return len(plan.placements) - 1
 }
 
-// sampleWeights returns unbiased estimates of numbers that are proportional to the steady-state probabilities of the
-// placements. They add up to about 1.
+// sampleWeights returns a weight for each placement of plan, which is a choice of the active members of standbys. It
+// estimates the rates between the placements by a new simulation. The weights are unbiased estimates of numbers that
+// are proportional to the steady-state probabilities of the placements. They add up to about 1.
 func (x *process) sampleWeights(plan *placementPlan) []float64 {
 	if x.alone == nil {
 		x.alone = map[*placementPlan]*process{}

@@ -253,8 +253,9 @@ func (x *process) saveUndo(module int32) {
 	}
 }
 
-// setState sets the state of a module, and updates x.key, x.busy, x.changed, x.away, x.slack and x.visible. The state
-// must be expanded.
+// setState puts a module, one of the system's state machines, in the state with the index to. It updates the summaries
+// of all modules: the hash x.key, the count of recoveries x.busy, the lists x.changed and x.away, and the remaining
+// redundancy x.slack. It sets x.visible if a target may notice the change. expand must have been called for the state.
 func (x *process) setState(module, to int32) {
 	m := &x.modules[module]
 	s := &x.states[to]

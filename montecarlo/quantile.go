@@ -280,7 +280,8 @@ type bin struct {
 // binBits is the number of low bits of a float64 that do not affect its bin.
 const binBits = 52 - 10
 
-// add adds the three sums of more to b. It leaves low and high unchanged.
+// add adds the count of more to the histogram bin b, and also the two sums for its variance, square and cross. It
+// leaves the bin's range, from low to high, unchanged.
 func (b *bin) add(more *bin) {
 	b.count += more.count
 	b.square += more.square

@@ -27,7 +27,8 @@ func (q *queue) push(e entry) {
 	q.moveUp(len(*q)-1, e)
 }
 
-// moveUp puts e into the gap at index i, or further up if it is earlier than the parent of that gap.
+// moveUp stores e in the binary min-heap q, whose index i is vacant. It moves the vacancy up past every ancestor with a
+// later time than e, and puts e there.
 func (q queue) moveUp(i int, e entry) {
 	for i > 0 {
 		parent := (i - 1) / 2

@@ -144,7 +144,7 @@ func random(t *testing.T, sys *model.System, o Options) (*simulation, *Report) {
 // A coverage counts confidence intervals, and how many of them contain the exact value.
 type coverage struct{ all, held int }
 
-// share returns the share of the confidence intervals that held.
+// share returns the share of the counted confidence intervals that contained the exact value.
 func (c coverage) share() float64 { return float64(c.held) / float64(c.all) }
 
 // A tally collects statistics about the confidence intervals for random models.

@@ -79,7 +79,8 @@ func firsts(a, b model.Mode) float64 {
 	return 1 - follow/all
 }
 
-// rares returns the cases of TestRareCalibration.
+// rares returns the systems that TestRareCalibration simulates, each with the true values that its intervals must
+// contain.
 func rares() []rare {
 	made := func(name string, runs int) func(*model.System, float64, float64) rare {
 		return func(sys *model.System, u, rate float64) rare { return rare{name, runs, sys, u, rate, 1} }

@@ -95,7 +95,8 @@ func (c comparison) allowed() float64 {
 	return math.Hypot(math.Log(c.low.High/c.low.Value), math.Log(c.high.Value/c.high.Low))
 }
 
-// differs reports whether the logarithm of the ratio of the two values is larger than allowed, or is NaN.
+// differs reports whether the two estimates in c are further apart than their confidence intervals explain. That is so
+// if the logarithm of their ratio is larger than c.allowed(), or is NaN.
 func (c comparison) differs() bool { return !(math.Log(c.high.Value/c.low.Value) <= c.allowed()) }
 
 // compareMethods simulates a mixedModel by plain runs, by rare-event simulation if that accepts it, and during working

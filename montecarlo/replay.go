@@ -184,8 +184,9 @@ func (r *Replayer) drawLeaders(module int32) {
 	}
 }
 
-// take applies one step. If its part is down for another reason, the step waits until the part can follow it, or until
-// the part's next step replaces it.
+// take applies one step of the replayed script: a part fails or recovers, or a bad deploy begins or is rolled back. If
+// the part is down for another reason, the step waits in r.blocked until the part can follow it, or until the part's
+// next step replaces it.
 func (r *Replayer) take(step Step) {
 	if step.Part == model.None {
 		r.changeDeploys(step)

@@ -122,8 +122,9 @@ func (x *process) runRestarts() {
 	}
 }
 
-// restartPrecision returns the relative half-width of the time to failure of target t in a study of restarts, or 0 if
-// another study gives that time.
+// restartPrecision returns the relative half-width of the confidence interval of target t's time to failure, or 0 if
+// another study gives that time. s is a study of restarts, which treats the system as if its standbys returned to their
+// first members after every outage.
 func (s *study) restartPrecision(t int, confidence float64) float64 {
 	if !s.steadyState.estimatesMTTF(t) || !s.program.needsRestarts(t) {
 		return 0

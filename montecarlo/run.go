@@ -67,8 +67,8 @@ func (x *process) beginRun(stationary bool) {
 	}
 }
 
-// startLives sets the elapsed time to 0, and starts the life of each target that has a time to failure. The life of a
-// target that is already down ends at once.
+// startLives sets x.elapsed to 0, and starts to measure the time until the first outage (the life) of each target that
+// has a time to failure. A target that is already down gets a life of length 0.
 func (x *process) startLives() {
 	x.elapsed = 0
 	x.alive = 0
@@ -166,7 +166,8 @@ func (x *process) advance(most float64) bool {
 	return more && !x.stopped
 }
 
-// observe updates x.row after an event, and records the failovers, outages and first failures that the event caused.
+// observe records the failovers, outages and first failures that the latest event of a plain run has caused. It updates
+// x.row, the index of what the targets deliver in the current state, and the event log if there is one.
 func (x *process) observe() {
 	x.countTakeovers(1)
 	row := x.row

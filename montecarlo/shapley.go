@@ -278,7 +278,8 @@ func (d *divider) divideFor(x *process, t int32, present []player) []charge {
 	return charges
 }
 
-// seedOf returns a seed that depends only on the players and their states, so that every worker divides a state alike.
+// seedOf returns a seed for sampling the Shapley values of players, which are the faults present in the current state.
+// The seed depends only on their number and on the states of their modules, so every worker gets the same values.
 func (x *process) seedOf(players []player) uint64 {
 	seed := uint64(len(players))
 	for _, p := range players {
@@ -376,7 +377,9 @@ func (d *divider) countedPortions(sys *model.System, c *countedStandby, state mo
 	return portions
 }
 
-// set gives a player its present state in the evaluator if on is true, and its initial state otherwise.
+// set switches the fault p on or off in the evaluator d.ev, to evaluate a coalition for the Shapley value. p is a
+// failed module or static part, a call that fails at random, or a recovery tail. If on is true, p gets its present
+// state in x. Otherwise it gets its initial, healthy state.
 func (d *divider) set(x *process, p player, on bool) {
 	switch {
 	case p.call != model.None:
@@ -441,9 +444,9 @@ func (d *divider) failing(t int32) float64 {
 	return v.Wrong + v.None
 }
 
-// chargeDemand returns the charges for the requests that fail while no player is wrong. They are divided among the
-// overloaded nodes, in proportion to the share of the requests that each drops. If no node is overloaded, they are
-// charged as unexplained.
+// chargeDemand returns the causes, with their shares, of the requests to target t that fail although nothing has a
+// fault. These requests are divided among the overloaded nodes that t depends on, in proportion to the share that each
+// drops. If no such node is overloaded, their cause is unexplained. The result is nil if no request fails.
 func (d *divider) chargeDemand(sys *model.System, t int32) []charge {
 	lost := d.failing(t)
 	if lost == 0 {

@@ -34,9 +34,12 @@ const (
 // undetected failure costs requests however many members are left. The number exceeds the size of any group.
 const spoilsGroup = 1 << 30
 
-// slackTaken returns the amount that a module in state s subtracts from its counter of slack. For a single component,
-// that is 0 if it is up, 1 if it is down, and spoilsGroup otherwise. For a set of components, it is 1 if any of them
-// has left its initial state, and 0 otherwise. It is 0 for a module without components.
+// slackTaken returns the amount that a module in state s subtracts from its counter of slack. The slack of a group is
+// the number of further members that may go down while it still works fully.
+//
+// For a single component, the amount is 0 if it is up, 1 if it is down, and the huge spoilsGroup otherwise. For a set
+// of components, it is 1 if any of them has left its initial state, and 0 otherwise. It is 0 for a module without
+// components.
 func (r *rule) slackTaken(s model.Joint) int32 {
 	if r.set == nil {
 		return 0
@@ -58,14 +61,18 @@ func (r *rule) slackTaken(s model.Joint) int32 {
 	return spoilsGroup
 }
 
-// newSlack returns the values of all counters in a new system.
+// newSlack returns the counters of slack for a system in which nothing has failed. A group's counter is the number of
+// members that may go down while it still works fully. Two special counters come before those of the groups:
+// alwaysVisible, which is always negative, and domainSlack, which starts at 0.
 func (p *program) newSlack() []int64 {
 	// Half of the lowest value stays negative, and leaves room to subtract from it without overflow.
 	return append([]int64{alwaysVisible: math.MinInt64 / 2, domainSlack: 0}, p.slack...)
 }
 
-// planSlack finds the groups that get a counter. It fills p.slack, and sets the counters of their members and of the
-// failure domains around them.
+// planSlack gives each suitable group a counter in p.slack: the number of members that may go down while it still works
+// fully. A simulation skips the evaluation of the targets while such a group has enough members. planSlack also assigns
+// counters to the modules of the members and of the failure domains around them. It does nothing if p has buffers or
+// weekly loads, or describes the data of a store.
 func (p *program) planSlack() {
 	// Tolerated outages (buffers) and weekly loads affect targets without any change of a member. In a model of a
 	// store's data (Behaviour), a member's state does not tell whether it still has its copy.

@@ -220,7 +220,8 @@ func (s *study) collectRun(x *process, c *batch) {
 	}
 }
 
-// updateTotals recalculates s.totals from s.batchSums.
+// updateTotals recalculates s.totals, each target's statistics over all runs, by merging the partial sums of batches of
+// runs in s.batchSums.
 func (s *study) updateTotals() {
 	for t := range s.totals {
 		s.totals[t] = moments{}
@@ -245,8 +246,9 @@ type block struct {
 // memory for each batch would take a tenth of the time.
 var spareMoments = sync.Pool{New: func() any { return new([]moments) }}
 
-// push appends b, which must come after all blocks in p, and merges it with its left siblings in the tree. It takes
-// ownership of b.sums.
+// push appends b, the summed statistics of some consecutive batches of runs, to p. b must come after all blocks in p.
+// Batches are summed in a fixed binary tree, so push merges b with the last block of p for as long as the two are
+// siblings in that tree. It takes ownership of b.sums.
 func (p *batchSums) push(b block) {
 	for n := len(*p); n > 0; n-- {
 		last := &(*p)[n-1]

@@ -66,7 +66,7 @@ func (t *stateIndex) findOrAdd(s model.Joint, details []jointDetail) (state int3
 	return state, false
 }
 
-// grow doubles the number of slots.
+// grow doubles the number of slots in the hash table t, and reinserts its entries.
 func (t *stateIndex) grow() {
 	old := t.slots
 	t.slots = make([]indexSlot, 2*len(old))

@@ -157,8 +157,9 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	return s, nil
 }
 
-// narrate adds a line that says what subject does at the current moment. recovered says whether the subject has then
-// fully recovered.
+// narrate appends a line with the text what to j.lines, the timeline of a run. subject is the number of the part, group
+// or other element that the line is about. recovered says whether that subject has then fully recovered. narrate calls
+// j.overflow if there are more than maxLines lines.
 func (j *eventLog) narrate(subject int, recovered bool, what string) {
 	j.lines = append(j.lines, line{subject: int32(subject), recovered: recovered, what: what})
 	if len(j.lines) > maxLines {
@@ -166,7 +167,8 @@ func (j *eventLog) narrate(subject int, recovered bool, what string) {
 	}
 }
 
-// addEffect attaches e to the current moment's first line about subject, or to its last line if there is no such line.
+// addEffect attaches e, an effect on a target, to one of the timeline's lines for the current moment. It picks the
+// first such line about subject, or else the last such line. It does nothing if the moment has no lines.
 func (j *eventLog) addEffect(subject int32, e effect) {
 	// The lines from j.stamped on belong to the current moment.
 	for i := j.stamped; i < len(j.lines); i++ {

@@ -53,8 +53,8 @@ const (
 
 // clusters divides targets, which are indexes of sys.Targets, into consecutive groups that are simulated together. A
 // target with hours, varying traffic or a minimum outage length is always alone, and so is every target if there are at
-// most fewTargets. Otherwise a target joins the last group, unless that group would then exceed the limits above on
-// failed components or on failures per recovery.
+// most fewTargets. Otherwise a target joins the last group, unless that group would then have too many failed
+// components on average, or too many failures during its longest recovery. Both limits grow with the number of groups.
 func clusters(sys *model.System, targets []int) [][]int {
 	var all [][]int
 	r := newReach(sys, targets) // of the last cluster
@@ -90,8 +90,8 @@ type reach struct {
 	longest    float64 // their longest mean recovery time, in seconds
 }
 
-// newReach returns an empty reach in sys. targets holds the indexes of all targets whose nodes may be added. These
-// targets decide which components count as interacting.
+// newReach returns an empty reach, which collects the nodes and parts of sys that some targets depend on. targets holds
+// the indexes of all targets whose nodes may be added. These targets decide which components count as interacting.
 func newReach(sys *model.System, targets []int) *reach {
 	chosen := make([]model.Target, len(targets))
 	for i, t := range targets {
@@ -157,7 +157,8 @@ func (r *reach) addPart(part int) {
 	}
 }
 
-// count adds the failure rates and mean recovery times of a component with the automaton a to the totals of r.
+// count adds the failure modes of a component with the automaton a to the totals of r: the failure rate r.rate, the
+// mean number of failed components r.meanFailed, and the longest mean recovery time r.longest.
 func (r *reach) count(a *model.Automaton) {
 	// State 0 is fully operational, so its clocks (pending transitions) are the failure modes.
 	for _, failure := range a.States[0].Clocks {

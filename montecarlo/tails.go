@@ -102,7 +102,8 @@ func newTail(law dist.Law, longest float64, failures int) *tail {
 	return t
 }
 
-// levelChance is the probability of a level without bias, and also its smallest survival probability.
+// levelChance returns 2^-(level+1). That is the probability that an unbiased recovery time falls in the given level,
+// which holds the times whose survival probability is between 2^-(level+1) and 2^-level.
 func levelChance(level int) float64 { return math.Ldexp(1, -level-1) }
 
 // drawLong draws a heavy-tailed recovery time in a branch and updates the likelihood ratio. The nth such draw of a

@@ -245,7 +245,9 @@ func (x *process) wearOut() {
 	panic("no timer matches the next wear-out failure")
 }
 
-// rebaseIfDue calls rebase if so much time has passed that rounding would begin to lose the shortest stays.
+// rebaseIfDue resets the clock x.now to 0 by calling rebase, if it has passed x.p.rebaseAfter. Beyond that time,
+// rounding would begin to lose the shortest intervals between events. It also updates x.tolerance, the gap within which
+// timers count as simultaneous.
 func (x *process) rebaseIfDue() {
 	if x.now > x.p.rebaseAfter {
 		x.tolerance = max(timeEpsilon*x.now, x.p.minTolerance)

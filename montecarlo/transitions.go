@@ -60,7 +60,8 @@ type healthyPart struct {
 	reusable bool // it has no other clocks than these failures, and none of them needs a timer
 }
 
-// findHealthyParts fills t.healthy if the rule of t is a set of several components.
+// findHealthyParts stores in t.healthy the failure transitions that each component of t has in the initial state, so
+// that other states can copy them. It does nothing unless t is the table of a set of several interacting components.
 func (x *process) findHealthyParts(t *jointTable) {
 	if t.set == nil || len(t.set.Parts) < 2 {
 		return
@@ -77,7 +78,8 @@ func (x *process) findHealthyParts(t *jointTable) {
 	}
 }
 
-// draftState lists the clocks of the state joint of t's rule. The result is valid until the next call.
+// draftState returns the pending transitions (clocks) of joint, a state of the table t. They are grouped into failures,
+// other exponential transitions and scheduled ones. The result is valid until the next call.
 func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	d := &x.draft
 	d.clear()
@@ -101,8 +103,9 @@ func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	return d
 }
 
-// addClocks adds clocks, which run in the state joint of t's rule, to d. For an independent component, clocks must be
-// all clocks of the state.
+// addClocks adds clocks, which are pending transitions in the state joint of the table t, to the lists of d: failures,
+// other exponential transitions, scheduled transitions and timers. It sets d.busy if one is a step of a recovery. For
+// an independent component, clocks must be all clocks of the state.
 func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks []model.Running) {
 	healthySingle := t.laws != nil && joint[0] == 0 // an independent component that is fully operational
 	for k := range clocks {
@@ -210,7 +213,8 @@ func (x *process) listFailures(r, state int32) {
 	x.states[state].firstFailure = x.addTransitions(d.failures)
 }
 
-// failuresNow is failureRange for the current state of a module.
+// failuresNow returns the range of x.transitions that holds the failures that can occur in the current state of a
+// module. It adds them on first use, which may move x.transitions.
 func (x *process) failuresNow(module int32) (first, count int32) {
 	m := &x.modules[module]
 	return x.failureRange(m.rule, m.state)

@@ -193,8 +193,9 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	return !answer.up
 }
 
-// close overwrites the statistics in sums with the entered ones, moves the entered charges to causes, and empties the
-// ledger. Amounts of requests are scaled so that all requests together equal the entered time.
+// close ends a run for a target that counts only certain hours or only long outages. It overwrites the statistics in
+// sums with those that count (l.entered), moves their downtime by cause to causes, and resets these totals. Amounts of
+// requests are scaled so that all requests together equal the counted time.
 func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
 		l.charges.close(causes, l.entered[length]/l.requests)
@@ -211,8 +212,9 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 	l.requests = 0
 }
 
-// enterStay records the last step, which began at time at of the week, in all ledgers. It ends the life of each target
-// that was down within its hours during that step.
+// enterStay records the last x.lastStay seconds of the run for each target that counts only certain hours or only long
+// outages. at is the time of the week at which that interval began, and causes says what is to blame for its failed
+// requests. If such a target was down within its hours for the first time, enterStay records its time to failure.
 func (x *process) enterStay(at float64, causes *division) {
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]

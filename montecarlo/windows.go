@@ -49,7 +49,7 @@ func (d *quantileSketch) distribution(mean estimate, confidence, most float64) m
 	return d.curve(confidence).summarize(d.count, mean, confidence, most)
 }
 
-// public converts e to the exported type.
+// public returns the value and the confidence interval of e as a model.Estimate.
 func (e estimate) public() model.Estimate {
 	return model.Estimate{Value: e.value, Low: e.low, High: e.high}
 }

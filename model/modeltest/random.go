@@ -85,7 +85,7 @@ func (w *writer) statement(format string, args ...any) {
 	w.statements = append(w.statements, fmt.Sprintf(format, args...))
 }
 
-// rename applies Telling.Name to a name.
+// rename returns the name s after the renaming function w.Name has changed it, or s itself if that function is nil.
 func (w *writer) rename(s string) string {
 	if w.Name == nil {
 		return s
@@ -229,7 +229,8 @@ func (w *writer) list(items []string) string {
 	return strings.Join(items, ", ")
 }
 
-// wrap returns an expression inside the format Telling.Around, or unchanged if that is not set.
+// wrap returns expression inside the format string w.Around, such as "series(%s)". It returns expression unchanged if
+// the format is empty.
 func (w *writer) wrap(expression string) string {
 	if w.Around == "" {
 		return expression
@@ -237,7 +238,8 @@ func (w *writer) wrap(expression string) string {
 	return fmt.Sprintf(w.Around, expression)
 }
 
-// operand returns one of the offered operands at random, wrapped in Telling.Around.
+// operand returns a random element of w.operands, the names and expressions that the model has made available so far.
+// The result is wrapped in the format string w.Around, such as "series(%s)", if that is set.
 func (w *writer) operand() string { return w.wrap(w.oneOf(w.operands...)) }
 
 // expression returns a random expression over the offered operands, nested at most depth levels deep. It favors the

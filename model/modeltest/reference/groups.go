@@ -36,7 +36,8 @@ const (
 	vacant                 // no member is left, or a quorum has no leader
 )
 
-// hasMember reports whether s.member still holds the slot, even if it has failed.
+// hasMember reports whether s.member still holds the slot, an active position in a standby or quorum. A failed member
+// holds it until the promotion of another member begins or the slot becomes vacant.
 func (s slot) hasMember() bool { return s.phase <= returning }
 
 // hasCandidate reports whether the slot has reserved s.candidate for a promotion.
@@ -45,8 +46,8 @@ func (s slot) hasCandidate() bool { return doubled <= s.phase && s.phase < vacan
 // beforeSwitch reports whether s.member holds the slot alone, and no switch to another member has begun.
 func (s slot) beforeSwitch() bool { return s.phase <= overdue }
 
-// queuePosition orders the slots that wait for a member. A slot that has just begun to wait has no turn yet, and comes
-// last.
+// queuePosition returns the position of s, from 1, in the queue of the active positions (slots) that wait for a member.
+// A slot that has just begun to wait has no turn yet, so it gets math.MaxInt and comes last.
 func (s slot) queuePosition() int {
 	if s.turn == 0 {
 		return math.MaxInt
@@ -353,8 +354,9 @@ func (in *Interpreter) detectorQuality(k int) model.Quality {
 	return model.Quality{}
 }
 
-// timer returns the mean duration of the current phase of slot k. running is false if no timer ends the phase, or if
-// the timer is paused.
+// timer returns the mean duration in seconds of the failover step that slot k is in, such as a detection, a promotion
+// or an election. A slot is an active position in a standby or quorum. running is false if no timer ends the step, or
+// if the timer is paused.
 func (in *Interpreter) timer(s *state, k int) (lasts float64, running bool) {
 	n := in.group(k)
 	phase := s.slots[k].phase

@@ -93,8 +93,9 @@ func (in *Interpreter) startOne(s *state) bool {
 	return false
 }
 
-// coldStartEnds emits the state after the cold start with the given timer, if that is under way in s. It starts every
-// instance that nothing but a start dependency keeps down.
+// coldStartEnds emits the state that follows s when a cold start of a service ends. timer is the index of the auxiliary
+// part whose repair time is the length of the cold start. In the new state, each instance of the service that only a
+// start dependency kept down has started. It emits nothing if the service is up or has no such instance.
 func (in *Interpreter) coldStartEnds(s state, timer int, to emit) {
 	if in.canStart(&s, timer) { // a timer's start dependency is its own service, which needs no cold start if it is up
 		return
