@@ -330,7 +330,8 @@ func TestRefused(t *testing.T) {
 	refuse(NewEmpirical([]float64{math.MaxFloat64, math.MaxFloat64}))("its mean cannot be represented")
 }
 
-// TestParameters checks that the last form of a family recreates a distribution from its Parameters.
+// TestParameters checks that each test distribution is recreated if you pass its Parameters to Family.New with the
+// family's last form. A form is one way to write the parameters of a distribution.
 func TestParameters(t *testing.T) {
 	everyLaw(t, func(t *testing.T, l Law) {
 		f := l.Family()

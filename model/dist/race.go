@@ -46,7 +46,8 @@ func RaceAt(laws []Law, t float64) (survive float64, win []float64) {
 	return survive, win
 }
 
-// winBy returns the probability that clock i fires first, and does so by time t. breaks holds the Breaks of all clocks.
+// winBy returns the probability that clock i fires first, and does so by time t. The clocks are independent timers
+// that start at 0 and have the distributions in laws. breaks holds the Breaks of all clocks, for Integrate.
 func winBy(laws []Law, i int, t float64, breaks []float64) float64 {
 	if len(laws) == 1 {
 		return laws[0].CDF(t)
@@ -58,7 +59,8 @@ func winBy(laws []Law, i int, t float64, breaks []float64) float64 {
 	return IntegrateFirst(laws, i, min(t, horizon(laws)), one, breaks)
 }
 
-// discreteWinBy is winBy for a clock i that fires at one of several equally likely times.
+// discreteWinBy returns the probability that the duration laws[i] is the shortest of the independent durations in
+// laws, and is at most t. laws[i] must take one of several equally likely values. On a tie, the lowest index wins.
 func discreteWinBy(laws []Law, i int, t float64) float64 {
 	before, after := laws[:i], laws[i+1:]
 	times := Breaks(laws[i])
@@ -123,7 +125,8 @@ func totalRate(laws []Law) (rate float64, ok bool) {
 	return rate, true
 }
 
-// horizon returns a time by which some clock has fired, except with a probability of at most 1e-300.
+// horizon returns a time by which at least one of the independent durations in laws has ended, except with a
+// probability of at most 1e-300.
 func horizon(laws []Law) float64 {
 	end := math.Inf(1)
 	for _, l := range laws {
@@ -132,7 +135,7 @@ func horizon(laws []Law) float64 {
 	return end
 }
 
-// RaceSurvival returns the probability that all clocks fire after t.
+// RaceSurvival returns the probability that all the independent durations in laws are longer than t.
 func RaceSurvival(laws []Law, t float64) float64 {
 	s := 1.0
 	for _, l := range laws {
@@ -141,13 +144,14 @@ func RaceSurvival(laws []Law, t float64) float64 {
 	return s
 }
 
-// RaceDensity returns the probability density that clock i fires at time t, and is the first to fire.
+// RaceDensity returns the probability density that the duration laws[i] ends at time t, and is the first of the
+// independent durations in laws to end.
 func RaceDensity(laws []Law, i int, t float64) float64 {
 	return laws[i].Density(t) * RaceSurvival(laws[:i], t) * RaceSurvival(laws[i+1:], t)
 }
 
-// survivalUpTo returns the probability that no clock fires strictly before t. Unlike RaceSurvival, it allows a clock to
-// fire exactly at t.
+// survivalUpTo returns the probability that all the independent durations in laws are at least t. Unlike RaceSurvival,
+// it allows a duration to be exactly t.
 func survivalUpTo(laws []Law, t float64) float64 {
 	s := 1.0
 	for _, l := range laws {
@@ -160,5 +164,6 @@ func survivalUpTo(laws []Law, t float64) float64 {
 	return s
 }
 
-// discrete reports whether the distribution consists only of atoms.
+// discrete reports whether l is a discrete distribution: all its probability is on single times, and it has no
+// density.
 func discrete(l Law) bool { return l.Family().Continuity == Discrete }

@@ -113,8 +113,9 @@ func (s *Search) Draw(maxCost float64, seed uint64) (Order, bool) {
 	return Order{}, false
 }
 
-// Load returns, for each variable, the total size of the intermediate tables that contain it while the core is
-// eliminated in the order o. o must come from Draw.
+// Load returns, for each variable, the total number of entries in the intermediate tables that contain it when the
+// variables are eliminated in the order o. It does not count the tables of the easy variables, which NewSearch has
+// already eliminated. o must come from Draw.
 func (s *Search) Load(o Order) []float64 {
 	load := make([]float64, s.all)
 	vertex := make([]int, s.all) // by variable: its vertex in the core
@@ -136,10 +137,12 @@ func (s *Search) Load(o Order) []float64 {
 	return load
 }
 
-// Core returns the number of variables that remain after the easy eliminations, and that Draw must order.
+// Core returns the number of variables that Draw must order. These remain after NewSearch has eliminated the easy
+// variables, which have at most two neighbors or whose neighbors form a clique.
 func (s *Search) Core() int { return len(s.vars) }
 
-// add appends v to the order, adds the size of its table to the cost, and eliminates v from g.
+// add appends the variable v to o.Vars, and eliminates v from g. It adds 2^(n+1) to o.Cost, which is the size of a
+// table over v and its n neighbors.
 func (o *Order) add(v int, g *graph) {
 	o.Vars = append(o.Vars, v)
 	o.Cost += math.Ldexp(1, g.degree[v]+1) // 2^(degree+1)

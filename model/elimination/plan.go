@@ -117,8 +117,9 @@ func (p *Plan) addStep(a, b scopedTable, eliminated int) scopedTable {
 	return result
 }
 
-// newOperand returns the index map for using t in a step whose result has the variables resultVars. A variable of t
-// that is not among them is the one being eliminated.
+// newOperand prepares the table t as one factor of a multiplication whose result has the variables resultVars. The
+// returned operand maps each index in the result to the matching index in t. A variable of t that is not in resultVars
+// is the one being summed out.
 func newOperand(t scopedTable, resultVars []int) operand {
 	o := operand{
 		table:  t.index,

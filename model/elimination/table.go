@@ -14,7 +14,8 @@ const none = -1
 // one is the table of a missing operand.
 var one = []float64{1}
 
-// values returns the entries of the operand's table, from the list of all tables.
+// values returns the entries of the operand's table, tables[o.table]. If the operand has no table, it returns a table
+// with the constant 1.
 func (o *operand) values(tables [][]float64) []float64 {
 	if o.table == none {
 		return one
@@ -23,6 +24,7 @@ func (o *operand) values(tables [][]float64) []float64 {
 }
 
 // start returns the index in the operand's table that corresponds to the first entry in a block of the step's result.
+// A step multiplies two operands, and its result is divided into blocks of up to 2^lowWidth consecutive entries.
 func (o *operand) start(block int) uint32 {
 	index := uint32(0)
 	// For each set bit of block, add the variable's stride: how much the index grows when that variable is 1.
@@ -65,8 +67,9 @@ func (s *step) backpropagate(resultSlopes []float64, tables, slopes [][]float64)
 	s.addSlopes(&s.b, &s.a, resultSlopes, tables, slopes)
 }
 
-// addSlopes does the work of backpropagate for the operand o. The derivative of a product with respect to o is the
-// other operand.
+// addSlopes applies the chain rule to o, one of the two tables that the step s multiplies. It multiplies resultSlopes,
+// the derivatives with respect to the step's result, by the matching entries of the other operand. It adds these
+// products to slopes[o.table]. It does nothing if o has no table or slopes[o.table] is nil.
 func (s *step) addSlopes(o, other *operand, resultSlopes []float64, tables, slopes [][]float64) {
 	if o.table == none || slopes[o.table] == nil {
 		return

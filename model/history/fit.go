@@ -347,7 +347,8 @@ type downtimeRatio struct {
 	means []float64 // equally likely values of the mean repair time, in increasing order
 }
 
-// cdf returns the probability that the ratio is at most x.
+// cdf returns the posterior probability that a component's ratio of downtime to uptime is at most x. The ratio is the
+// failure rate, with the distribution d.rate, times a mean repair time that is equally likely to be any of d.means.
 func (d downtimeRatio) cdf(x float64) float64 {
 	p := 0.0
 	// For the mean repair time m, the ratio is at most x if the rate is at most x/m.
@@ -357,7 +358,8 @@ func (d downtimeRatio) cdf(x float64) float64 {
 	return p
 }
 
-// quantile returns the ratio at which cdf is p. It finds it by bisection on a logarithmic scale.
+// quantile returns the p-quantile of d, the posterior distribution of a component's ratio of downtime to uptime. It
+// inverts cdf by bisection on a logarithmic scale.
 func (d downtimeRatio) quantile(p float64) float64 {
 	// These bounds enclose the quantile: each combines a far tail of the rate with an extreme repair time.
 	low := math.Log(d.rate.Quantile(p/1000) * d.means[0])

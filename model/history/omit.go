@@ -45,7 +45,9 @@ var omissionTexts = [...]struct{ reason, help string }{
 // maxListedLines is the number of line numbers that a note lists before it only counts the rest.
 const maxListedLines = 20
 
-// omissionOf returns why a row is not an outage, judging by its status, resolution, type and impact.
+// omissionOf returns why a row of an incident table is not an outage: it is canceled, it is maintenance, or it is a
+// notice without impact. It returns notOmitted for any other row. It looks for known words in the columns status,
+// resolution, type and impact.
 func omissionOf(cells *table.Row) omission {
 	// has reports whether the cell in any of the columns is one of the words.
 	has := func(words []string, columns ...string) bool {

@@ -103,8 +103,9 @@ func syntaxErrorOffset(text []byte, start int) int {
 	return len(text)
 }
 
-// seriesOf returns the series in which each point covers the step before it. Times are in milliseconds. It reports a
-// warning if the points look like an availability.
+// seriesOf converts the points of a Prometheus error ratio to a Series with one sample for each point. A sample ends
+// at its point's time, and starts one step earlier, but not before the previous point. The points' times and step are
+// in milliseconds. It warns if the mean value is above 0.5, because the points then look like an availability.
 func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
 	origin := points[0].time - step
 	s := &Series{Origin: time.UnixMilli(int64(origin)).UTC()}

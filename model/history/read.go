@@ -443,8 +443,9 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "hours", unit: "h"},
 }
 
-// addDuration returns the first duration in a row, with the unit of its column appended, and records it
-// like addNumber. It returns the zero cell if the row has none.
+// addDuration returns the first cell of a row that is in one of the durationColumns and is not empty, with the unit of
+// its column appended. It also passes the cell to addNumber, for detecting the table's decimal mark. It returns the
+// zero cell if the row has no duration.
 func (r *reader) addDuration(cells *table.Row) cell {
 	for _, c := range durationColumns {
 		if text := cells.Cell(c.column); text != "" {

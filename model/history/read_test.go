@@ -164,7 +164,8 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// TestReading checks that a Reading resolves ambiguous dates and numbers.
+// TestReading reads a row with the ambiguous date 03/04/2026 and the ambiguous number "2,400". The options
+// Reading.Dates and Reading.Decimal must decide the incident's start and length.
 func TestReading(t *testing.T) {
 	for _, c := range []struct {
 		as     Reading

@@ -169,7 +169,9 @@ type sample struct {
 	longest          float64 // the longest time's share of the total
 }
 
-// observed summarizes the repair times. An open incident counts with its length so far, and a prior as one incident.
+// observed returns the count and the mean of the repair times in r, the variance of that mean divided by its square,
+// and the longest time's share of the total. An open incident counts with its length so far, and the prior mean
+// r.prior counts as one incident.
 func (r *repairTimes) observed() sample {
 	var times []float64
 	for _, x := range slices.Concat(r.logs, r.open) {

@@ -92,6 +92,8 @@ func isJSON(text []byte) bool { return bytes.IndexAny(bytes.TrimSpace(text), "{[
 //
 // The rows of a table can be in any order. Each lasts until the next one, and the last is as long as the one before it.
 func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnostic) {
+	// The embedded reader parses dates and numbers with the caller's options. It expects a History, although a series
+	// has no incidents. The decimal mark is a point until detectDecimalMark finds otherwise.
 	r := &seriesReader{reader: reader{options: as, history: &History{}, mark: '.'}, file: name}
 	var series *Series
 	if isJSON(text) {
@@ -123,7 +125,8 @@ type countRow struct {
 	time    time.Time
 }
 
-// at returns the position of a cell.
+// at returns the file, line and character column of one cell of the row w. The argument column selects the cell:
+// timeColumn, totalColumn or failedColumn.
 func (r *seriesReader) at(w *countRow, column int) model.Pos {
 	return model.Pos{File: r.file, Line: int(w.line), Column: int(w.columns[column])}
 }
@@ -186,7 +189,9 @@ func (r *seriesReader) addCountRow(cells *table.Row) {
 	case when == "":
 		r.invalid(r.at(&w, timeColumn), "Fill in when the interval begins, or delete the row.", "This row has no time.")
 		return
-	case when[0] > '9' && slices.Contains(summaryWords, strings.ToLower(when)): // the first test skips dates quickly
+	case when[0] > '9' && slices.Contains(summaryWords, strings.ToLower(when)):
+		// The time is a word such as "total". Letters sort after '9', so the first test saves the search for
+		// the many times that start with a digit.
 		r.Report(model.Note, "N231", r.at(&w, timeColumn), "", "This row was skipped: it looks like a total.")
 		return
 	case w.texts[totalColumn] == "" && w.texts[failedColumn] == "":
@@ -212,14 +217,18 @@ func (r *seriesReader) addCountRow(cells *table.Row) {
 	r.counts = append(r.counts, w)
 }
 
-// checkEnd reports a warning at the first row whose end is not the start of the row next to it. The ends are not used,
-// so such a row counts as longer or shorter than the table says. Call it before the row is added to r.counts.
+// checkEnd warns, once per table, if the "end" cell of the previous row differs from start, the time of the current
+// row. The ends are not used, so the previous row then counts as longer or shorter than the table says. It does not
+// warn if the current row's end is the previous row's time, as in a table that is sorted from newest to oldest.
+//
+// It saves end for the next call. Call it before the current row is added to r.counts.
 func (r *seriesReader) checkEnd(start string, end cell) {
 	previous := r.previousEnd
 	r.previousEnd = end
 	if r.warnedOfEnd || previous.text == "" || previous.text == start {
 		return
 	}
+	// The previous row has an end, so r.counts is not empty.
 	if end.text == r.counts[len(r.counts)-1].texts[timeColumn] { // the table is sorted from newest to oldest
 		return
 	}
@@ -251,6 +260,7 @@ func (r *seriesReader) sampleOf(w *countRow) Sample {
 		return parseNumber(w.texts[column], r.mark)
 	}
 	total, failed := count(totalColumn), count(failedColumn)
+	// The comparisons are negated so that they also reject NaN.
 	switch {
 	case !(total < maxRequests):
 		r.invalid(r.at(w, totalColumn), "Write a count such as 1200.", "`%s` is too large.", w.texts[totalColumn])
@@ -301,7 +311,8 @@ func (r *seriesReader) parseAllTimes(parse func(string) (time.Time, error)) bool
 // quickParsers returns parsers for the formats in which programs write times. They are many times faster than the
 // general rules of parseDate, and give the same times if one of them accepts every row.
 func (r *seriesReader) quickParsers() []func(string) (time.Time, error) {
-	// number returns a parser for a whole number of units since Origin. It accepts between least and most digits.
+	// number returns a parser for a whole number of units since the package variable Origin, which is the Unix epoch.
+	// The arguments least and most are the smallest and the largest number of digits that it accepts.
 	number := func(least, most int, unit time.Duration) func(string) (time.Time, error) {
 		return func(text string) (time.Time, error) {
 			n, err := strconv.ParseUint(text, 10, 64)

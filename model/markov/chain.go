@@ -28,7 +28,8 @@ type Options struct {
 	Context        context.Context // cancels long calculations; may be nil
 }
 
-// withDefaults returns o with its unset fields replaced by their defaults.
+// withDefaults returns o with its unset fields replaced by their defaults: 10 million states, 300 million transitions
+// and the background context. It also limits MaxStates to the range of an int32.
 func (o Options) withDefaults() Options {
 	if o.MaxStates <= 0 {
 		o.MaxStates = 10_000_000
@@ -190,8 +191,8 @@ func newBuilder(opts Options) *builder {
 	return &builder{chain: Chain{start: []int{0}}, opts: opts}
 }
 
-// add adds a transition to the current row. It ignores a rate of 0, and returns an error for a rate that is negative or
-// not finite.
+// add adds a transition from the state that b is currently building to the state to. It ignores a rate of 0, and
+// returns an error for a rate that is negative or not finite.
 func (b *builder) add(to int32, rate float64) error {
 	if !(rate >= 0 && rate <= math.MaxFloat64) { // also true for NaN
 		return fmt.Errorf("%w: got %v, expected a finite number that is not negative", errRate, rate)

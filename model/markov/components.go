@@ -13,10 +13,10 @@ type components struct {
 	list  []int32 // the reachable states, grouped by component
 }
 
-// len returns the number of components.
+// len returns the number of strongly connected components in k.
 func (k *components) len() int { return len(k.first) - 1 }
 
-// states returns the states of component n, in ascending order.
+// states returns the states of the strongly connected component n, in ascending order.
 func (k *components) states(n int) []int32 { return k.list[k.first[n]:k.first[n+1]] }
 
 // components finds the strongly connected components of the states that can be reached from the distribution from. It
@@ -81,7 +81,8 @@ func (t *tarjanSearch) explore(root int32) {
 	}
 }
 
-// enter numbers an unseen state, and pushes it onto the path.
+// enter starts the visit of an unseen state in Tarjan's depth-first search. It gives the state the next visit number.
+// It pushes the state onto t.path, the search path, and onto t.open, the states that have no component yet.
 func (t *tarjanSearch) enter(state int32) {
 	t.seen++
 	t.low[state] = t.seen
@@ -89,7 +90,9 @@ func (t *tarjanSearch) enter(state int32) {
 	t.open = append(t.open, state)
 }
 
-// leave pops the last state from the path. If that state is the first of its component, it records the component.
+// leave ends the visit of the last state on t.path, the path of Tarjan's depth-first search, and pops it. If that
+// state is the root of a strongly connected component, it moves the component's states from t.open to t.found.
+// Otherwise it passes the state's low link on to its parent.
 func (t *tarjanSearch) leave() {
 	v := t.path[len(t.path)-1]
 	t.path = t.path[:len(t.path)-1]
@@ -110,7 +113,7 @@ func (t *tarjanSearch) leave() {
 	k.first = append(k.first, int32(len(k.list)))
 }
 
-// isClosed reports whether no transition of c leaves component n.
+// isClosed reports whether no transition of c leaves the strongly connected component n.
 func (k *components) isClosed(c *Chain, n int) bool {
 	for _, i := range k.states(n) {
 		to, _ := c.Row(int(i))

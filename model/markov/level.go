@@ -29,7 +29,8 @@ type level struct {
 // inside is the slot of a transition between two states of the same group.
 const inside = -1
 
-// newLevel returns a level with n states, and no transitions yet.
+// newLevel returns one level of the multilevel solver, with n states and no transitions yet. A level is a chain whose
+// states are either the original states or groups of the states of a finer level.
 func newLevel(n int) *level {
 	return &level{
 		exit:  make([]float64, n),
@@ -67,7 +68,8 @@ func (l *level) smooth(sweeps int) {
 	}
 }
 
-// change returns the largest relative difference between l.x and old.
+// change returns the largest difference between l.x, the current estimate of the time spent in each state, and the
+// earlier estimate old. Each difference is relative to the value in l.x.
 func (l *level) change(old []float64) float64 {
 	change := 0.0
 	for i, v := range l.x {

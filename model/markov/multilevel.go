@@ -118,8 +118,9 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 	return fmt.Errorf("%w: iteration over %d states left a relative error of about %.2g", ErrWork, len(x), m.estimate)
 }
 
-// finestLevel returns the level that holds the sojourn problem itself, with scaled rates and the given start
-// distribution.
+// finestLevel returns the first level of the multilevel solver, which has one state for each state of the problem m.p
+// and no grouping. It has the problem's transitions and exit rates, and the given start distribution. All are
+// multiplied by the same power of two, which leaves the expected times unchanged.
 func (m *multilevel) finestLevel(start []float64) *level {
 	l := newLevel(len(start))
 	unit := m.p.rateScale() // a power of two; scaling the rates and the start alike leaves the times unchanged

@@ -148,8 +148,9 @@ func (f *passageFollower) follow(m *Moment, until float64) error {
 	}
 }
 
-// wholePeriod advances m through one period, including the shifts at its very end. Afterward, m.Time covers only that
-// period.
+// wholePeriod advances the distribution m.Prob through one period of the chain. It applies the period's shifts, which
+// are instantaneous changes of state at fixed times, including those at its very end. Afterward, m.Time holds the
+// expected time in each state during only that period.
 func (f *passageFollower) wholePeriod(m *Moment) error {
 	clear(m.Time)
 	if err := f.follow(m, f.period); err != nil {

@@ -29,14 +29,17 @@ type sojourn struct {
 // outside is the local number of a state that is not in the set of a sojourn.
 const outside = -1
 
-// newSojourn returns the sojourn problem for the given states of c. The caller must fill in start.
+// newSojourn returns the sojourn problem for the given states of c: how long the chain stays in each of them before it
+// leaves them all. The caller must fill in the field start with the probability of starting in each.
 func newSojourn(ctx context.Context, c *Chain, states []int32) *sojourn {
 	p := &sojourn{chain: c, ctx: ctx, local: slices.Repeat([]int32{outside}, c.Len())}
 	p.setStates(states)
 	return p
 }
 
-// setStates replaces the set of states, and discards the solver. The caller must fill in start.
+// setStates makes p the problem of how long the chain stays in each of the given states before it leaves them all. It
+// recalculates their rates of leaving the set, and discards the cached solver. It zeroes p.start, the start
+// probabilities, which the caller must fill in.
 func (p *sojourn) setStates(states []int32) {
 	for _, i := range p.states {
 		p.local[i] = outside

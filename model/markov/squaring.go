@@ -23,7 +23,9 @@ type squaring struct {
 	v    []float64        // scratch
 }
 
-// newSquaring returns a squaring solver for the chain of u. It calculates only the first matrices, by uniformization.
+// newSquaring returns a transient solver for the chain of u that works by repeatedly squaring a transition matrix. It
+// calculates only the first pair of matrices, by uniformization: the probabilities and the expected times in each
+// state after the time h. h is the largest power of two that is at most the mean time between the jumps of u.
 func newSquaring(u *uniformised) (*squaring, error) {
 	n := len(u.leave) // the number of states
 	p := &squaring{base: u, v: make([]float64, n)}
@@ -49,8 +51,9 @@ func zeroMatrix(n int) blas64.General {
 // span returns h 2^k, the time that prob[k] and time[k] cover.
 func (p *squaring) span(k int) float64 { return math.Ldexp(p.h, k) }
 
-// add appends the matrices for the next power of two. It first corrects their rows, so that the probabilities add up to
-// 1 and the times add up to the span.
+// add appends prob and time to p.prob and p.time. They are the transition probabilities and the expected times in each
+// state for the next time span, p.span(len(p.prob)). It first corrects their rows in place, so that the probabilities
+// add up to 1 and the times add up to the span.
 func (p *squaring) add(prob, time blas64.General) {
 	n := prob.Rows
 	dt := p.span(len(p.prob))

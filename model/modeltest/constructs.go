@@ -150,7 +150,9 @@ func (w *writer) calls() {
 	w.offer(above)
 }
 
-// capacity declares a service with a cache that can become overloaded when an instance or the cache fails.
+// capacity adds to the random model a service of three instances with limited capacity, which uses a disk through a
+// cache. It can become overloaded when an instance or the cache fails. It offers the service as an operand for later
+// expressions.
 func (w *writer) capacity() {
 	pod := w.newName("c")
 	disk := w.newName("c")
@@ -174,7 +176,8 @@ func (w *writer) commonCause() {
 	w.offer(fmt.Sprintf("%d of %s", 1+w.IntN(3), c))
 }
 
-// shock declares a new component, and a shock that hits it together with an existing component or group.
+// shock adds to the random model a new component and a shock, which is an event that can fail several components at
+// once. The shock hits the new component and a random component or group from w.parts.
 func (w *writer) shock() {
 	every := w.mttf()
 	other := w.oneOf(w.parts...)
@@ -203,8 +206,8 @@ func (w *writer) aging() {
 	w.offer(fmt.Sprintf("%d of %s", 1+w.IntN(2), c))
 }
 
-// availabilities declares two components that have an availability instead of a failure rate. Only one has a repair
-// time.
+// availabilities adds to the random model two components that have an availability instead of a failure rate. Only one
+// has a repair time. It offers both as operands for later expressions.
 func (w *writer) availabilities() {
 	for _, clauses := range []string{
 		"unavailability " + w.percent(1e-6, 50),
@@ -289,8 +292,8 @@ func (w *writer) failover() {
 	w.offer(g)
 }
 
-// spares declares spares that serve two active members: either one standby with two active members, or two standbys
-// that share a spare.
+// spares adds to the random model spares that serve two active members: either one standby with two active members, or
+// two standbys that share a spare. It offers the standbys as operands for later expressions.
 func (w *writer) spares() {
 	c := w.newName("c")
 	g := w.newName("g")

@@ -275,8 +275,9 @@ type callCollector struct {
 	libraries []*entity        // the libraries that have been reached, in order
 }
 
-// follow adds calls to the dependencies of the entity from, and to those of the resources among them. It adds the
-// libraries among them to c.libraries. doubt is the reason why these calls may not exist, or "".
+// follow adds to c.calls a call to each dependency of the entity from, and to the dependencies of the resources among
+// them. It skips a callee that c already has. It appends the libraries among the dependencies to c.libraries, without
+// following them. doubt is the reason why these calls may not exist, or "".
 func (c *callCollector) follow(from *entity, doubt string) {
 	queue := c.links(from)
 	for i := 0; i < len(queue); i++ {
@@ -305,8 +306,8 @@ func (c *callCollector) follow(from *entity, doubt string) {
 	}
 }
 
-// step counts one link that is followed for e, and reports whether the total is within maxSteps. If not, it records an
-// error.
+// step counts one dependency link that the import follows for the entity e. It reports whether the import has followed
+// at most maxSteps links in total. If not, it records an error at e, unless the import has already failed.
 func (r *decoder) step(e *entity) bool {
 	r.steps++
 	if r.steps > maxSteps && !r.Failed {

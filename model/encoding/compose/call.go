@@ -42,7 +42,8 @@ type variableUse struct {
 	byNonStore bool // at least one of them is not a data store
 }
 
-// variableUses returns the use of each environment variable, by the position of its definition.
+// variableUses returns, for each environment variable, how many services have it and whether any of them is not a data
+// store. The key is the position of the variable's definition, which several services can share.
 func (r *decoder) variableUses() map[model.Pos]variableUse {
 	uses := map[model.Pos]variableUse{}
 	for _, s := range r.services {
@@ -56,8 +57,11 @@ func (r *decoder) variableUses() map[model.Pos]variableUse {
 	return uses
 }
 
-// addCallsOf adds all calls of s. A variable that several services share gives only doubtful calls. A data store
-// ignores such a variable if a service of another kind has it too.
+// addCallsOf infers which services s calls, and records these calls in s. It reads the environment variables,
+// network_mode, entrypoint, command, configuration files, proxy routes, and depends_on and links entries of s.
+//
+// uses is the result of variableUses. A variable that several services share gives only calls that are marked as
+// doubtful. A data store ignores such a variable if a service of another kind has it too.
 func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 	for _, v := range s.environment {
 		call := topology.Call{Source: v.name, Pos: v.at}
@@ -154,9 +158,9 @@ func (r *decoder) addDeclaredCalls(s *service) {
 	}
 }
 
-// confirmsCallTo reports whether d confirms a call to its target that a setting suggests. It does if no other service
-// shares the entry, or if the target is a data store or a connection pooler. A shared entry does not show which
-// service makes the call, but all of them usually use a data store.
+// confirmsCallTo reports whether the depends_on entry d confirms a call to target that a setting suggests. It does if
+// no other service shares the entry, or if target is a data store or a connection pooler. A shared entry does not show
+// which service makes the call, but all of them usually use a data store.
 func (d startDependency) confirmsCallTo(target *service) bool {
 	return !d.shared || target.store || target.pooler
 }

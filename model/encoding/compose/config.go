@@ -138,8 +138,9 @@ func (r *decoder) configFile(from, name string) *config {
 	return r.config(f.Name, f.Data)
 }
 
-// config returns the config with the given name, and creates it from text on the first call. It has no
-// addresses if text is too long or is not UTF-8. The file is then noted for a warning.
+// config returns the configuration file with the given name from the cache r.configs. On the first call for a name, it
+// creates the entry from text, with the host addresses that text contains. If text is longer than maxConfig or is not
+// UTF-8, the entry has no addresses, and the file is noted for a warning.
 func (r *decoder) config(name string, text []byte) *config {
 	c := r.configs[name]
 	if c == nil {

@@ -62,7 +62,8 @@ func (r *decoder) imageOf(s *service) image {
 	return built
 }
 
-// readInstructions adds what the ENV, ARG, COPY and ADD instructions of a Dockerfile show to the image.
+// readInstructions parses a Dockerfile into built. It adds the variables of the ENV and ARG instructions, and the
+// source files of the COPY and ADD instructions that may be configuration. It ignores other instructions.
 func (r *decoder) readInstructions(built *image, dockerfile topology.File) {
 	// Join continued lines with a marker, so that they can still be counted.
 	const continued = "\x00"

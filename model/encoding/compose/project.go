@@ -185,8 +185,9 @@ func version1Service(document *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// addDefinition adds l as a new layer of the named service, and creates the service if it is new. If l has the tag
-// !override, the service loses its earlier layers. If l has the tag !reset, the service is removed.
+// addDefinition appends l, one file's definition of the named service, to the service's list of definitions (layers).
+// Any definitions that l extends go before it. It creates the service if it is new. If l has the tag !override, the
+// service loses its earlier layers. If l has the tag !reset, the service is removed.
 func (r *decoder) addDefinition(name *yaml.Node, l layer) {
 	s := r.index[name.Text()]
 	if l.Tag() == "!reset" {
@@ -356,9 +357,9 @@ func (r *decoder) interpolate(p *project, n *yaml.Node) string {
 	return r.expand(p.values, n.Text(), n.Pos())
 }
 
-// valuesAt returns the value at a path of keys in each layer of s that has one, starting with the
-// earliest layer. A value with the tag !override discards the earlier ones, and the tag !reset also
-// discards the value itself.
+// valuesAt returns the value at a path of keys in each definition (layer) of the service s that has one, starting with
+// the earliest. A value with the tag !override discards the earlier ones, and the tag !reset also discards the value
+// itself.
 func (s *service) valuesAt(keys ...string) []layer {
 	var list []layer
 	for _, l := range s.layers {
@@ -380,8 +381,8 @@ func (s *service) valuesAt(keys ...string) []layer {
 	return list
 }
 
-// setting returns the effective text at a path of keys in s, which is the value in the last layer that
-// has one. It returns "" if no layer does.
+// setting returns the effective text at a path of keys in the service s. Several Compose files can define s, and the
+// last definition that has a value wins. It returns "" if none has one.
 func (r *decoder) setting(s *service, keys ...string) string {
 	if list := s.valuesAt(keys...); list != nil {
 		last := list[len(list)-1]

@@ -293,7 +293,8 @@ func (r *decoder) describe(s *service) {
 	}
 }
 
-// settingList returns the texts under key in all layers of s together. Each layer can have one value or a list.
+// settingList returns the texts under key in all definitions of the service s together. Several Compose files can
+// define s, and each definition can have one value or a list.
 func (r *decoder) settingList(s *service, key string) []string {
 	var all []string
 	for _, l := range s.valuesAt(key) {

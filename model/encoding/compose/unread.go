@@ -52,7 +52,7 @@ func (r *decoder) reportUnread() {
 	}
 }
 
-// listFirst joins the first few names with commas, and counts the rest.
+// listFirst joins the first 10 names with commas. If there are more, it appends their count, as in " and 3 more".
 func listFirst(names []string) string {
 	const maxShown = 10
 	text := strings.Join(names[:min(len(names), maxShown)], ", ")

@@ -54,7 +54,8 @@ type expansion struct {
 	out    strings.Builder
 }
 
-// write appends s to the output, unless the limit on expanded text has been reached.
+// write appends s to e.out, and counts its length against maxExpanded, the import's limit on expanded text. If that
+// limit is exceeded, it records an error and appends nothing.
 func (e *expansion) write(s string) {
 	if e.spend(len(s), e.at) {
 		e.out.WriteString(s)
@@ -125,8 +126,9 @@ func (e *expansion) expandBraces(inner string, depth int) bool {
 	return true
 }
 
-// spend counts bytes against maxExpanded, and reports whether the total is still within that limit. If
-// not, it records an error at the position at.
+// spend adds bytes to r.expanded, the size of the files after their variables and shared settings are expanded. It
+// reports whether that size is still at most maxExpanded. If not, it records an error at the position at, unless the
+// import has already failed.
 func (r *decoder) spend(bytes int, at model.Pos) bool {
 	r.expanded += bytes
 	if r.expanded > maxExpanded && !r.Failed {

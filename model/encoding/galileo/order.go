@@ -193,8 +193,9 @@ func canMerge(events []*event) bool {
 	return true
 }
 
-// buildCycle builds the one node that all events of c share. It is a series of the basic events in the
-// cycle, and of the inputs and triggers that come from outside it.
+// buildCycle builds one node for c, a cycle of fault tree events that cause each other, and makes it the node of every
+// event in c. The node fails with any basic event in the cycle, and with any input or trigger from outside it. The
+// depth is the number of gates above c.
 func (r *decoder) buildCycle(c *cycle, depth int) {
 	var causes []model.Element
 	known := map[*event]bool{}

@@ -161,7 +161,8 @@ type missingSetting struct {
 	at   model.Pos
 }
 
-// reportMissingSettings gives one warning for all missing settings, if there are any. They are common,
+// reportMissingSettings gives one warning that dependencies may be missing, if d.missing is not empty. That list has
+// the settings that seem to take an address from a Secret or ConfigMap that is not in the files. They are common,
 // because Secrets are usually kept elsewhere.
 func (d *decoder) reportMissingSettings() {
 	if len(d.missing) == 0 {
@@ -269,7 +270,9 @@ func (e environment) expand(text string) string {
 	})
 }
 
-// readContainer adds the calls of w that the environment, the arguments and the configs of one container show.
+// readContainer searches one container of the workload w for the addresses of other services, and records the calls
+// from w to them. It searches the environment variables, the arguments, and the ConfigMaps and Secrets that the
+// container uses.
 func (d *decoder) readContainer(w *workload, container *yaml.Node) {
 	env := environment{values: map[string]string{}, configs: d.configsOf(w, container)}
 	for _, entry := range container.Get("env").Items() {

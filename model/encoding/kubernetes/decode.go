@@ -55,8 +55,9 @@ const maxSteps = 1_000_000
 // comparisonsPerStep is the number of comparisons between objects of the same kind and name that count as one step.
 const comparisonsPerStep = 100
 
-// spend counts steps against maxSteps, and reports whether the total is still within that limit. If not,
-// it records an error at the position at.
+// spend adds steps to d.steps, which measures the import's work on references between objects. It reports whether the
+// total is still at most maxSteps. If not, it records an error at the position at, unless the import has already
+// failed.
 func (d *decoder) spend(at model.Pos, steps int) bool {
 	d.steps += steps
 	if d.steps > maxSteps && !d.Failed {

@@ -40,7 +40,9 @@ func slowestProbe(workloads []*workload, kind string) topology.Probe {
 	return slowest
 }
 
-// detectionTime returns the period times the failure threshold of the slowestProbe, in seconds.
+// detectionTime returns how many seconds the probes of the given kind, such as "livenessProbe", need to detect a hung
+// container in the workloads. That is the period times the failure threshold of the slowest probe. It returns 0 if any
+// workload has no such probe.
 func detectionTime(workloads []*workload, kind string) float64 {
 	p := slowestProbe(workloads, kind)
 	return p.Period * float64(p.Failures)

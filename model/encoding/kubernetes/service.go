@@ -32,7 +32,8 @@ type pool struct {
 	calls     map[string]int // the index in Calls, by the name of the callee
 }
 
-// assignName gives p the name and registers it. If the name is taken, it appends the namespace or a number.
+// assignName gives a unique name to p, a pool of interchangeable pods, and registers it in d.names. It uses the first
+// free one of name, name-NAMESPACE (if p has a namespace), name-2, name-3 and so on.
 func (d *decoder) assignName(p *pool, name string) {
 	unique := name
 	if d.names[unique] != nil && p.namespace != "" {

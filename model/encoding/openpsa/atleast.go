@@ -33,8 +33,9 @@ type atLeastBuilder struct {
 	known     map[[2]int]formula // the results of atLeast, by its arguments
 }
 
-// rank orders the arguments for decomposition. It is the number of times that f appears, plus one if f
-// is entangled with another argument. Arguments of rank 1 need no decomposition.
+// rank returns the sort key of f, an argument of the "at least k" formula that c builds. It is the number of times
+// that f appears, plus one if simplification could make f constant or equal to another argument. An argument of rank 1
+// can stay in the formula. One of a higher rank is taken out, and split into its true and false cases.
 func (c *atLeastBuilder) rank(f formula) int {
 	if c.entangled[f.key()] {
 		return 1 + c.times[f.key()]
@@ -105,8 +106,9 @@ type support struct {
 	budget *int   // the number of formulas that may still be visited
 }
 
-// visit adds the events and connectives of f to s, following references to gates. It stops when the
-// budget runs out.
+// visit walks the formula f, following references to gates, and appends each new basic event or constant to s.events.
+// It sets s.op to "and" or "or" if that is the only connective so far, and otherwise to "mixed". Each formula that it
+// visits takes 1 from s.budget, and it stops when that runs out.
 func (s *support) visit(f formula) {
 	*s.budget--
 	if *s.budget < 0 {

@@ -37,8 +37,9 @@ var causeModels = map[string]causeModel{
 	"phi-factor":   {lowest: func(int) int { return 1 }, together: phiFactor},
 }
 
-// betaFactor returns Q_k for the beta-factor model, in which a member fails either alone or with all the
-// others.
+// betaFactor returns, for each k from 0 to n, the probability that exactly one particular set of k members of a common
+// cause group fails together. The group has n = len(beta)-1 members, each with the total failure probability q. In the
+// beta-factor model, a member fails either alone, with (1-beta[n]) q, or with all the others, with beta[n] q.
 func betaFactor(beta []number, q number) []number {
 	// The only factor is at level n. It is the share of a member's failures that involve all members.
 	n := len(beta) - 1
@@ -48,8 +49,10 @@ func betaFactor(beta []number, q number) []number {
 	return together
 }
 
-// multipleGreekLetter returns Q_k for the MGL model. The factor rho[k] is the probability that a failure
-// that involves at least k-1 members involves at least k.
+// multipleGreekLetter returns, for each k from 0 to n, the probability that exactly one particular set of k members of
+// a common cause group fails together. The group has n = len(rho)-1 members, each with the total failure probability
+// q. In the multiple Greek letter (MGL) model, rho[k] is the probability that a failure that involves at least k-1
+// members involves at least k.
 func multipleGreekLetter(rho []number, q number) []number {
 	n := len(rho) - 1
 	together := make([]number, n+1)
@@ -66,8 +69,9 @@ func multipleGreekLetter(rho []number, q number) []number {
 	return together
 }
 
-// alphaFactor returns Q_k for the alpha-factor model. The factor alpha[k] is the share of all failure
-// events that involve exactly k members.
+// alphaFactor returns, for each k from 0 to n, the probability that exactly one particular set of k members of a
+// common cause group fails together. The group has n = len(alpha)-1 members, each with the total failure probability
+// q. In the alpha-factor model, alpha[k] is the share of all failure events that involve exactly k members.
 func alphaFactor(alpha []number, q number) []number {
 	n := len(alpha) - 1
 	total := 0.0 // the mean number of members that a failure event involves
@@ -83,7 +87,9 @@ func alphaFactor(alpha []number, q number) []number {
 	return together
 }
 
-// phiFactor returns Q_k = phi[k] q. It overwrites phi.
+// phiFactor returns, for each k, the probability that exactly one particular set of k members of a common cause group
+// fails together. In the phi-factor model that is phi[k] q, where q is the total failure probability of one member. It
+// overwrites phi with the result.
 func phiFactor(phi []number, q number) []number {
 	for k := range phi {
 		phi[k] = phi[k].times(q)

@@ -48,8 +48,8 @@ func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error 
 	return err
 }
 
-// checkSystem records an error for each repair crew, for each shock (an event that fails several components
-// at once), and for results that depend on time.
+// checkSystem records an error for each feature of e.system as a whole that a fault tree cannot express. These are
+// repair crews, shocks (events that fail several components at once), and results that depend on time.
 func (e *encoder) checkSystem() {
 	s := e.system
 	for _, c := range s.Crews {

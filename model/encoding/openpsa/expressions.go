@@ -19,7 +19,7 @@ type number struct {
 	c float64 // 1 - v
 }
 
-// newNumber returns v with its complement calculated by subtraction.
+// newNumber returns a number that holds both v and its complement 1 - v, which it calculates by plain subtraction.
 func newNumber(v float64) number { return number{v: v, c: 1 - v} }
 
 // fromBool returns 1 for true and 0 for false.

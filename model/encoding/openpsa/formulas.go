@@ -8,8 +8,9 @@ import (
 	"nines/model"
 )
 
-// define evaluates the definition d, or adds its components and nodes to the system. The definitions
-// that d uses must have been defined first.
+// define processes one definition of the file. For a parameter, it stores the value of its expression in d.value. For
+// a gate, a basic or house event, or a common cause group, it adds the components and nodes to the system. The
+// definitions that d uses must have been defined first.
 func (r *decoder) define(d *definition) {
 	switch d.kind {
 	case parameter:

@@ -45,7 +45,8 @@ var kinds = [...]struct {
 // String returns the name of the kind for messages, such as "basic event".
 func (k kind) String() string { return kinds[k].name }
 
-// namespace returns the namespace of the definitions of this kind.
+// namespace returns the set of names in which a definition of kind k must be unique. Gates, basic events and house
+// events share one namespace. Parameters and common cause groups each have their own.
 func (k kind) namespace() namespace { return kinds[k].space }
 
 // definitionElements returns the names of the XML elements that define something, indexed by kind.

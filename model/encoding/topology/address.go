@@ -96,7 +96,8 @@ func namesAddress(words []string) bool {
 // that setting.
 type addressList []Address
 
-// addURL adds the hosts in a URL, unless its scheme is one that has no hosts, such as "file".
+// addURL adds the hosts in a URL to l as certain addresses, unless its scheme is one that has no hosts, such as
+// "file". words holds the words in the name of the setting that contains the URL.
 func (l *addressList) addURL(words []string, url string) {
 	scheme, rest, _ := strings.Cut(url, "://")
 	if slices.Contains(hostlessSchemes, strings.ToLower(scheme)) {
@@ -220,8 +221,9 @@ func AddressesIn(text string) []Address {
 	return found
 }
 
-// endsServerList reports whether a line with the given indentation is past the end of a list of servers. The line that
-// opened the list has the indentation listIndent.
+// endsServerList reports whether a line of a configuration file is past the end of a list of servers. It is if the
+// line is "}", or if its indentation is less than listIndent, that of the line that opened the list. With equal
+// indentation, it is unless it starts with "-", as a YAML item does.
 func endsServerList(line string, indent, listIndent int) bool {
 	if line == "}" {
 		return true

@@ -70,8 +70,9 @@ var replicaHost = lazyRegexp(
 		`|(\.cluster-)ro-` + // Amazon Aurora: drop the "ro-" of a reader
 		`|-ro(\..*\.cache\.)|^(?:master|replica)\.(.*\.cache\.)`) // Amazon ElastiCache: drop the role
 
-// Whole converts the host of one replica of a managed service to a name for the whole service, because
-// the model treats that as one component. It returns any other host unchanged.
+// Whole converts the host of one replica of a managed service to a name for the whole service, because the model
+// treats that as one component. It removes the part that names an Amazon MSK broker ("b-1."), a MongoDB Atlas shard,
+// an Aurora reader or an ElastiCache role. It returns any other host unchanged.
 func Whole(host string) string {
 	// Only one of the five groups matches, and the others are empty.
 	return replicaHost().ReplaceAllString(host, "$1$2$3$4$5")

@@ -56,7 +56,8 @@ type call struct {
 	store          bool       // the server is a database or message broker, even if a service has the same name
 }
 
-// add counts one request that a span shows.
+// add counts one request from the client of c to its server, and counts it as a failure too if failed is set. It adds
+// to the client-side totals, which are the ones that trace spans use.
 func (c *call) add(failed bool) {
 	c.seen[byClient]++
 	c.total[byClient]++

@@ -71,8 +71,9 @@ func (r *decoder) joinMeshServices() {
 // DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS.
 var grpcServerErrors = []string{"2", "4", "12", "13", "14", "15"}
 
-// isMeshFailure reports whether a series of Istio's metric counts failed requests. The HTTP code 0 means that there was
-// no response. A failed gRPC call usually has the HTTP code 200.
+// isMeshFailure reports whether the series of istio_requests_total with these labels counts failed requests. It does
+// if the HTTP code is 5xx or 0 (no response), or if the gRPC status is one of the grpcServerErrors. A failed gRPC call
+// usually has the HTTP code 200.
 func isMeshFailure(labels map[string]string) bool {
 	code := labels["response_code"]
 	httpFailure := code == "0" || strings.HasPrefix(code, "5")

@@ -111,7 +111,8 @@ type entry struct {
 	trace []span
 }
 
-// UnmarshalJSON decodes a list as a Zipkin trace, and an object into the other fields.
+// UnmarshalJSON decodes a JSON list into e.trace, as the spans of a Zipkin trace. It decodes any other value into the
+// fields of e in the default way.
 func (e *entry) UnmarshalJSON(text []byte) error {
 	if text[0] == '[' {
 		return json.Unmarshal(text, &e.trace)

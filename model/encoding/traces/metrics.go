@@ -58,8 +58,9 @@ const (
 	istioMetric  = "istio_requests_total"
 )
 
-// isCallMetric reports whether the named metric counts calls. Exporters can add a prefix to the names of
-// the service graph metrics.
+// isCallMetric reports whether name is a Prometheus metric that counts calls between services: istio_requests_total,
+// traces_service_graph_request_total or traces_service_graph_request_failed_total. The last two can have a prefix,
+// which some exporters add.
 func isCallMetric(name string) bool {
 	return strings.HasSuffix(name, totalMetric) || strings.HasSuffix(name, failedMetric) || name == istioMetric
 }

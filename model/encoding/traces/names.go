@@ -44,7 +44,8 @@ func isNameless(address string) bool {
 // A directory lists the services that report data themselves: for each name, the set of its namespaces.
 type directory map[string]map[string]bool
 
-// add adds the service with the given identity.
+// add records a service's name in d, and adds its namespace, if it has one, to the set for that name. id holds the
+// name and the namespace, as joined by the function identity.
 func (d directory) add(id string) {
 	name, namespace := splitIdentity(id)
 	if d[name] == nil {
@@ -55,7 +56,9 @@ func (d directory) add(id string) {
 	}
 }
 
-// nameOf returns the final name for an identity. It includes the namespace only if the name occurs in several.
+// nameOf returns the name that a service gets in the model. id holds its name and namespace, as joined by the function
+// identity. The result is "name-namespace" if id has a namespace and d lists the name in several namespaces. Otherwise
+// it is the plain name.
 func (d directory) nameOf(id string) string {
 	name, namespace := splitIdentity(id)
 	if namespace != "" && len(d[name]) > 1 {

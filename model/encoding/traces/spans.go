@@ -253,7 +253,8 @@ func (s *spanStore) countUnnamed() int {
 	return n
 }
 
-// sortByID prepares the store for withID. If a client and a server span share an ID, the client comes first.
+// sortByID sorts the stored spans by their ID, so that withID can search them. If a client and a server span share an
+// ID, the client comes first.
 func (s *spanStore) sortByID() {
 	for i := range s.lists {
 		slices.SortFunc(s.lists[i], func(a, b spanRecord) int {

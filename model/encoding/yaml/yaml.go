@@ -247,7 +247,8 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 	return n
 }
 
-// count adds values to the Reader's total, and reports an error at a node if that exceeds maxValues.
+// count adds values to the number of YAML values that b.reader has read from all files, with aliases expanded. If that
+// total exceeds maxValues, it reports an error at the node at.
 func (b *builder) count(at *yaml.Node, values int) {
 	b.reader.values += values
 	if b.reader.values > maxValues {

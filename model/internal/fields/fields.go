@@ -65,7 +65,8 @@ var reviewed = map[string]string{
 	"Pos":   "File Line Column EndLine EndColumn",
 }
 
-// isReviewed reports whether the table reviewed lists the given field of the struct type owner.
+// isReviewed reports whether the package variable reviewed lists the given field of the struct type owner. A field is
+// listed once every shortcut of the solver has been checked to handle or refuse it.
 func isReviewed(owner reflect.Type, field string) bool {
 	return slices.Contains(strings.Fields(reviewed[owner.Name()]), field)
 }

@@ -14,8 +14,8 @@ import (
 	"nines/model/modeltest"
 )
 
-// TestFormatKeepsFields checks the fmt column of the table. Every field that it calls handled must be set in some
-// sample model, and formatting must not change what any sample means.
+// TestFormatKeepsFields formats sample models with dsl.Format, and checks that each loads to the same system as
+// before. Every field that the fmt column of table.txt marks as handled must be set in some sample.
 func TestFormatKeepsFields(t *testing.T) {
 	options, err := os.ReadFile("testdata/options.nines")
 	if err != nil {
