@@ -9,7 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// readLatency stores the `answers in` distribution of a component or service in the system, if it has one.
+// readLatency evaluates the `answers in` clause of the component or service sym, if it has one. It stores that
+// latency distribution in b.sys.Answers under the full name of sym.
 func (b *builder) readLatency(sym *symbol) {
 	c := atMostOne[*syntax.AnswersIn](b, sym, "answers in")
 	if c == nil {

@@ -36,7 +36,8 @@ type unlimitedGroup struct {
 	capacity *capacityShare
 }
 
-// recordUnlimitedGroup records the group with the members m if one of them has a percentage capacity.
+// recordUnlimitedGroup adds the group with the members m to b.unlimitedGroups if one of them has a percentage
+// capacity, such as `capacity 60%`. That list holds the groups in which such a capacity has no effect so far.
 // applyCapacityShare removes the record again, and checkCapacityShares warns about the records that remain.
 func (b *builder) recordUnlimitedGroup(m *syntax.Members) {
 	for _, member := range memberExpressions(m) {
@@ -160,7 +161,8 @@ func (b *builder) canFailUndetected(leaf int) bool {
 // rounding error.
 const nominalDemand = 0x1p100
 
-// addNominalLoad gives a pool the load nominalDemand, and gives each member its share of that load as its capacity.
+// addNominalLoad expresses the percentage capacity of a pool's members in requests per second. It gives the pool an
+// artificial demand, the constant nominalDemand, and gives each member pool.share of that demand as its capacity.
 func (b *builder) addNominalLoad(pool limitedGroup) {
 	share := pool.share
 	// Treat a share such as 33.3333333333% as exactly a third, as divideRequests does.

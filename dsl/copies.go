@@ -48,8 +48,8 @@ type definition struct {
 	places   [][]string    // the full paths of the original, if it remains, and of all copies; set by expand
 }
 
-// newLevel returns a level for statements, with inner levels for their domains. The argument parent is the enclosing
-// level, and path names the enclosing domains.
+// newLevel returns a level: the statements of one file or domain, indexed by the names that they declare. Each domain
+// with contents gets an inner level. parent is the enclosing level, and path names the enclosing domains.
 func (p *copier) newLevel(parent *level, path []string, statements []syntax.Statement) *level {
 	l := &level{parent: parent, path: path, statements: statements, names: map[string]*definition{}}
 	for s, name := range syntax.Named(statements) {
@@ -90,7 +90,9 @@ func (l *level) follow(ref *syntax.Ref) *definition {
 	return d
 }
 
-// link sets needs, neededBy and copied from the dependencies of the definitions in l and its inner levels.
+// link builds the dependency graph of the declarations in l, a file or domain, and in the domains inside it. For each
+// declaration, it records what it depends on (needs), what depends on it (neededBy), and whether a `T x n` makes
+// copies of it (copied). It ignores the references of crews and maintenance.
 func (p *copier) link(l *level) {
 	for s, name := range syntax.Named(l.statements) {
 		d := l.names[name.Text]
@@ -135,7 +137,8 @@ func copyable(s syntax.Statement) bool {
 	return syntax.Typed(s) != "external" // Typed is the first word as written; all copies share an `external`
 }
 
-// ancestorIn returns the definition in level l that is d or contains d, or nil if there is none.
+// ancestorIn returns d if it is declared directly in l, a file or domain. Otherwise it returns the domain declared in
+// l that contains d at any depth, or nil if there is none.
 func (d *definition) ancestorIn(l *level) *definition {
 	for d != nil && d.in != l {
 		in := d.in

@@ -99,7 +99,9 @@ func (t *traffic) moveDemand(from, to edge) {
 	}
 }
 
-// addLoads adds loads to the inflow of a node. Loads with the same fronts, hours and priority are merged into one.
+// addLoads adds loads (streams of requests) to t.inflow[node], the requests that reach the node. It adds up the
+// demand of loads with the same hours, priority and fronts, which are the caches and primaries that the requests try
+// first.
 func (t *traffic) addLoads(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
@@ -115,7 +117,8 @@ func (t *traffic) addLoads(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaled returns a copy of loads with each demand multiplied by share and the given fronts appended.
+// scaled returns a copy of loads (streams of requests) with each demand multiplied by share. It appends fronts to
+// each load's list of the caches and primaries that its requests try first.
 func scaled(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
@@ -245,8 +248,9 @@ func (b *builder) hasCompositeChild(n *model.Node) bool {
 	return slices.ContainsFunc(n.Children, func(child int) bool { return b.sys.Nodes[child].Kind != model.Leaf })
 }
 
-// assignLoads copies the calculated inflow into the nodes that have a capacity. A leaf cannot hold a load, so a single
-// component is wrapped in a pool of one.
+// assignLoads stores in each node with a capacity the streams of requests that reach it, from b.traffic.inflow. A
+// service's own `demand` replaces what its callers send. The node of a single component cannot hold a load, so it is
+// wrapped in a pool of one.
 func (b *builder) assignLoads() {
 	// A service's own `demand` replaces the load that its callers send.
 	for service := range b.traffic.demand {

@@ -87,8 +87,8 @@ const (
 )
 
 // verifyEdits clears each suggested edit in list that, applied alone, leaves an error at or right after its position.
-// It also clears edits in other files and edits beyond the limits above. It returns list. During a load that itself
-// verifies an edit, it changes nothing.
+// It also clears edits in other files, and all further edits once it has checked maxEdits of them or reloaded too
+// much text. It returns list. During a load that itself verifies an edit, it changes nothing.
 func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Diagnostic {
 	if opts.verifying {
 		return list

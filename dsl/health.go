@@ -140,8 +140,9 @@ func hasHangs(p *model.Part) bool {
 	return slices.ContainsFunc(p.DeclaredModes(), func(m model.Mode) bool { return m.Kind == model.FailHang })
 }
 
-// effectiveHealth returns the settings in h that make a difference to the failures of p. h may be nil. Two groups can
-// share p if this function returns equal settings for both.
+// effectiveHealth returns those of a group's settings h (health check, ejection, timeout and deadline) that affect
+// the failures of its member p. The other settings are zero. h may be nil. Two groups can share p if this function
+// returns equal settings for both.
 func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 	if h == nil {
 		return model.Health{}
@@ -222,7 +223,9 @@ type translation struct {
 	triggered []int // the modes that shocks trigger
 }
 
-// appliesTo reports whether t was made from the same inputs as p would be, so that p can reuse its result.
+// appliesTo reports whether p can reuse t, the failure modes of another part as rewritten for its Health settings. It
+// can if both parts have the same settings and declared failure modes, and agree in the other two arguments. crewed
+// says whether p has a repair crew, and triggered lists its failure modes that shocks trigger.
 func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
 	if t.part == nil || t.crewed != crewed || !slices.Equal(t.triggered, triggered) {
 		return false
@@ -230,8 +233,9 @@ func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool
 	return reflect.DeepEqual(t.part.Health, p.Health) && reflect.DeepEqual(t.part.DeclaredModes(), p.Modes)
 }
 
-// applyHealth translates the failure modes of all parts that have a Health, and lowers the retries of pools to those
-// that start before the deadline. It reports modes that cannot be translated, and adds notes about approximations.
+// applyHealth rewrites the failure modes of each part that has Health settings, such as a health check or ejection,
+// to include their effect. It also lowers the retries of pools to those that start before the deadline. It reports
+// failure modes that cannot be rewritten, and adds notes about approximations.
 func (b *builder) applyHealth() {
 	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil }) {
 		return

@@ -98,7 +98,8 @@ const (
 	fileLabel   = `""` // a file name
 )
 
-// labelOf returns the name of a distribution's argument, such as "median", or one of the labels above if it has none.
+// labelOf returns the name of a distribution's argument, such as "median". An argument without a name gives
+// branchLabel if it is like `90%: 10m`, fileLabel if it is a file name, and otherwise plainLabel, which is "".
 func labelOf(a *syntax.Arg) string {
 	switch {
 	case a.Label != nil:

@@ -325,8 +325,10 @@ func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	return takeWhole
 }
 
-// instancesOf returns what a maintenance in the given mode takes out of the service or group sym: parts, and copies of
-// other services and groups that sym creates. Both are empty for takeWhole.
+// instancesOf returns the instances of the service or group sym that a maintenance takes out. For takeInstances,
+// these are the parts that are its members, except the one for a service's own failures. A rolling maintenance also
+// takes out all other replicas that sym creates, and its copies of services and groups. Both results are empty for
+// takeWhole.
 func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies []*symbol) {
 	if how == takeWhole {
 		return nil, nil

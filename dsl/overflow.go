@@ -16,9 +16,10 @@ const maxOverflowPaths = 256
 
 const fixedDemandHelp = "If you know its request rate, put it in a service with a fixed rate, such as `demand 300 rps`."
 
-// overflowLoads returns the loads that reach the fallback of an Else node, given the loads on the node itself. Each
-// load is scaled by the share that the fallback covers, and gets the primary as an overflow front. If there are more
-// than maxOverflowPaths loads, it warns and adds no front, which assumes that the primary intercepts no requests.
+// overflowLoads returns the loads (streams of requests) that reach the fallback of an Else node, given the loads on
+// the node itself. Each load is scaled by the share that the fallback covers. It also gets an overflow front, which
+// lets only the requests pass that the primary does not answer. If there are more than maxOverflowPaths loads, it
+// warns and adds no front, which assumes that the primary intercepts no requests.
 func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 	n := &b.sys.Nodes[node] // n.Covers.P is the share of requests that can use the fallback
 	if len(loads) > maxOverflowPaths {
@@ -31,8 +32,10 @@ func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 	return scaled(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
 }
 
-// resolveOverflows finishes the loads on fallbacks. It removes the overflow fronts that cannot be calculated, which
-// leaves the full load, and warns about them. It then merges the remaining overflow fronts of each load into one.
+// resolveOverflows finishes the loads on fallbacks. Such a load has overflow fronts: primaries that its requests try
+// first, so that only the unanswered requests arrive. It removes the fronts that cannot be calculated, such as those
+// on a dependency cycle with the loaded node. That leaves the full load, and gets a warning. It then merges the
+// remaining overflow fronts of each load into one.
 func (b *builder) resolveOverflows() {
 	var loaded []int // the nodes that have a load with an overflow front
 	for node := range b.sys.Nodes {
@@ -68,6 +71,7 @@ func (b *builder) resolveOverflows() {
 
 // removeOverflows removes from the loads of a node each overflow front whose primary satisfies matches. It reports
 // whether that can change a result. No result changes if each member of the node can serve the full load.
+// An overflow front limits a load to the requests that the primary of a fallback does not answer.
 func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool {
 	loads := b.sys.Nodes[node].Loads
 	removed := false

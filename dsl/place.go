@@ -95,8 +95,9 @@ func (b *builder) resolveSpread(s *syntax.Spread) *place {
 	return all
 }
 
-// applyComponentNeeds turns the `needs` clauses of each component into its place, if it has none yet, and its
-// extraPlaces. It reports a need that is not a plain name or that has options.
+// applyComponentNeeds records what the `needs` clauses of each component name as the failure domains that it goes
+// down with. The first becomes the domain that the component is in (its place), if it has none yet. The others go
+// into its extraPlaces. It reports a need that is not a plain name or that has options.
 func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
@@ -121,8 +122,8 @@ func (b *builder) applyComponentNeeds() {
 	}
 }
 
-// addCauses makes part, the i-th part of sym, go down with the extraPlaces of sym. From an array of domains, it takes
-// the i-th member, round-robin.
+// addCauses makes part, the i-th part of sym, go down with sym.extraPlaces. Those are the domains that sym `needs`
+// besides the one that it is in. From an array of domains, it takes the i-th member, round-robin.
 func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.extraPlaces {
 		part.Causes = append(slices.Clip(part.Causes), p.at(i))
@@ -146,7 +147,8 @@ func (b *builder) addReplicaCauses(template *symbol, part *model.Part, i int, pl
 	}
 }
 
-// neededPlaces returns the place of s, if it has one, followed by its extraPlaces.
+// neededPlaces returns the failure domains that s goes down with directly: the one that it is placed in, if any,
+// followed by the others that its `needs` clauses name.
 func (s *symbol) neededPlaces() []*place {
 	if s.place == nil {
 		return s.extraPlaces

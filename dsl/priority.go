@@ -135,8 +135,9 @@ type prioritizer struct {
 	views    map[viewKey]int // the nodes that have been added
 }
 
-// applyPriorities makes each caller see contested capacities at its own priority. It warns if no capacity is contested,
-// and reports the contested capacities that are not supported.
+// applyPriorities handles contested capacities: nodes with a capacity that get requests of several priorities. It
+// copies the nodes on the way to them, so that each caller gets the availability for its own priority. It warns if
+// the model has priorities but no contested capacity, and reports the first one that is not supported.
 func (b *builder) applyPriorities() {
 	if len(b.traffic.priorities) == 0 {
 		return
@@ -172,8 +173,9 @@ func (b *builder) applyPriorities() {
 	}
 }
 
-// checkContested reports the first of the contested capacities that is not supported, and returns false if there is
-// one.
+// checkContested reports whether all the contested nodes can serve requests of several priorities. It reports an
+// error for the first that cannot. That is a node that a standby watches, a group whose members have different
+// capacities, or a service whose bad deploys hit only some requests.
 func (b *builder) checkContested(contested []int) bool {
 	watched := b.watchedNodes()
 	for _, node := range contested {
@@ -199,7 +201,8 @@ func (b *builder) checkContested(contested []int) bool {
 	return true
 }
 
-// watchedNodes returns the nodes whose health can decide a failover.
+// watchedNodes returns the nodes whose health can decide a failover: the members of all standbys, the dependencies of
+// their failovers, and everything that these depend on.
 func (b *builder) watchedNodes() map[int]bool {
 	var roots []int // the members of all standbys, and the dependencies of their failovers
 	for node := range b.sys.Nodes {
@@ -215,6 +218,7 @@ func dependenciesOf(n *model.Node) []int { return slices.Concat(n.Children, n.Us
 
 // findAffected sets p.affected to the contested nodes and all nodes that pass requests on to them, directly or not.
 // Requests are not passed on along a dependency that has a declared demand.
+// A contested node has a capacity and gets requests of several priorities.
 func (p *prioritizer) findAffected(contested []int) {
 	callers := make([][]int, len(p.sys.Nodes))
 	for node := range p.sys.Nodes {
@@ -229,8 +233,8 @@ func (p *prioritizer) findAffected(contested []int) {
 	p.affected = reachable(contested, func(node int) []int { return callers[node] })
 }
 
-// mixAt returns the share of each priority among all requests to node, as calculated by mixOf. The node must not be a
-// result of the method view.
+// mixAt returns the share of each priority among all requests to node, as calculated by mixOf. The node must not be
+// one of the copies that the method view makes for particular priorities.
 func (p *prioritizer) mixAt(node int) priorityMix {
 	if node < len(p.traffic.inflow) {
 		return mixOf(p.traffic.inflow[node])
@@ -238,8 +242,9 @@ func (p *prioritizer) mixAt(node int) priorityMix {
 	return mixOf(p.sys.Nodes[node].Loads) // the node was added after the inflow was calculated
 }
 
-// separateState prepares a node for being copied. The bad deploys of a service and the failovers of a group must
-// happen to all views of the node at once. So it moves them into a new child, which the views will share.
+// separateState prepares a node for being copied for each request priority. The bad deploys of a service and the
+// failovers of a group must happen to all those copies at once. So it moves them into a new child, which the copies
+// will share. It leaves other nodes unchanged.
 func (p *prioritizer) separateState(node int) {
 	n := p.sys.Nodes[node]
 	switch {
@@ -277,8 +282,9 @@ func (p *prioritizer) appendNode(n model.Node) int {
 	return len(p.sys.Nodes) - 1
 }
 
-// redirected returns node as it is for requests with the given mix of priorities. Its dependencies and the fronts of
-// its loads are replaced by the views that these requests see.
+// redirected returns a copy of node for requests with the given mix of priorities. Each dependency is replaced by its
+// view, the variant of it that these requests see. The caches and primaries in front of each of the node's loads are
+// replaced by their views for the priority of that load.
 func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 	n := p.plain[node]
 	all := dependenciesOf(&n)

@@ -88,8 +88,9 @@ func (b *builder) makeReplicas() {
 	b.here = b.root
 }
 
-// replicaPrototype returns the part of which each replica of template starts as a copy. The replicas are written as m
-// in the declaration of owner.
+// replicaPrototype returns the part of which each replica of the component template starts as a copy. The replicas
+// are written as m in the declaration of owner. The result is the template's part, with owner as its group. It is
+// placed in the failure domain that declares owner, or else in the one that declares template.
 func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) model.Part {
 	prototype := *template.part
 	prototype.Group = owner.fullName

@@ -19,7 +19,7 @@ type referent struct {
 	many   bool        // the reference names a whole array or set of replicas
 }
 
-// count returns the number of parts or nodes in r.
+// count returns the number of parts (such as components) or nodes that the resolved reference r names.
 func (r *referent) count() int {
 	n := len(r.nodes)
 	for _, s := range r.spans {

@@ -262,8 +262,9 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 	}
 }
 
-// addStaticCommonCause applies the common cause s to static parts, whose declared availability is up. It adds one part
-// that has the common share of their unavailability and takes them all down.
+// addStaticCommonCause applies the common cause s to static parts, which have only an availability and no repair
+// time. The argument up is that availability. It adds one part that has the common share of their unavailability and
+// takes them all down.
 func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	// The unavailability of the new part is share * up.Q, and its availability is the rest.
 	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.share.Q*up.Q, Q: s.share.P * up.Q})

@@ -13,8 +13,9 @@ import (
 //
 // startup_checks.go refuses the cases that the engines cannot calculate.
 
-// addStartups attaches each start dependency to the parts that it applies to, and adds the timers of cold starts. All
-// other nodes must have been built.
+// addStartups attaches each start dependency, such as `needs registry to start`, to the parts that must wait for it
+// before they restart. It also adds a timer, an auxiliary part, for each service with `cold start`. All other nodes
+// must have been built.
 func (b *builder) addStartups() {
 	for sym := range b.allSymbols() {
 		for _, needs := range syntax.OfType[*syntax.Needs](sym.clauses()) {
@@ -108,9 +109,10 @@ func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 	}
 }
 
-// addColdStart adds the timer for the cold start of the service sym. Each hard dependency of the service that is on a
-// dependency cycle through it becomes a start dependency too. structure must be built from the hard dependencies only.
-// It reports an error if the service has no instances, or nothing to wait for.
+// addColdStart applies the `cold start` clause of the service sym. It adds a timer, an auxiliary part with the
+// duration of the cold start, and links it to the instances that have start dependencies. Each hard dependency of the
+// service that is on a dependency cycle through it becomes a start dependency too. structure must be built from the
+// hard dependencies only. It reports an error if the service has no instances, or nothing to wait for.
 func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *model.Structure) {
 	takes := b.evalTime(cold.Takes, "`cold start`", nonZero)
 	if takes == nil {

@@ -33,7 +33,8 @@ func (b *builder) withRecovery(node int, time syntax.Quantity) int {
 	return b.addNode(n, time)
 }
 
-// timeOption returns the keyword and the time of n, a node with `tolerates` or `recovers in`.
+// timeOption returns "recovers in" and the recovery time of n if n has that option. Otherwise it returns "tolerates"
+// and the length of outage that n tolerates.
 func timeOption(n *model.Node) (keyword string, seconds float64) {
 	if n.HasTail() {
 		return "recovers in", n.Recovers

@@ -119,8 +119,9 @@ type factors struct {
 	work    int            // compared with maxCompareWork
 }
 
-// factorsOf returns the sorted numbers of the conditions that must all hold for a node to be up. It flattens series and
-// services, and leaves out parts that never fail.
+// factorsOf returns the sorted identifiers of the dependencies that must all be up for a node to be up. It flattens
+// series and services, and leaves out parts that never fail. An identifier is the index of a node, except that
+// equivalent k-of-n nodes or fallbacks share the one that f.number gives them.
 func (f *factors) factorsOf(node int) []int {
 	var list []int
 	seen := map[int]bool{node: true}
@@ -224,8 +225,9 @@ func (b *builder) alternativeName(n *model.Node, i int) string {
 	return fmt.Sprintf("alternative %d", i+1)
 }
 
-// sameAlternativesHelp returns the help text for two alternatives. needs lists the factors that both have. If the
-// first leaf among them is a single declared component, the text shows how to give each alternative its own.
+// sameAlternativesHelp returns the help text for the warning that two alternatives depend on the same components.
+// needs lists these shared dependencies, as factorsOf returns them. If the first leaf among them is a single declared
+// component, the text shows how to give each alternative its own instance. Otherwise the advice is general.
 func (b *builder) sameAlternativesHelp(needs []int) string {
 	first := slices.IndexFunc(needs, func(factor int) bool {
 		return factor < len(b.sys.Nodes) && b.sys.Nodes[factor].Kind == model.Leaf

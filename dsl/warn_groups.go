@@ -219,7 +219,8 @@ func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
 	}
 }
 
-// memberNoun returns the word for the members of a group: "replicas" if they are all of one kind, or else "members".
+// memberNoun returns the word for the members of the group n in a message. That is "replicas" if their names differ
+// only in an index, as in "web[1]" and "web[2]", and otherwise "members".
 func (b *builder) memberNoun(n *model.Node) string {
 	first := model.Unindexed(b.sys.NameOf(n.Children[0])) // "web" for "web[1]"
 	for _, child := range n.Children[1:] {

@@ -25,7 +25,7 @@ func quotedList(names []string, most int) string {
 	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
-// allOf returns "both" or "all N".
+// allOf returns "both" if count is 2, and otherwise "all" followed by count, as in "all 3".
 func allOf(count int) string {
 	if count == 2 {
 		return "both"

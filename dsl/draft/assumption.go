@@ -56,12 +56,14 @@ var assumptions = []assumption{
 	{name: "undo", value: "30m", bounds: "10m to 90m", meaning: "time to detect and roll back a bad deploy"},
 }
 
-// assumptionNamed returns the assumption with the given name. It panics if there is none.
+// assumptionNamed returns the built-in default for a value that imported files do not give, such as "crash" for the
+// time between crashes. It panics if no default has that name.
 func assumptionNamed(name string) assumption {
 	return assumptions[slices.IndexFunc(assumptions, func(a assumption) bool { return a.name == name })]
 }
 
-// marker returns the tag in brackets that ends the param's comment: [guess], or [source: ...] if it has a source.
+// marker returns the tag in brackets that ends the comment on the param for the default value a. That is [source:
+// ...] if a has a source, and otherwise [guess].
 func (a assumption) marker() marker {
 	if a.source == "" {
 		return marker{tag: tagGuess}
@@ -69,7 +71,8 @@ func (a assumption) marker() marker {
 	return marker{tag: tagSource, value: a.source}
 }
 
-// text returns the line that declares the param, with its range and comment.
+// text returns the line of a model that declares the default value a as a param. It includes the uncertainty range,
+// if there is one, and a comment with the meaning and source of the value.
 func (a assumption) text() string {
 	value := a.value
 	if a.bounds != "" {

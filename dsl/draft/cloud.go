@@ -176,7 +176,7 @@ func (d *cloudDrafter) regionOf(p *topology.Part) string {
 	return p.Region
 }
 
-// declare writes the declaration of a shared name, unless it is already declared. It returns the name.
+// declare writes declaration to the builder to, unless d has already declared name. It returns name.
 func (d *cloudDrafter) declare(to *strings.Builder, name, declaration string) string {
 	if !d.declared[name] {
 		d.declared[name] = true
@@ -190,7 +190,8 @@ func (d *cloudDrafter) param(name string) string {
 	return d.declare(&d.params, name, assumptionNamed(name).text())
 }
 
-// figureParam declares a param with the value of an entry of the catalog, and returns its name.
+// figureParam declares the param name on first use, and returns name. Its value and range come from the entry key in
+// the catalog of known values. Its comment has meaning and the source of the value.
 func (d *cloudDrafter) figureParam(name, key, meaning string) string {
 	f := d.catalog[key]
 	p := Param{Value: f.Value, Low: f.Low, High: f.High}
@@ -217,7 +218,8 @@ func (d *cloudDrafter) rebuilt() string {
 	return d.figureParam("rebuilt", "cloud.machine-replaced", "time until the provider has replaced a machine")
 }
 
-// region declares the region of a part, and returns its name. A single region is just named "region".
+// region declares the cloud region of the resource p as a failure domain on first use, and returns the domain's name.
+// If the system has only one region, that name is "region".
 func (d *cloudDrafter) region(p *topology.Part) string {
 	name := "region"
 	if len(d.regions) > 1 {
@@ -252,7 +254,8 @@ func (d *cloudDrafter) replicas(component string, p *topology.Part) string {
 	return fmt.Sprintf("%s x %d in %s", component, p.Instances, place)
 }
 
-// machineFailure returns the clause for the failure of a machine that the provider replaces.
+// machineFailure returns the clause `fails every node repair rebuilt`, for a machine that the provider replaces. It
+// declares both params on first use.
 func (d *cloudDrafter) machineFailure() string {
 	return fmt.Sprintf("fails every %s repair %s", d.param("node"), d.rebuilt())
 }
@@ -332,7 +335,8 @@ func (d *cloudDrafter) platformName(p *topology.Part) string {
 	return syntax.NameFor(p.Figure)
 }
 
-// platform declares the component that a part shares with others, and returns its name.
+// platform declares the component for the cloud product that the resource p shares with other resources, such as
+// "aws-lambda". It does so only once, and returns the component's name.
 func (d *cloudDrafter) platform(p *topology.Part) string {
 	name := d.platformName(p)
 	return d.declare(&d.components, name, d.product(name, p))
@@ -431,7 +435,8 @@ func outsideComment(c topology.Call) string {
 	return marker{tag: tagNotModeled, value: oneLine(c.To)}.before(text)
 }
 
-// cluster declares the failure domain of a Kubernetes cluster and the number of its zones, and returns the domain.
+// cluster declares the failure domain of the Kubernetes cluster p, and a param for the number of its zones. It
+// returns the name of the domain.
 func (d *cloudDrafter) cluster(p *topology.Part) string {
 	d.declare(&d.params, clusterZones,
 		fmt.Sprintf("param %s = %d  # zones that the nodes of the Kubernetes cluster are in\n", clusterZones, p.Zones))

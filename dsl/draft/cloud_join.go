@@ -69,8 +69,8 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	return renameCallees(&rest, names), resources
 }
 
-// resourceAt returns the name of the declaration whose address comment matches a host, or "" if there is none. Of
-// several matching patterns, the longest wins.
+// resourceAt returns the name in the model of the cloud resource with the given host name, or "" if there is none. It
+// matches host against the patterns in the model's [address: NAME] comments. The longest matching pattern wins.
 func (u *update) resourceAt(host string) string {
 	name := ""
 	longest := 0

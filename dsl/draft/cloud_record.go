@@ -85,7 +85,8 @@ func recordedName(s syntax.Statement) string {
 	return ""
 }
 
-// notes returns the comments that have one of noteTags, and those that suppress a warning.
+// notes returns the model's comments that begin with [inputs], [assumed], [uncalled], [left-out] or [address], which
+// a Terraform import writes. It also returns the comments that suppress a warning.
 func (u *update) notes() []*syntax.Comment {
 	var list []*syntax.Comment
 	for _, c := range u.file.Comments {
@@ -99,7 +100,8 @@ func (u *update) notes() []*syntax.Comment {
 // isSuppression reports whether a comment suppresses a warning.
 func isSuppression(c *syntax.Comment) bool { return strings.HasPrefix(c.Text, "# nines: ignore ") }
 
-// outsideCalls returns the not-modeled comments in a statement.
+// outsideCalls returns the [not-modeled] comments inside s. Each names a host that is called, but that the imported
+// files do not define.
 func (u *update) outsideCalls(s syntax.Statement) []*syntax.Comment {
 	var list []*syntax.Comment
 	for _, c := range u.commentsIn(s.Extent().Pos.Offset, s.Extent().EndPos.Offset) {
@@ -147,10 +149,12 @@ func (r *cloudRecord) add(name, checksum string) *cloudEntry {
 	return e
 }
 
-// isService reports whether e is the entry of a service. Every generated service runs or needs something.
+// isService reports whether e, the record of one declaration that an import generated, is about a service. That is so
+// if e has a `runs` clause or a dependency, as every generated service does.
 func (e *cloudEntry) isService() bool { return e.runs != "" || e.needs != nil }
 
-// text returns the comment that holds r, without a final newline.
+// text returns the [import-record] comment for r, without a final newline. It lists what a Terraform import
+// generated: name=checksum for each declaration and note, and what each service runs, needs and calls.
 func (r *cloudRecord) text() string {
 	const perLine = 4
 	lines := []string{cloudMarker.before("`nines import --update` uses this list to find changes. Do not edit it.")}
@@ -207,7 +211,8 @@ func (u *update) readCloudRecord() *cloudRecord {
 	return r
 }
 
-// readLine adds the entries on one line of a record to r, and reports whether there are any.
+// readLine parses one line of the [import-record] comment of a Terraform import into r, and reports whether it has
+// any entries. The line has name=checksum pairs. A service's pair is followed by clauses such as "; needs db".
 func (r *cloudRecord) readLine(line string) bool {
 	// A line has either several pairs of the form name=checksum, or one pair followed by the clauses of a service.
 	fields := strings.Split(line, "; ")

@@ -88,7 +88,8 @@ func (m *merge) isSameSystem() bool {
 	return services < 2
 }
 
-// lineOf returns the offsets of a statement, including a comment that follows it on its last line.
+// lineOf returns the byte offsets of the start and the end of s in the model text. The end includes a comment that
+// follows s on its last line.
 func (u *update) lineOf(s syntax.Statement) (from, to int) {
 	return s.Extent().Pos.Offset, u.offsetAfter(s)
 }
@@ -392,8 +393,9 @@ func (m *merge) usesDefaultDeploys() bool {
 	return false
 }
 
-// isUnedited reports whether a statement has nothing that the user wrote. Updates may have arranged the clauses of a
-// service differently than a first import, so those are compared one by one.
+// isUnedited reports whether s has nothing that the user wrote, compared with e, the last import's record of it. That
+// is so if its checksum is the recorded one. Updates may rearrange the clauses of a service, so a service also counts
+// as unedited if each of its clauses is in e.
 func (m *merge) isUnedited(s syntax.Statement, e *cloudEntry) bool {
 	if m.checksumOf(s) == e.checksum {
 		return true
@@ -458,8 +460,9 @@ func (m *merge) updateNotes() {
 	}
 }
 
-// replaceRecord replaces the model's cloudRecord comment with the one for this import, unless they are the same.
-// It reports that as a change only if there is no other change.
+// replaceRecord replaces the model's [import-record] comment, which lists what the last Terraform import generated,
+// with the one for this import. It does nothing if they are the same. It reports the replacement as a change only if
+// there is no other change.
 func (m *merge) replaceRecord() {
 	old := m.readCloudRecord()
 	text := m.now.text()

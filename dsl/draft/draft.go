@@ -227,8 +227,9 @@ func (d *drafter) header() string {
 	return text.String() + deploys + d.declarations() + "\n"
 }
 
-// defaultDeploys returns the statement about the deploys of all services, with its comment. The function param returns
-// the text for an assumption.
+// defaultDeploys returns the top-level `deploys` statement, which gives all services their default bad deploys, with
+// its comment. The function param returns the text to write for each of the values "releases", "faulty", "undo" and
+// "harm".
 func defaultDeploys(param func(name string) string) string {
 	// In order: the deploy rate, the share of bad deploys, the time to undo one, and the share of failed requests.
 	return "# Bad deploys affect every service, unless it has its own `deploys` or `no deploys`.\n" +

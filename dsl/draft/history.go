@@ -216,7 +216,8 @@ func deploysSection(f *history.Fit) section {
 	return s
 }
 
-// deployParam returns a fitted value for the named assumption about deploys, with the comment of that assumption.
+// deployParam returns a Param with the given name, value and range. Its comment is that of the built-in default with
+// the same name, such as "faulty" for the share of bad deploys. It panics if there is no such default.
 func deployParam(name, value, low, high string) Param {
 	return Param{Name: name, Value: value, Low: low, High: high, Says: assumptionNamed(name).meaning}
 }

@@ -180,8 +180,9 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 	return text
 }
 
-// deployOutage returns the `fails` line for a service whose deploys stop all its replicas. plusDelay is the result
-// of plusStartDelay.
+// deployOutage returns the `fails` line for a service whose deploys stop all its replicas. The outage occurs at the
+// rate of the param `releases`, or weekly if the model lacks it. It lasts 20s plus plusDelay, which is "" or the
+// initial delay of the readiness probe as text, such as " + 60s".
 func (d *drafter) deployOutage(plusDelay string) string {
 	every := "1w"
 	// d.param returns the name itself only if the model has the param.

@@ -38,7 +38,9 @@ var (
 	})
 )
 
-// legacyLeadingMarker returns the marker that an old comment would begin with today, or the zero marker.
+// legacyLeadingMarker recognizes by its wording a comment that an earlier release generated without a marker, a tag
+// in brackets such as [entry]. It returns the marker that the comment would begin with today, or the zero marker for
+// any other comment.
 func legacyLeadingMarker(comment string) marker {
 	if m := legacyRecord().FindStringSubmatch(comment); m != nil {
 		platform, known := legacySources[m[1]]
@@ -96,7 +98,9 @@ var legacyParams = map[string]string{
 	"# a lost machine takes the whole service with it: the scheduler only prefers to spread instances (guess)": "together",
 }
 
-// legacyTrailingMarker returns the text and the marker that an old comment would have today, or zero values.
+// legacyTrailingMarker recognizes by its wording a comment that an earlier release generated without a final marker,
+// a tag in brackets such as [guess]. It returns the text and the marker that the comment would have today, or zero
+// values for any other comment.
 func legacyTrailingMarker(comment string) (text string, _ marker) {
 	if name, found := legacyParams[comment]; found {
 		a := assumptionNamed(name)

@@ -34,7 +34,8 @@ const (
 	tagMeasured = "measured" // a value fitted to incidents
 )
 
-// String returns m as it appears in a comment. Square brackets in the value become parentheses.
+// String returns m as it appears in a comment: "[tag: value]", or "[tag]" if it has no value. Square brackets in the
+// value become parentheses.
 func (m marker) String() string {
 	if m.value == "" {
 		return "[" + m.tag + "]"

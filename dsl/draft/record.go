@@ -48,13 +48,15 @@ var recordKinds = map[topology.Platform]string{
 	topology.Catalogue:  "backstage",
 }
 
-// recordMarker returns the marker that begins the record of a kind of files.
+// recordMarker returns the tag, such as [import-record: compose], for the given kind of imported files. It begins the
+// comment in which an import lists the services and calls that it found.
 func recordMarker(of topology.Platform) marker {
 	return marker{tag: tagRecord, value: recordKinds[of]}
 }
 
-// Newer returns the format number of a record that this version cannot read, or "" if it can read them all.
-// Only later formats have a number in their marker, as in [import-record: compose, format 2].
+// Newer checks whether a later release of nines wrote one of the [import-record] comments in a model's text. It
+// returns the format number of the first such comment, as in [import-record: compose, format 2], or "" if there is
+// none. Only formats that this release cannot read have a number.
 func Newer(text []byte) string {
 	for line := range strings.Lines(string(text)) {
 		if !strings.HasPrefix(line, "#") {
@@ -139,11 +141,13 @@ func (r *record) add(services, calls string) {
 	}
 }
 
-// exists reports whether r was read from the model, as opposed to being an empty placeholder.
+// exists reports whether r was read from an [import-record] comment in the model, as opposed to being an empty
+// placeholder.
 func (r *record) exists() bool { return len(r.comments) > 0 }
 
-// updatedServices returns the entries for the current topology of d, to replace those of the old record r. Traces show
-// only the calls made while they were collected, so for traces the services and calls in r are kept.
+// updatedServices returns the services that d is importing, with their instances and calls, to replace the list in r,
+// the record of the last import. Traces show only the calls made while they were collected, so for traces the
+// services and calls in r are kept too.
 func (r *record) updatedServices(d *drafter) []recordedService {
 	fromTraces := d.topology.Platform == topology.Unknown
 	var all []recordedService
@@ -172,8 +176,8 @@ func (r *record) updatedServices(d *drafter) []recordedService {
 	return all
 }
 
-// text returns the comment that replaces the old record r, with a line for each service that makes calls. The other
-// services share lines.
+// text returns the [import-record] comment that lists the services and calls that d is importing. It replaces r, the
+// record of the last import. Each service that makes calls has its own line, and the other services share lines.
 func (r *record) text(d *drafter) string {
 	var text strings.Builder
 	text.WriteString(recordMarker(d.topology.Platform).before(
@@ -208,8 +212,9 @@ func (r *record) text(d *drafter) string {
 	return text.String()
 }
 
-// readAllRecords reads the records in the model. It sets u.record to the record of the files of t, and merges all
-// records into u.before. It notes the services and calls of the other records in u.elsewhere and u.otherCalls.
+// readAllRecords reads the model's [import-record] comments, which list the services and calls of earlier imports. It
+// sets u.record to the record of the files of t, and merges all records into u.before. It notes the services and
+// calls of the other records in u.elsewhere and u.otherCalls.
 func (u *update) readAllRecords(t *topology.Topology) {
 	u.record = &record{}
 	u.before = map[string]*recordedService{}

@@ -103,7 +103,9 @@ type schedule struct {
 	recreated    bool    // a deploy stops all replicas at once
 }
 
-// scheduleOf returns the schedule of s, without the facts that make no difference to its model.
+// scheduleOf returns the Kubernetes settings of s that affect its model: the zone that it is pinned to, whether
+// deploys stop all its replicas, and when its pods leave a failed node. It omits the last for pods that do not move
+// automatically, and the deploys for a service that the team does not deploy.
 func scheduleOf(s *topology.Service) schedule {
 	c := schedule{zone: zoneKey(s.Zone), recreated: s.Recreated && hasDeploys(*s)}
 	movesAutomatically := !s.Stateful && !s.Alone // after its node fails
@@ -114,12 +116,14 @@ func scheduleOf(s *topology.Service) schedule {
 	return c
 }
 
-// zoneKey returns the name of a zone in a form that is safe in a marker, or "" for "".
+// zoneKey returns the name of a zone on one line, without square brackets, semicolons and spaces. It can then be
+// written in an [import-settings] comment.
 func zoneKey(zone string) string {
 	return strings.NewReplacer("[", "", "]", "", ";", "", " ", "").Replace(oneLine(zone))
 }
 
-// comment returns the comment that records c for the named service, or "" if c has only default values.
+// comment returns the comment that records the Kubernetes scheduling settings c of the named service, such as "#
+// [import-settings: web; zone eu-west-1a; recreated]". It returns "" if c has only default values.
 func (c schedule) comment(name string) string {
 	if c == (schedule{}) {
 		return ""
@@ -140,7 +144,8 @@ func (c schedule) comment(name string) string {
 	return "# " + marker{tag: tagSettings, value: strings.Join(facts, "; ")}.String()
 }
 
-// scheduleComments returns the lines that record the schedules of all services in a new model.
+// scheduleComments returns an [import-settings] comment line for each service whose Kubernetes scheduling differs
+// from the default, for example by a pinned zone. A later update reads these lines to find changes.
 func (d *drafter) scheduleComments() string {
 	text := ""
 	for i := range d.topology.Services {
@@ -152,8 +157,9 @@ func (d *drafter) scheduleComments() string {
 	return text
 }
 
-// recordedSchedule returns the schedule that the last import recorded for the named service, and its comment. Both
-// are zero if there is none.
+// recordedSchedule returns the Kubernetes scheduling settings, such as a pinned zone, that the last import recorded
+// for the named service. It also returns the [import-settings] comment that holds them. Both are zero if there is
+// none.
 func (u *update) recordedSchedule(name string) (schedule, *syntax.Comment) {
 	for _, comment := range u.file.Comments {
 		if !strings.HasPrefix(comment.Text, "# ["+tagSettings+": "+name+"; ") {
@@ -244,8 +250,9 @@ func (u *update) hasGeneratedPlacement(b *block, m *syntax.Members) bool {
 	return m.Place == nil || generatedPlace().MatchString(u.sourceOf(m.Place))
 }
 
-// reportSchedule reports the changes from the schedule was to the schedule now, except those of the zone. A new
-// eviction time is left to the user, because several services share the component that would have to change.
+// reportSchedule tells the user of two changes between the Kubernetes settings was and now of the named service:
+// whether a deploy stops all its replicas, and when its pods leave a failed node. It does not edit the model. The
+// user must apply a new eviction time, because several services share the component that would have to change.
 func (u *update) reportSchedule(name string, was, now schedule) {
 	switch {
 	case now.recreated && !was.recreated:

@@ -86,14 +86,16 @@ func (n *node) setSize(r *tfconfig.Resource, path string, autoscalers []*tfconfi
 	}
 }
 
-// setStandby makes a store a primary with standbys, if it has several instances.
+// setStandby marks the data store n as a primary with standbys, and sets its numbers of instances and zones. The
+// instances include the primary, and there is at least one.
 func (n *node) setStandby(instances, zones int) {
 	n.Agreement = topology.Primary
 	n.Instances = max(instances, 1)
 	n.Zones = zones
 }
 
-// setQuorum makes a store a cluster that needs a majority. With an even number of members, one of them does not vote.
+// setQuorum marks the data store n as a cluster that needs a majority, and sets its numbers of instances and zones.
+// With an even number of members, one of them does not vote and is not counted.
 func (n *node) setQuorum(members, zones int) {
 	if members%2 == 0 {
 		members--
@@ -103,8 +105,9 @@ func (n *node) setQuorum(members, zones int) {
 	n.Zones = zones
 }
 
-// limitSize leaves out the members of a large store that make no visible difference, because they would make the model
-// slow. It also keeps the number of zones between 1 and the number of instances.
+// limitSize caps the instances of n at 3 for a primary with standbys, 5 for a quorum, and otherwise
+// topology.MaxInstances. More would make the model slow. A remark on n says if instances are left out. It also keeps
+// the number of zones from 1 to 6 and, except for a Kubernetes cluster, at most the number of instances.
 func (n *node) limitSize() {
 	const maxStandby, maxQuorum = 3, 5
 	limit := topology.MaxInstances

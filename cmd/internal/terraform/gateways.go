@@ -43,7 +43,9 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 	return groups
 }
 
-// originGroupKey returns a value that is the same for all origins in the group of r, or nil if r is in no group.
+// originGroupKey returns a key that is the same for r and the origins (destinations of traffic) that can replace it.
+// The key is the resource that r refers to at the path o.group. For a DNS record with a routing policy, it is the
+// record's name and type. The result is nil if r is in no group.
 func originGroupKey(o origin, r *tfconfig.Resource) any {
 	// o.group is the argument in which an origin refers to the resource for its group. DNS records have none.
 	if o.group != "" {
@@ -59,8 +61,9 @@ func originGroupKey(o origin, r *tfconfig.Resource) any {
 	return nil
 }
 
-// addRouter adds a router with a route for each origin of the group that is switched on and leads to a node. With
-// fewer than two routes, it lets the group's gateways forward to the origin instead.
+// addRouter adds a router node for a group of origins, which are destinations of traffic that can replace each other.
+// The router has a route for each origin that is switched on and leads to a node. With fewer than two routes, it adds
+// no router, and lets the group's gateways forward to the origin instead.
 func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
 	owner := referenced(group[0], o.group)[0] // the resource of the group, or the first DNS record
 	var gateways []*tfconfig.Resource

@@ -50,7 +50,8 @@ func (im *importer) addLink(g graph, l link) {
 	}
 }
 
-// graphOf returns the graph of one table of links, over all providers.
+// graphOf returns the connections between resources that one kind of link gives, for all cloud providers together.
+// table selects that kind of link from a provider, such as the links along which requests are forwarded.
 func (im *importer) graphOf(table func(*provider) []link) graph {
 	g := graph{}
 	for _, p := range providers() {

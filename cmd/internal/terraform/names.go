@@ -47,7 +47,8 @@ func (n *node) namesIn() []string {
 	return names
 }
 
-// shortName returns the name that n gets if no other node wants it.
+// shortName returns the name that n gets in the model if no other node wants it. That is the last meaningful name in
+// its Terraform address, or else the noun for its kind of resource.
 func (n *node) shortName() string {
 	if names := n.namesIn(); len(names) > 0 {
 		return names[len(names)-1]
@@ -58,7 +59,9 @@ func (n *node) shortName() string {
 // candidateCount is the number of names that are tried for a node before it gets a number.
 const candidateCount = 5
 
-// candidates returns the possible names of n, from the shortest to the most specific.
+// candidates returns the possible names of n in the model, in order of preference. They are its short name, the name
+// before that in its Terraform address, the short name with the noun for its kind, all meaningful names in the
+// address, and the path of its modules with that noun.
 func (n *node) candidates() [candidateCount]string {
 	names := n.namesIn()
 	short := n.shortName()

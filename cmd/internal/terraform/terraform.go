@@ -88,7 +88,9 @@ func Import(config *tfconfig.Config) (*topology.Cloud, []model.Diagnostic) {
 	return cloud, warnings
 }
 
-// addNodes adds a node for each resource that has a role, and reads its redundancy.
+// addNodes adds a node for each resource whose type can appear in the model, such as a workload, data store or
+// gateway. Machines that back each other up share one node. It then reads each node's instances, zones and other
+// facts. It leaves out all Kubernetes clusters but the first.
 func (im *importer) addNodes(all []*tfconfig.Resource) {
 	groups := map[any]*node{}
 	for _, r := range all {
@@ -219,7 +221,8 @@ func (im *importer) checkRegions() {
 	}
 }
 
-// isInModel reports whether the model declares n.
+// isInModel reports whether the generated model declares n. It does if there is no reason to leave n out, or if
+// something calls n.
 func (n *node) isInModel() bool { return n.leftOut == "" || n.called }
 
 // cloud returns the result of the import: a part for each node that is in the model, with its calls, routes and host

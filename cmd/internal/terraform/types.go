@@ -102,8 +102,9 @@ var wantedTypes map[string]bool
 // indexTypes fills allKinds and wantedTypes.
 var indexTypes sync.Once
 
-// index builds allKinds and wantedTypes. They cannot have initializers, because the tables refer to functions that use
-// them.
+// index fills two globals from the tables of all cloud providers. allKinds says how each resource type is modeled,
+// and wantedTypes is the set of resource types that the import reads. They cannot have initializers, because the
+// tables refer to functions that use them.
 func index() {
 	allKinds = map[string]kind{}
 	wantedTypes = map[string]bool{tfconfig.UnreadModule: true}
@@ -127,7 +128,8 @@ func index() {
 	}
 }
 
-// kindOf returns the kind of a resource type, or the zero kind if the tables have none.
+// kindOf returns how a Terraform resource type is modeled: its role, such as workload or data store, and how to read
+// its settings. It returns the zero kind if no cloud provider's table lists the type.
 func kindOf(resourceType string) kind {
 	indexTypes.Do(index)
 	return allKinds[resourceType]

@@ -137,7 +137,8 @@ func variablesIn(refs []tfconfig.Ref) []string {
 	return lists.Unique(names)
 }
 
-// noValue returns the clause that says that variables have no value.
+// noValue returns text for a warning, such as "the variable `a` has no value" or "the variables `a` and `b` have no
+// value".
 func noValue(variables []string) string {
 	var quoted []string
 	for _, name := range variables {
@@ -149,7 +150,8 @@ func noValue(variables []string) string {
 	return "the variables " + listOf(quoted, ", ", " and ") + " have no value"
 }
 
-// describe returns a clause about the first of the unknown values that has a name, or "" if none has.
+// describe returns text for a warning that says why a value is unknown, such as "var.size is unknown". It uses the
+// first of causes that has a name or is an attribute of a resource, and returns "" if there is none.
 func describe(causes []tfconfig.Ref) string {
 	for _, ref := range causes {
 		switch {
@@ -182,7 +184,8 @@ func listOf(items []string, separator, lastSeparator string) string {
 var supportWords = strings.Fields(`acm alarm cloudwatch ecr factory iam irsa kms label labels naming pair policy
 	role security tags`)
 
-// unreadModules returns the modules whose source is not available, except those that cannot matter.
+// unreadModules returns the Terraform modules whose source is not available. It skips those whose source address has
+// one of supportWords, such as "iam" or "tags", unless they have a node or may run code.
 func (im *importer) unreadModules() []*tfconfig.Resource {
 	var list []*tfconfig.Resource
 	for _, r := range im.resources[tfconfig.UnreadModule] {

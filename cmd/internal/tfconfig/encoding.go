@@ -11,19 +11,21 @@ import (
 // A token is a special character in a string; see token.go. An unknown token replaces a value that is not known. An
 // origin token follows a known value, and only marks the resource that it comes from.
 
-// encodeJSON returns the JSON text of a value. Its tokens stay in the text.
+// encodeJSON returns the JSON text of a value. The text keeps the value's tokens, the special characters that stand
+// for unknown values or mark where a value comes from.
 func (c *Config) encodeJSON(value any) string {
 	text, _ := json.Marshal(c.toJSON(value)) // all numbers are finite, so this cannot fail
 	return string(text)
 }
 
-// fingerprint returns a text that is the same for equal values: the JSON text of the value without origin tokens.
+// fingerprint returns a text that is the same for equal values. It is the JSON text of the value without origin
+// tokens, the special characters that only mark which resource a value comes from.
 func (c *Config) fingerprint(value any) string {
 	return without(c.encodeJSON(value), isOrigin)
 }
 
 // toJSON converts a value to the types of package json. A value that JSON cannot hold, such as a resource, becomes a
-// string of its tokens.
+// string of tokens, the special characters that record what the value refers to.
 func (c *Config) toJSON(value any) any {
 	if !c.Spend(1) {
 		return nil
@@ -60,8 +62,9 @@ func (c *Config) decodeJSON(text string) any {
 	return c.fromJSON(decoded)
 }
 
-// quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts each run of unknown tokens in
-// quotes, and removes origin tokens.
+// quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts quotes around each run of
+// unknown tokens, the special characters that stand for unknown values. It removes origin tokens there, which only
+// mark where a value comes from.
 func quoteBareTokens(text string) string {
 	var repaired strings.Builder
 	inString := false

@@ -44,7 +44,9 @@ func (s scope) with(name string, value any) scope {
 	return scope{module: s.module, bindings: &binding{name: name, value: value, outer: s.bindings}}
 }
 
-// name returns the value of the first part of a dotted name: its innermost binding, or else a namespace.
+// name returns the value of the first part of a dotted name. If s binds the name, as it does for `each` or the
+// variable of a `for`, that is the innermost bound value. Otherwise it is the name itself as a namespace, such as
+// "var".
 func (s scope) name(name string) any {
 	for b := s.bindings; b != nil; b = b.outer {
 		if b.name == name {
@@ -95,8 +97,8 @@ func (s scope) body(b *block) object {
 	return fields
 }
 
-// dynamicBlocks evaluates the blocks that a dynamic block generates, one for each entry of its for_each. Entries that
-// are unknown give a value of the type more.
+// dynamicBlocks evaluates the blocks that the dynamic block b generates, one for each entry of its for_each. Unknown
+// entries give a value of the type more, a placeholder for an unknown number of further blocks.
 func (s scope) dynamicBlocks(b *block) []any {
 	c := s.module.config
 	iterator := literalText(b.attributes["iterator"])
@@ -143,8 +145,8 @@ func entriesOf(collection any) []entry {
 	return entries
 }
 
-// entriesOrUnknown is like entriesOf, but gives an unknown collection one entry whose key and value have the type
-// more.
+// entriesOrUnknown returns the keys and values of a list, a set or an object. An unknown collection gives one entry
+// whose key and value have the type more, a placeholder for an unknown number of items. Other values give nil.
 func (c *Config) entriesOrUnknown(collection any) []entry {
 	switch collection.(type) {
 	case string, *Resource, *module:

@@ -169,7 +169,8 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	return c.unknown(args), true
 }
 
-// merge joins objects, and later fields win. Unknown arguments are recorded under moreKey. It always returns true.
+// merge implements Terraform's merge: it joins objects, and later fields win. Unknown arguments leave a placeholder
+// under moreKey, which shows that the result may have further fields. The second result is always true.
 func (c *Config) merge(args []any) (any, bool) {
 	merged := object{}
 	for _, arg := range args {
@@ -187,8 +188,8 @@ func (c *Config) merge(args []any) (any, bool) {
 	return merged, true
 }
 
-// concat joins lists. An unknown argument becomes one item of the type more. It returns false if any other argument is
-// not a list.
+// concat joins lists. An unknown argument becomes one item of the type more, a placeholder for an unknown number of
+// items. It returns false if any other argument is not a list.
 func (c *Config) concat(args []any) (any, bool) {
 	joined := []any{}
 	for _, arg := range args {

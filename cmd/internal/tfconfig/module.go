@@ -77,8 +77,9 @@ func (m *module) lookUp(address string) any {
 	})
 }
 
-// output returns an output of m, or a failure if m does not declare it. For a stand-in, an undeclared output is instead
-// an unknown attribute of its first resource, or nil if it has no resources.
+// output returns the value of the named output of m, or a failure if m does not declare it. If m is a built-in
+// stand-in for a module of the registry, an undeclared output is instead an unknown attribute of its first resource,
+// or nil if it has no resources.
 func (m *module) output(name string) any {
 	if !m.folder.isStandIn || m.folder.byAddress["output."+name] != nil {
 		return m.lookUp("output." + name)
@@ -135,6 +136,7 @@ func instancesIn(value any) []any {
 // expand returns the instances of a resource or a module call: one for each index of its count or key of its for_each,
 // and a single one if it has neither. If that argument is unknown, the block has one instance with doubts. Instances
 // also inherit the doubts of the call of m. expand returns nil after an error, such as exceeding MaxInstances.
+// Doubts are the unknown values that leave open how many instances exist.
 func (m *module) expand(b *block) []*instance {
 	c := m.config
 	inside := scope{module: m}
@@ -331,7 +333,8 @@ func (c *Config) readInstalled() {
 //go:embed registry/*.tf
 var standIns embed.FS
 
-// standIn returns the stand-in for a module of the registry, or nil if there is none. The file for
+// standIn returns the parsed stand-in for the registry module at source, or nil if there is none. A stand-in is an
+// embedded Terraform file that replaces a module that was not downloaded. For example, the file for
 // "terraform-aws-modules/ecs/aws//modules/service" is ecs-service.tf.
 func (c *Config) standIn(source string) *folder {
 	name, ok := strings.CutPrefix(source, "terraform-aws-modules/")

@@ -270,8 +270,9 @@ var wordPatterns = sync.OnceValue(func() []*regexp.Regexp {
 // generatedID matches an ID that AWS has generated, such as "subnet-0a1b2c3d".
 var generatedID = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[a-z]+-[0-9a-f]{8,}$`) })
 
-// indexValues adds the known values of r's addressAttributes to p.byValue. It takes only values that contain ".", ":"
-// or "/", or that look like an ID that AWS has generated.
+// indexValues adds the known values of the attributes that identify r, such as its ARN, ID or endpoint, to p.byValue.
+// That map finds a resource from such a value. It takes only values that contain ".", ":" or "/", or that look like
+// an ID that AWS has generated.
 func (p *planReader) indexValues(r *Resource) {
 	for _, name := range addressAttributes {
 		text, _ := r.planned[name].(string)
@@ -282,8 +283,9 @@ func (p *planReader) indexValues(r *Resource) {
 	}
 }
 
-// addOrigins returns a value of r with an origin token after each address of another resource. It changes lists and
-// objects in place.
+// addOrigins finds the ARNs, IDs and endpoints of other resources in value, a planned value of r. It returns value
+// with an origin token after each, a special character that marks the resource. It changes lists and objects in
+// place.
 func (p *planReader) addOrigins(r *Resource, value any) any {
 	switch v := value.(type) {
 	case string:
@@ -313,8 +315,9 @@ func (p *planReader) addOrigins(r *Resource, value any) any {
 	return value
 }
 
-// addUnknowns returns a value of r with an unknown token in each empty place that the plan marks as unknown. The marks
-// have the same shape as the value.
+// addUnknowns returns value, a planned value of r, with an unknown token in each null that the plan marks as unknown.
+// That token is a special character that stands for an unknown value of r. marks has the same shape as value, and is
+// true in those places. Lists and objects are changed in place.
 func (p *planReader) addUnknowns(r *Resource, value, marks any) any {
 	switch m := marks.(type) {
 	case bool:
@@ -354,7 +357,8 @@ func referencesOf(expression any) (names []string, isExpression bool) {
 	return names, isConstant || hasReferences
 }
 
-// addReferences returns a value of r with the tokens of the names in its expression. The expression may also be a
+// addReferences returns value, a planned value of r in the module m, with tokens added for the names that its
+// expression refers to. A token is a special character that records such a reference. The expression may also be a
 // block or a list of blocks, with the same shape as the value.
 func (p *planReader) addReferences(m *planModule, r *Resource, value, expression any) any {
 	if names, ok := referencesOf(expression); ok {
@@ -448,8 +452,9 @@ func firstOf(items []any) any {
 	return items[0]
 }
 
-// resolveAll returns the tokens for the names in an expression of the module m. The expression belongs to the instance
-// with the given step.
+// resolveAll returns one string with a token (a special character) for each resource attribute or local that the
+// names lead to. The names come from an expression in the module m. step gives the index or key of the instance that
+// the expression belongs to, which matters only if it uses count.index or each.
 func (p *planReader) resolveAll(m *planModule, names []string, step Step) string {
 	usesKey := func(name string) bool { return name == "count.index" || strings.HasPrefix(name, "each.") }
 	if !slices.ContainsFunc(names, usesKey) {
@@ -467,8 +472,9 @@ func (p *planReader) resolveAll(m *planModule, names []string, step Step) string
 	return p.tokensIn(tokens)
 }
 
-// resolve returns an unknown token for each resource attribute or local that a name refers to. It follows the inputs
-// and outputs of modules. It returns "" for a variable of the root module and for a name that it cannot find.
+// resolve returns an unknown token, a special character that stands for an unknown value, for each resource attribute
+// or local that the name n refers to. It follows the inputs and outputs of modules. It returns "" for a variable of
+// the root module and for a name that it cannot find.
 func (p *planReader) resolve(n planName) string {
 	steps := stepsOf(n.name)
 	// Make "data.TYPE" one step, so that every name has the form KIND.NAME.ATTRIBUTE.

@@ -29,8 +29,9 @@ type Ref struct {
 	Name      string // such as "var.stage" or "local.url", if Resource is nil
 }
 
-// token returns the token for ref, and assigns one on first use. first is firstUnknown or firstOrigin, and selects the
-// kind of token. If no tokens are left, it records an error and returns unknownValue.
+// token returns the private-use character that stands for ref inside strings, and assigns one on first use. first is
+// firstUnknown for a token that replaces an unknown value, or firstOrigin for one that marks where a known value
+// comes from. If no tokens are left, it records an error and returns unknownValue.
 func (c *Config) token(first rune, ref Ref) string {
 	i, known := c.tokens[ref]
 	if !known {
@@ -46,8 +47,8 @@ func (c *Config) token(first rune, ref Ref) string {
 	return string(first + rune(i))
 }
 
-// refOf returns the meaning of a token. It returns the zero Ref for a private-use character that was never assigned,
-// which a file may itself contain.
+// refOf returns the resource attribute or named value that a token, a private-use character, stands for. It returns
+// the zero Ref for a character that was never assigned, which a file may itself contain.
 func (c *Config) refOf(token rune) Ref {
 	i := int(token-firstUnknown) % (firstOrigin - firstUnknown) // the offset within either plane
 	if i >= len(c.refs) {
@@ -56,13 +57,15 @@ func (c *Config) refOf(token rune) Ref {
 	return c.refs[i]
 }
 
-// isToken reports whether r is a token of either kind.
+// isToken reports whether r is a token: a private-use character that stands for an unknown value, or that marks where
+// a known value comes from.
 func isToken(r rune) bool { return r >= firstUnknown }
 
-// isOrigin reports whether r is an origin token.
+// isOrigin reports whether r is an origin token: a private-use character that follows a known value and marks the
+// resource that it comes from.
 func isOrigin(r rune) bool { return r >= firstOrigin }
 
-// isUnknown reports whether r is an unknown token.
+// isUnknown reports whether r is an unknown token: a private-use character that replaces a value that is not known.
 func isUnknown(r rune) bool { return isToken(r) && !isOrigin(r) }
 
 // without returns text without the characters for which drop is true.
@@ -77,6 +80,7 @@ func without(text string, drop func(rune) bool) string {
 
 // tokensIn returns the distinct tokens anywhere in the values as one string, in a fixed order. A resource or a module
 // among the values counts as an unknown token.
+// Tokens are the special characters that stand for unknown values or mark where a known value comes from.
 func (c *Config) tokensIn(values ...any) string {
 	var tokens []rune
 	seen := map[rune]bool{}
@@ -121,8 +125,9 @@ func (c *Config) tokensIn(values ...any) string {
 	return string(tokens)
 }
 
-// unknown returns the result of an operation that cannot be carried out on the values. It keeps their tokens, so that
-// the result still shows what it depends on.
+// unknown returns an unknown value, as the result of an operation that cannot be carried out on the values. The
+// result is a string of tokens (special characters). It includes those of the values, so it still shows what it
+// depends on.
 func (c *Config) unknown(values ...any) string {
 	return c.tokensIn(unknownValue, values)
 }
@@ -139,7 +144,7 @@ func isUnknownText(value any) bool {
 }
 
 // isPresent reports whether a partly unknown text is certainly neither null nor empty. That is the case if it has a
-// known part, or if every token in it refers to a resource.
+// known part, or if every token (placeholder character) in it stands for a resource or an attribute of one.
 func (c *Config) isPresent(text string) bool {
 	if without(text, isToken) != "" {
 		return true

@@ -52,7 +52,8 @@ func isFailure(value any) bool {
 	return ok
 }
 
-// settle converts a value of the type failure or more to an unknown value, and returns any other value unchanged.
+// settle converts two kinds of value to an ordinary unknown value: a failure, which results from an invalid
+// operation, and a placeholder for an unknown number of items (the type more). It returns any other value unchanged.
 func (c *Config) settle(value any) any {
 	if isFailure(value) || isMore(value) {
 		return c.unknown(value)
@@ -60,7 +61,8 @@ func (c *Config) settle(value any) any {
 	return value
 }
 
-// textOf converts a string, a number or a bool to a string, which may hold tokens.
+// textOf converts a string, a number or a bool to a string, and returns false for any other value. A string is
+// returned as it is, even if parts of it are unknown.
 func textOf(value any) (string, bool) {
 	switch v := value.(type) {
 	case string:
@@ -226,13 +228,15 @@ func (v Value) Decoded() Value {
 	return decoded
 }
 
-// Refs returns everything that v is derived from, in a fixed order.
+// Refs returns the resource attributes and named values, such as variables, that v is derived from. It includes both
+// known and unknown ones, in a fixed order.
 func (v Value) Refs() []Ref { return v.config.refsIn(v.items, isToken) }
 
 // Unknowns returns the unknown values that v is derived from.
 func (v Value) Unknowns() []Ref { return v.config.refsIn(v.items, isUnknown) }
 
-// refsIn returns the meanings of the wanted tokens in a value.
+// refsIn returns the resource attributes and named values that a value is derived from. Special characters in the
+// value, its tokens, record them. Only the tokens for which wanted is true count.
 func (c *Config) refsIn(value any, wanted func(token rune) bool) []Ref {
 	var refs []Ref
 	for _, token := range c.tokensIn(value) {

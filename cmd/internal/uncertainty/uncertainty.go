@@ -45,8 +45,9 @@ func Params(systems ...*model.System) []string {
 	return slices.Compact(names)
 }
 
-// Quick reports whether a model is small enough to be evaluated for all choices in about a second. A model with
-// latencies or scheduled maintenance never is.
+// Quick reports whether a model is small enough to be evaluated for all 1,024 samples of its uncertain params in
+// about a second. It may have at most 130 parts and nodes together, and an estimated 130 states. A model with
+// latencies or scheduled maintenance is never quick.
 func Quick(s *model.System) bool {
 	const maxSize, maxStates = 130, 130
 	hasLatencies := len(s.Answers) > 0
@@ -93,8 +94,9 @@ func estimateStates(c *model.Coupled) float64 {
 // maxParams is the largest number of dimensions of the Halton sequence.
 const maxParams = 1000
 
-// Choices returns Points choices for the named params, which are the same in every call. It returns nil for more than
-// maxParams params.
+// Choices returns 1,024 (Points) samples of the named uncertain params. Each sample gives every param a quantile from
+// 0 to 1. The samples come from a scrambled Halton sequence, and are the same in every call. It returns nil for more
+// than maxParams params.
 func Choices(params []string) []Choice {
 	if len(params) > maxParams {
 		return nil
@@ -113,7 +115,8 @@ func Choices(params []string) []Choice {
 	return all
 }
 
-// Of returns the result for a target, or an empty result if there is none.
+// Of returns the first of results whose target (a service or system) has the same name as t, or an empty result if
+// there is none.
 func Of(t model.Target, results []model.Result) *model.Result {
 	if i := slices.IndexFunc(results, func(r model.Result) bool { return r.Target.Name == t.Name }); i >= 0 {
 		return &results[i]
@@ -121,7 +124,8 @@ func Of(t model.Target, results []model.Result) *model.Result {
 	return &model.Result{}
 }
 
-// Spread sets the Range of each value in results. samples holds the results for each of the Choices. A value that is
+// Spread sets the Range of each value in results to the 5th and 95th percentiles of that value across samples.
+// samples holds the model's results for each setting of the uncertain params that Choices returns. A value that is
 // missing from any sample gets no range.
 func Spread(results []model.Result, samples [][]model.Result) {
 	for i := range results {
@@ -143,7 +147,8 @@ func Spread(results []model.Result, samples [][]model.Result) {
 	}
 }
 
-// RangeOf returns the quantiles Low and High of exactly Points values, with linear interpolation.
+// RangeOf returns the 5th and 95th percentiles of all, with linear interpolation. all must have exactly Points
+// values.
 func RangeOf(all []float64) *model.Range {
 	sorted := slices.Sorted(slices.Values(all))
 	quantile := func(share float64) float64 {

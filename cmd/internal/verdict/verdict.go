@@ -130,9 +130,9 @@ func (d *decider) targetOf(v *model.Verdict) string {
 	return d.sys.Targets[v.Requirement.Target].Name
 }
 
-// judgeKnown decides what it can from the known results. It returns the verdicts for which the solver must run: those
-// on `survives` requirements, those whose target or measure has not been calculated yet, and those whose known value
-// was calculated for another period.
+// judgeKnown updates d.Verdicts from Options.Known, the results that the caller has already calculated. It returns
+// the verdicts for which the solver must run: those on `survives` requirements, those whose target or measure has not
+// been calculated yet, and those whose known value was calculated, but not simulated, for another period.
 func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 	known := d.checkedKnown(ctx)
 	for i := range d.Verdicts {
@@ -162,7 +162,8 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 	return unsolved
 }
 
-// isForOtherPeriod reports whether a value was calculated for another period than the one that q is about.
+// isForOtherPeriod reports whether value was calculated for another length of time than q asks for, such as the 5y of
+// `durability(5y)`. It is false for a measure that does not depend on a length of time.
 func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool {
 	// At is the length of the period. A requirement without one uses the model's mission time.
 	if q.Measure.TakesTime() && value.At != cmp.Or(q.At, d.sys.Mission) {
@@ -269,7 +270,8 @@ func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
 	return nil
 }
 
-// solverOptions returns the options that calculate the values for some verdicts, which are all about the same period.
+// solverOptions returns the solver options that calculate just the targets and measures that the requirements of
+// verdicts need, within the solver limits of d. The requirements must all be about the same length of time.
 func (d *decider) solverOptions(verdicts []*model.Verdict) analytic.Options {
 	opts := analytic.Options{
 		MaxNodes:  d.opts.Solver.MaxNodes,
@@ -332,7 +334,8 @@ func (d *decider) judge(verdicts []*model.Verdict, results []model.Result) (outO
 	return outOfWork
 }
 
-// record adds a result to the decision. If its target has a result already, only the new measures are added.
+// record adds r to d.Results. If that list already has a result for the same service or system, that result gets only
+// the values of the measures that it lacks.
 func (d *decider) record(r *model.Result) {
 	i := slices.IndexFunc(d.Results, func(old model.Result) bool { return old.Target.Name == r.Target.Name })
 	if i < 0 {
