@@ -23,7 +23,7 @@ type Change struct {
 	Kind  string   `json:"kind"` // first word of the statement
 	Name  string   `json:"name,omitempty"`
 	How   string   `json:"change" schema:"added removed changed"`
-	Lines []string `json:"lines" schema:"line"` // that differ
+	Lines []string `json:"lines" schema:"line"` // the lines that differ, prefixed with - if removed or + if added
 }
 
 // A Diff is the output of diff: the difference between two versions of a model.
@@ -31,14 +31,14 @@ type Diff struct {
 	Header
 	Old          diffSide            `json:"old"`
 	New          diffSide            `json:"new"`
-	Changes      []Change            `json:"changes"` // statements that are not the same
+	Changes      []Change            `json:"changes"` // the statements that were added, removed or changed
 	Results      []resultChange      `json:"results"`
 	Requirements []requirementChange `json:"requirements"`
 	Cuts         []cutChange         `json:"cuts"`           // minimal cut sets that differ; if there are very many, only the likeliest are compared
-	Failed       []string            `json:"failed"`         // conditions of --fail-if that are true, each with what it applies to
-	Note         string              `json:"note,omitempty"` // how to read a result that an earlier version saved
+	Failed       []string            `json:"failed"`         // the --fail-if conditions that are true, each with what triggered it, such as a service or a requirement
+	Note         string              `json:"note,omitempty"` // advice on interpreting a result that was saved by an earlier version of nines
 
-	Headline        []string `json:"headline,omitempty"`         // the results that the summary is about
+	Headline        []string `json:"headline,omitempty"`         // the names of the services or systems that the summary is about
 	HeadlineMeasure string   `json:"headline_measure,omitempty"` // availability, durability or reliability
 	Conditions      []string `json:"conditions,omitempty"`       // all conditions of --fail-if
 
@@ -54,19 +54,19 @@ type (
 	// A resultChange is a service before and after the change. One side is missing if it was added or removed.
 	resultChange struct {
 		target
-		How      string          `json:"change" schema:"added removed changed unchanged unknown"` // unknown: a value is missing, or its bounds could hide a change
+		How      string          `json:"change" schema:"added removed changed unchanged unknown"` // how the result changed; unknown means that a value is missing or that its bounds could hide a change
 		Before   Measures        `json:"before,omitzero"`
 		After    Measures        `json:"after,omitzero"`
-		Downtime *float64        `json:"downtime_change,omitempty"` // seconds per year
+		Downtime *float64        `json:"downtime_change,omitempty"` // the new downtime minus the old, in seconds per year; absent if it is not known precisely enough
 		Range    *changeRange    `json:"downtime_change_range,omitempty"`
-		Interval *changeInterval `json:"downtime_change_interval,omitempty"` // confidence interval, if both sides were simulated with the same random numbers
+		Interval *changeInterval `json:"downtime_change_interval,omitempty"` // the confidence interval of the change in downtime, in seconds per year; present only if both versions were simulated with the same random numbers
 		Nines    *float64        `json:"nines_change,omitempty"`
 
-		ViewOf     string          `json:"view_of,omitempty"`               // the result whose reads, writes or long outages this one describes
-		MTTFBefore *simulatedValue `json:"simulated_mttf_before,omitempty"` // the time to failure, where the solver has none or only wide bounds
-		MTTFAfter  *simulatedValue `json:"simulated_mttf_after,omitempty"`
+		ViewOf     string          `json:"view_of,omitempty"`               // if this result describes the reads, writes or long outages of another result, the name of that result
+		MTTFBefore *simulatedValue `json:"simulated_mttf_before,omitempty"` // the simulated time to failure of the old version; present only if the solver has no value or only wide bounds
+		MTTFAfter  *simulatedValue `json:"simulated_mttf_after,omitempty"`  // the simulated time to failure of the new version; present only if the solver has no value or only wide bounds
 	}
-	changeRange struct { // quantiles, given the ranges of the params
+	changeRange struct { // percentiles of the change in downtime, given the uncertainty of the params
 		P5  float64 `json:"p5"`
 		P95 float64 `json:"p95"`
 	}
@@ -76,17 +76,17 @@ type (
 	}
 	requirementChange struct {
 		Text   string       `json:"text"`
-		Name   string       `json:"name"` // of the result
+		Name   string       `json:"name"` // the name of the service or system that the requirement applies to
 		How    string       `json:"change" schema:"added removed breaks repaired unchanged"`
 		Before *requirement `json:"before,omitempty"`
 		After  *requirement `json:"after,omitempty"`
 	}
 	cutChange struct {
-		Name        string   `json:"name"`                                              // of the result
-		How         string   `json:"change" schema:"appears vanishes worsens improves"` // the last two: it makes more or less of the requests fail than before
+		Name        string   `json:"name"`                                              // the name of the service or system
+		How         string   `json:"change" schema:"appears vanishes worsens improves"` // how the cut set changed; worsens and improves mean that it makes a larger or smaller share of requests fail than before
 		Events      []string `json:"events"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
-		Failing     float64  `json:"failing" schema:"probability"` // share of the requests that fail while nothing else is wrong
+		Failing     float64  `json:"failing" schema:"probability"` // the share of requests that fail when these events are the only failures
 		Before      *float64 `json:"failing_before,omitempty" schema:"probability"`
 	}
 )

@@ -16,26 +16,26 @@ import (
 // distributions holds the simulated distributions of a target: how its downtime and outages vary around their means.
 type distributions struct {
 	Windows      []windows `json:"windows"`
-	Outage       *spread   `json:"outage,omitempty"`        // seconds that an outage lasts
-	FirstFailure *spread   `json:"first_failure,omitempty"` // seconds from as new to the first moment not up
-	Causes       []cause   `json:"causes"`                  // shares of the outages, what begins most first
+	Outage       *spread   `json:"outage,omitempty"`        // the length of an outage, in seconds; absent if no outage was observed
+	FirstFailure *spread   `json:"first_failure,omitempty"` // the time to the first outage when every component starts as new, in seconds; absent if there is none
+	Causes       []cause   `json:"causes"`                  // the share of outages that each cause starts and ends, sorted with the cause that starts the most first
 }
 
 // windows describes the downtime and the outages in time windows of one length, such as 30 days.
 type windows struct {
-	Length   float64 `json:"length" schema:"positive"` // seconds, from a random moment of the long run
-	Downtime spread  `json:"downtime"`                 // seconds down in a window
-	Outages  spread  `json:"outages"`                  // outages that begin in a window
+	Length   float64 `json:"length" schema:"positive"` // the length of each window, in seconds; a window starts at a random moment in the steady state
+	Downtime spread  `json:"downtime"`                 // the downtime in one window, in seconds
+	Outages  spread  `json:"outages"`                  // the number of outages that start in one window
 	Limits   []limit `json:"limits"`
 }
 
 // A limit is an error budget: the downtime that a window may have.
 type limit struct {
-	Availability float64  `json:"availability,omitempty" schema:"probability"` // a usual target
-	Requirement  string   `json:"requirement,omitempty"`                       // of the model, as written
-	Downtime     float64  `json:"downtime" schema:"amount"`                    // seconds, the limit
-	Kept         estimate `json:"kept"`                                        // share of the windows within the limit
-	Exhausted    estimate `json:"exhausted"`                                   // share of the windows beyond it
+	Availability float64  `json:"availability,omitempty" schema:"probability"` // the common SLO that this error budget comes from, such as 0.999; absent if it comes from a requirement
+	Requirement  string   `json:"requirement,omitempty"`                       // the requirement that this error budget comes from, as written in the model; absent for a common SLO
+	Downtime     float64  `json:"downtime" schema:"amount"`                    // the error budget: the most downtime allowed in one window, in seconds
+	Kept         estimate `json:"kept"`                                        // the share of windows that stay within the error budget
+	Exhausted    estimate `json:"exhausted"`                                   // the share of windows that exceed the error budget
 }
 
 // A cause holds the shares of all outages that one kind of event begins and ends.
@@ -49,7 +49,7 @@ type cause struct {
 // A spread is the mean and the quantiles of one distribution.
 type spread struct {
 	Count int      `json:"count" schema:"count"`
-	Cut   int      `json:"cut,omitempty" schema:"number"` // lives that were not followed to their end
+	Cut   int      `json:"cut,omitempty" schema:"number"` // for a time to failure, the number of observations that ended before a failure (censored); absent if 0
 	Mean  estimate `json:"mean"`
 	P50   estimate `json:"p50"`
 	P90   estimate `json:"p90"`
@@ -69,9 +69,9 @@ func (s *spread) statistics() []*estimate {
 
 // An estimate is a simulated number with its confidence interval. It is the JSON form of a model.Estimate.
 type estimate struct {
-	Value *float64 `json:"value,omitempty" schema:"amount"` // absent, as high, where it is not known
-	Low   float64  `json:"low" schema:"amount"`
-	High  *float64 `json:"high,omitempty" schema:"amount"`
+	Value *float64 `json:"value,omitempty" schema:"amount"` // the simulated estimate; absent if it is unknown
+	Low   float64  `json:"low" schema:"amount"`             // the lower bound of the confidence interval
+	High  *float64 `json:"high,omitempty" schema:"amount"`  // the upper bound of the confidence interval; absent if it is unknown
 }
 
 // numbers converts e back to a model.Estimate. An unknown value or upper bound becomes +Inf.
@@ -305,9 +305,8 @@ func withoutInterval(e model.Estimate, write func(float64) string) (string, bool
 	return "", false
 }
 
-// shareEstimate formats a simulated probability with its confidence interval.
+// shareEstimate formats a simulated probability, which is usually near 0, with its confidence interval.
 func shareEstimate(p estimate) string {
 	e := p.numbers()
-	// quantity.Low is the format for probabilities that are usually near 0. It does not select the lower bound.
 	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
 }

@@ -13,8 +13,8 @@ type Equivalents struct {
 	Header
 	Availability   float64  `json:"availability" schema:"probability"`
 	Unavailability float64  `json:"unavailability" schema:"probability"`
-	Nines          *float64 `json:"nines,omitempty" schema:"amount"` // absent where nothing is ever down
-	Downtime       struct { // seconds
+	Nines          *float64 `json:"nines,omitempty" schema:"amount"` // the number of nines, such as 3 for 99.9 %; absent if the availability is 100 %
+	Downtime       struct { // the downtime in each period, in seconds
 		Day     float64 `json:"day" schema:"amount"`
 		Week    float64 `json:"week" schema:"amount"`
 		Days28  float64 `json:"days_28" schema:"amount"`

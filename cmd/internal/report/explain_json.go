@@ -27,10 +27,10 @@ type (
 	}
 	cutSets struct {
 		Count       *big.Int `json:"count,omitempty"`                            // the exact number of minimal cut sets, which can be huge; absent if there are too many to count
-		Order       int      `json:"order,omitempty" schema:"number"`            // only sets of up to this many events are counted; absent: all
+		Order       int      `json:"order,omitempty" schema:"number"`            // the largest number of events in a counted cut set; absent if cut sets of all sizes are counted
 		Coherent    bool     `json:"coherent"`                                   // false if the service can be up because something has failed, as with a NOT gate; the sets then leave out the components that must be working
 		Sum         *float64 `json:"sum,omitempty" schema:"amount"`              // the sum of the probabilities of the sets, the rare-event approximation
-		Bound       *float64 `json:"bound,omitempty" schema:"probability"`       // 1 minus the product of 1 - p, the min-cut upper bound
+		Bound       *float64 `json:"bound,omitempty" schema:"probability"`       // the min-cut upper bound: 1 minus the product of (1 - p) over the cut sets, where p is a set's probability; absent if it is invalid or unknown
 		Primes      *big.Int `json:"prime_implicants,omitempty"`                 // the number of prime implicants, if the structure is not coherent
 		Paths       *big.Int `json:"path_sets,omitempty"`                        // number of minimal path sets
 		Probability *float64 `json:"probability,omitempty" schema:"probability"` // the exact probability of being down
@@ -42,9 +42,9 @@ type (
 		Title       string   `json:"title,omitempty"`
 		Cause       string   `json:"cause" schema:"cause"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
-		Failing     float64  `json:"failing" schema:"probability"`       // share of the requests that fail while nothing else is wrong
-		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // seconds per year
-		Outages     *float64 `json:"outages,omitempty" schema:"amount"`  // outages per year that it starts
+		Failing     float64  `json:"failing" schema:"probability"`       // the share of requests that fail when this event is the only failure
+		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // the downtime from this event, in seconds per year; absent for a fault tree or a mission, or if it is unknown
+		Outages     *float64 `json:"outages,omitempty" schema:"amount"`  // the number of outages per year that this event starts; absent if the model has no failure rates
 		File        string   `json:"file,omitempty"`
 		Line        int      `json:"line,omitempty" schema:"number"`
 		Column      int      `json:"column,omitempty" schema:"number"`
@@ -53,14 +53,14 @@ type (
 		Name        string   `json:"name"` // the service or system
 		Events      []string `json:"events"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
-		Failing     float64  `json:"failing" schema:"probability"`       // share of the requests that fail while nothing else is wrong
-		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // seconds per year
+		Failing     float64  `json:"failing" schema:"probability"`       // the share of requests that fail when these events are the only failures
+		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // the downtime from this cut set, in seconds per year; absent for a fault tree or a mission, or if it is unknown
 	}
 	path struct {
 		Name        string   `json:"name"` // the service or system
 		Parts       []string `json:"parts"`
-		Probability *float64 `json:"probability,omitempty" schema:"probability"` // that none of them fails
-		Complement  *float64 `json:"complement,omitempty" schema:"probability"`  // that some of them do
+		Probability *float64 `json:"probability,omitempty" schema:"probability"` // the probability that none of the components in parts fails
+		Complement  *float64 `json:"complement,omitempty" schema:"probability"`  // the probability that at least one of the components in parts fails
 	}
 	jsonImportance struct {
 		Name          string   `json:"name"` // the service or system
@@ -68,22 +68,22 @@ type (
 		Cause         string   `json:"cause" schema:"cause"`
 		Mode          bool     `json:"mode"` // the event is one failure mode of a component, not all of its failures
 		Probability   *float64 `json:"probability,omitempty" schema:"probability"`
-		Birnbaum      *float64 `json:"birnbaum,omitempty"` // negative where a failure helps
+		Birnbaum      *float64 `json:"birnbaum,omitempty"` // Birnbaum importance: P(down given the event) - P(down without it); negative if the failure helps
 		Criticality   *float64 `json:"criticality,omitempty"`
 		FussellVesely *float64 `json:"fussell_vesely,omitempty"`
 		RAW           *float64 `json:"raw,omitempty" schema:"amount"` // risk achievement worth
-		RRW           *float64 `json:"rrw,omitempty" schema:"amount"` // risk reduction worth; absent where nothing else takes the result down
+		RRW           *float64 `json:"rrw,omitempty" schema:"amount"` // risk reduction worth; absent if nothing but this event can take the service down
 		DIF           *float64 `json:"dif,omitempty" schema:"amount"` // diagnostic importance factor
-		Outages       *float64 `json:"outage_share,omitempty"`        // share of the outages that it starts
+		Outages       *float64 `json:"outage_share,omitempty"`        // the share of outages that this event starts
 	}
 	domain struct {
 		Name     string   `json:"name"` // the service or system
 		Domain   string   `json:"domain"`
 		Up       bool     `json:"up"`
-		Answered float64  `json:"answered" schema:"probability"`
-		Served   float64  `json:"served" schema:"probability"` // the same, by its name in version 1
-		Inside   []string `json:"inside"`                      // components in the domain that the service depends on
-		Alone    []string `json:"alone"`                       // those of them that are single points of failure
+		Answered float64  `json:"answered" schema:"probability"` // the share of requests that succeed while the failure domain is down
+		Served   float64  `json:"served" schema:"probability"`   // the same as answered, under the name that it had in format version 1
+		Inside   []string `json:"inside"`                        // components in the domain that the service depends on
+		Alone    []string `json:"alone"`                         // the components listed in inside that are single points of failure
 	}
 	overload struct {
 		Name        string   `json:"name"`       // the service or system
@@ -97,26 +97,26 @@ type (
 		Parts          int          `json:"parts" schema:"number"` // the number of identical components that are changed together
 		Change         model.Change `json:"change" schema:"change"`
 		Where          string       `json:"where,omitempty"`                     // if change is one_more, the failure domain of the new replica; if change is spread, the array of failure domains to spread over
-		Unavailability float64      `json:"unavailability" schema:"probability"` // with the change
-		Saved          *float64     `json:"saved,omitempty"`                     // seconds of downtime per year; negative if it does harm
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after the change
+		Saved          *float64     `json:"saved,omitempty"`                     // the downtime saved, in seconds per year; negative if the change adds downtime; absent for a fault tree or a mission
 		Nines          *float64     `json:"nines,omitempty"`                     // nines gained; absent if nothing can cause an outage any more
 		Edits          []edit       `json:"edits,omitempty"`                     // the edits of the model that make the change
 		Simulated      bool         `json:"simulated,omitempty"`                 // the effect is a simulated estimate, because the solver has no precise one
 
-		SavedLow    *float64 `json:"saved_low,omitempty"` // the 95 % confidence interval of saved, if it is simulated
-		SavedHigh   *float64 `json:"saved_high,omitempty"`
-		WithinNoise bool     `json:"within_noise,omitempty"` // that interval contains 0
+		SavedLow    *float64 `json:"saved_low,omitempty"`    // the lower bound of the 95 % confidence interval of saved, in seconds per year; absent unless saved is simulated
+		SavedHigh   *float64 `json:"saved_high,omitempty"`   // the upper bound of the 95 % confidence interval of saved, in seconds per year; absent unless saved is simulated
+		WithinNoise bool     `json:"within_noise,omitempty"` // true if the confidence interval of the saving contains 0
 
-		Assumes []string `json:"assumes,omitempty"` // what the predicted effect takes for granted, in words
+		Assumes []string `json:"assumes,omitempty"` // the assumptions behind the predicted effect, in words
 	}
 	call struct {
-		Chain     string  `json:"chain"`                               // the services from the first caller to the callee; of several such chains, the one whose retries cause the most tries
-		Retries   int     `json:"retries" schema:"count"`              // of the last call
-		Lost      float64 `json:"lost" schema:"probability"`           // share of the last calls that fail after all retries
-		Tries     float64 `json:"tries" schema:"amount"`               // expected tries of the last call for one request to the first service, while everything is up
-		Timeout   float64 `json:"timeout,omitempty"`                   // s, of each try
+		Chain     string  `json:"chain"`                               // the chain of services from the first caller to the callee; if there are several chains, the one whose retries cause the most attempts
+		Retries   int     `json:"retries" schema:"count"`              // the number of retries of the last call in the chain
+		Lost      float64 `json:"lost" schema:"probability"`           // the probability that the last call in the chain still fails after all its retries
+		Tries     float64 `json:"tries" schema:"amount"`               // the expected number of attempts of the last call per request to the first service, while everything is up
+		Timeout   float64 `json:"timeout,omitempty"`                   // the timeout of each attempt, in seconds; absent if there is none
 		Late      float64 `json:"late,omitempty" schema:"probability"` // share of the responses that come after the timeout
-		MostTries int     `json:"most_tries" schema:"number"`          // tries of the last call for one request to the first service, while the last callee is down
+		MostTries int     `json:"most_tries" schema:"number"`          // the number of attempts of the last call per request to the first service, while the last callee is down
 		File      string  `json:"file,omitempty"`
 		Line      int     `json:"line,omitempty" schema:"number"`
 	}
@@ -124,12 +124,12 @@ type (
 		Name              string   `json:"name"`
 		Network           string   `json:"network"`
 		Timing            string   `json:"timing" schema:"timing"`
-		Detection         *float64 `json:"detection,omitempty" schema:"amount"`          // mean time from a failure to its detection, s
-		Latest            *float64 `json:"latest,omitempty" schema:"amount"`             // the longest such time, s
+		Detection         *float64 `json:"detection,omitempty" schema:"amount"`          // the mean time from a failure to its detection, in seconds
+		Latest            *float64 `json:"latest,omitempty" schema:"amount"`             // the longest time from a failure to its detection, in seconds; absent if there is no upper limit
 		MistakeRate       float64  `json:"mistake_rate" schema:"amount"`                 // false positives per second
-		MistakeRecurrence float64  `json:"mistake_recurrence,omitempty" schema:"amount"` // mean time between them, s; absent where there are none
-		MistakeDuration   float64  `json:"mistake_duration,omitempty" schema:"amount"`   // mean duration of one, s; absent where there are none
-		Inaccuracy        float64  `json:"inaccuracy" schema:"probability"`              // share of the time with a false positive, 1 - query accuracy
+		MistakeRecurrence float64  `json:"mistake_recurrence,omitempty" schema:"amount"` // the mean time between false positives, in seconds; absent if there are none
+		MistakeDuration   float64  `json:"mistake_duration,omitempty" schema:"amount"`   // the mean duration of a false positive, in seconds; absent if there are none
+		Inaccuracy        float64  `json:"inaccuracy" schema:"probability"`              // the share of time during which the detector reports a false positive (1 - query accuracy)
 		File              string   `json:"file,omitempty"`
 		Line              int      `json:"line,omitempty" schema:"number"`
 	}

@@ -458,11 +458,11 @@ type (
 		Plans []plan `json:"plans"`
 	}
 	plan struct {
-		Name           string       `json:"name"`                                // of the system or service
+		Name           string       `json:"name"`                                // the name of the service or system
 		To             float64      `json:"to" schema:"probability"`             // the availability to reach
 		Allowed        float64      `json:"allowed" schema:"probability"`        // the unavailability that the target allows
 		Before         float64      `json:"before" schema:"probability"`         // the unavailability without changes
-		Unavailability float64      `json:"unavailability" schema:"probability"` // with all changes
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after all changes
 		Method         model.Method `json:"method" schema:"method"`              // how before and unavailability were obtained
 		Reached        bool         `json:"reached"`
 		Proven         bool         `json:"proven"`         // the search was exhaustive among the changes that nines tries
@@ -477,18 +477,18 @@ type (
 		Text           string       `json:"text"`
 		Subject        string       `json:"subject"`
 		Where          string       `json:"where,omitempty"`
-		Needed         bool         `json:"needed"`                              // without this change, no mix of the others reaches the target
-		Saved          float64      `json:"saved"`                               // seconds of downtime per year, after the changes before it
-		Unavailability float64      `json:"unavailability" schema:"probability"` // with the changes so far
+		Needed         bool         `json:"needed"`                              // true if no combination of the other changes tried reaches the target without this change
+		Saved          float64      `json:"saved"`                               // the downtime that this change saves on top of the changes before it, in seconds per year
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after this change and all changes before it
 		Cost           *float64     `json:"cost,omitempty"`                      // added cost per month; absent if the change has no price
 		PaysFrom       *float64     `json:"pays_from,omitempty"`                 // the cost of an hour of downtime above which the change pays off
 		Edits          []edit       `json:"edits"`
-		Assumes        []string     `json:"assumes,omitempty"` // what the predicted effect takes for granted, in words
+		Assumes        []string     `json:"assumes,omitempty"` // the assumptions behind the predicted effect, in words
 	}
 	left struct {
 		Name     string  `json:"name"`
 		Cause    string  `json:"cause" schema:"cause"`
-		Downtime float64 `json:"downtime" schema:"amount"` // seconds per year
+		Downtime float64 `json:"downtime" schema:"amount"` // the downtime that remains from this cause, in seconds per year
 	}
 )
 

@@ -16,7 +16,7 @@ type Figures struct {
 // A Figure is one entry of the catalog.
 type Figure struct {
 	figures.Figure
-	Model string `json:"model"` // lines to paste into one
+	Model string `json:"model"` // lines that you can paste into a model to use this entry
 }
 
 // NewFigures returns the output that lists the given catalog entries.

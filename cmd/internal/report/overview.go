@@ -14,12 +14,12 @@ import (
 // A headlineService is a service that the summary is about, with the facts that are needed to word its results.
 type headlineService struct {
 	Name         string   `json:"name"`
-	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // share of requests that must succeed for it to count as up
-	ServiceHours bool     `json:"service_hours,omitempty"`              // only the time within its hours counts
+	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // the share of requests that must succeed for the service to count as up
+	ServiceHours bool     `json:"service_hours,omitempty"`              // true if only the time within the service hours counts
 	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
-	Repaired     bool     `json:"repaired,omitempty"`                   // it depends on a component that is repaired
-	Unrepaired   []string `json:"unrepaired,omitempty"`                 // its components that are never repaired
-	NoRepairTime []string `json:"no_repair_time,omitempty"`             // its components that have an availability but no repair time
+	Repaired     bool     `json:"repaired,omitempty"`                   // true if the service depends on a component that is repaired
+	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
+	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
 	Currency     string   `json:"currency,omitempty"`
 }
 

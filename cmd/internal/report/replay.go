@@ -20,13 +20,13 @@ type (
 		Header
 		Input
 		Seed        *uint64        `json:"seed"`
-		Params      params         `json:"params"` // in base units, in the order of the file
+		Params      params         `json:"params"` // the value of each param in base units (such as seconds), in the order of the model file
 		Runs        int            `json:"runs" schema:"number"`
-		From        time.Time      `json:"from"`                           // the start of the period; plain seconds count from 1970-01-01T00:00:00Z
-		Length      float64        `json:"length" schema:"positive"`       // of the period, in seconds
-		Faults      int            `json:"faults" schema:"count"`          // within the period, after overlapping rows are merged
-		Slack       float64        `json:"slack" schema:"positive"`        // the seconds within which outages merge and match
-		Threshold   float64        `json:"threshold" schema:"probability"` // the share of failed requests that an outage exceeds
+		From        time.Time      `json:"from"`                           // the start of the replayed period; times given as plain seconds count from 1970-01-01T00:00:00Z
+		Length      float64        `json:"length" schema:"positive"`       // the length of the replayed period, in seconds
+		Faults      int            `json:"faults" schema:"count"`          // the number of faults in the period, after overlapping rows of the log are merged
+		Slack       float64        `json:"slack" schema:"positive"`        // the time tolerance, in seconds; outages this close together are merged, and predicted and observed outages this close are matched
+		Threshold   float64        `json:"threshold" schema:"probability"` // the share of failed requests above which the service counts as having an outage
 		Results     []ReplayResult `json:"results"`
 		Diagnostics diagnostics    `json:"diagnostics"`
 
@@ -37,39 +37,39 @@ type (
 		Name        string            `json:"name"`
 		Kind        string            `json:"kind" schema:"kind"`
 		Predicted   ReplayPrediction  `json:"predicted"`
-		Observed    *ReplayTotals     `json:"observed" schema:"nullable"` // null without observations
-		Certain     []ReplayOutage    `json:"certain"`                    // the outages that at least 95 % of the runs have
-		Explained   []ReplayOutage    `json:"explained"`                  // observed, and in at least 5 % of the runs
-		Unexplained []ReplayOutage    `json:"unexplained"`                // observed, but in fewer than 5 % of the runs
-		Unobserved  []ReplayOutage    `json:"unobserved"`                 // certain, but not observed
+		Observed    *ReplayTotals     `json:"observed" schema:"nullable"` // the observed totals; null if there are no observations
+		Certain     []ReplayOutage    `json:"certain"`                    // the outages that occur in at least 95 % of the runs
+		Explained   []ReplayOutage    `json:"explained"`                  // the observed outages that also occur in at least 5 % of the runs
+		Unexplained []ReplayOutage    `json:"unexplained"`                // the observed outages that occur in fewer than 5 % of the runs
+		Unobserved  []ReplayOutage    `json:"unobserved"`                 // the outages that occur in at least 95 % of the runs but were not observed
 		Diagnoses   []ReplayDiagnosis `json:"diagnoses"`
 	}
 	// ReplayTotals describe the failed requests of the whole period.
 	ReplayTotals struct {
 		Unavailability float64 `json:"unavailability" schema:"probability"` // the share of requests that failed
-		Downtime       float64 `json:"downtime" schema:"amount"`            // seconds within the period
-		Outages        float64 `json:"outages" schema:"amount"`             // within the period; for a prediction, the mean over the runs
+		Downtime       float64 `json:"downtime" schema:"amount"`            // the downtime in the period, in seconds
+		Outages        float64 `json:"outages" schema:"amount"`             // the number of outages in the period; for a prediction, the mean over the runs
 	}
 	// A ReplayPrediction holds the mean totals of the runs, and the range of their unavailability.
 	ReplayPrediction struct {
 		ReplayTotals
 		Low  float64 `json:"low" schema:"probability"`  // the 5th percentile of the unavailability over the runs
-		High float64 `json:"high" schema:"probability"` // the 95th percentile
+		High float64 `json:"high" schema:"probability"` // the 95th percentile of the unavailability over the runs
 	}
 	// A ReplayOutage is an observed or predicted outage.
 	ReplayOutage struct {
-		Start         float64       `json:"start" schema:"amount"`     // seconds since the start of the period
-		End           float64       `json:"end" schema:"amount"`       // likewise
-		Downtime      float64       `json:"downtime" schema:"amount"`  // seconds, weighted by the failed share and the traffic
-		Predicted     float64       `json:"predicted" schema:"amount"` // the mean downtime of the runs at this time
-		Faults        []ReplayFault `json:"faults"`                    // the logged faults within the slack of the outage
-		LeaderUnknown bool          `json:"leader_unknown,omitempty"`  // one of the faults is in a standby or quorum
+		Start         float64       `json:"start" schema:"amount"`     // the start of the outage, in seconds since the start of the period
+		End           float64       `json:"end" schema:"amount"`       // the end of the outage, in seconds since the start of the period
+		Downtime      float64       `json:"downtime" schema:"amount"`  // the downtime in seconds, weighted by the share of failed requests and by the traffic
+		Predicted     float64       `json:"predicted" schema:"amount"` // the predicted downtime around the time of this outage, in seconds, averaged over the runs
+		Faults        []ReplayFault `json:"faults"`                    // the logged faults that occur during the outage or within slack seconds of it
+		LeaderUnknown bool          `json:"leader_unknown,omitempty"`  // true if one of the faults is in a standby or quorum, whose actual leader the log does not identify
 	}
 	// A ReplayFault is a fault from the log.
 	ReplayFault struct {
 		Component string  `json:"component"`
 		Mode      string  `json:"mode,omitempty"`
-		Start     float64 `json:"start"` // seconds since the start of the period; negative if it began earlier
+		Start     float64 `json:"start"` // the start of the fault, in seconds since the start of the period; negative if it began before the period
 		End       float64 `json:"end"`
 	}
 	// A ReplayDiagnosis is a pattern in the log that suggests an error in the model.

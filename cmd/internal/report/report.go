@@ -36,20 +36,20 @@ const FormatVersion = "2.2"
 type Report struct {
 	Header
 	Input
-	Selected    bool        `json:"selected,omitempty"`   // the results were asked for by name
-	Timed       bool        `json:"timed,omitempty"`      // a time was asked for
+	Selected    bool        `json:"selected,omitempty"`   // true if you selected the services or systems by name
+	Timed       bool        `json:"timed,omitempty"`      // true if you asked for results at a specific time
 	FaultTree   bool        `json:"fault_tree,omitempty"` // the model is a fault tree
-	Unrepaired  bool        `json:"unrepaired,omitempty"` // some part is never repaired, so the mission tells more than the long run
-	Seed        *uint64     `json:"seed"`                 // null where nothing is drawn
+	Unrepaired  bool        `json:"unrepaired,omitempty"` // true if some component is never repaired, so results for the mission time are more useful than steady-state results
+	Seed        *uint64     `json:"seed"`                 // the random seed; null if no random numbers were used
 	Simulation  *Simulation `json:"simulation,omitempty"`
-	Params      params      `json:"params"` // in base units, in the order of the file
+	Params      params      `json:"params"` // the value of each param in base units (such as seconds), in the order of the model file
 	Results     []Result    `json:"results"`
 	Diagnostics diagnostics `json:"diagnostics"`
 
-	Headline        []headlineService `json:"headline,omitempty"`                         // the results that the summary is about; several are compared
+	Headline        []headlineService `json:"headline,omitempty"`                         // the services or systems that the summary is about; if there are several, the summary compares them
 	Mission         bool              `json:"mission,omitempty"`                          // the model sets a mission time
 	UncertainParams int               `json:"uncertain_params,omitempty" schema:"number"` // number of params that have a range
-	Requirements    []requirement     `json:"requirements,omitempty"`                     // eval: the verdicts that need no further simulation
+	Requirements    []requirement     `json:"requirements,omitempty"`                     // the verdicts on the requirements that eval can report without further simulation
 
 	System   *model.System `json:"-"` // nil in a report that was read from JSON
 	Each     bool          `json:"-"` // list causes of the same kind one by one
@@ -110,7 +110,7 @@ func (r *Report) ResultOf(target string) *Result {
 
 // An Input identifies the model file that was read, along with the scenario and params that were applied to it.
 type Input struct {
-	File     string    `json:"file"`  // as given on the command line, - for standard input; in a diff with the git revision in front, and "" if there was no file
+	File     string    `json:"file"`  // the path as given on the command line, or - for standard input; in a diff, it includes any git revision as a prefix and is empty if the file did not exist
 	Model    string    `json:"model"` // title of the model
 	Scenario string    `json:"scenario,omitempty"`
 	Set      []setting `json:"set,omitempty"` // params that were given on the command line
@@ -119,7 +119,7 @@ type Input struct {
 // A setting is one --set flag.
 type setting struct {
 	Name  string `json:"name"`
-	Value string `json:"value"` // as written
+	Value string `json:"value"` // the value as written on the command line
 }
 
 // NewInput describes a system that was read from a file. It lists the params in set in the order of the file.
@@ -200,10 +200,10 @@ type Simulation struct {
 	Runs       int      `json:"runs" schema:"count"`
 	Events     int64    `json:"events" schema:"count"`
 	Confidence float64  `json:"confidence" schema:"probability"`
-	Unfinished string   `json:"unfinished,omitempty"`                 // why it stopped before what was asked for
-	Partial    bool     `json:"partial,omitempty"`                    // it was interrupted
-	Methods    []string `json:"methods,omitempty"`                    // how the long run was simulated
-	Error      float64  `json:"error,omitempty" schema:"probability"` // eval --verify: chance that any of the intervals is wrong
+	Unfinished string   `json:"unfinished,omitempty"`                 // the reason why the simulation stopped early, such as a timeout; absent if it finished
+	Partial    bool     `json:"partial,omitempty"`                    // true if the simulation was interrupted
+	Methods    []string `json:"methods,omitempty"`                    // the methods used to simulate the steady state: plain, excursions or both
+	Error      float64  `json:"error,omitempty" schema:"probability"` // the probability that at least one confidence interval misses the true value; present only with eval --verify
 }
 
 // verification returns the simulation that eval --verify ran, or nil if there was none.

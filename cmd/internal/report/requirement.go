@@ -20,42 +20,42 @@ import (
 // shares of windows, and Limit is the downtime that a window may have.
 type requirement struct {
 	Text string `json:"text"`
-	Name string `json:"name"` // of the result
+	Name string `json:"name"` // the name of the service or system that the requirement applies to
 	position
 	Status     model.Status `json:"status" schema:"status"`
-	Measured   string       `json:"measured"`                     // the value in words
-	Details    []string     `json:"details,omitempty"`            // by how much it is missed and what would help, or why it is undecided
-	Measure    string       `json:"measure,omitempty"`            // absent for `survives`
-	At         float64      `json:"at,omitempty" schema:"amount"` // seconds, the time that the measure is asked at
+	Measured   string       `json:"measured"`                     // the predicted value, in words
+	Details    []string     `json:"details,omitempty"`            // sentences that say by how much the requirement is missed and what would help, or why it is undecided
+	Measure    string       `json:"measure,omitempty"`            // the measure that the requirement limits, such as availability; absent for a `survives` requirement
+	At         float64      `json:"at,omitempty" schema:"amount"` // the time that the measure refers to, in seconds; absent if the measure takes no time
 	Operator   string       `json:"operator,omitempty" schema:">= <="`
-	Bound      *float64     `json:"bound,omitempty" schema:"amount"` // in the unit of the value
+	Bound      *float64     `json:"bound,omitempty" schema:"amount"` // the threshold, in the same unit as value; absent for a `survives` requirement
 	Unit       string       `json:"unit,omitempty" schema:"unit"`
-	Window     float64      `json:"window,omitempty" schema:"amount"`          // downtime: seconds of the window that the file speaks of
-	Limit      *float64     `json:"limit,omitempty" schema:"amount"`           // downtime with a share of windows: seconds that a window may be down; value and bound are shares of windows
-	Value      *float64     `json:"value,omitempty" schema:"amount"`           // absent where it is not known or infinite
-	Complement *float64     `json:"complement,omitempty" schema:"probability"` // 1 - value of a share that is usually near 1, computed as itself
-	Missing    *float64     `json:"missing,omitempty" schema:"probability"`    // the same, by its name in version 1
+	Window     float64      `json:"window,omitempty" schema:"amount"`          // for a downtime requirement, the length of the window that it specifies, in seconds
+	Limit      *float64     `json:"limit,omitempty" schema:"amount"`           // the downtime allowed in one window, in seconds; present only if the requirement applies to a share of windows, in which case value and bound are shares of windows
+	Value      *float64     `json:"value,omitempty" schema:"amount"`           // the predicted value that is compared with bound; absent if it is unknown or infinite
+	Complement *float64     `json:"complement,omitempty" schema:"probability"` // 1 - value, calculated directly to keep its precision; present for measures that are usually near 1, such as availability
+	Missing    *float64     `json:"missing,omitempty" schema:"probability"`    // the same as complement, under the name that it had in format version 1
 	Low        *float64     `json:"low,omitempty"`
 	High       *float64     `json:"high,omitempty"`
 	Method     model.Method `json:"method,omitempty" schema:"method"`
-	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // of the interval; higher than that of the verdict, because the simulation is checked repeatedly
+	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // the confidence level of low and high; it is higher than the verdict's because the simulation is checked repeatedly
 	Runs       int          `json:"runs,omitempty" schema:"number"`
-	Note       string       `json:"note,omitempty"`             // what was assumed
-	Reason     string       `json:"reason,omitempty"`           // why it is undecided
-	Open       bool         `json:"needs_simulation,omitempty"` // it is undecided, and a simulation may decide it
-	Broken     [][]string   `json:"broken,omitempty"`           // survives: some sets of components whose failure it does not survive
-	Ways       *big.Int     `json:"ways,omitempty"`             // how many such sets there are; absent where they are not counted
+	Note       string       `json:"note,omitempty"`             // what was assumed or approximated, in words
+	Reason     string       `json:"reason,omitempty"`           // why the requirement is undecided
+	Open       bool         `json:"needs_simulation,omitempty"` // true if the requirement is undecided and a simulation may decide it
+	Broken     [][]string   `json:"broken,omitempty"`           // for a `survives` requirement, examples of sets of components whose failure takes the service down
+	Ways       *big.Int     `json:"ways,omitempty"`             // for a `survives` requirement, the total number of sets that break it; absent if they were not counted
 	Remedy     *remedy      `json:"remedy,omitempty"`
-	Together   []step       `json:"together,omitempty"`                    // up to three changes that meet it, if the remedy is not enough
-	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // chance that it is met, given the ranges of the params
-	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the chance that is needed
+	Together   []step       `json:"together,omitempty"`                    // up to three changes that together meet the requirement; present only if remedy alone is not enough
+	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // the probability that the requirement is met, given the uncertainty of the params; absent unless requested
+	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // the probability that cases must reach for the requirement to be met; present only with --sure
 
-	Amount         string   `json:"amount,omitempty"`                               // the number within measured
+	Amount         string   `json:"amount,omitempty"`                               // the part of the text in measured that gives the number
 	Approximate    bool     `json:"approximate,omitempty"`                          // some number in measured, details or fix is marked as approximate
 	ComplementLow  *float64 `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
 	ComplementHigh *float64 `json:"complement_high,omitempty" schema:"probability"` // 1 - low
-	NoteCode       string   `json:"note_code,omitempty" schema:"code"`              // of the note
-	Fix            *fix     `json:"fix,omitempty"`                                  // the advice that is printed, from remedy or together
+	NoteCode       string   `json:"note_code,omitempty" schema:"code"`              // the code of the note: N228 for bounds, N229 for an error estimate, N230 for a simplified model
+	Fix            *fix     `json:"fix,omitempty"`                                  // the advice that nines prints for a missed requirement, based on remedy or together
 	Help           string   `json:"help,omitempty"`                                 // what to do about an undecided requirement
 }
 
@@ -66,10 +66,10 @@ type remedy struct {
 	Parts          int          `json:"parts" schema:"number"`
 	Change         model.Change `json:"change" schema:"change"`
 	Where          string       `json:"where,omitempty"`
-	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // after the change; may be absent for `survives`
-	Value          *float64     `json:"value,omitempty" schema:"amount"`               // of the required measure after the change; absent if it follows from the unavailability
+	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // the unavailability after the change; may be absent for a `survives` requirement
+	Value          *float64     `json:"value,omitempty" schema:"amount"`               // the value of the required measure after the change; absent if it follows from the unavailability
 	Enough         bool         `json:"enough"`                                        // the change meets the requirement
-	Edits          []edit       `json:"edits,omitempty"`                               // that make the change
+	Edits          []edit       `json:"edits,omitempty"`                               // the edits to the model that make the change
 }
 
 // An edit replaces a range of a file with a text. The end of the range is exclusive.

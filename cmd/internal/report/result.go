@@ -12,22 +12,22 @@ import (
 type Result struct {
 	target
 	Measures    Measures       `json:"measures"`
-	Budget      []cost         `json:"budget,omitempty"` // where the downtime comes from, largest first; approximate unless the unavailability is exact
+	Budget      []cost         `json:"budget,omitempty"` // the causes of downtime, the largest first; they are approximate unless the unavailability is exact
 	CutSets     *cutSets       `json:"cut_sets,omitempty"`
-	Spread      *distributions `json:"distributions,omitempty"` // how figures are spread about their means
-	Verified    []verified     `json:"verified,omitempty"`      // eval --verify: the same measures simulated
-	Sensitivity []sensitivity  `json:"sensitivity,omitempty"`   // of params with ranges, the largest first
+	Spread      *distributions `json:"distributions,omitempty"` // the simulated distributions of downtime, outages and time to failure; absent if they were not simulated
+	Verified    []verified     `json:"verified,omitempty"`      // the same measures from a simulation, as a cross-check; present only with eval --verify
+	Sensitivity []sensitivity  `json:"sensitivity,omitempty"`   // the downtime at both ends of the range of each uncertain param, the largest effect first
 
-	ViewOf        string          `json:"view_of,omitempty"`        // the result whose reads, writes or long outages this one describes
-	Absent        []absence       `json:"absent,omitempty"`         // why measures have no value
-	SimulatedMTTF *simulatedValue `json:"simulated_mttf,omitempty"` // eval: the time to failure, where the solver has none or only wide bounds
+	ViewOf        string          `json:"view_of,omitempty"`        // if this result describes the reads, writes or long outages of another result, the name of that result
+	Absent        []absence       `json:"absent,omitempty"`         // the reasons why some measures have no value
+	SimulatedMTTF *simulatedValue `json:"simulated_mttf,omitempty"` // the simulated time to failure; eval adds it if the solver has no value or only wide bounds
 }
 
 // An absence says why some measures have no value.
 type absence struct {
-	Code     string          `json:"code" schema:"code"` // of the note about it
+	Code     string          `json:"code" schema:"code"` // the code of the note that explains the missing values
 	Reason   model.Reason    `json:"reason"`
-	Measures []model.Measure `json:"measures,omitempty"` // absent if there is no result at all
+	Measures []model.Measure `json:"measures,omitempty"` // the measures that have no value; absent if a solver limit was reached and no measure has one
 	Subjects []string        `json:"subjects,omitempty"` // what the reason refers to, such as the components without a repair time
 }
 
@@ -129,12 +129,12 @@ type cost struct {
 	Name     string   `json:"name"`
 	Title    string   `json:"title,omitempty"`
 	Cause    string   `json:"cause" schema:"cause"`
-	Own      bool     `json:"own"`                // it belongs to the target itself; otherwise it is inherited from what the target needs
-	Share    float64  `json:"share"`              // of the unavailability
-	Downtime *float64 `json:"downtime,omitempty"` // seconds per year; absent where the share is of the probability at the end of a mission
+	Own      bool     `json:"own"`                // true if the cause belongs to this service or system itself, false if it comes from a dependency
+	Share    float64  `json:"share"`              // the share of the unavailability that is due to this cause
+	Downtime *float64 `json:"downtime,omitempty"` // the downtime from this cause, in seconds per year; absent if share refers to the probability of being down at the end of a mission
 
-	Low  *float64 `json:"low,omitempty"` // the confidence interval of the downtime, if the cause was simulated
-	High *float64 `json:"high,omitempty"`
+	Low  *float64 `json:"low,omitempty"`  // the lower bound of the confidence interval of downtime, in seconds per year; absent unless the cause was simulated
+	High *float64 `json:"high,omitempty"` // the upper bound of that confidence interval, in seconds per year; absent unless the cause was simulated
 }
 
 // A sensitivity is the downtime in seconds per year when one param is at the low and at the high end of its range.
@@ -234,19 +234,19 @@ func (m Measures) MarshalJSON() ([]byte, error) {
 // A value is the JSON form of a model.Value. Its measure is its key in Measures.
 type value struct {
 	Value          float64        `json:"value" schema:"amount"`
-	Complement     *float64       `json:"complement,omitempty" schema:"probability"` // 1 - value, computed as itself
+	Complement     *float64       `json:"complement,omitempty" schema:"probability"` // 1 - value, calculated directly to keep its precision; present for measures that are usually near 1, such as availability
 	Unit           string         `json:"unit" schema:"unit"`
 	Method         model.Method   `json:"method" schema:"method"`
-	At             float64        `json:"at,omitempty" schema:"positive"` // the time that the measure is asked at
+	At             float64        `json:"at,omitempty" schema:"positive"` // the time that the measure refers to, in seconds, such as the 30 days of reliability(30d); absent if the measure takes no time
 	Low            *float64       `json:"low,omitempty"`
 	High           *float64       `json:"high,omitempty"`
-	Bound          quantity.Side  `json:"bound,omitempty" schema:"upper lower"`           // value is no estimate, but only this bound of the true value
+	Bound          quantity.Side  `json:"bound,omitempty" schema:"upper lower"`           // present if value is only an upper or lower bound on the true value, not an estimate of it
 	ComplementLow  *float64       `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
 	ComplementHigh *float64       `json:"complement_high,omitempty" schema:"probability"` // 1 - low
 	Confidence     float64        `json:"confidence,omitempty" schema:"probability"`
 	Runs           int            `json:"runs,omitempty" schema:"number"`
-	Note           string         `json:"note,omitempty"`                    // what was assumed
-	NoteCode       string         `json:"note_code,omitempty" schema:"code"` // of the note: N228 for bounds, N229 for an estimate, N230 for a simplified model
+	Note           string         `json:"note,omitempty"`                    // what was assumed or approximated, in words
+	NoteCode       string         `json:"note_code,omitempty" schema:"code"` // the code of the note: N228 for bounds, N229 for an error estimate, N230 for a simplified model
 	Range          *quantileRange `json:"range,omitempty"`
 }
 

@@ -19,9 +19,9 @@ type (
 		File       string      `json:"file"`
 		Model      string      `json:"model"` // title of the model
 		Seed       uint64      `json:"seed"`
-		Run        int         `json:"run" schema:"number"`      // its number
-		Runs       int         `json:"runs" schema:"number"`     // of which it is the worst
-		Length     float64     `json:"length" schema:"positive"` // seconds
+		Run        int         `json:"run" schema:"number"`      // the number of the run that is shown, counting from 1
+		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them
+		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
 		Results    []storySum  `json:"results"`
 		Happenings []happening `json:"happenings"`
 	}
@@ -30,25 +30,25 @@ type (
 		Name     string  `json:"name"`
 		Kind     string  `json:"kind" schema:"kind"`
 		Outages  int     `json:"outages" schema:"count"`
-		Downtime float64 `json:"downtime" schema:"amount"` // seconds
+		Downtime float64 `json:"downtime" schema:"amount"` // the total downtime during the run, in seconds
 
 		label string // the name with the title
 	}
 	// A happening is one event of the run, such as a failure or a repair.
 	happening struct {
-		Time     float64  `json:"time" schema:"amount"` // seconds from as-new
+		Time     float64  `json:"time" schema:"amount"` // the time since the start of the run, in seconds; every component starts as new
 		Name     string   `json:"name"`
 		Cause    string   `json:"cause" schema:"cause"`
 		What     string   `json:"what"`
-		Incident bool     `json:"incident"` // while it is away requests to what depends on it fail
+		Incident bool     `json:"incident"` // true if the event is part of a failure or maintenance during which some requests to a service or system fail
 		Effects  []effect `json:"effects,omitempty"`
 	}
 	// An effect is the change that a happening causes in one target.
 	effect struct {
-		Name    string  `json:"name"` // of the result
+		Name    string  `json:"name"` // the name of the affected service or system
 		Outage  string  `json:"outage,omitempty" schema:"begins ends"`
-		Lasted  float64 `json:"lasted,omitempty" schema:"positive"` // seconds, of the one that ends
-		Failing float64 `json:"failing" schema:"probability"`       // share of its requests that fail from then on
+		Lasted  float64 `json:"lasted,omitempty" schema:"positive"` // the length of the outage that ends, in seconds; absent if no outage ends
+		Failing float64 `json:"failing" schema:"probability"`       // the share of requests to the service or system that fail after this event
 	}
 )
 

@@ -16,9 +16,9 @@ import (
 type Sweep struct {
 	Header
 	Input
-	Measures    []model.Measure `json:"measures" schema:"measure"` // those that were asked for
+	Measures    []model.Measure `json:"measures" schema:"measure"` // the measures that you requested
 	Varied      []Varied        `json:"varied"`
-	Points      []Point         `json:"points"` // the last of the varied params changes fastest
+	Points      []Point         `json:"points"` // the results for each combination of values; the last param in varied changes fastest
 	Diagnostics diagnostics     `json:"diagnostics"`
 
 	System *model.System `json:"-"` // as written; nil in a sweep that was read from JSON
@@ -27,8 +27,8 @@ type Sweep struct {
 // A Varied is a param of a sweep, with its values.
 type Varied struct {
 	Name    string    `json:"name"`
-	Values  []float64 `json:"values"`  // in base units
-	Written []string  `json:"written"` // the same as written
+	Values  []float64 `json:"values"`  // the values of the param in base units (such as seconds)
+	Written []string  `json:"written"` // the same values as text, as they were written
 
 	Axis   chart.Axis `json:"-"`
 	Places []float64  `json:"-"` // the position of each value on Axis
@@ -36,7 +36,7 @@ type Varied struct {
 
 // A Point holds the results for one combination of values.
 type Point struct {
-	Params  params   `json:"params"` // the varied ones, in base units
+	Params  params   `json:"params"` // the values of the varied params at this point, in base units (such as seconds)
 	Results []Result `json:"results"`
 }
 

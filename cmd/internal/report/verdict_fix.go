@@ -15,13 +15,13 @@ import (
 // A fix is the advice for a missed requirement: one change, or a few that belong together.
 type fix struct {
 	Action          string  `json:"action"`
-	Result          string  `json:"result,omitempty"`                   // the required value after the change, in words
+	Result          string  `json:"result,omitempty"`                   // the value of the required measure after the change, in words; absent if it cannot be predicted
 	Enough          bool    `json:"enough"`                             // the change is known to meet the requirement
-	Failover        float64 `json:"failover,omitempty" schema:"amount"` // seconds that an added standby is assumed to take to fail over
-	InstantFailover bool    `json:"instant_failover,omitempty"`         // an added replica is assumed to take over without an outage
+	Failover        float64 `json:"failover,omitempty" schema:"amount"` // the failover time assumed for an added standby, in seconds
+	InstantFailover bool    `json:"instant_failover,omitempty"`         // true if the fix assumes that failover to an added replica causes no outage
 	Fallback        bool    `json:"fallback,omitempty"`                 // an added fallback is assumed to be as available as the original
 
-	Assumes []string `json:"assumes,omitempty"` // what the result takes for granted besides the failover time, in words
+	Assumes []string `json:"assumes,omitempty"` // the assumptions behind result other than the failover time, in words
 }
 
 // fix returns the advice for a missed requirement, with its assumptions and the value after the change. It returns nil

@@ -13,7 +13,7 @@ type verified struct {
 	Measure   model.Measure `json:"measure" schema:"measure"`
 	Simulated value         `json:"simulated"`
 	Agrees    bool          `json:"agrees"`
-	Seen      bool          `json:"seen"` // false where nothing of what it counts was seen, and the interval is of one side
+	Seen      bool          `json:"seen"` // false if the simulation observed none of the events that the measure counts, so it gives only a one-sided bound
 }
 
 // word returns the outcome for the table: "DISAGREE" if the values disagree, otherwise "not seen" if the simulation
