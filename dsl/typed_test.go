@@ -236,7 +236,9 @@ func TestTyped(t *testing.T) {
 	}
 }
 
-// checkSameMeaning checks that two models mean the same after commonComponents, also once the first is formatted.
+// checkSameMeaning checks that the model sources typed and standard have the same canonical text. It puts
+// commonComponents, the source text of a few component declarations, before both. It also checks that formatting typed
+// keeps its meaning, and that formatting it a second time changes nothing.
 func checkSameMeaning(t *testing.T, typed, standard string) {
 	t.Helper()
 	got, want := canonicalText(t, commonComponents+typed), canonicalText(t, commonComponents+standard)

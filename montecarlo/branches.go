@@ -222,8 +222,11 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 	return start, idle
 }
 
-// keepPlacement undoes the failovers that have led the path out of its placement (its choice of active members), by
-// applying every assignment in x.active again. The weight of the run accounts for how long the placement lasts.
+// keepPlacement restores the run's placement, which is the choice of active members of standbys that the run began with
+// (x.active). A failover on the idle path can make other members active, and keepPlacement undoes it. A standby that is
+// in the middle of a failover is left alone.
+//
+// The weight of the run already accounts for how long the placement lasts.
 func (x *process) keepPlacement() {
 	for _, a := range x.active {
 		x.assign(a)

@@ -11,6 +11,12 @@ import (
 // The causes of downtime come from the same runs as the downtime. Whenever a run spends time in a state in which
 // requests fail, that loss is divided among the causes that are present (see shapley.go). This file adds up these
 // charges over a run and over all runs, and turns the sums into a list with confidence intervals.
+//
+// A process is the state of one worker's simulation, and does one run at a time. A weighted time is a time in seconds,
+// multiplied by the weight with which it counts in the results, such as a likelihood ratio or the level of traffic.
+//
+// The statistics of a run are stored in a vector, which constants index. This file uses two of them: length is the
+// simulated time, and unserved is the time weighted by the share of requests that fail.
 
 // An account collects the failed requests of one target that are due to one cause.
 type account struct {
@@ -21,8 +27,8 @@ type account struct {
 // unexplained is the cause of requests that fail although nothing has failed and nothing is overloaded.
 const unexplained = -1
 
-// A charge is an amount on an account. In a division, the amount is a share of the requests. Everywhere else, it is
-// seconds of downtime.
+// A charge is a loss that is attributed to one account. The amount is normally seconds of downtime. The exception is
+// the field division.charges below, where it is a share of the requests.
 type charge struct {
 	account
 	amount float64
@@ -38,8 +44,8 @@ type division struct {
 // visits lists the divisions of the states in which a run has spent time, in the order of their first visit.
 type visits []*division
 
-// spend adds a weighted time in seconds to d.time. d says how the failed requests of one state are divided among their
-// causes. spend appends d to v when d first gets a time other than 0.
+// spend adds a weighted time to d.time, the total for the state that d describes. If that is the first time spent in
+// the state, spend also appends d to the list v.
 func (v *visits) spend(d *division, time float64) {
 	if d.time == 0 && time != 0 {
 		*v = append(*v, d)
@@ -47,8 +53,8 @@ func (v *visits) spend(d *division, time float64) {
 	d.time += time
 }
 
-// A causeLog collects the charges of the run that a process is doing. A process has a nil log when nobody wants causes.
-// A nil log ignores all calls, and its marks are all 0.
+// A causeLog collects the charges of the current run. The log is nil if the causes of downtime were not requested. On a
+// nil log, the method mark returns 0, and discard and flush do nothing.
 type causeLog struct {
 	divider *divider
 	visited visits
@@ -94,9 +100,11 @@ func (l *causeLog) flush() {
 	l.visited = l.visited[:0]
 }
 
-// spend records that the run has spent a weighted time, in seconds, in the present state. row is the index in
-// x.answers.rows of the entry that says how well each target serves requests in that state. If causes are wanted,
-// spend also counts the time toward the causes of the requests that fail in the state.
+// spend records that the run has spent a weighted time in the present state. If causes are wanted, it also counts the
+// time toward the causes of the requests that fail in that state.
+//
+// row is the index of the state's entry in the cache x.answers.rows. The entry records, for each target, whether the
+// target is up and what share of its requests fail. States with the same results share one row.
 func (x *process) spend(row int32, time float64) {
 	x.answers.spend(row, time)
 	if x.answers.causes != nil {
@@ -104,8 +112,8 @@ func (x *process) spend(row int32, time float64) {
 	}
 }
 
-// chargeTime counts time, in weighted seconds, toward the causes of the requests that fail in the present state. row is
-// the index of what the targets deliver in that state. It does nothing if no request fails for a target whose causes
+// chargeTime counts a weighted time toward the causes of the requests that fail in the present state. row is the index
+// of the state's entry in x.answers.rows, as for spend. It does nothing if no request fails for a target whose causes
 // are wanted.
 func (x *process) chargeTime(row int32, time float64) {
 	if d := x.divisionOf(row); d != nil {
@@ -113,7 +121,11 @@ func (x *process) chargeTime(row int32, time float64) {
 	}
 }
 
-// ledgerCharges holds the charges of a target that counts only certain hours or only long outages.
+// ledgerCharges holds the charges of a ledger. A ledger (see week.go) keeps the statistics of a target that counts only
+// certain hours or only long outages. The ledger decides which time counts, and calls the methods below.
+//
+// Charges move in three steps. The method add puts them in the field open. Once they are known to count, enter moves
+// them to the field entered. At the end of the run, close moves them to the causeLog.
 type ledgerCharges struct {
 	open    []charge // of the present outage, which has not lasted long enough yet
 	entered []charge // of the outages that have lasted long enough to count
@@ -214,8 +226,10 @@ func (all causeSums) merge(other causeSums) {
 }
 
 // sampleOf returns the statistics of one account as a sample, from which a confidence interval can be calculated. whole
-// is the sample of the account's target. In the result, the statistic unserved holds the account's downtime instead of
-// the target's.
+// is the sample of the account's target.
+//
+// A sample has no index for the downtime of an account. So the result stores it at the index unserved, which normally
+// holds the downtime of the whole target. The statistics at the index length are copied from whole.
 func (s accountSums) sampleOf(whole sample) sample {
 	n := whole.runs
 	mean := s.first / n
@@ -229,19 +243,22 @@ func (s accountSums) sampleOf(whole sample) sample {
 	m.third[unserved] = s.third - 3*mean*s.second + 2*mean*mean*s.first
 	m.peak[unserved] = s.peak
 	m.nonzero[unserved] = s.runs
-	// belowLength counts the runs whose downtime is shorter than the run. The sums do not record that for an account,
-	// so assume it of all n runs.
+	// belowLength counts the runs whose downtime is shorter than the run. sample.odds uses that count to detect a
+	// target that is almost always down. s has no such count, so assume that the account's downtime was shorter than
+	// the run in every run.
 	m.belowLength[unserved] = int(n)
 	whole.moments = &m
 	return whole
 }
 
-// planCauses makes a steady-state study charge downtime to causes, for those of its targets that Options.Causes names.
+// planCauses makes a study charge downtime to causes, for the targets that Options.Causes names. long is a study of the
+// steady state (the long-run average).
 func (s *simulation) planCauses(long *study) {
 	p := long.program
 	var targets []int32
 	for t := range p.sys.Targets {
-		// A program for the data of a store (p.data) has no downtime to divide.
+		// p.data means that the program simulates whether a store loses its data (see model.System.DataView). Such a
+		// program has no downtime to divide.
 		if !p.data && slices.Contains(s.Causes, p.sys.Targets[t].Name) {
 			targets = append(targets, int32(t))
 		}
@@ -297,7 +314,9 @@ func (s accountSums) interval(whole sample, year float64) (low, high float64) {
 	}
 	// The total is zero or negative, because a failure can also reduce downtime, for example under a `not`. The
 	// interval for the odds needs a positive total, so use the mean plus or minus Student's t times its standard error.
-	amount := unit(unserved) // selects that one statistic
+	// variance takes a linear combination of statistics. amount holds its coefficients: 1 at the index unserved, and 0
+	// elsewhere. So the result is the variance of the account's mean downtime per run.
+	amount := unit(unserved)
 	half := student(own.runs-1, 0.5+own.confidence/2) * math.Sqrt(own.variance(&amount))
 	scale := year / own.mean[length]
 	return (own.mean[unserved] - half) * scale, (own.mean[unserved] + half) * scale

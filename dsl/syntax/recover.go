@@ -53,8 +53,8 @@ func (p *parser) skipToStatement(offset int) {
 		}
 		pastError := n > 0 && t.Pos.Offset >= offset // n > 0 ensures that at least one token is skipped
 		if pastError && isStatement(t.Value) && !clauseStarts[t.Value] {
-			// A statement starts here if two of three signs agree: the word is outside brackets, it starts a line,
-			// and the tokens after it fit a statement.
+			// The keyword starts a statement if it is outside brackets and also starts a line. If only one of these
+			// holds, the tokens after the keyword must fit a statement too, which atStatement checks.
 			outside := depth == 0
 			startsLine := t.Pos.Line > line
 			if outside && startsLine {
@@ -114,7 +114,8 @@ func (p *parser) skipToSetting() {
 	r := reader{PeekingLexer: p.lex}
 	for {
 		t := p.lex.Peek()
-		// An entry starts with "name =", or with a path such as "name[1]" or "name.inner".
+		// An entry starts with "name =", or with a path such as "name[1]" or "name.inner". The pattern lists three
+		// alternatives for the one token after the name: "=", "[" or ".".
 		startsSetting := t.Type == nameToken && matches(r.after(1), "= [ .")
 		if t.EOF() || t.Value == "}" || startsSetting || p.atStatement() {
 			return

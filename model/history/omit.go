@@ -105,7 +105,13 @@ func listLines(positions []model.Pos) string {
 }
 
 var (
-	// labeledRank matches a rank with a label, such as "1 - High", "P2", "SEV-1" or "High (1)".
+	// labeledRank matches a one-digit rank with a label. The expression has two alternatives:
+	//
+	//   - The digit comes first, then a separator or "(", then words: "1 - High", "2 (Medium)".
+	//   - A word comes first, then the digit: "P2", "SEV-1", "High (1)". A separator and more words may follow, as in
+	//     "P1 - Critical".
+	//
+	// \pL matches any letter. The expression does not check that parentheses are balanced.
 	labeledRank = lazyRegexp(`^(?:\d(?: ?[-–:.] ?| \()\pL[\pL /]*\)?|\pL+[- ]?\(?\d\)?(?: ?[-–:] ?\pL[\pL /]*)?)$`)
 	// bareRank matches the ranks that ServiceNow exports without their labels.
 	bareRank = lazyRegexp(`^[1-3]$`)
@@ -115,7 +121,9 @@ var (
 // a word such as "major", or a rank such as "1 - High".
 func isShare(cells *table.Row) bool {
 	text := cells.Cell("hits")
-	if text == cells.Cell("impact") && bareRank().MatchString(text) { // a bare 1, 2 or 3 as the impact is a rank
+	// "impact" is also an accepted header for the column "hits" (see columns.go), so both names can refer to the same
+	// cell. Under that header, a bare 1, 2 or 3 is a rank.
+	if text == cells.Cell("impact") && bareRank().MatchString(text) {
 		return false
 	}
 	return strings.ContainsFunc(text, unicode.IsDigit) && !labeledRank().MatchString(text)

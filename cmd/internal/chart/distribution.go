@@ -69,6 +69,7 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	above, below := c, c
 	above.Min.Y = split + 2*gap
 	below.Max.Y = split - labelSize*leading
+	// Right puts the text to the right of the point, so the heading starts at the left edge.
 	Font{Size: textSize, Color: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
 
 	// Move the edges so that the two data areas line up, although their labels differ in width.
@@ -118,6 +119,7 @@ func (g *Distribution) drawMarks(p *curvePlot, t *Theme) {
 		}
 		// Clear the background, so that the name is readable on top of the curve.
 		Box(p.Canvas, rectangle(x, y-2, x+width, y+labelSize), 0, t.Paper)
+		// The name starts just inside the box and extends to the right.
 		font.Write(p.Canvas, vg.Point{X: x + 3, Y: y}, Right, name)
 	}
 }

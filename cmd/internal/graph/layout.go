@@ -109,7 +109,8 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 		s.reduceCrossings()
 		s.assignCoordinates()
 		frame := s.assignHeights(shape.tight)
-		// packRows puts boxGap between frames, so the margin makes the distance between components 2*nodeGap.
+		// Each frame gets a margin on the right and at the bottom, and packRows adds boxGap between frames. So
+		// components are 2*nodeGap apart within a row, and the rows are nodeGap+boxGap apart.
 		frames[i] = size{width: frame.width + 2*nodeGap - boxGap, height: frame.height + nodeGap}
 	}
 	corners, whole := packRows(frames, 0, math.Inf(1), shape)
@@ -119,7 +120,7 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 			s.vertices[v].rankTop += corners[i].Y
 		}
 	}
-	// The last column and the last row need no margin.
+	// Subtract the margins again at the right and bottom edges, where no component follows.
 	return size{width: max(whole.width-2*nodeGap+boxGap, 0), height: max(whole.height-nodeGap, 0)}
 }
 
@@ -156,8 +157,8 @@ func (s *layering) paths(chains [][]int) [][]Point {
 // assignRanks breaks cycles by reversing the back edges of a depth-first search, and then ranks the nodes. It returns
 // the resulting links, which of them were reversed, and the rank of each node.
 //
-// A node's rank is the length of the longest path to it. A node without incoming links goes directly above its highest
-// dependency.
+// A node's rank is the length of the longest path to it, so rank 0 is at the top. A node without incoming links is an
+// exception. It goes one rank above the topmost node that it links to.
 func assignRanks(nodes int, links []link) (acyclic []link, reversed []bool, ranks []int) {
 	d := cycleBreaker{
 		links:    slices.Clone(links),
@@ -187,7 +188,7 @@ func assignRanks(nodes int, links []link) (acyclic []link, reversed []bool, rank
 			ranks[b] = max(ranks[b], ranks[node]+1)
 		}
 	}
-	// Move each node without incoming links down, to just above its highest dependency.
+	// Move each node without incoming links down, to one rank above the topmost node that it links to.
 	for node, list := range below {
 		if !hasIncoming[node] && len(list) > 0 {
 			nearest := math.MaxInt

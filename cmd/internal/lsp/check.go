@@ -132,7 +132,9 @@ func (s *server) applyCheck(c check) (err error) {
 	}
 	switch {
 	case !c.done:
-		// This version now has its own index, so it no longer needs the previous version to answer requests.
+		// c embeds a pointer to the document, so this changes the stored document. Its field before is an earlier
+		// version, whose index of names answered requests in the meantime. runCheck has now built this version's
+		// index, so the earlier version can be freed.
 		c.before = nil
 		s.diagnostics[c.path] = c.diagnostics
 		s.publish(c.document, c.diagnostics)

@@ -45,7 +45,9 @@ type subcase struct {
 	probability float64 // the probability that the fixed inputs have their values
 	low, high   float64 // bounds on the probability of the root
 
-	// The probability of the root lies between floor and ceiling, whatever values the boundedInputs are fixed at.
+	// floor and ceiling are bounds that this case inherited when it was split off from a larger case. They hold for
+	// every combination of values of the boundedInputs. This case fixes only some of those inputs, so a case that
+	// fixes more of them can inherit the same bounds. low and high hold for this case alone, and may be tighter.
 	boundedInputs  []int
 	floor, ceiling float64
 }
@@ -55,7 +57,8 @@ type subcase struct {
 func (c *subcase) gap() float64 { return c.probability * (c.high - c.low) }
 
 // Enclose returns initial bounds on the probability of root, which Improve then narrows. inputs holds the probability
-// of each input. A case is solved exactly if its elimination tables have no more than most entries, of 12 bytes each.
+// of each input. The argument most limits the size of the elimination tables for solving one case exactly. It is a
+// number of table entries, each of which takes 12 bytes.
 func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure {
 	e := &Enclosure{High: 1, inputs: inputs, maxCost: most}
 	e.openCases = append(e.openCases, e.newSubcase(t, root, 1))
@@ -91,7 +94,11 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 	whole := slices.MaxFunc(e.openCases, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
 	likely := whole // the case with all fixed inputs at their likely values
 	var splitOff []*subcase
+	// fixed lists the inputs that the new floor and ceiling must cover. These are the inputs that the bounds of whole
+	// already cover, and every other input that this call splits on.
 	fixed := slices.Clone(whole.boundedInputs)
+	// splitOn divides the case likely in two. The half in which input has its unlikely value goes to splitOff, and the
+	// other half becomes the new likely. It also records input in fixed.
 	splitOn := func(input int) {
 		splitOff = append(splitOff, e.given(likely, input, e.likelyValue(input).Not()))
 		likely = e.given(likely, input, e.likelyValue(input))
@@ -100,7 +107,8 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 		}
 	}
 
-	// The inputs that made one case cheap usually do so for the next.
+	// The inputs that made one case cheap usually do so for the next, so split on them first. Use the inputs from the
+	// split that created whole, or else all inputs that earlier calls found costly.
 	promising := whole.boundedInputs
 	if len(promising) == 0 {
 		promising = e.splitInputs
@@ -140,10 +148,12 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 func (e *Enclosure) boundSubcases(
 	ctx context.Context, whole *subcase, splitOff []*subcase, fixed []int, floor float64,
 ) {
-	// A polarity says whether an input occurs plain, negated or both below the root. risesIfUnlikely is the polarity
-	// with which the input's unlikely value can only make the root more likely.
+	// The polarity of an input says whether it occurs plain, negated or both below the root.
 	polarity := whole.polarities(whole.root)
 	for _, input := range fixed {
+		// risesIfUnlikely is the polarity that the input must have. An input that is usually false must occur only
+		// plain, and one that is usually true must occur only negated. Its unlikely value then cannot make the root
+		// less likely.
 		risesIfUnlikely := occursPositively
 		if e.likelyValue(input) == trueLiteral {
 			risesIfUnlikely = occursNegated
@@ -271,15 +281,17 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, rounding float64,
 	return p, rounding, noInput, nil
 }
 
-// costliestInput returns the input of c that occurs in the largest elimination tables. load has the size of the tables
-// in which each variable of p occurs.
+// costliestInput returns the input of c that occurs in the largest elimination tables. p holds the tables of c and
+// their variables. load[v] is the size of the tables in which the variable v occurs.
 func (c *subcase) costliestInput(p *products, load []float64) (input int) {
 	largest := -1.0
 	for i, parents := range c.parentCounts([]Literal{c.root}) {
 		if parents == 0 || c.gates[i].op != opInput {
 			continue
 		}
-		size := 0.0 // an input with one parent has no variable
+		// Only a gate with several parents has a variable for its value. p.value[i] is the number of that variable. An
+		// input with one parent has no variable, so its size counts as 0.
+		size := 0.0
 		if parents > 1 {
 			size = load[p.value[i]]
 		}
@@ -291,9 +303,12 @@ func (c *subcase) costliestInput(p *products, load []float64) (input int) {
 	return input
 }
 
-// bounds returns a lower and an upper bound on the probability of the root, computed from the bottom up. The
-// probability that a conjunction is true is at most the product over arguments that share no input. The probability
-// that it is false is at most the sum of the probabilities that each argument is false.
+// bounds returns a lower and an upper bound on the probability of the root, computed from the bottom up.
+//
+// For each conjunction, it chooses a subset of the arguments that share no input and so are independent. It tries the
+// least likely arguments first. The probability that the conjunction is true is at most the product of the
+// probabilities of the chosen arguments. The probability that it is false is at most the sum, over all arguments, of
+// the probability that the argument is false.
 func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	atMost := make([]float64, 2*len(c.gates)) // by literal: an upper bound on its probability
 	support := make([]big.Int, len(c.gates))  // by gate: the inputs below it, as bits

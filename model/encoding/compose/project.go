@@ -45,8 +45,8 @@ func isEnvFile(file string) bool {
 	return filepath.Ext(base) == ".env" || strings.HasPrefix(base, ".env.")
 }
 
-// load adds the services in the given files to r, and in the files that they include. It reports an error if none of
-// the given files is a Compose file.
+// load reads the given files and any files that they include, and adds their services to r. It reports an error if
+// none of the given files is a Compose file.
 //
 // The variables come from the environment files among the given files or, if there are none, from the .env next to the
 // first Compose file. COMPOSE_PROFILES sets the active profiles. If the only Compose file has a standard name, load
@@ -59,6 +59,8 @@ func (r *decoder) load(files []topology.File) {
 			composeFiles = append(composeFiles, f)
 			continue
 		}
+		// r.given collects the variables of all environment files among files, in order. It stays nil if they set no
+		// variable. Copying it to values in that order lets later files override earlier ones.
 		r.given = append(r.given, r.parseEnvFile(f, values)...)
 		for _, v := range r.given {
 			values[v.name] = v.value
@@ -70,7 +72,7 @@ func (r *decoder) load(files []topology.File) {
 		return
 	}
 	first := composeFiles[0].Name
-	if r.given == nil { // no variables were passed in place of .env
+	if r.given == nil { // no environment file set a variable, so fall back to .env
 		values = r.withDotEnv(first, values)
 	}
 	if len(composeFiles) == 1 && slices.Contains(MainFiles, filepath.Base(first)) {
@@ -280,7 +282,8 @@ func (r *decoder) withBases(l layer, depth int) []layer {
 	if extends == nil {
 		return []layer{l}
 	}
-	// spend charges each step of the chain to the size limit of the import.
+	// The expanded input may not exceed maxExpanded bytes. Each "extends" counts as a fixed number of bytes (overhead).
+	// Past the limit, spend has recorded an error, so stop following the chain and return l without its bases.
 	if withinLimit := r.spend(overhead, extends.Pos()); !withinLimit {
 		return []layer{l}
 	}

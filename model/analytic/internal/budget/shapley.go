@@ -51,7 +51,8 @@ type Divider struct {
 	causesByGroup map[*structure.Group]*stateCauses // cache, valid for the most recent target
 }
 
-// NewDivider returns a Divider for the targets of s.
+// NewDivider returns a Divider, which attributes the unavailability of a system or service to its causes. s holds the
+// decision diagram of the systems and services to analyze. Call Divide to calculate the share of each cause.
 func NewDivider(s *structure.Structure) *Divider {
 	return &Divider{Structure: s, causesByGroup: map[*structure.Group]*stateCauses{}}
 }

@@ -9,9 +9,18 @@ import (
 	"nines/model/markov"
 )
 
+// This file calculates how often each block takes the target down. It uses these terms:
+//
+//   - A block is an independent random variable of the decision diagram. It represents one component (a part), the
+//     number of live bad deploys of a service, a population of identical components, or a group.
+//   - A group (structure.Group) is a set of interacting components. One Markov chain describes them together.
+//   - The calendar holds the events that happen on fixed dates, such as scheduled maintenance. A jump is a transition
+//     that a group makes on such a date.
+//   - A scenario is a condition under which the blocks are independent. It is either a time in the calendar or a recent
+//     history of the shared failure domains.
+
 // An outageFrequency holds how often per second a block takes the target down, by cause (Barlow and Proschan, 1975).
-// The key anyCause holds the total. A block is a variable of the decision diagram, such as a component or a set of
-// interacting components.
+// The key anyCause holds the total.
 type outageFrequency map[cause]float64
 
 // add adds rate to the total and to the cause c. If c is a failure mode of one of several interacting parts, it also adds
@@ -46,7 +55,8 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 	}
 	byBlock = map[*structure.Block]outageFrequency{}
 	moves := map[*structure.Block]ratesByCause{}
-	// For each set of interacting components (Group), its transitions by cause. Under turns them into frequencies.
+	// flows holds the transitions of each group, by cause. The method Flows.Under converts them to frequencies, given
+	// the probabilities of the group's states.
 	flows := map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
 		byBlock[b] = outageFrequency{}
@@ -59,9 +69,11 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 	for _, s := range f.scenarios {
 		jumps := map[*structure.Block]ratesByCause{}
 		for b, flow := range flows {
-			// A scenario may be a phase of this group's maintenance calendar. Leaving then holds the probabilities of
-			// the group's states in it. Otherwise use the group's steady state, and count the transitions that it makes
-			// on calendar dates (Shifted) separately.
+			// s.Leaving has an entry for the group if s is a time in the group's calendar. The entry has a weight for
+			// each state, by which Under multiplies the rates of leaving that state. The weight is the probability of
+			// the state at that time, except for an inspected component (see Group.InspectedAt).
+			//
+			// Without an entry, use the group's steady state, and also count its jumps, which Group.Shifted lists.
 			if leaving := s.Leaving[b.Group]; leaving != nil {
 				moves[b] = flow.Under(leaving)
 			} else {
@@ -72,10 +84,14 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		f.addOutages(byBlock, s.Weights, s.Weight, moves)
 		f.addOutages(byBlock, s.Weights, s.Weight, jumps)
 	}
-	// Add the outages that begin on the dates of the scenarios' calendar, such as the start of maintenance.
+	// Add the outages that begin with a jump between scenarios, such as the start of maintenance. SituationOf returns
+	// the target's scenarios and their calendar. Dates has one list of jumps for each date.
 	for _, jumps := range f.SituationOf(f.target).Dates {
 		for _, j := range jumps {
 			if byBlock[j.Block] != nil {
+				// j.Passed lists the transitions of the jump, and j.Scenario is the condition just before it. Weigh and
+				// VarsIn give the diagram the probabilities in that scenario. The weight is 1, because j.Passed already
+				// holds frequencies per second over the whole calendar.
 				onDate := map[*structure.Block]ratesByCause{j.Block: jumpsOf(j.Block.Group, j.Passed)}
 				f.addOutages(byBlock, f.M.Weigh(f.VarsIn(&j.Scenario)), 1, onDate)
 			}
@@ -102,10 +118,12 @@ func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequenc
 	if len(moves) == 0 {
 		return
 	}
-	// Visit each place x where the diagram enters a block. x.Reach is the probability of getting there, and
-	// given[v] is the rest of the function if the block has value v.
+	// f.target.Up is the decision diagram for "the target is up". Entries visits each node x at which a path from the
+	// root first tests a variable of some block. x.Reach is the probability of reaching that node.
 	w.Entries(f.target.Up, func(x bdd.Entry) {
+		// x.Group is the index of the block's first Boolean variable. It is unrelated to structure.Group.
 		b := f.BlockOf[x.Group]
+		// given[v] is the diagram below x with b fixed at the value v. The nil makes Cases allocate a new slice.
 		given := f.Cases(x.Func, b, nil)
 		for i, m := range moves[b].Keys {
 			// Diff is the probability that the target is up before the transition and down after it.
@@ -114,7 +132,8 @@ func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequenc
 	})
 }
 
-// averageLumped gives each part of g the mean frequencies of the identical parts that its chain does not tell apart.
+// averageLumped averages the frequencies in f over the interchangeable components of g. The Markov chain of g lumps
+// such components: it does not record which of them has failed. So each of them gets their mean frequency.
 func (f outageFrequency) averageLumped(g *structure.Group) {
 	mostModes := 0
 	for _, part := range g.Parts {
@@ -135,8 +154,12 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 // frequencyOfMember returns the outage frequency due to one member of b, a population of identical components. The
 // member is in the section s, which holds the members in one failure domain.
 func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
-	// loses is the probability that the member's failure takes the target down, and gains that it brings the target up.
-	// The member matters only while nothing else takes its section down (Spared).
+	// loses is the probability that the member's failure takes the target down. gains is the probability that the
+	// failure brings the target up, which is possible only if the target is not monotone in the member. In that case it
+	// is the member's recovery that takes the target down, so gains applies to recoveries.
+	//
+	// The member matters only while nothing else takes its section down, so the function to examine is "the target is
+	// up and s.Spared". The last argument is the average distribution of one member's values.
 	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
 	frequency := outageFrequency{}
 	moves := f.movesOf(b.Member())
@@ -152,8 +175,9 @@ func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Sect
 	return frequency
 }
 
-// movesOf returns the transition frequencies of b, the block of a part or of deploys, by cause. A recovery counts for
-// the failure mode that it ends. For deploys, and for a part with fewer than two modes, the only cause is anyCause.
+// movesOf returns the transition frequencies of b, by cause. b represents either one component or the live bad deploys
+// of a service. A recovery counts for the failure mode that it ends. For bad deploys, and for a component with fewer
+// than two failure modes, the only cause is anyCause.
 func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	if b.Part == model.None || len(f.Sys.Parts[b.Part].Modes) < 2 {
 		for _, m := range b.Moves {

@@ -159,8 +159,11 @@ func withoutOverlapOfWork(b *structure.Block) []float64 {
 	return b.Pi
 }
 
-// numberCells numbers, from 0, the cells of image that contain a part of any of blocks. It returns the cell number of
-// each block that has such a part, and the count of numbered cells.
+// numberCells numbers the cells that blocks belong to, from 0 in order of first appearance. A cell is a submodel:
+// a set of components that is solved separately. image lists the cells that share one repair crew or maintenance.
+//
+// A block belongs to the cell of its first component that is in any of these cells. Its other components are ignored.
+// numberCells returns the cell number of each block that belongs to a cell, and the count of numbered cells.
 func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*structure.Block]int, count int) {
 	ofPart := map[int]int{}
 	for k, parts := range image.Cells {

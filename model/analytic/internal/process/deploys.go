@@ -99,8 +99,10 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 
 // Course returns the distribution of the number of live bad deploys at each of times, starting with none. The number
 // at time t has a Poisson distribution. Its mean is the rate of bad deploys times the mean time that a bad deploy is
-// live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3). See Process.Course for
-// rates.
+// live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
+//
+// If rates is true, Course also fills in the field Leaving of the result. For each time, that holds the frequency per
+// second with which the number of live bad deploys goes from 0 to 1.
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	d := p.deploys
 	values := len(p.longRun.Pi)
