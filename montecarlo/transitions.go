@@ -90,9 +90,7 @@ func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	}
 	for i := range t.healthy {
 		if part := &t.healthy[i]; part.reusable && t.set.HasInitialClocks(joint, i) {
-			for k := range part.failures { // faster than one append of so few elements
-				d.failures = append(d.failures, part.failures[k])
-			}
+			d.failures = append(d.failures, part.failures...)
 			continue
 		}
 		x.running = t.set.AppendPartClocks(x.running[:0], joint, i)
