@@ -197,7 +197,8 @@ func checkSection(t *testing.T, name, body, example string) (figures int) {
 	return figures
 }
 
-// play runs the commands in the header of an example, and returns them with their current standard output.
+// play runs the commands in the header of an example, and returns them with their current standard output. session
+// holds the lines of that header, in which a command starts with "$ ".
 func play(t *testing.T, session []string) []string {
 	t.Helper()
 	var out []string

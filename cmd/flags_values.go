@@ -26,7 +26,7 @@ type choice struct {
 	options []string
 }
 
-// newChoice returns a choice among some words. The first is the default.
+// newChoice returns a flag value that accepts one of the given words. The first is the default.
 func newChoice(options ...string) choice { return choice{value: options[0], options: options} }
 
 // String returns the chosen word.

@@ -80,7 +80,8 @@ Formats:` + formats.help(),
 	return c
 }
 
-// importFaultTree converts the files of a fault tree to a model, and writes it to the file output.
+// importFaultTree converts the files of a fault tree to a model, and writes it to the file output. v holds the
+// changes, such as a mission time, with which the tree is compiled.
 func (p *program) importFaultTree(format *load.Format, files []string, output string, v load.Variant) error {
 	for _, file := range files {
 		if _, err := p.files.Read(file); err != nil {

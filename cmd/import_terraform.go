@@ -211,7 +211,8 @@ func (w workTree) check(name string) error {
 	return nil
 }
 
-// Open opens a file or a folder of the repository. It returns fs.ErrPermission for a name that check rejects.
+// Open opens a file or a folder of the repository. It returns fs.ErrPermission for a path that is invalid or leads
+// into a .git folder.
 func (w workTree) Open(name string) (fs.File, error) {
 	if err := w.check(name); err != nil {
 		return nil, err

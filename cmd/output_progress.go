@@ -191,7 +191,8 @@ func (r stoppingRule) left(now analyze.SimulationProgress) float64 {
 }
 
 // json returns the progress of a simulation as one line of JSON: the runs, the events, the events per second, the
-// elapsed seconds, the precision, and the seconds left under r. It omits the last two unless they are finite.
+// elapsed seconds, the precision, and the seconds left until the simulation stops. It omits the last two unless they
+// are finite.
 func (r stoppingRule) json(now analyze.SimulationProgress) []byte {
 	ifFinite := func(x float64) *float64 {
 		if quantity.Finite(x) {

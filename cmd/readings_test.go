@@ -54,8 +54,9 @@ func TestReadings(t *testing.T) {
 	}
 }
 
-// ambiguityNotes runs a command on readingParts followed by text, and fails the test unless it succeeds. It returns
-// the formatted yearly downtime of s, and the code, summary and help of each note whose code starts with N3.
+// ambiguityNotes runs a command on a fixed set of components (readingParts) followed by text, and fails the test
+// unless it succeeds. It returns the formatted yearly downtime of the service named s, and the code, summary and help
+// of each note whose code starts with N3.
 func ambiguityNotes(t *testing.T, command, text string) (down string, notes []string) {
 	t.Helper()
 	var out strings.Builder

@@ -217,7 +217,8 @@ func TestReportPage(t *testing.T) {
 }
 
 // sound returns an error for the first defect of an HTML page, or nil. The defects are malformed XML, an element that
-// is not in elements, an event handler, a src attribute, an external link, a duplicate id, and a link to a missing id.
+// is not on the allowlist (elements), an event handler, a src attribute, an external link, a duplicate id, and a link
+// to a missing id.
 func sound(text string) error {
 	ids := map[string]bool{}
 	var wanted []string                          // the ids that links refer to

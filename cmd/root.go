@@ -44,7 +44,8 @@ type program struct {
 	progressLine atomic.Pointer[progress] // the current progress line on the terminal, or nil
 }
 
-// newProgram returns a program that has read no files. Its context has no limits until startLimits is called.
+// newProgram returns the state of one run of nines, with the given streams and no files read yet. Its context has no
+// time or memory limit until startLimits is called.
 func newProgram(stdin io.Reader, stdout, stderr io.Writer) *program {
 	p := &program{
 		stdin:  stdin,

@@ -76,7 +76,9 @@ func BenchmarkScale(b *testing.B) {
 	benchmarkCommand(b, "simulate --runs 100", 250, true, false)
 }
 
-// benchmarkCommand times a command on a model that architecture generates, and reports the time per service.
+// benchmarkCommand times a command on a generated model with the given number of services, and reports the time per
+// service. With zoned, the services have fallbacks and pods that can fail silently. With wide, they depend on any
+// service of the layers below.
 func benchmarkCommand(b *testing.B, command string, services int, zoned, wide bool) {
 	b.Run(fmt.Sprintf("%s/%d zoned %v wide %v", command, services, zoned, wide), func(b *testing.B) {
 		file := filepath.Join(b.TempDir(), "company.nines")

@@ -35,7 +35,7 @@ var recordedFlags = []string{
 }
 
 // record returns what a checkpoint or part file stores about the simulation: the version of nines, the paths and texts
-// of the model, and the values of recordedFlags. The caller adds the simulator's state.
+// of the model, and the values of the flags that the result depends on. The caller adds the simulator's state.
 func (s *simulation) record() *record {
 	r := &record{Version: version(), Files: s.analyzer.Paths, Texts: s.files.Texts, Flags: map[string][]string{}}
 	for _, name := range recordedFlags {
@@ -44,8 +44,8 @@ func (s *simulation) record() *record {
 	return r
 }
 
-// difference describes the first difference between the simulations of two records, as a clause that calls r "the
-// first" and other "the second". It returns "" if they are the same simulation.
+// difference describes the first difference between the simulations of two checkpoints or part files, as a clause that
+// calls r "the first" and other "the second". It returns "" if they are the same simulation.
 func (r *record) difference(other *record) string {
 	switch {
 	case !slices.Equal(r.Files, other.Files):

@@ -60,7 +60,8 @@ first measure as a chart too.`,
 	return c
 }
 
-// check returns an error if the flags ask for no sweep, for one that is too large, or for a chart that cannot be saved.
+// check returns an error if the flags ask for no sweep, for one that is too large, or for a chart that cannot be
+// saved. files are the model files, which the chart must not overwrite.
 func (f *sweepFlags) check(files []string) error {
 	points := 1
 	for _, param := range f.varied {

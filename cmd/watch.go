@@ -89,7 +89,8 @@ func (p *program) rerunEval(watched *watchedModel) {
 	watched.noteUsedFiles(fresh.files)
 }
 
-// servePage serves the page for a model until the command is interrupted.
+// servePage serves the web page that shows the live results of a model, and prints its address. It runs until the
+// command is interrupted. With openBrowser, it also opens the page in a browser.
 func (p *program) servePage(watched *watchedModel, openBrowser bool) error {
 	server := &watch.Server{
 		File:    watched.file,

@@ -54,7 +54,8 @@ func (o *observer) BeginSimulation(float64, time.Duration) func(analyze.Simulati
 	return func(now analyze.SimulationProgress) { o.report("simulating", now.Runs, 0) }
 }
 
-// BeginBatch returns a function that reports how many samples of the params have been evaluated.
+// BeginBatch returns a function that reports how many samples of the params have been evaluated. all is the number of
+// samples. The function end does nothing.
 func (o *observer) BeginBatch(all int) (finished func(done int), end func()) {
 	return func(done int) { o.report("sampling the params", done, all) }, func() {}
 }

@@ -48,7 +48,8 @@ type Limits struct {
 	cache *analytic.Cache // the solver's intermediate results; may be nil
 }
 
-// NewLimits returns the default limits. The operations that use them, or a copy of them, share intermediate results.
+// NewLimits returns the default limits on the solver's nodes and states, with an empty cache. The operations that use
+// them, or a copy of them, share intermediate results.
 func NewLimits() Limits {
 	return Limits{cache: new(analytic.Cache)}
 }

@@ -107,7 +107,8 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 }
 
 // softeningFixes returns the fix for each of the allowed softenings. It returns an error if one of them names no hard
-// dependency in text, or would make the model invalid.
+// dependency in text, or would make the model invalid. A softening makes a dependency optional, or tolerates its short
+// outages.
 func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, error) {
 	var fixes []model.Improvement
 	for _, s := range allowed {
@@ -243,7 +244,7 @@ func (a *Analyzer) windowNotes(ctx context.Context, improved *Improved, includeU
 	return notes
 }
 
-// Partial reports whether the search was interrupted.
+// Partial reports whether the search for any of the plans was interrupted.
 func (im *Improved) Partial() bool {
 	return slices.ContainsFunc(im.Plans, func(plan model.Plan) bool { return plan.Partial })
 }

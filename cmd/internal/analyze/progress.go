@@ -39,7 +39,8 @@ type Observer interface {
 	BeginBatch(all int) (finished func(done int), end func())
 }
 
-// Progress returns the Observer, or one that does nothing if there is none.
+// Progress returns o.Observer, which receives progress reports. If that is nil, it returns an Observer that does
+// nothing.
 func (o Options) Progress() Observer {
 	if o.Observer == nil {
 		return silent{}
@@ -50,24 +51,24 @@ func (o Options) Progress() Observer {
 // silent is an Observer that does nothing.
 type silent struct{}
 
-// Begin does nothing.
+// Begin ignores the progress report that an activity has begun.
 func (silent) Begin(string) {}
 
-// Answered does nothing.
+// Answered ignores the progress report of how many results are done.
 func (silent) Answered(int, int) {}
 
-// Tried does nothing.
+// Tried ignores the progress report of how many combinations of changes have been tried.
 func (silent) Tried(int, float64) {}
 
-// RatedFixes does nothing.
+// RatedFixes ignores the progress report of how many fixes have been rated.
 func (silent) RatedFixes(string, int, int) {}
 
-// BeginSimulation returns a function that does nothing.
+// BeginSimulation returns a progress callback for a simulation that does nothing.
 func (silent) BeginSimulation(float64, time.Duration) func(SimulationProgress) {
 	return func(SimulationProgress) {}
 }
 
-// BeginBatch returns two functions that do nothing.
+// BeginBatch returns the two progress callbacks for a batch of evaluations. Both do nothing.
 func (silent) BeginBatch(int) (func(int), func()) { return func(int) {}, func() {} }
 
 // Parallel calls do with each index from 0 to n-1, on all cores, and reports the progress. No new call begins after an

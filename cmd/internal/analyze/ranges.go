@@ -228,7 +228,8 @@ func (a *Analyzer) setChance(v *model.Verdict, samples [][]model.Result, sure fl
 	}
 }
 
-// rangesLeftOut returns a note that the ranges of the params were not propagated, or nil if no param has a range.
+// rangesLeftOut returns a note that the ranges of the params were not propagated, or nil if no param has a range. help
+// becomes the note's advice.
 func rangesLeftOut(sys *model.System, help string) []model.Diagnostic {
 	if uncertainty.Params(sys) == nil {
 		return nil

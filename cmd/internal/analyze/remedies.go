@@ -83,8 +83,9 @@ func (a *Analyzer) targetOf(v *model.Verdict) string {
 	return a.System.Targets[v.Requirement.Target].Name
 }
 
-// advise adds the best single change to each of the missed requirements. text must be the same model as advice.Text,
-// because advise sets the failover time of added replicas through it.
+// advise adds the best single change to each of the missed requirements. confidence is the confidence level for fixes
+// that must be simulated. text must be the same model as advice.Text, because advise sets the failover time of added
+// replicas through it.
 func (a *Analyzer) advise(
 	ctx context.Context, missed []*model.Verdict, text *edit.Text, advice analytic.ExplainOptions, confidence float64,
 ) {

@@ -134,8 +134,9 @@ func contradicts(simulated, r *model.Result) bool {
 	return false
 }
 
-// plausible returns the confidence interval of s widened by noiseFactor. If the simulation saw no event, one bound
-// equals the value, and there is no distance to widen. That bound is divided or multiplied by 2*noiseFactor instead.
+// plausible returns the confidence interval of s with each bound twice (noiseFactor) as far from the value. If the
+// simulation saw no event, one bound equals the value, and there is no distance to widen. That bound is divided or
+// multiplied by 2*noiseFactor instead.
 func plausible(s model.Value) (low, high float64) {
 	low = s.Value - noiseFactor*(s.Value-s.Low)
 	high = s.Value + noiseFactor*(s.High-s.Value)

@@ -59,9 +59,9 @@ func (b *Bars) rowHeight() vg.Length {
 	return singleBarHeight + spacing
 }
 
-// limitRows returns a copy of the chart with only n rows, in their original order. It prefers rows with Keep set, then
-// ordinary rows, then those with Rest set, and among equals the longest bar. The subtitle says how many items were
-// left out. n must not exceed the number of rows.
+// limitRows returns a copy of the chart with only n rows, in their original order. It prefers rows that are marked to
+// stay (Keep), then ordinary rows, then sums of small items (Rest), and among equals the longest bar. The subtitle
+// says how many items were left out. n must not exceed the number of rows.
 func (b *Bars) limitRows(n int) *Bars {
 	// Rows of a lower rank are kept first. Within a rank, longer bars go first.
 	rank := func(r Row) int {

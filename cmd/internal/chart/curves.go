@@ -122,7 +122,7 @@ func (p *curvePlot) drawMark(t *Theme, m Mark) {
 	font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: at.Y + 4}, Left, name)
 }
 
-// markStyle returns the style of the dashed line for a Mark.
+// markStyle returns the style of the dashed line that shows a reference value (a Mark) in a chart.
 func markStyle(t *Theme) draw.LineStyle {
 	return draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}
 }

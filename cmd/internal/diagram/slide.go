@@ -29,8 +29,9 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 }
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first drops the
-// details of the nodes. If that is not enough, it drops the nodes that matter least, and says so in the subtitle.
-// A block diagram keeps all of its nodes, because it would be wrong without them.
+// details of the nodes. If that is not enough, it drops the nodes that matter least, and says so in the subtitle. A
+// block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
+// will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom)) // the smallest acceptable scale
 	s := layoutSearch{full: d, width: width, height: height, best: d}

@@ -42,8 +42,9 @@ type arrayKey struct {
 // An event identifies a cause of downtime by what failed, such as "pg", and the kind of cause, such as "component".
 type event struct{ name, cause string }
 
-// newBuilder returns a builder with an empty graph for s. It evaluates s.System twice: with everything up, and with
-// the parts in s.Down failed. It returns an error if those failures leave a dependency cycle without a stable state.
+// newBuilder returns a builder for the architecture graph of the model in s. The graph starts empty. It evaluates
+// s.System twice: with everything up, and with the parts in s.Down failed. It returns an error if those failures leave
+// a dependency cycle without a stable state.
 func newBuilder(s *Subject) (*builder, error) {
 	b := &builder{Subject: s, g: &Graph{Failed: len(s.Down) > 0}, index: map[string]int{}, edges: map[Edge]bool{}}
 	b.buildIndexes()
@@ -154,7 +155,8 @@ func (b *builder) countUp(parts []int) int {
 	return up
 }
 
-// stateOf returns Down if up is false, Degraded if only full is false, and otherwise Up.
+// stateOf returns Down if up is false, Degraded if only full is false, and otherwise Up. full says whether a node is
+// at full strength.
 func stateOf(up, full bool) State {
 	switch {
 	case !up:

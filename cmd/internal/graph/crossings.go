@@ -144,7 +144,8 @@ func (s *layering) crossings() int {
 // Element k holds the total count of the k & -k positions just below k, where k & -k is the lowest set bit of k.
 type positionCounter []int
 
-// newPositionCounter returns an empty counter for the positions from 0 to n-1.
+// newPositionCounter returns an empty counter for the positions from 0 to n-1. It tells how many of the added
+// positions are at most a given one.
 func newPositionCounter(n int) positionCounter { return make(positionCounter, n+1) }
 
 // add counts position once more.

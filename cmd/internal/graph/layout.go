@@ -55,8 +55,8 @@ type layering struct {
 // maxVertices limits the number of nodes and dummies to what can be laid out in a few seconds.
 const maxVertices = 500_000
 
-// layered returns a top-to-bottom layout of nodes with the given sizes, or nil if the graph is too large. A link from a
-// node to itself gets no path.
+// layered returns a top-to-bottom layout of nodes with the given sizes, or nil if the graph is too large. A link from
+// a node to itself gets no path. shape is the preferred aspect ratio for arranging unconnected subgraphs.
 func layered(nodes []size, links []link, shape proportion) *Layout {
 	if len(nodes) > maxVertices {
 		return nil
@@ -100,8 +100,9 @@ func layered(nodes []size, links []link, shape proportion) *Layout {
 	return l
 }
 
-// placeComponents lays out each connected component and packs the components into rows. It sets the final coordinates
-// of all vertices and returns the overall size.
+// placeComponents lays out each connected component and packs the components into rows, aiming for the aspect ratio in
+// shape. components lists the vertices by component and then by rank. It sets the final coordinates of all vertices
+// and returns the overall size.
 func (s *layering) placeComponents(components [][][]int, shape proportion) size {
 	frames := make([]size, len(components)) // with margins
 	for i, ranks := range components {

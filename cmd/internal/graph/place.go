@@ -76,7 +76,8 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 }
 
 // placeLayers lays the graph out in ranks from top to bottom, or from left to right if across is set. For the latter,
-// it lays out the transposed boxes and transposes the result. It returns ErrLarge if the graph is too large.
+// it lays out the transposed boxes and transposes the result. shape is the preferred aspect ratio for arranging
+// unconnected subgraphs. It returns ErrLarge if the graph is too large.
 func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*Layout, error) {
 	var nodes []size
 	for i := range g.Nodes {

@@ -2,8 +2,9 @@ package graph
 
 import "nines/model"
 
-// linkStartNeeds adds an edge from graph node i to each start dependency of the given parts. The time that the
-// parts spend waiting, and their cold starts, count toward the node's share of the downtime.
+// linkStartNeeds adds an edge from graph node i to each start dependency of the given parts, which is something that
+// they need in order to start. The time that the parts spend waiting, and their cold starts, count toward the node's
+// share of the downtime.
 func (b *builder) linkStartNeeds(i int, parts []int) {
 	var events []event
 	linked := map[int]bool{} // by node

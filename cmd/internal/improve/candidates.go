@@ -256,8 +256,8 @@ func (p *planner) withOutlinedFixes(list []model.Improvement) []model.Improvemen
 	return list
 }
 
-// softenable returns the names of the dependencies that the given fixes would soften. It leaves out the dependencies
-// that Options.Soften already allows the plan to soften.
+// softenable returns the names of the dependencies that the given fixes would soften, by making them optional or
+// tolerating their outages. It leaves out the dependencies that Options.Soften already allows the plan to soften.
 func (p *planner) softenable(fixes []model.Improvement) []string {
 	var names []string
 	for _, fix := range fixes {
@@ -311,7 +311,8 @@ func (p *planner) explainable() *model.System {
 	return &sys
 }
 
-// kept reports whether Options.Keep covers the named component, service or scenario.
+// kept reports whether Options.Keep, the list of what a plan must not change, covers the named component, service or
+// scenario.
 func (p *planner) kept(name string) bool {
 	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
 }

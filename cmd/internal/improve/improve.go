@@ -127,7 +127,8 @@ type planner struct {
 	search
 }
 
-// newPlanner returns a planner for the named target, which must exist in sys. The caller must call its stop function.
+// newPlanner returns a planner, which searches for changes that lower the unavailability of the named target. The
+// target must exist in sys. The caller must call its stop function.
 func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
 	p := &planner{
 		sys:       sys,
@@ -523,8 +524,8 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 	return done
 }
 
-// isNoticeablyBetter reports whether the set a gives a lower unavailability than the set b, by more than the share
-// negligible.
+// isNoticeablyBetter reports whether the set of changes a gives a lower unavailability than the set b, by more than
+// 0.1 % (negligible).
 func (p *planner) isNoticeablyBetter(a, b set) bool {
 	return p.unavailability(a) < p.outcomeOf(p.edits(b)).down*(1-negligible)
 }

@@ -245,7 +245,8 @@ func (m *testModel) load(text string) *model.System {
 	return sys
 }
 
-// try evaluates the target in sys. Values that the solver cannot calculate are NaN.
+// try returns the unavailability, outages and monthly cost of the target in sys. It calculates the outages only for an
+// even seed. Values that the solver cannot calculate are NaN.
 func (m *testModel) try(sys *model.System) trial {
 	t := trial{down: math.NaN(), outages: math.NaN()}
 	if money := sys.Targets[0].Money; money != nil {
@@ -274,7 +275,8 @@ func (m *testModel) try(sys *model.System) trial {
 }
 
 // checkPrediction applies a plan and checks its predicted unavailability, to the digits shown, and its cost. It also
-// checks that a plan that reaches its goal stays within the limit on outages.
+// checks that a plan that reaches its goal stays within the limit given in outages. original holds the results without
+// the plan.
 func (m *testModel) checkPrediction(plan *model.Plan, original trial, outages float64) {
 	if len(plan.Steps) == 0 {
 		return

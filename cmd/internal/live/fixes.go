@@ -108,7 +108,7 @@ func (e *evaluation) appendHelpful(list []Fix, x *model.Explanation, candidates 
 }
 
 // newFix converts an improvement for the page. Its saving is marked as approximate if it was simulated, or if downtime
-// is not exact.
+// is not exact. The fix has edits only if all of them are in file.
 func newFix(file string, i model.Improvement, downtime model.Value) Fix {
 	if i.Simulated != nil {
 		downtime = *i.Simulated

@@ -138,8 +138,8 @@ func TestComplete(t *testing.T) {
 	}
 }
 
-// TestUnboundedTimeToFailure checks that the quick summary of trackerless in the peer-to-peer example is pending. The
-// low limits of the quick answer must not make its time to failure look infinite.
+// TestUnboundedTimeToFailure checks that the quick summary of the service trackerless in the peer-to-peer example is
+// marked as pending, or not final. The low limits of the quick answer must not make its time to failure look infinite.
 func TestUnboundedTimeToFailure(t *testing.T) {
 	r := request(example(t, "peer-to-peer"))
 	r.Service = "trackerless"

@@ -46,7 +46,7 @@ var unadjustable = []string{"require", "model", "mission", "scenario", "set", "u
 
 // params lists up to maxParams numbers in a model, with their positions. It starts with the `param` statements whose
 // value is a plain number. The numbers in other statements follow, each named after the word before it. It skips
-// comments, strings, indexes and the statements in unadjustable.
+// comments, strings, indexes and the statements in unadjustable, such as `require` and `scenario`.
 func params(source *dsl.Source, text []byte) []Param {
 	lines := strings.Split(string(text), "\n")
 	declared, others := []Param{}, []Param{}

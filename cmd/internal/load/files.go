@@ -49,8 +49,8 @@ type Files struct {
 	allowedFolders map[string]string             // for each used model, the folder that it may use models from
 }
 
-// NewFiles returns an empty set of files. The file named "-" is read from stdin. If stdin is nil, that name has no
-// special meaning.
+// NewFiles returns an empty set of files, which reads the input files of one operation and caches their texts. The
+// file named "-" is read from stdin. If stdin is nil, that name has no special meaning.
 func NewFiles(stdin io.Reader) *Files {
 	return &Files{
 		Texts:          map[string][]byte{},

@@ -31,8 +31,9 @@ type document struct {
 	before  *document   // the newest earlier version that has an index; kept until this version has one
 }
 
-// newDocument returns a new version of a file. The previous version, before, may be nil. Its index, or an earlier one,
-// answers requests until the new version has been indexed.
+// newDocument returns a new version of a file that is open in the editor. open reads the files that it imports. The
+// previous version, before, may be nil. Its index, or an earlier one, answers requests until the new version has been
+// indexed.
 func newDocument(uri string, version int, text string, open opener, before *document) *document {
 	d := &document{uri: uri, path: pathOf(uri), version: version, text: text, open: open}
 	if before != nil {
@@ -50,7 +51,7 @@ func newDocument(uri string, version int, text string, open opener, before *docu
 	return d
 }
 
-// lastIndexed returns the newest version of the document that has an index, or this one if none has yet.
+// lastIndexed returns the newest version of the document that has an index of its names, or this one if none has yet.
 func (d *document) lastIndexed() *document {
 	if d.before == nil || d.indexed.Load() {
 		return d

@@ -18,7 +18,7 @@ const (
 )
 
 // FirstYear returns notes on the results whose downtime in the first year certainly differs from the steady state by a
-// factor of firstYearRatio. That happens when components age, because all of them start new. It returns at most
+// factor of 1.5 (firstYearRatio). That happens when components age, because all of them start new. It returns at most
 // maxFirstYearNotes notes, and none if the mission is shorter than a year.
 func FirstYear(ctx context.Context, sys *model.System, results []model.Result, seed uint64) []model.Diagnostic {
 	if sys.Mission < model.Year {
@@ -116,8 +116,8 @@ func targetsWithout(values map[string]model.Value, results []model.Result) (miss
 	return missing
 }
 
-// firstYearNote returns a note if the unavailabilities of the first year and of the steady state are certainly
-// firstYearRatio apart, and otherwise nil.
+// firstYearNote returns a note if the unavailabilities of the first year and of the steady state are certainly a
+// factor of 1.5 (firstYearRatio) apart, and otherwise nil.
 func firstYearNote(target model.Target, first, steady model.Value) *model.Diagnostic {
 	low, high := boundsOf(first)
 	steadyLow, steadyHigh := boundsOf(steady)

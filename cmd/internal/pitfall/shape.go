@@ -213,8 +213,8 @@ func thresholdEffects(sys *model.System, node int, threshold float64, whole bool
 }
 
 // timeOverThreshold returns the mean downtime that one outage adds, if only outages longer than threshold count. It
-// returns two values: for an exponential length with the given mean, and for a fixed length. whole is wholeOutage or
-// excessOnly.
+// returns two values: for an exponential length with the given mean, and for a fixed length. If whole is set, such an
+// outage counts in full. Otherwise only the time beyond the threshold counts.
 func timeOverThreshold(mean, threshold float64, whole bool) (exponential, fixed float64) {
 	passes := math.Exp(-threshold / mean) // the probability that an exponential outage passes the threshold
 	exponential = mean * passes           // it is memoryless, so on average it then lasts for another mean

@@ -378,7 +378,7 @@ func (b *pageBuilder) addGraph(ctx context.Context, opts GraphOptions) error {
 	return nil
 }
 
-// newPlot prepares a chart of the named services.
+// newPlot prepares a chart of the named services. variants are the models or scenarios that it compares.
 func (b *pageBuilder) newPlot(targets []string, variants ...report.Variant) *plot {
 	opts := PlotOptions{Options: b.Options, Runs: DefaultRuns, steps: coarseSteps}
 	opts.Targets = targets

@@ -137,7 +137,8 @@ func (p *plot) cost(ctx context.Context) (chart.Picture, error) {
 	return report.CostChart(p.variants), nil
 }
 
-// evaluateVariants gives steady-state results to each variant that has none yet. targetsOf chooses its targets.
+// evaluateVariants gives steady-state results to each variant (a model file or scenario of the chart) that has none
+// yet. targetsOf chooses its targets.
 func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(report.Variant) ([]string, error)) error {
 	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
 		v := p.variants[i]

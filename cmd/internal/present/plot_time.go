@@ -162,8 +162,9 @@ func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Option
 // An engine evaluates one system at the time opts.At, with the solver or with the simulator.
 type engine func(ctx context.Context, opts analytic.Options) ([]model.Result, error)
 
-// solverOf returns the solver for sys as an engine. If the solver has only an estimate for a value, the engine reports
-// that a limit was reached. The caller can then simulate, which gives a curve faster.
+// solverOf returns an engine, a function that evaluates sys at one time, which uses the solver. If the solver has only
+// an estimate for a value, the engine reports that a limit was reached. The caller can then simulate, which gives a
+// curve faster.
 func solverOf(sys *model.System) engine {
 	return func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
@@ -178,8 +179,8 @@ func solverOf(sys *model.System) engine {
 	}
 }
 
-// simulatorOf returns the simulator for sys as an engine. It uses the same random numbers for every time, so that
-// curves are smooth.
+// simulatorOf returns an engine, a function that evaluates sys at one time, which uses the simulator. It uses the same
+// random numbers for every time, so that curves are smooth.
 func (p *plot) simulatorOf(sys *model.System) engine {
 	return func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 		found, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
@@ -318,8 +319,8 @@ func (p *plot) solveTimeToFailure(ctx context.Context, v report.Variant, target 
 	return report.LifetimeChart(v, curves[0], mttf), nil
 }
 
-// timeThatFewOutlast returns a time at which the reliability of the only target of opts is below tailShare. It searches
-// upward from the MTTF, to about maxMeanMultiple times as much.
+// timeThatFewOutlast returns a time at which the reliability of the only target of opts is below 2 % (tailShare). It
+// searches upward from the MTTF, to about maxMeanMultiple times as much.
 func timeThatFewOutlast(ctx context.Context, sys *model.System, opts analytic.Options, mttf float64) (float64, error) {
 	for opts.At = mttf; opts.At < maxMeanMultiple*mttf; opts.At *= 1.25 {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
@@ -334,7 +335,7 @@ func timeThatFewOutlast(ctx context.Context, sys *model.System, opts analytic.Op
 }
 
 // settlingTime returns how much of the time up to opts.At is worth drawing. It keeps halving that time while the
-// second half is almost flat, which means that every target has less than tailShare of its total change left.
+// second half is almost flat, which means that every target has less than 2 % (tailShare) of its total change left.
 func settlingTime(ctx context.Context, sys *model.System, opts analytic.Options, m model.Measure) (float64, error) {
 	const maxHalvings = 40
 	solve := solverOf(sys)

@@ -137,8 +137,8 @@ func (s scale) between(low, high float64, extraDigits int) written {
 	return span(from, to)
 }
 
-// agreed returns text, which holds the digits on which two bounds agree. It is marked as approximate unless those are
-// all the usual digits.
+// agreed returns text, which holds the digits on which two bounds agree. It is marked as approximate unless allDigits
+// says that those are all the digits that are usually shown.
 func agreed(text string, allDigits bool) written {
 	if allDigits {
 		return written{text: text, form: Plain}

@@ -384,7 +384,7 @@ func Bound(v model.Value) (sign string, x float64) {
 const failureDigits = 6
 
 // Low formats a probability that is usually close to 0, with its interval. It writes a percentage unless the
-// probability is below Small. If only one bound is informative, it writes that bound after "<" or ">".
+// probability is below 1e-5 (Small). If only one bound is informative, it writes that bound after "<" or ">".
 func Low(v model.Value) string {
 	sign, x := Bound(v)
 	percent := max(v.Value, v.High) >= Small

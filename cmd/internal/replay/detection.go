@@ -28,8 +28,9 @@ type detectionCell struct {
 	total float64 // the weight of this cell and all earlier ones
 }
 
-// newDetector returns the detector for a hidden failure mode. crewed says whether its repairs can wait for a crew. The
-// detector ignores the repair time if a fault can also wait for a crew, for working hours or for an inspection.
+// newDetector returns a detector, which draws how long a logged fault of the hidden failure mode m goes undetected.
+// crewed says whether its repairs can wait for a crew. The detector ignores the repair time if a fault can also wait
+// for a crew, for working hours or for an inspection.
 func newDetector(m model.Mode, crewed bool) *detector {
 	d := &detector{detect: m.Detect}
 	if !crewed && m.Shift == nil && m.Inspection == nil {
@@ -121,7 +122,8 @@ func between(law dist.Law, low, high float64) float64 {
 	return max(0, law.Survival(low)-law.Survival(high))
 }
 
-// drawFromCells picks a cell in proportion to its weight, and returns a uniform time within it.
+// drawFromCells draws a detection time from a histogram. It picks a cell, which is a range of times, in proportion to
+// its weight, and returns a uniform time within it.
 func drawFromCells(cells []detectionCell, random *rand.Rand) float64 {
 	last := len(cells) - 1
 	target := random.Float64() * cells[last].total

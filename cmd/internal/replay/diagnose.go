@@ -224,7 +224,8 @@ func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidat
 // distribution with the mean c.expected. c.count must be above 0.
 func (c coincidence) chance() float64 { return mathext.GammaIncReg(float64(c.count), c.expected) }
 
-// countPairs returns how many faults of a can be paired with a different fault of b that begins within the slack.
+// countPairs returns how many faults of a can be paired with a different fault of b that begins within slack seconds
+// of it. Both lists must be in order of their start.
 func countPairs(a, b []fault, slack float64) int {
 	count := 0
 	for len(a) > 0 && len(b) > 0 {
@@ -243,7 +244,7 @@ func countPairs(a, b []fault, slack float64) int {
 }
 
 // countPairsWithin returns the number of bursts among faults, which must be in order. A burst is two or more faults
-// that begin within the slack of the first of them.
+// that begin within slack seconds of the first of them.
 func countPairsWithin(faults []fault, slack float64) int {
 	count := 0
 	for len(faults) > 0 {

@@ -53,7 +53,7 @@ func (t timeline) total() float64 {
 	return last.before + last.weight*(last.end-last.start)
 }
 
-// firstAfter returns the index of the first window that ends after a time, or len(t).
+// firstAfter returns the index of the first interval of t that ends after the time at, or len(t) if none does.
 func (t timeline) firstAfter(at float64) int {
 	return sort.Search(len(t), func(i int) bool { return t[i].end > at })
 }
@@ -70,7 +70,8 @@ func (t timeline) until(at float64) float64 {
 // between returns the sum of length times weight over the intervals of t, counting only the time from start to end.
 func (t timeline) between(start, end float64) float64 { return t.until(end) - t.until(start) }
 
-// clip appends to dst the pieces of spans that lie within the windows, with one piece for each span and window.
+// clip appends to dst the pieces of spans that lie within the intervals of t, with one piece for each span and
+// interval.
 func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 	for _, s := range spans {
 		for i := t.firstAfter(s.Start); i < len(t) && t[i].start < s.End; i++ {
@@ -275,8 +276,9 @@ func joinSpan(spans []montecarlo.Span, s montecarlo.Span) []montecarlo.Span {
 	return append(spans, s)
 }
 
-// longEnough returns the spans that belong to an uninterrupted outage longer than e.over. Unobserved time neither
-// interrupts an outage nor adds to its length. longEnough overwrites spans.
+// longEnough returns the spans that belong to an uninterrupted outage longer than e.over, the length in seconds above
+// which the target counts an outage. Unobserved time neither interrupts an outage nor adds to its length. longEnough
+// overwrites spans.
 func (e *exposure) longEnough(spans []montecarlo.Span) []montecarlo.Span {
 	const rounding = 1e-6 // seconds
 	kept := spans[:0]

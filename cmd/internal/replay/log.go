@@ -330,6 +330,7 @@ func (l *faultLog) observeOutages(rows []history.Incident) {
 }
 
 // defaultSlack returns the length of the shortest sample of the time series, or DefaultSlack if there is no series.
+// The slack is the number of seconds within which outages merge and match.
 func (l *faultLog) defaultSlack() float64 {
 	if l.series == nil {
 		return DefaultSlack

@@ -44,7 +44,8 @@ const (
 	matchKinds              // the number of kinds
 )
 
-// newDirectory lists the components, failure domains, links, services and groups of sys.
+// newDirectory returns a directory that finds the components, failure domains, links, services and groups of sys by
+// the names that a fault log may use for them.
 func newDirectory(sys *model.System) *directory {
 	d := &directory{}
 	for i := range d.matches {
@@ -83,8 +84,8 @@ func failsByItself(p *model.Part) bool {
 	return false
 }
 
-// add appends a member, and enters it under all its names. For region[1].web.pod[2] these include web.pod[2], pod[2],
-// region[1].web.pod, region.web.pod and pod.
+// add appends a member, such as a component or a service, and enters it under its title and all its names. For
+// region[1].web.pod[2] these include web.pod[2], pod[2], region[1].web.pod, region.web.pod and pod.
 func (d *directory) add(name, title string) {
 	index := len(d.members)
 	d.members = append(d.members, member{name: name, part: model.None})

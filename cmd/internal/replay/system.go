@@ -225,9 +225,9 @@ func (s *scriptedSystem) addFailing(part int, declared model.Mode, health *model
 	}
 }
 
-// maintenanceSite returns the site of maintenance on a part. As in the model, the work is a separate part that takes the
-// real one down. Its mode has a Round, which marks scheduled work, so that standbys and quorums hand over without an
-// interruption.
+// maintenanceSite returns the site, or place in the model, at which logged maintenance on a part is replayed. As in
+// the model, the work is a separate part that takes the real one down. Its mode has a Round, which marks scheduled
+// work, so that standbys and quorums hand over without an interruption.
 func (s *scriptedSystem) maintenanceSite(part int) *site {
 	name := s.sys.Parts[part].Name + " (maintenance)"
 	work, isNew := s.addPart(name)

@@ -567,7 +567,8 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	return g
 }
 
-// newLifetimeChart returns an empty chart of the time to failure.
+// newLifetimeChart returns an empty chart of the time to failure of the named service. Its last line names the model
+// of v, followed by method, which says how the values were found.
 func newLifetimeChart(v Variant, name string, method string) *chart.Distribution {
 	return &chart.Distribution{
 		Caption: chart.Caption{Head: name + ": time to failure", Below: survivalSubtitle, Source: v.source(method)},

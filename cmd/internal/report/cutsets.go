@@ -278,7 +278,8 @@ func groupCuts(cuts []model.Cut) []cutGroup {
 	return groups
 }
 
-// newCutGroup returns the group to which the cut set c belongs, with a count of 0 and no members yet.
+// newCutGroup returns a group for c and the cut sets that differ from it only in the indexes of their components. The
+// group has a count of 0 and no members yet.
 func newCutGroup(c model.Cut) cutGroup {
 	var unindexed []string // names without indexes, each once
 	counts := map[string]int{}

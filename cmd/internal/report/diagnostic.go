@@ -108,7 +108,7 @@ func (p *printer) emptyGutter(gutter int, border string) string {
 }
 
 // excerpt appends the numbered source lines that the underlines refer to, each followed by its underlines. The line
-// numbers are gutter columns wide.
+// numbers are gutter columns wide. The primary underline gets primaryColor.
 func (p *printer) excerpt(underlines []underline, gutter int, primaryColor lipgloss.Style) {
 	slices.SortStableFunc(underlines, func(a, b underline) int { return a.pos.Line - b.pos.Line })
 	lastLine := 0

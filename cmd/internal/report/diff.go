@@ -127,9 +127,9 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 	}
 }
 
-// NewDiff compares two versions of a model. It lists the services of the new version in their order, and then those
-// that were removed. Requirements are matched by their text. The headline services, which the summary is about, come
-// from the new version.
+// NewDiff compares two versions of a model. changes lists the statements that differ between them. It lists the
+// services of the new version in their order, and then those that were removed. Requirements are matched by their
+// text. The headline services, which the summary is about, come from the new version.
 func NewDiff(before, after *Side, changes []Change) *Diff {
 	side := func(s *Side) diffSide {
 		return diffSide{Input: s.Input, Currency: s.currency(), FaultTree: s.FaultTree}

@@ -397,8 +397,8 @@ func (e *sharedEffect) block(limit, width int) table {
 	return t.withCaption(caption)
 }
 
-// restBlock returns a table with one row for each service, in the headline measure. Without --all, it has at most
-// maxEffectRows rows.
+// restBlock returns a table with one row for each service in list. A row has the headline measure, such as
+// availability, before and after the change. Without --all, it has at most maxEffectRows rows.
 func (d *Diff) restBlock(list []*resultChange) table {
 	m := d.headlineMeasure()
 	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", "DOWN/YEAR"}, align: "lrrr"}

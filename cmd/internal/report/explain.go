@@ -416,8 +416,9 @@ func shareIfKnown(p model.Prob) string {
 	return quantity.Share(p)
 }
 
-// downText writes a probability of being down, as a time per year unless inProbabilities. It is "" if the probability
-// is unknown, if the total is too rough to divide, or if the service ends up down for good.
+// downText writes a probability of being down, as a time per year or, for a fault tree or a mission, as a probability.
+// It is "" if the probability is unknown, if the total is too rough to divide, or if the service ends up down for
+// good.
 func (v targetView) downText(p float64) string {
 	switch {
 	case v.endsDown():

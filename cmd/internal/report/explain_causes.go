@@ -152,7 +152,7 @@ func (v targetView) starterOf(cause model.Cost) string {
 	return cause.Subject()
 }
 
-// placeOf returns the line that declares a cause, or "" if its entries are on different lines.
+// placeOf returns the line that declares a cause, or "" if the causes that c sums up are on different lines.
 func (v targetView) placeOf(c summary.Cause) string {
 	if slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return entry.Pos.Line != c.Pos.Line }) {
 		return ""
@@ -280,8 +280,8 @@ func (v targetView) failing(name, cause string) (share float64, single bool) {
 	return share, single
 }
 
-// failsAlone returns the largest share of the requests that one entry of a cause makes fail, and whether every entry is
-// a single point of failure. If one is not, the share is 0.
+// failsAlone returns the largest share of the requests that one of the causes that c sums up makes fail, and whether
+// each of them is a single point of failure. If one is not, the share is 0.
 func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
 	for _, entry := range c.Entries {
 		failing, single := v.failing(entry.Subject(), entry.Cause)

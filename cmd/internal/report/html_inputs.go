@@ -43,8 +43,9 @@ func (v *pageData) params() table {
 // structuralKinds lists the statements that carry no failure data.
 var structuralKinds = []string{"model", "param", "let", "require", "system"}
 
-// statements returns a table of the statements of the model that are not of the structuralKinds, such as components
-// and services. Each row has the settings, the availability without dependencies, the comments and the line.
+// statements returns a table of the statements of the model that are not `model`, `param`, `let`, `require` or
+// `system`. Those include components and services. Each row has the settings, the availability without dependencies,
+// the comments and the line.
 func (v *pageData) statements() table {
 	t := table{head: []string{"NAME", "SETTINGS", "OWN AVAILABILITY", "SOURCE OR COMMENT", ""}, align: "ccrll"}
 	for _, d := range v.Declared {

@@ -145,7 +145,8 @@ func (b *markup) blocks(list []block) {
 	}
 }
 
-// block appends the HTML for every field of x that is set.
+// block appends the HTML for every field of x that is set: its heading, paragraphs, facts, table, figure,
+// requirements, notes, source lines and collapsed blocks.
 func (b *markup) block(x *block) {
 	b.putIfSet("<h3>%s</h3>\n", x.Head)
 	b.putEach("<p>%s</p>\n", x.Text)

@@ -79,8 +79,8 @@ func withoutEmpty(texts ...string) []string {
 	return kept
 }
 
-// factsOfRows converts the rows of a listKind block to facts. A row without a label becomes the definition of the fact
-// above it.
+// factsOfRows converts the rows of a list in the text output to facts, which are labeled texts on the HTML page. A row
+// without a label becomes the definition of the fact above it.
 func factsOfRows(rows [][]string) []fact {
 	var facts []fact
 	for _, row := range rows {

@@ -122,7 +122,8 @@ type setting struct {
 	Value string `json:"value"` // the value as written on the command line
 }
 
-// NewInput describes a system that was read from a file. It lists the params in set in the order of the file.
+// NewInput describes a system that was read from a file. set holds the overridden params by name. The result lists
+// them in the order of the file.
 func NewInput(file, scenario string, set map[string]string, sys *model.System) Input {
 	in := Input{File: file, Model: sys.Title, Scenario: scenario}
 	for _, p := range sys.Params {

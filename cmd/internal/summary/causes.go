@@ -97,8 +97,9 @@ func countAbove(rows []Cause, share float64) int {
 }
 
 // group puts replicas with equal shares into one row, and all the work of one maintenance into one row. If byKind is
-// set, it also makes one row for each kind in countedNouns that has at least minGrouped causes. The service's own
-// causes never share a row with the causes of its dependencies. The rows are sorted by share, the largest first.
+// set, it also makes one row for each kind in countedNouns, such as bad deploys or links, that has at least 3
+// (minGrouped) causes. The service's own causes never share a row with the causes of its dependencies. The rows are
+// sorted by share, the largest first.
 func group(causes []model.Cost, byKind bool) []Cause {
 	type key struct {
 		own               bool // the cause belongs to the service itself, not to a dependency
@@ -140,7 +141,7 @@ func group(causes []model.Cost, byKind bool) []Cause {
 	return rows
 }
 
-// markSubsets sets isSubset in the rows of each component whose replicas are spread over several rows.
+// markSubsets marks the rows of causes that hold only some of the replicas of a component, by setting isSubset.
 func markSubsets(rows []Cause) {
 	type key struct{ kind, name string }
 	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause)} }
@@ -167,7 +168,7 @@ func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
 	return c
 }
 
-// Sum returns one row that adds up all entries of some rows, or the zero Cause if they have no entries.
+// Sum returns one row that adds up all the causes of downtime in some rows, or the zero Cause if they have none.
 func Sum(rows []Cause) Cause {
 	var entries []model.Cost
 	for _, row := range rows {
@@ -179,8 +180,8 @@ func Sum(rows []Cause) Cause {
 	return causeOf(entries)
 }
 
-// causeOf returns one row that adds up the shares, downtimes and bounds of some entries. Its other fields come from the
-// first entry, which must exist.
+// causeOf returns one row that adds up the shares, downtimes and bounds of entries, which are causes of downtime. Its
+// other fields come from the first entry, which must exist.
 func causeOf(entries []model.Cost) Cause {
 	row := Cause{Cost: entries[0], Entries: entries}
 	for _, c := range entries[1:] {
@@ -205,9 +206,9 @@ func GroupName(name, kind string) string {
 	return model.Unindexed(name)
 }
 
-// Name returns what the row is about. A single cause or a maintenance gives its name, as in "pg". Several causes of a
-// kind in countedNouns give their number, as in "8 services". All replicas of a component give "web x 3", and only
-// some of them give a name such as "web[2..3]".
+// Name returns what the row is about. A single cause or a maintenance gives its name, as in "pg". Several causes of
+// one kind, such as bad deploys, give their number, as in "8 services". All replicas of a component give "web x 3",
+// and only some of them give a name such as "web[2..3]".
 func (c Cause) Name() string {
 	count := len(c.Entries)
 	switch {

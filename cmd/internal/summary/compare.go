@@ -66,7 +66,7 @@ func compare(services []Service, opts Options) Summary {
 	return c.Summary
 }
 
-// commonKind returns the kind of all the services, or "service" if their kinds differ.
+// commonKind returns the kind, such as "system", that all the services have, or "service" if their kinds differ.
 func commonKind(services []Service) string {
 	for _, s := range services {
 		if s.Target.Kind != services[0].Target.Kind {

@@ -129,8 +129,8 @@ func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 	return n
 }
 
-// downtimeNumber returns the key number for the yearly downtime. Its detail says whether only service hours count, and
-// whether the time is weighted by failed requests.
+// downtimeNumber returns the yearly downtime as a key number, which a page shows in large type. Its detail says
+// whether only service hours count, and whether the time is weighted by failed requests.
 func (b *builder) downtimeNumber() KeyNumber {
 	n := b.number(model.Downtime, "downtime per year")
 	_, weighted := b.clockTime() // whether the downtime differs from the total length of the outages

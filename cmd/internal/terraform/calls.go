@@ -191,7 +191,8 @@ func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
 	}
 }
 
-// ignoreSetting records the assumption that a setting with an address adds no dependency.
+// ignoreSetting records the assumption that the named setting, which holds an address, adds no dependency to the
+// scanned service. causes are the unknown values that would decide that.
 func (s *scan) ignoreSetting(name string, causes []tfconfig.Ref) {
 	s.hasUnresolved = true
 	s.assume(causes, "the setting "+strings.ReplaceAll(name, "%", "%%")+" adds no dependency to %s")

@@ -18,7 +18,8 @@ type assumption struct {
 	claim  string         // a clause in which "%s" stands for the name of the node
 }
 
-// assume records an assumption about n, unless n already has one with the same claim.
+// assume records an assumption about n, unless n already has one with the same claim. In claim, "%s" represents the
+// name of n. causes are the unknown values that would decide it.
 func (n *node) assume(causes []tfconfig.Ref, claim string) {
 	if !slices.ContainsFunc(n.assumptions, func(a assumption) bool { return a.claim == claim }) {
 		n.assumptions = append(n.assumptions, assumption{causes: causes, claim: claim})
@@ -214,8 +215,9 @@ func zonesOf(resources []*tfconfig.Resource, paths string) zoneSet {
 	return z
 }
 
-// setZones sets the number of zones of a workload or a cluster from the paths of the resources. If the files leave
-// open whether a cluster or several instances span zones, it assumes guessedZones. Call it after setting the size.
+// setZones sets the number of zones of a workload or a cluster from the arguments that the resources have at the
+// space-separated paths. If the files leave open whether a cluster or several instances span zones, it assumes 2 zones
+// (guessedZones). Call it after setting the size.
 func (n *node) setZones(resources []*tfconfig.Resource, paths string) {
 	z := zonesOf(resources, paths)
 	n.Zones = len(z.names)
@@ -253,8 +255,8 @@ func (n *node) leaveOutReplica(isReplica bool) {
 	}
 }
 
-// figureIf returns a function for kind.read that sets the node's catalog key to figure if the resource has a block at
-// the path, or a known value other than false.
+// figureIf returns a function that reads a resource into its node (kind.read). It sets the node's catalog key to
+// figure if the resource has a block at the path, or a known value other than false.
 func figureIf(path, figure string) func(*node) {
 	return func(n *node) {
 		if n.resource.Get(path).IsObject() {
@@ -265,8 +267,9 @@ func figureIf(path, figure string) func(*node) {
 	}
 }
 
-// readMachines returns a function for kind.read, for a workload of single machines whose zones are at the paths. Each
-// member is one instance and is repaired by hand. A machine that is named like a bastion or jump host is left out.
+// readMachines returns a function that reads a resource into its node (kind.read), for a workload of single machines
+// whose zones are at the paths. Each member is one instance and is repaired by hand. A machine that is named like a
+// bastion or jump host is left out.
 func readMachines(zonePaths string) func(*node) {
 	return func(n *node) {
 		n.Instances = len(n.members)

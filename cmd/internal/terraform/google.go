@@ -7,8 +7,9 @@ import (
 // googleZones is the number of zones that Google's regional products use by default.
 const googleZones = 3
 
-// google returns the tables for Google Cloud. A string in them may list several resource types or argument paths,
-// separated by spaces. See types.go for the meaning of each column.
+// google returns the tables that tell the importer how to model each Terraform resource type of Google Cloud, and
+// which arguments link resources. A string in them may list several resource types or argument paths, separated by
+// spaces. See types.go for the meaning of each column.
 func google() *provider {
 	const (
 		runVersion1 = "template.spec.containers.env template.metadata.annotations"
@@ -94,7 +95,7 @@ func isGoogleZone(location string) bool {
 }
 
 // readInstanceGroup sets the size and the zones of a managed instance group, and its detection time from the health
-// check for auto-healing. A regional group that lists no zones has googleZones.
+// check for auto-healing. A regional group that lists no zones has 3 (googleZones).
 func readInstanceGroup(n *node) {
 	r := n.resource
 	autoscalers := n.referring("google_compute_autoscaler google_compute_region_autoscaler", "target")
@@ -111,8 +112,8 @@ func readInstanceGroup(n *node) {
 }
 
 // readGKE sets the number of zones of a GKE cluster from the node_locations of its pools. If they list none, it counts
-// the cluster's own node_locations, and its location if that is a zone. A regional cluster that lists no zones has
-// googleZones.
+// the cluster's own node_locations, and its location if that is a zone. A regional cluster that lists no zones has 3
+// (googleZones).
 func readGKE(n *node) {
 	pools := n.referring("google_container_node_pool", "cluster")
 	location, known := n.resource.Get("location").Text()

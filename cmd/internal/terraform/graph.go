@@ -19,7 +19,8 @@ func (im *importer) ofTypes(types string) []*tfconfig.Resource {
 	return list
 }
 
-// referenced returns the distinct resources that r refers to at the paths. Without paths, it returns r itself.
+// referenced returns the distinct resources that r refers to in the arguments at the space-separated paths. Without
+// paths, it returns r itself.
 func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 	if paths == "" {
 		return []*tfconfig.Resource{r}
