@@ -54,7 +54,8 @@ type badCase struct {
 	opts  Options
 }
 
-// badCases returns all cases in testdata/bad, followed by longCases.
+// badCases returns the faulty models in testdata/bad with their expected diagnostics, followed by generated ones that
+// are too long to keep in a file.
 func badCases(t testing.TB) []badCase {
 	files, err := filepath.Glob("../testdata/bad/*.nines")
 	if err != nil || len(files) == 0 {
@@ -151,7 +152,8 @@ func readBad(name, text string) badCase {
 	return c
 }
 
-// applyOption applies the text of a `#!` line to c.opts.
+// applyOption applies the text of a `#!` line to c.opts, the options for loading the test model. The line is
+// `set NAME=VALUE`, `scenario TITLE`, or `file NAME LINES` with commas for line breaks. It panics on any other option.
 func (c *badCase) applyOption(text string) {
 	text, _, _ = strings.Cut(text, "###")
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")

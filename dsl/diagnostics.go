@@ -99,7 +99,8 @@ type diagnostic struct {
 	once bool // if several diagnostics with the same code have this set, only the first is kept
 }
 
-// newReporter returns a reporter that already holds the syntax errors of src.
+// newReporter returns a reporter, which collects the diagnostics of a model file and the files that it uses. It
+// already holds the syntax errors of src.
 func newReporter(src *Source) *reporter {
 	r := &reporter{files: map[string]*includedFile{}, seen: map[diagnosticKey]bool{}}
 	r.include(src)

@@ -111,8 +111,8 @@ func (v *evaluator) evalName(q *syntax.Name) quantity {
 	return v.evalParam(sym)
 }
 
-// evalCall evaluates a call of min, max, floor, ceil or the internal function medianFunc. It reports arguments of the
-// wrong dimension or number.
+// evalCall evaluates a call of min, max, floor, ceil or the internal function medianFunc, which gives the median of an
+// uncertainty range. It reports arguments of the wrong dimension or number.
 func (v *evaluator) evalCall(q *syntax.Call) quantity {
 	args := make([]quantity, len(q.Args))
 	for i, arg := range q.Args {
@@ -261,7 +261,7 @@ func (v *evaluator) toFloat(q quantity, at syntax.Quantity) float64 {
 }
 
 // positive evaluates q in base units, such as seconds. It reports an error and returns 0 unless the result has the
-// dimension dim and is greater than zero.
+// dimension dim and is greater than zero. what names the value in error messages.
 func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) float64 {
 	got := v.evalAs(q, what, dim)
 	switch {
@@ -276,7 +276,7 @@ func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) floa
 }
 
 // probability evaluates q as a probability and its complement, each rounded once from the exact value. It reports an
-// error and returns the zero Prob unless q is from 0 to 1.
+// error and returns the zero Prob unless q is from 0 to 1. what names the value in error messages.
 func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 	got := v.evalAs(q, what, number)
 	if got.value == nil {
@@ -290,7 +290,7 @@ func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 }
 
 // reportNoProbability reports that got, the value of q, is not between 0% and 100%. Where it is safe, it suggests an
-// edit that adds a percent sign.
+// edit that adds a percent sign. what names the value in the message.
 func (v *evaluator) reportNoProbability(q syntax.Quantity, what string, got quantity) {
 	d := v.report("E033", q.Extent(), "%s must be between 0%% and 100%%, but it is %s.", v.asTyped(what, q), got)
 	// A missing percent sign is not the cause if the value already has one, or is outside 0 to 100.
@@ -324,7 +324,8 @@ func (v *evaluator) reportLiteral(at syntax.Span, err error) {
 var numerals = []string{"one", "two", "three", "four", "five"}
 
 // wholeNumber evaluates a count. It reports an error and returns 0 unless the count is an integer from least to most
-// that does not depend on an uncertain param. An undeclared word from numerals is accepted without these checks.
+// that does not depend on an uncertain param. An undeclared word from "one" to "five" is accepted without these
+// checks. what names the count in error messages.
 func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.here.lookup(name.Text) == nil {

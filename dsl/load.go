@@ -144,7 +144,8 @@ type builder struct {
 	tooLarge bool // a size limit was exceeded and reported
 }
 
-// newBuilder returns a builder for src with an empty system.
+// newBuilder returns a builder, which holds the state of compiling the parsed file src into a model.System. That
+// system is still empty.
 func newBuilder(src *Source, opts Options) *builder {
 	root := &namespace{source: src}
 	return &builder{

@@ -332,7 +332,7 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 
 // checkNeededPlace checks the given number of replicas of a template, which are placed in the domains of where. It
 // reports an error if a replica is outside all the domains that the template needs. It checks only a template that got
-// its place from `needs`.
+// its place from `needs`. A template is a component that is used only as `P x n`.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
 	if template == nil || where == nil || b.misplaced {
 		return
@@ -401,7 +401,7 @@ func (s *symbol) enclosingDomain() *symbol {
 }
 
 // noteAbandonedPlace adds a note if the replicas of a template are all placed elsewhere, so that the domain after `in`
-// in the declaration of the template affects nothing.
+// in the declaration of the template affects nothing. A template is a component that is used only as `P x n`.
 func (b *builder) noteAbandonedPlace(template *symbol) {
 	if !template.isTemplate() || len(template.replicas) == 0 {
 		return

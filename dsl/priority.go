@@ -105,7 +105,7 @@ func mixOf(loads []model.Load) priorityMix {
 	return mix
 }
 
-// levels lists the priorities that occur in m.
+// levels lists the request priorities that have a share above 0 in m.
 func (m priorityMix) levels() []model.Priority {
 	var levels []model.Priority
 	for p, share := range m {
@@ -116,7 +116,7 @@ func (m priorityMix) levels() []model.Priority {
 	return levels
 }
 
-// equals reports whether m and other differ only by rounding.
+// equals reports whether m and other give each request priority the same share, except for rounding.
 func (m priorityMix) equals(other priorityMix) bool {
 	return slices.EqualFunc(m[:], other[:], func(a, b float64) bool { return math.Abs(a-b) <= shareTolerance })
 }
@@ -173,9 +173,10 @@ func (b *builder) applyPriorities() {
 	}
 }
 
-// checkContested reports whether all the contested nodes can serve requests of several priorities. It reports an
-// error for the first that cannot. That is a node that a standby watches, a group whose members have different
-// capacities, or a service whose bad deploys hit only some requests.
+// checkContested reports whether all the contested nodes can serve requests of several priorities. It reports an error
+// for the first that cannot. That is a node that a standby watches, a group whose members have different capacities,
+// or a service whose bad deploys hit only some requests. A contested node has a capacity and gets requests of several
+// priorities.
 func (b *builder) checkContested(contested []int) bool {
 	watched := b.watchedNodes()
 	for _, node := range contested {

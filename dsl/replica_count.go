@@ -43,8 +43,9 @@ func (b *builder) reportSecondCount(name *syntax.Name, count *syntax.Replicas) {
 		help("Remove `%s`.", syntax.Written(count))
 }
 
-// applyComponentCount implements applyReplicaCounts for a component or domain. It reports a component that is already
-// an array.
+// applyComponentCount returns the component or domain c with a clause such as `replicas 3` turned into its array size.
+// It also rewrites the declarations inside c, and adds to copied the names that their services replicate. It reports a
+// component that is already an array.
 func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]bool) *syntax.Component {
 	count, clauses := b.takeReplicaCount(c.Name, c.Clauses)
 	if count == nil && c.Inside == nil { // Inside holds the declarations nested in a domain
@@ -64,9 +65,9 @@ func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]boo
 	return &clone
 }
 
-// applyServiceCount implements applyReplicaCounts for a service. It reports an error unless the service runs exactly
-// one named thing that has no count yet. It also refuses a count that could belong to a dependency, as in `needs db
-// replicas 3`.
+// applyServiceCount returns the service s with a clause such as `replicas 3` turned into `x 3` in its `runs` clause.
+// It adds the replicated name to the set copied. It reports an error unless the service runs exactly one named thing
+// that has no count yet. It also refuses a count that could belong to a dependency, as in `needs db replicas 3`.
 func (b *builder) applyServiceCount(s *syntax.Service, copied map[string]bool) *syntax.Service {
 	count, clauses := b.takeReplicaCount(s.Name, s.Clauses)
 	if count == nil {

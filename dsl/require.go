@@ -24,7 +24,8 @@ const (
 	unitMoneyPerMonth  = "money/mo"
 )
 
-// readRequirement checks a requirement, and adds it to the system once for each target that it applies to.
+// readRequirement checks a requirement, and adds it to the system once for each target that it applies to. A target is
+// a service or system with results.
 func (b *builder) readRequirement(r *syntax.Require) {
 	text := strings.Join(strings.Fields(syntax.Text(r)), " ")
 	r = b.defaultMeasure(r)

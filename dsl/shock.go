@@ -155,7 +155,7 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 }
 
 // readShock checks a `shock`, an event that takes down several parts at once, and adds it to b.shocks. It reports an
-// error if one of the parts is static.
+// error if one of the parts is static, that is, has an availability but no repair time.
 func (b *builder) readShock(s *syntax.Shock) {
 	errorsBefore := b.errorCount
 	t := shock{

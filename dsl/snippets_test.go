@@ -76,7 +76,8 @@ var snippetContexts = []string{
 // placeholder matches a format verb, an UPPERCASE word or an ellipsis. It matches %% only to skip it.
 var placeholder = regexp.MustCompile(`%%|%(\[\d\])?[.\d]*[sdqvgf]|\b[A-Z]+\b|\.\.\.`)
 
-// fillers returns the texts that a placeholder may represent. The index makes the names in one snippet distinct.
+// fillers returns the texts that the placeholder hole, such as "%s" or "...", may represent in a snippet of model
+// text. The index makes the names in one snippet distinct.
 func fillers(hole string, index int) []string {
 	name := fmt.Sprintf("name%d", index)
 	switch {
@@ -137,9 +138,9 @@ const (
 	snippetLoads
 )
 
-// judgeSnippet tries the variants of a snippet in each of snippetContexts, and returns whether the best attempt loads,
-// only parses, or is invalid. For an invalid snippet, it also returns the reason. A panic while loading makes the
-// snippet invalid.
+// judgeSnippet tries the variants of a snippet in each of snippetContexts, the places in a model where it could go,
+// and returns whether the best attempt loads, only parses, or is invalid. For an invalid snippet, it also returns the
+// reason. A panic while loading makes the snippet invalid.
 func judgeSnippet(snippet string) (snippetVerdict, string) {
 	// A snippet without values, such as "up at", may only name a construct. It need not be complete.
 	phrase := !strings.ContainsAny(snippet, "0123456789{")

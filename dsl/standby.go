@@ -313,7 +313,7 @@ func (b *builder) waitsForCrew(part int) bool {
 }
 
 // addStandbyTargets adds a target for each standby that has a requirement or contains services. It then sorts all
-// targets back into file order.
+// targets back into file order. A target is a node for which results are reported.
 func (b *builder) addStandbyTargets() {
 	required := map[*syntax.Name]bool{} // the declared names that are subjects of requirements
 	for _, s := range b.statements {

@@ -2,8 +2,8 @@ package dsl
 
 import "testing"
 
-// TestMissedReads checks that a store gets W116 if its reads can miss the latest write, or if `read` or `write` is
-// less than the number of fragments needed.
+// TestMissedReads checks that a store gets the warning W116 if its reads can miss the latest write, or if `read` or
+// `write` is less than the number of fragments needed.
 func TestMissedReads(t *testing.T) {
 	for store, want := range map[string]int{
 		"disk x 3 read 2 write 2":                0,

@@ -49,9 +49,9 @@ require orders.durability >= 9 nines
 require orders.read.availability >= 99.9%
 require archive.mttdl >= 1000y`
 
-// TestTimed checks that timedModel loads without errors, and that each store adds a target for reads and for writes.
-// It also checks that the store orders is a series of a read quorum and a write quorum, and that the crew has one
-// repairer for 14 parts.
+// TestTimed checks that timedModel, a test model with standbys, stores and a crew, loads without errors, and that each
+// store adds a target for reads and for writes. It also checks that the store orders is a series of a read quorum and
+// a write quorum, and that the crew has one repairer for 14 parts.
 func TestTimed(t *testing.T) {
 	sys, diagnostics := Load("timed.nines", []byte(timedModel), Options{})
 	for _, d := range diagnostics {
@@ -93,7 +93,8 @@ func nodeNamed(t *testing.T, sys *model.System, name string) *model.Node {
 	return nil
 }
 
-// TestStandby checks the failover settings, the election time and the data loss in timedModel.
+// TestStandby checks the failover settings, the election time and the data loss in timedModel, a test model with
+// standbys, quorums and stores.
 func TestStandby(t *testing.T) {
 	sys := load(t, timedModel, Options{})
 	exponential := func(mean float64) dist.Law { return dist.Exponential{MeanTime: mean} }

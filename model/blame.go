@@ -64,8 +64,8 @@ type Reliance struct {
 	Groups []bool // by index of Coupled.Groups: the node depends on the group
 }
 
-// RelianceOn restricts n to the parts and groups of c, and indexes the result by their positions in c. A part or group
-// that was added to the system after n was made counts as not needed.
+// RelianceOn restricts n, the nodes and parts that some node depends on, to the parts and groups of c, and indexes the
+// result by their positions in c. A part or group that was added to the system after n was made counts as not needed.
 func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 	r := &Reliance{}
 	for _, part := range c.Parts {

@@ -189,21 +189,24 @@ func setsOfParts(s *System, u DisjointSets, coupled []bool) []*Coupled {
 	return sets
 }
 
-// Together returns all parts that are relevant to the targets as one set, whether they interact or not.
+// Together returns all parts that are relevant to the targets as one set, whether they interact or not. A Coupled
+// tracks the joint state of its parts over time.
 func Together(s *System, targets []Target) *Coupled {
 	c := &Coupled{System: s, Parts: s.Relevant(targets)}
 	c.index(newRelevance(s, targets).groups(), targets)
 	return c
 }
 
-// Alone returns a set that holds a single part, without its failure domain.
+// Alone returns a Coupled, which tracks the state of a set of parts over time, for a single part without its failure
+// domain. part is an index of s.Parts.
 func Alone(s *System, part int) *Coupled {
 	c := &Coupled{System: s, Parts: []int{part}}
 	c.index(nil, nil)
 	return c
 }
 
-// In returns a copy of c that belongs to s. s may differ from c.System only in the distributions of its parts.
+// In returns a copy of c, a set of interacting parts, that belongs to the system s. s may differ from c.System only in
+// the distributions of its parts.
 func (c *Coupled) In(s *System) *Coupled {
 	like := *c
 	like.System = s

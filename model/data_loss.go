@@ -26,7 +26,8 @@ func (c *Coupled) lossWord(s Joint, i int) *uint16 {
 
 // lossBit returns the bit in the loss word of holder that is set when a failure of part has destroyed the holder's
 // data. part is the holder itself or a domain around it. Both are local indexes. Bits are assigned from the holder
-// outward, starting with the lowest, and only to parts whose failures can destroy data.
+// outward, starting with the lowest, and only to parts whose failures can destroy data. The loss word is the bit set
+// in a joint state that records these failures.
 func (c *Coupled) lossBit(holder, part int) uint16 {
 	bit := uint16(1)
 	// Go outward from the holder. Each part before this one uses a bit, if its failures can destroy data.
@@ -78,7 +79,7 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 
 // Lose calls visit with each state that results from s when the hits destroy copies of data at random, and with its
 // probability. Each element of groups lists interchangeable hits. Outcomes in which the same number of them happen are
-// merged into one state.
+// merged into one state. A hit is a part that holds a copy, with the chance that the copy is destroyed.
 func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
 	eachOutcome(groups, func(p float64, lost []Hit) {
 		next := slices.Clone(s)
@@ -87,7 +88,8 @@ func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint
 	})
 }
 
-// lose records in s that the given hits have destroyed their copies of the data.
+// lose records in s that the part of each hit in lost has lost its copy of the data. s is the joint state of the parts
+// of c.
 func (c *Coupled) lose(s Joint, lost []Hit) {
 	for _, h := range lost {
 		*c.lossWord(s, h.Part) |= uint16(h.to) // h.to is a lossBit

@@ -65,7 +65,7 @@ type Problems struct {
 const maxProblems = 100 // of each severity
 
 // Report adds a diagnostic, unless it is a duplicate or the limit of its severity is reached. An error sets p.Failed
-// even then.
+// even then. help says how to fix the problem, and format and args give the summary.
 func (p *Problems) Report(severity Severity, code string, at Pos, help, format string, args ...any) {
 	p.Failed = p.Failed || severity == Error
 	d := Diagnostic{Severity: severity, Code: code, Pos: at, Summary: fmt.Sprintf(format, args...), Help: help}

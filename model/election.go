@@ -15,8 +15,8 @@ const (
 	noQuorum        // it has too few voters
 )
 
-// voters lists the members of the quorum of slot p that answer with up-to-date state and can reach each other. wrong is
-// the number of them that answer wrongly.
+// voters lists the members of the quorum of slot p that answer with up-to-date state and can reach each other. wrong
+// is the number of them that answer wrongly. The slot is the place in the state s that records the quorum's leader.
 func (c *Coupled) voters(s Joint, p int) (members []int, wrong int) {
 	return c.appendVoters(nil, s, p)
 }
@@ -24,7 +24,9 @@ func (c *Coupled) voters(s Joint, p int) (members []int, wrong int) {
 // usualVoters is the initial capacity of a list of voters. A list of this size needs no heap allocation.
 const usualVoters = 16
 
-// appendVoters is like voters, but appends to members.
+// appendVoters appends to members those members of the quorum of slot p that answer with up-to-date state in s and can
+// reach each other. wrong is the number of them that answer wrongly. The slot is the place in s that records the
+// quorum's leader.
 func (c *Coupled) appendVoters(members []int, s Joint, p int) (_ []int, wrong int) {
 	// Without a network, all members can reach each other. Otherwise only the largest connected set counts.
 	reached := c.memberNumbers[c.slots[p].group]

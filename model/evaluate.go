@@ -60,7 +60,8 @@ type value struct {
 	coins []int // the nodes that own the coins, in ascending order
 }
 
-// Evaluate returns an Evaluation of the system in state s.
+// Evaluate returns an Evaluation of the system in state s. An Evaluation calculates on demand which share of the
+// requests to each node succeeds, and caches the results.
 func (st *Structure) Evaluate(s Snapshot) *Evaluation {
 	e := &Evaluation{
 		st:        st,
@@ -130,8 +131,9 @@ func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 	return g
 }
 
-// conditionOn returns the outcome distribution of a node by the law of total probability. The argument coin is the node
-// that owns a coin. conditionOn evaluates node once for each value of that coin, and returns the weighted average.
+// conditionOn returns the outcome distribution of a node by the law of total probability. The argument coin is the
+// node that owns a coin (a per-request random variable). conditionOn evaluates node once for each value of that coin,
+// and returns the weighted average.
 func (e *Evaluation) conditionOn(node, coin int) value {
 	var total Shares
 	coins := []int{coin}

@@ -451,8 +451,8 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	return value{Shares: total, coins: coins}
 }
 
-// draw returns the probability that a node's two-valued coin is 1. That is p, unless this evaluation has fixed the coin
-// at 0 or 1.
+// draw returns the probability that a node's two-valued coin (its per-request random variable) is 1. That is p, unless
+// this evaluation has fixed the coin at 0 or 1.
 //
 // It also returns an updated copy of coins, the list of the coins that the node's outcome depends on. It adds the
 // node's own coin if that is still random and matters is true. matters says whether the coin can change the outcome.

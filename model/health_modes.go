@@ -54,7 +54,9 @@ func (p *Part) ApplyHealth(crewed bool, triggered []int) error {
 	return new(HealthCache).Apply(p, crewed, triggered)
 }
 
-// Apply is like p.ApplyHealth, but reuses the integrals that c has calculated before.
+// Apply rewrites the failure modes of p to include the effect of p.Health, such as a health check. It is like
+// p.ApplyHealth, but reuses the integrals that c has calculated before. crewed says whether p has a repair crew, and
+// triggered lists the modes that shocks trigger.
 func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 	h := p.Health
 	declared := p.DeclaredModes()
@@ -171,7 +173,8 @@ func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 	return courses
 }
 
-// withTimes returns a mode like m in which the part is Lost for the time lost, and then Down for the time down.
+// withTimes returns a mode like m in which the part is Lost (failed but not yet detected) for the time lost, and then
+// Down for the time down.
 func withTimes(m Mode, lost, down dist.Law) Mode {
 	m.Repair = down
 	if lost.Mean() == 0 && !m.Kind.Hidden() { // the group notices a crash at once

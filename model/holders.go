@@ -19,8 +19,9 @@ func (c *Coupled) AppendHolders(dst []int, s Joint, g int) []int {
 	return dst
 }
 
-// WithHolders returns a copy of s in which the given members are active in the slots of standby g. The standby must
-// not be Busy.
+// WithHolders returns a copy of s in which the given members are active in the slots of standby g. The standby must be
+// in normal operation (not Busy). members holds positions in its member list, one for each slot. A slot is the role of
+// one active member of a standby.
 func (c *Coupled) WithHolders(s Joint, g int, members []int) Joint {
 	next := slices.Clone(s)
 	for k, p := range c.slotsOf[g] {

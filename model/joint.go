@@ -141,7 +141,7 @@ func (c *Coupled) Own(s Joint, i int) Condition {
 const clocksPerPart = 1 << 16
 
 // Running lists the clocks that are running or paused in s, in a fixed order. It reuses the storage of dst. The clock
-// of the calendar is not included; see NextDue.
+// of the calendar is not included; see NextDue. A clock is the timer of one event, such as a repair.
 //
 // The list has the clocks of each part's current state, the timer of each group's current phase, and the clock of each
 // strike of a shock. A part that waits for a repairer has no clocks. Also left out are failures that a shock, the
@@ -154,7 +154,8 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	return c.AppendGroupClocks(dst, s)
 }
 
-// AppendPartClocks appends to dst the clocks that Running lists for part i, a local index.
+// AppendPartClocks appends to dst the clocks (event timers) of part i that are running or paused in state s. i is a
+// position in c.Parts.
 func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	if c.waitsForCrew(s, i) {
 		return dst
@@ -190,8 +191,8 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	return dst
 }
 
-// HasInitialClocks reports whether part i (a local index) is certain to have the same clocks in s as at the start. It
-// is much faster than AppendPartClocks, and is true for most parts that are up.
+// HasInitialClocks reports whether part i (a local index) is certain to have the same clocks (event timers) in state s
+// as at the start. It is much faster than AppendPartClocks, and is true for most parts that are up.
 func (c *Coupled) HasInitialClocks(s Joint, i int) bool {
 	return s[i] == 0 && c.parts.ownFailures[i] && s[len(c.Parts)+i] == 0 // it is up, and in no queue of a crew
 }
@@ -218,7 +219,7 @@ func (c *Coupled) failuresDependOnOthers(i int) bool {
 }
 
 // AppendGroupClocks appends to dst the clocks that Running lists after those of the parts. These are the clocks of the
-// groups and of the shocks.
+// groups and of the shocks. A clock is the timer of one event, such as a repair.
 func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 	for p := range c.slots {
 		law, paused := c.slotClock(s, p)
@@ -242,8 +243,8 @@ func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0
 // those of the parts' clocks.
 func (c *Coupled) slotClockNumber(p int) int { return len(c.Parts)*clocksPerPart + p }
 
-// Owner returns the part, group or shock that a clock belongs to, as an index of c.Parts, c.Groups or c.Shocks. The
-// other two results are None. All three are None for the clock of the calendar.
+// Owner returns the part, group or shock that a clock (event timer) belongs to, as an index of c.Parts, c.Groups or
+// c.Shocks. The other two results are None. All three are None for the clock of the calendar.
 func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	if clock == c.calendarClockNumber() {
 		return None, None, None
@@ -261,7 +262,7 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 // events of a shock. These numbers follow those of the clocks of the parts and groups.
 func (c *Coupled) strikeClockNumber(k int) int { return c.slotClockNumber(len(c.slots) + k) }
 
-// Cause returns the owner of a clock that is running in s. Results that do not apply are None.
+// Cause returns the owner of a clock (event timer) that is running in s. Results that do not apply are None.
 //
 //   - The clock of a part gives its local index, and the failure mode that the clock begins, continues or ends.
 //   - The clock of a group gives an index of c.Groups.
@@ -282,8 +283,9 @@ func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	return part, here.Mode, None
 }
 
-// Rank returns the position of a clock among the clocks of its part's state, or among the slots of its group. It is 0
-// for a shock or the calendar.
+// Rank returns the position of a clock (event timer) among the clocks of its part's state, or among the slots of its
+// group. It is 0 for a shock or the calendar. A slot is the role of a quorum's leader or of one active member of a
+// standby.
 func (c *Coupled) Rank(clock int) int {
 	switch p := clock - c.slotClockNumber(0); {
 	case p < 0: // the clock of a part
@@ -294,9 +296,10 @@ func (c *Coupled) Rank(clock int) int {
 	return 0
 }
 
-// Continues reports whether a clock keeps its elapsed time in the transition from s to next. The clock must be running
-// in both states, and must not be the one that fired. It continues if its part stays in the same state, or its slot in
-// the same phase. The clock of a shock always continues. The clock of the calendar continues until the next due time.
+// Continues reports whether a clock (event timer) keeps its elapsed time in the transition from s to next. The clock
+// must be running in both states, and must not be the one that fired. It continues if its part stays in the same
+// state, or its slot in the same phase. The clock of a shock always continues. The clock of the calendar continues
+// until the next due time.
 func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	switch {
 	case clock == c.calendarClockNumber():
@@ -339,8 +342,9 @@ func (c *Coupled) speed(s Joint, i int) float64 {
 	return speed
 }
 
-// Fire calls visit with each state that can follow s when a running clock fires, and with its probability. visit may
-// keep the states. Fire does not decide which copies of data are destroyed by chance; use Risks and Lose for that.
+// Fire calls visit with each state that can follow s when a running clock (event timer) fires, and with its
+// probability. visit may keep the states. Fire does not decide which copies of data are destroyed by chance; use Risks
+// and Lose for that.
 //
 // A strike of a shock, or the end of a group's phase, can have several outcomes. The clock of a part or of the calendar
 // has one. Each state includes the immediate reactions of the groups. s itself is not changed.
@@ -370,7 +374,8 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 	visit(1, c.firePart(s, clock))
 }
 
-// firePart returns the state that follows s when the clock of a part fires. s is not changed.
+// firePart returns the state that follows s when the clock of a part fires. A clock is the timer of one event, such as
+// a repair. s is not changed.
 func (c *Coupled) firePart(s Joint, clock int) Joint {
 	next := append(Joint(nil), s...)
 	i := clock / clocksPerPart
@@ -461,7 +466,8 @@ func (c *Coupled) Role(s Joint, i int) Role {
 }
 
 // Swap exchanges the states, queue positions, waits, records of data loss and roles of parts i and j in s. Both must
-// be in the same groups. The method Ordered reports whether such an exchange can change the behavior of a group.
+// be in the same groups. The method Ordered reports whether such an exchange can change the behavior of a group. i and
+// j are positions in c.Parts, and s is the joint state of all parts.
 func (c *Coupled) Swap(s Joint, i, j int) {
 	n := len(c.Parts)
 	s[i], s[j] = s[j], s[i]

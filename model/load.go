@@ -28,7 +28,7 @@ type Front struct {
 
 // Passes returns the share of requests that pass the front, given the outcome distribution s of its node. A cache
 // passes its misses, and the hits that it does not answer correctly. The primary side of a fallback passes only the
-// requests that get no answer.
+// requests that get no answer. A front is a node that requests try before they reach a node with a capacity.
 func (f Front) Passes(s Shares) float64 {
 	if f.Overflow {
 		return s.None

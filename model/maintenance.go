@@ -187,8 +187,8 @@ func (c *Coupled) fireCalendar(s Joint) {
 	c.Begin(s, c.plannedWork.Dues[n].Rounds)
 }
 
-// StartAt returns the state in which everything is up at the given time within the calendar's period. left is the time
-// until the next due. The calendar must not be empty.
+// StartAt returns the state in which everything is up at the given time within the period of the maintenance calendar.
+// left is the time until maintenance is next due. The calendar must not be empty.
 func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 	s = c.Start()
 	dues := c.plannedWork.Dues
@@ -229,7 +229,8 @@ func (c *Coupled) PutBack(out Joint) Joint {
 }
 
 // refill gives slot p a member in s, without a failover or an election, if the slot was vacant only because of
-// maintenance. out is the state with the maintenance, and s is the same state with the maintenance undone.
+// maintenance. out is the state with the maintenance, and s is the same state with the maintenance undone. A slot is
+// the role of a quorum's leader or of one active member of a standby.
 func (c *Coupled) refill(out, s Joint, p int) {
 	w := c.slotState(s, p)
 	if c.slotNode(p).Kind == Quorum {
@@ -378,7 +379,8 @@ func (c *Coupled) takeOut(s Joint, part, to int) {
 }
 
 // handOver moves slot p to another member at once, if the maintenance that began between old and s has taken out its
-// active member or leader. It also cancels a failback to a member that no longer answers.
+// active member or leader. It also cancels a failback to a member that no longer answers. A slot is the role of a
+// quorum's leader or of one active member of a standby.
 //
 // A standby takes the next free member in cyclic order that answers, provided that the dependencies of its failover
 // are up. A quorum takes its first voter, provided that it has enough voters. Otherwise the slot keeps its member.

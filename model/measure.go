@@ -193,7 +193,7 @@ func (m Measure) index() int {
 	return -1
 }
 
-// has reports whether m has the trait t.
+// has reports whether m has the trait t, a yes-or-no property of measures such as lowerIsBetter.
 func (m Measure) has(t trait) bool {
 	i := m.index()
 	return i >= 0 && measures[i].traits&t != 0

@@ -28,7 +28,8 @@ func NewReducedService(standby string, lasts dist.Law, pos Pos) Part {
 	return newTimer("reduced service of "+standby, ReducedService, lasts, pos)
 }
 
-// HasReducedService reports whether any standby has a period of reduced service.
+// HasReducedService reports whether any standby has a period of reduced service, in which it serves only some requests
+// after a failover.
 func (s *System) HasReducedService() bool {
 	for node := range s.Nodes {
 		if s.ReducedTimer(node) != None {
@@ -39,6 +40,7 @@ func (s *System) HasReducedService() bool {
 }
 
 // ReducedTimer returns the part that times the reduced service of a standby. It returns None for any other node.
+// Reduced service is the period after a failover in which a standby serves only some requests.
 func (s *System) ReducedTimer(node int) int {
 	if w := s.Nodes[node].Waiting; w != nil && w.Reduced != nil {
 		return w.Reduced.Timer
@@ -47,7 +49,8 @@ func (s *System) ReducedTimer(node int) int {
 }
 
 // ReducedShare returns the Else node through which a series applies the reduced service of its first child. It returns
-// nil if node is not such a series.
+// nil if node is not such a series. Reduced service is the period after a failover in which a standby serves only some
+// requests.
 func (s *System) ReducedShare(node int) *Node {
 	n := &s.Nodes[node]
 	if n.Kind != Series || len(n.Children) != 2 {
@@ -91,7 +94,7 @@ func (s *System) WatchedReducedService() (standby, watched int) {
 }
 
 // validateReducedService returns an error if the standby at node has a reduced service that is incomplete or has
-// several active members.
+// several active members. Reduced service is the period after a failover in which a standby serves only some requests.
 func (s *System) validateReducedService(node int) error {
 	n := &s.Nodes[node]
 	if n.Waiting.Reduced == nil {
@@ -105,6 +108,7 @@ func (s *System) validateReducedService(node int) error {
 }
 
 // withReducedTimer returns parts followed by the timer of the reduced service of the standby at node, if it has one.
+// The timer is a part that is down while the standby serves only some requests after a failover.
 func (s *System) withReducedTimer(parts []int, node int) []int {
 	if timer := s.ReducedTimer(node); timer != None {
 		return append(parts, timer)
@@ -142,6 +146,7 @@ func (c *Coupled) beginReducedService(s Joint, p int) {
 
 // endReducedService stops the timer of reduced service in s for each standby that is replacing its active member, or
 // has replaced it since the state old. A failure of the member does not stop the timer until the replacement begins.
+// The timer is a part that is down while the standby serves only some requests after a failover.
 func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
 		p := c.slotsOf[g][0] // a standby with reduced service has only one slot
@@ -154,8 +159,8 @@ func (c *Coupled) endReducedService(old, s Joint) {
 	}
 }
 
-// reducedTimerIn returns the local index of the timer of group g if its reduced service is under way in s. Otherwise it
-// returns None.
+// reducedTimerIn returns the local index of the timer of group g if its reduced service is under way in s. Otherwise
+// it returns None. The timer is a part that is down while the standby serves only some requests after a failover.
 func (c *Coupled) reducedTimerIn(s Joint, g int) int {
 	if timer, has := c.reducedTimers[g]; has && s[timer] != 0 {
 		return timer

@@ -95,9 +95,9 @@ func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
 	return len(s.Nodes) - 1
 }
 
-// settledStandby returns the outcome distribution of a standby of stacks in a Settled system. There is no answer if
-// fewer than K stacks are acceptable, which means that they work well enough to stay active. Any acceptable stack may
-// be active, so a request must pass all of them.
+// settledStandby returns the outcome distribution of a standby of stacks (whole services) in a Settled system, where
+// failovers take no time. There is no answer if fewer than K stacks are acceptable, which means that they work well
+// enough to stay active. Any acceptable stack may be active, so a request must pass all of them.
 func (e *Evaluation) settledStandby(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
 	acceptable := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {

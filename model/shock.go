@@ -34,7 +34,7 @@ func (s *Shock) Kind() string {
 	return "shock"
 }
 
-// memoryless reports whether every strike of the shock has an exponential time between its events.
+// memoryless reports whether every strike (stream of events) of the shock has an exponential time between its events.
 func (s *Shock) memoryless() bool {
 	for _, k := range s.Strikes {
 		if _, exponential := k.Every.(dist.Exponential); !exponential {
@@ -59,7 +59,8 @@ type Hit struct {
 	to     int  // for a shock, the state that the part moves to; for data loss, the bit that records the loss
 }
 
-// indexShocks records the shocks that affect parts of c, their strikes, and the failure modes that they trigger.
+// indexShocks records the shocks that affect parts of c, their strikes (streams of events), and the failure modes that
+// they trigger.
 func (c *Coupled) indexShocks() {
 	c.triggered = make([][]bool, len(c.Parts))
 	for i := range c.Parts {
@@ -119,8 +120,8 @@ func (s *Shock) triggers(part, mode int) bool {
 	return n >= 0 && slices.ContainsFunc(s.Strikes, func(k Strike) bool { return k.Modes[n] == mode })
 }
 
-// StruckBy lists the strikes that can take down part i (a local index). The strikes of all shocks of c are numbered
-// together, from 0.
+// StruckBy lists the strikes (streams of events of a shock) that can take down part i (a local index). The strikes of
+// all shocks of c are numbered together, from 0.
 func (c *Coupled) StruckBy(i int) []int {
 	var by []int
 	for k := range c.strikes {
@@ -131,8 +132,9 @@ func (c *Coupled) StruckBy(i int) []int {
 	return by
 }
 
-// Rivals lists the sets of parts (local indexes) that one strike can put into the queue of one repair crew at the same
-// moment. Each set has at least two parts, and is in the order in which the crew repairs its parts.
+// Rivals lists the sets of parts (local indexes) that one strike (an event of a shock) can put into the queue of one
+// repair crew at the same moment. Each set has at least two parts, and is in the order in which the crew repairs its
+// parts.
 func (c *Coupled) Rivals() [][]int {
 	var sets [][]int
 	for k := range c.strikes {
@@ -153,9 +155,10 @@ func (c *Coupled) Rivals() [][]int {
 	return sets
 }
 
-// Hits lists the parts that a strike may take down in s, given the number of its clock. Only parts in their up state
-// are listed. A waiting spare is hit less often, in proportion to Waiting.Rate, so a cold spare is never hit. Hits
-// returns nil for the clock of a part or a group, and must not be given the clock of the calendar.
+// Hits lists the parts that a strike (an event of a shock) may take down in s, given the number of its clock. Only
+// parts in their up state are listed. A waiting spare is hit less often, in proportion to Waiting.Rate, so a cold
+// spare is never hit. Hits returns nil for the clock of a part or a group, and must not be given the clock of the
+// calendar.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	k := clock - c.strikeClockNumber(0)
 	if k < 0 {
@@ -176,14 +179,14 @@ func (c *Coupled) Hits(s Joint, clock int) []Hit {
 
 // Strike calls visit with each state that can result from s when the hits take parts down at random, and with its
 // probability. Each element of groups lists interchangeable hits: only the number of those that happen is
-// distinguished.
+// distinguished. A hit is a part with its chance of being affected.
 func (c *Coupled) Strike(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
 	eachOutcome(groups, func(p float64, taken []Hit) { visit(p, c.takeDown(s, taken)) })
 }
 
 // eachOutcome enumerates how many hits of each group happen. For each combination with a probability above 0, it calls
 // visit with that probability and the hits that happen. If n hits of a group happen, these are its first n. The slice
-// taken is valid only during the call.
+// taken is valid only during the call. A hit is a part with its chance of being affected.
 func eachOutcome(groups [][]Hit, visit func(p float64, taken []Hit)) {
 	// choose decides how many hits of the first group happen, and recurses on the other groups. p is the probability
 	// of the choices so far, and taken holds their hits.
@@ -238,8 +241,8 @@ func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 	return next
 }
 
-// Draw fires a clock in s and samples the next state, including data loss. The caller may keep the result. happens is
-// the source of randomness: it must return true with the probability that it is given.
+// Draw fires a clock (event timer) in state s and samples the next state, including data loss. The caller may keep the
+// result. happens is the source of randomness: it must return true with the probability that it is given.
 func (c *Coupled) Draw(s Joint, clock int, happens func(Prob) bool) (next Joint) {
 	next = c.drawTransition(s, clock, happens)
 	if c.Risky { // some failures destroy data only by chance
@@ -248,7 +251,8 @@ func (c *Coupled) Draw(s Joint, clock int, happens func(Prob) bool) (next Joint)
 	return next
 }
 
-// sampleHits decides at random which hits happen, and returns those. It overwrites hits.
+// sampleHits decides at random which hits happen, and returns those. It overwrites hits. A hit is a part with its
+// chance of being affected. happens must return true with the probability that it is given.
 func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 	happened := hits[:0]
 	for _, h := range hits {
@@ -260,7 +264,8 @@ func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 	return happened
 }
 
-// drawTransition samples one of the states that can follow s when a clock fires. Unlike Draw, it destroys no data.
+// drawTransition samples one of the states that can follow s when a clock (event timer) fires. Unlike Draw, it
+// destroys no data. happens must return true with the probability that it is given.
 func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (next Joint) {
 	switch {
 	case clock < c.slotClockNumber(0):
@@ -277,7 +282,9 @@ func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (n
 	return c.takeDown(s, sampleHits(c.Hits(s, clock), happens)) // the clock of a shock
 }
 
-// drawEndOfPhase samples one of the states that endPhase gives for slot p in s. s is not changed.
+// drawEndOfPhase samples the state that follows s when the current phase of slot p, such as a promotion or an
+// election, ends. s is not changed. A slot is the role of a quorum's leader or of one active member of a standby.
+// happens must return true with the probability that it is given.
 func (c *Coupled) drawEndOfPhase(s Joint, p int, happens func(Prob) bool) Joint {
 	type outcome struct {
 		p    float64

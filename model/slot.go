@@ -84,7 +84,8 @@ func (c *Coupled) isActive(s Joint, i int) bool {
 	return false
 }
 
-// Outcome returns the outcome that every request to group g gets in s.
+// Outcome returns the outcome that every request to group g gets in s. g is the index in c.Groups of a standby or
+// electing quorum.
 //
 // A quorum gives no answer without a leader or with too few voters, and a wrong answer if any voter does. A standby
 // gives no answer if any of its slots is vacant. Otherwise it has the worst outcome of its active members, where a
@@ -123,7 +124,7 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 }
 
 // Busy reports whether group g is in any phase but normal operation: failing over, electing, waiting for a member, or
-// in a split brain.
+// in a split brain. g is the index in c.Groups of a standby or electing quorum.
 func (c *Coupled) Busy(s Joint, g int) bool {
 	return slices.ContainsFunc(c.slotsOf[g], func(p int) bool { return c.slotState(s, p)[phaseWord] != running })
 }
@@ -131,7 +132,8 @@ func (c *Coupled) Busy(s Joint, g int) bool {
 // slotClock returns the distribution of the duration of slot p's current phase, or nil if no timer ends the phase.
 // paused reports whether the timer is stopped because a dependency of the failover is down. The timed phases are an
 // election, a detection, a promotion, a failback and a split brain. In normal operation, a standby's timer is the time
-// to the next false positive, if there can be one.
+// to the next false positive, if there can be one. A slot is the role of a quorum's leader or of one active member of
+// a standby.
 func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
 	n := c.slotNode(p)
 	phase := c.slotState(s, p)[phaseWord]
@@ -157,7 +159,8 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
 }
 
 // reactGroups updates the slots of all groups in s after the parts have changed from old to s. Inner groups react
-// first. Then the slots that lack a member try again to promote a member, in the order in which they began to wait.
+// first. Then the slots that lack a member try again to promote a member, in the order in which they began to wait. A
+// slot is the role of a quorum's leader or of one active member of a standby.
 func (c *Coupled) reactGroups(old, s Joint) {
 	var queue []int // the slots that lack a member
 	for p := range c.slots {
@@ -225,7 +228,8 @@ func (c *Coupled) reactToSlot(old, s Joint) {
 }
 
 // endPhase ends the current phase of slot p, and calls visit with each possible next state and its probability. It may
-// change s. The other slots have not reacted yet in these states; see reactToSlot.
+// change s. The other slots have not reacted yet in these states; see reactToSlot. A slot is the role of a quorum's
+// leader or of one active member of a standby.
 //
 // A quorum completes its election. In a standby, a false positive or a detection begins a failover, and a promotion
 // ends as firePromotion describes. A split brain or a failback ends with the candidate active, if the candidate works.

@@ -174,9 +174,9 @@ func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
 	return c.memberCondition(s, c.slotMembers(p)[m])
 }
 
-// memberCondition returns the condition of a member in s. A stack is Down if its detected failures make it unacceptable
-// (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member that is a single part,
-// the result is that of Condition.
+// memberCondition returns the condition of a member in s. A stack (a whole service) is Down if its detected failures
+// make it unacceptable (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member
+// that is a single part, the result is that of Condition.
 func (c *Coupled) memberCondition(s Joint, member member) Condition {
 	if member.part != None {
 		return c.Condition(s, member.part)
@@ -195,8 +195,9 @@ func (c *Coupled) memberCondition(s Joint, member member) Condition {
 	return Up
 }
 
-// isAcceptable reports whether a stack with these outcomes works well enough for a standby to keep using it. At least
-// the share upAt of its requests must succeed. If upAt is 0, it is enough that some requests get an answer.
+// isAcceptable reports whether a stack (a whole service) with these outcomes works well enough for a standby to keep
+// using it. At least the share upAt of its requests must succeed. If upAt is 0, it is enough that some requests get an
+// answer.
 func (s Shares) isAcceptable(upAt float64) bool {
 	if upAt > 0 {
 		return s.Up(upAt)
@@ -204,8 +205,8 @@ func (s Shares) isAcceptable(upAt float64) bool {
 	return s.None < 1
 }
 
-// Selects reports whether a node is a standby of stacks in which some stack may answer only a share of its requests.
-// The engines must then track which members are active, and not just a single outcome.
+// Selects reports whether a node is a standby of stacks (whole services) in which some stack may answer only a share
+// of its requests. The engines must then track which members are active, and not just a single outcome.
 func (s *System) Selects(node int) bool {
 	if !s.Timed(node) || !s.Stacked(node) { // a standby is Timed unless Settled has removed its failovers
 		return false
@@ -305,8 +306,8 @@ func (c *Coupled) CouldAnswer(s Joint, g int) bool {
 	return answering >= max(n.K, 1) // K is the number of active members, and 0 means 1
 }
 
-// Active lists the active members of standby g in s, in ascending order. It returns nil while the standby lacks an
-// active member for any of its slots.
+// Active lists the active members of standby g in s, as ascending positions in its member list. It returns nil while
+// the standby lacks any of the active members that it needs.
 func (c *Coupled) Active(s Joint, g int) []int {
 	var active []int
 	for _, p := range c.slotsOf[g] {

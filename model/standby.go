@@ -30,7 +30,8 @@ const (
 )
 
 // reactStandby updates slot p of a standby in s after the parts have changed from old to s. The slot may resume with a
-// member that has recovered, begin to detect a failure, begin a promotion or begin a failback.
+// member that has recovered, begin to detect a failure, begin a promotion or begin a failback. A slot is the role of
+// one active member of a standby.
 func (c *Coupled) reactStandby(old, s Joint, p int) {
 	w := c.slotState(s, p)
 	switch w[phaseWord] {
@@ -72,7 +73,7 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) }
 
 // promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
-// positions after the member that was last active.
+// positions after the member that was last active. A slot is the role of one active member of a standby.
 //
 // If no member is eligible, or a dependency of the failover is down, no failover begins. The slot is then in the phase
 // pending if its failed member may resume, and otherwise in the phase waiting.
@@ -137,7 +138,7 @@ func (c *Coupled) resumes(g int) bool {
 func (w *Waiting) canFailUnaided() bool { return w.Succeeds.Q > 0 && w.Else == nil }
 
 // afterFailedPromotion makes slot p promote the next eligible member that it has not tried. If there is none, the slot
-// waits for the member whose failure started the failover.
+// waits for the member whose failure started the failover. A slot is the role of one active member of a standby.
 func (c *Coupled) afterFailedPromotion(s Joint, p int) {
 	w := c.slotState(s, p)
 	n := uint16(len(c.slotMembers(p)))
@@ -153,7 +154,8 @@ func (c *Coupled) afterFailedPromotion(s Joint, p int) {
 	c.reactStandby(s, s, p) // the former member resumes at once if it has already recovered
 }
 
-// failBack begins a planned switch of slot p to a preferred member, if one is eligible.
+// failBack begins a planned switch of slot p to a preferred member, if one is eligible. A slot is the role of one
+// active member of a standby.
 //
 // A standby with Returns prefers the member that filled the slot at time 0. Every standby tries to release a shared
 // spare, because another standby may need it.
@@ -190,8 +192,8 @@ func (c *Coupled) failBack(s Joint, p int) {
 	}
 }
 
-// startChance returns the probability that member m of the standby of slot p starts when it is promoted. It returns nil
-// if the member cannot fail on demand.
+// startChance returns the probability that member m of the standby of slot p starts when it is promoted. It returns
+// nil if the member cannot fail on demand. A slot is the role of one active member of a standby.
 //
 // The chance is drawn at each promotion. A failure to start lasts until it is repaired. If it has no repair, it lasts
 // until a member that did not have to start is active again.
@@ -215,8 +217,8 @@ func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 	return p.Static, 1 // state 1 of a static part is down
 }
 
-// failedToStart reports whether part i has failed to start in s, and that failure has no repair. The part then waits to
-// be tried again.
+// failedToStart reports whether part i has failed to start in s, and that failure has no repair. The part then waits
+// to be tried again. i is a position in c.Parts.
 func (c *Coupled) failedToStart(s Joint, i int) bool {
 	if s[i] == 0 {
 		return false
@@ -231,7 +233,7 @@ func (c *Coupled) failedToStart(s Joint, i int) bool {
 }
 
 // activate completes a failover: the candidate of slot p becomes its active member. If that member did not have to
-// start, the members that failed to start may be tried again.
+// start, the members that failed to start may be tried again. A slot is the role of one active member of a standby.
 func (c *Coupled) activate(s Joint, p int) {
 	w := c.slotState(s, p)
 	setHolder(w, running, w[candidateWord])
@@ -262,6 +264,7 @@ func (c *Coupled) canSwitch(s Joint, p int) bool {
 }
 
 // eligible reports whether slot p may promote member m: the member is not known to be down, and no other slot has it.
+// A slot is the role of one active member of a standby.
 //
 // If promotions take no time, a member is also skipped when it has a failure that a promotion does not reveal, such as
 // an undetected failure of its domain. The slot would otherwise try it endlessly at a single moment.
@@ -306,7 +309,7 @@ func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
 }
 
 // holdsMember reports whether a standby's slot with the state w is held by a member, even a failed one. w[memberWord]
-// is then that member.
+// is then that member. A slot is the role of one active member of a standby.
 func holdsMember(w Joint) bool {
 	switch w[phaseWord] {
 	case running, detecting, pending, splitBrain, returning, abandoned:
@@ -315,8 +318,8 @@ func holdsMember(w Joint) bool {
 	return false
 }
 
-// holdsCandidate reports whether a standby's slot with the state w is promoting a member. w[candidateWord] is then that
-// member.
+// holdsCandidate reports whether a standby's slot with the state w is promoting a member. w[candidateWord] is then
+// that member. A slot is the role of one active member of a standby.
 func holdsCandidate(w Joint) bool {
 	switch w[phaseWord] {
 	case switching, manual, splitBrain, returning:
@@ -326,8 +329,9 @@ func holdsCandidate(w Joint) bool {
 }
 
 // hiddenFailures returns the local indexes of the parts whose undetected failures slot p would reveal by trying to
-// promote member m. These are the member itself, or the parts of a stack other than its failure domains. A hang is
-// never among them, because leaving its Lost state early would shorten it.
+// promote member m. These are the member itself, or the parts of a stack (a whole service) other than its failure
+// domains. A hang is never among them, because leaving its Lost state early would shorten it. A slot is the role of
+// one active member of a standby.
 func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 	tried := c.slotMembers(p)[m]
 	isStack := tried.part == None
@@ -351,7 +355,7 @@ func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 }
 
 // probeCandidate reports whether the member that slot p is promoting answers. It changes s so that the member's
-// undetected failures become detected.
+// undetected failures become detected. A slot is the role of one active member of a standby.
 func (c *Coupled) probeCandidate(s Joint, p int) bool {
 	m := c.slotState(s, p)[candidateWord]
 	if c.slotMembers(p)[m].part != None && c.condition(s, p, m).Answers() {
@@ -364,9 +368,9 @@ func (c *Coupled) probeCandidate(s Joint, p int) bool {
 	return c.condition(s, p, m).Answers()
 }
 
-// firePromotion ends the automatic or manual promotion in slot p, and calls visit with each possible next state and its
-// probability. The candidate may turn out to be down, the promotion may fail, the candidate may fail to start, or it
-// may become active. firePromotion changes s.
+// firePromotion ends the automatic or manual promotion in slot p, and calls visit with each possible next state and
+// its probability. The candidate may turn out to be down, the promotion may fail, the candidate may fail to start, or
+// it may become active. firePromotion changes s. A slot is the role of one active member of a standby.
 func (c *Coupled) firePromotion(s Joint, p int, visit func(chance float64, next Joint)) {
 	w := c.slotState(s, p)
 	automatic := w[phaseWord] == switching
@@ -464,8 +468,8 @@ func (c *Coupled) canFailSilently(i int) bool {
 	})
 }
 
-// SortSlots sorts the slots of group g in s by their states. Whenever it exchanges two neighboring slots, it calls swap
-// with the position of the first.
+// SortSlots sorts the slots of group g in s by their states. Whenever it exchanges two neighboring slots, it calls
+// swap with the position of the first. A slot is the role of a quorum's leader or of one active member of a standby.
 func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	slots := c.slotsOf[g]
 	for i := 1; i < len(slots); i++ {

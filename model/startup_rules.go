@@ -56,12 +56,13 @@ func (c *Coupled) HasStartNeeds() bool { return c.startups.needs != nil }
 // HasColdStarts reports whether c has the timer of a cold start.
 func (c *Coupled) HasColdStarts() bool { return c.startups.timers != nil }
 
-// Waits reports whether part i is down in s only because it waits for a start dependency. It is false during a restart.
+// Waits reports whether part i (a position in c.Parts) is down in state s only because it waits for a start
+// dependency. It is false during a restart.
 func (c *Coupled) Waits(s Joint, i int) bool {
 	return c.startups.needs != nil && s[c.startups.firstWord+i] != 0
 }
 
-// setWaits records in s whether part i waits for a start dependency.
+// setWaits records in state s whether part i (a position in c.Parts) waits for a start dependency.
 func (c *Coupled) setWaits(s Joint, i int, waits bool) {
 	s[c.startups.firstWord+i] = 0
 	if waits {
@@ -69,7 +70,7 @@ func (c *Coupled) setWaits(s Joint, i int, waits bool) {
 	}
 }
 
-// swapWaits exchanges whether parts i and j wait in s.
+// swapWaits exchanges whether parts i and j (positions in c.Parts) wait for a start dependency in state s.
 func (c *Coupled) swapWaits(s Joint, i, j int) {
 	if c.HasStartNeeds() {
 		waits := s[c.startups.firstWord:]
@@ -77,7 +78,8 @@ func (c *Coupled) swapWaits(s Joint, i, j int) {
 	}
 }
 
-// ownCondition returns the condition of part i in s, without the effect of its failure domains and causes.
+// ownCondition returns the condition of part i (a position in c.Parts) in state s, without the effect of its failure
+// domains and causes. It is Down while the part waits for a start dependency.
 func (c *Coupled) ownCondition(s Joint, i int) Condition {
 	if c.Waits(s, i) {
 		return Down
@@ -86,13 +88,13 @@ func (c *Coupled) ownCondition(s Joint, i int) Condition {
 }
 
 // missingStartNeed returns the position in Part.StartNeeds of the first start dependency of part i that is unavailable
-// in s, or None.
+// in s, or None. i is a position in c.Parts.
 func (c *Coupled) missingStartNeed(s Joint, i int) int {
 	return slices.IndexFunc(c.startups.needs[i], func(x *stack) bool { return !c.stackShares(s, x).isAcceptable(x.upAt) })
 }
 
-// restarts reports whether part i is down in s because of a failure that ends with a restart (FailRestart). It is
-// always false for the part that times a cold start.
+// restarts reports whether part i (a position in c.Parts) is down in state s because of a failure that ends with a
+// restart (FailRestart). It is always false for the part that times a cold start.
 func (c *Coupled) restarts(s Joint, i int) bool {
 	p := &c.behaviour[c.Parts[i]]
 	state := &p.Automaton.States[s[i]]
@@ -102,7 +104,8 @@ func (c *Coupled) restarts(s Joint, i int) bool {
 	return p.Modes[state.Mode].Kind == FailRestart
 }
 
-// Blocked reports whether a start dependency keeps part i down in s: the part waits, or its restart is paused.
+// Blocked reports whether a start dependency keeps part i down in s: the part waits, or its restart is paused. i is a
+// position in c.Parts.
 func (c *Coupled) Blocked(s Joint, i int) bool {
 	if c.startups.needs == nil || c.startups.needs[i] == nil {
 		return false
@@ -162,7 +165,8 @@ func (c *Coupled) releaseStarts(s Joint) (released bool) {
 	return released
 }
 
-// startPart ends the wait of part i in s. If the part is a failure domain, the parts inside it must start in turn.
+// startPart ends the wait of part i (a position in c.Parts) for its start dependencies in state s. If the part is a
+// failure domain, the parts inside it must start in turn.
 func (c *Coupled) startPart(s Joint, i int) {
 	if c.System.Parts[c.Parts[i]].Kind != Domain {
 		c.setWaits(s, i, false)
@@ -174,7 +178,7 @@ func (c *Coupled) startPart(s Joint, i int) {
 }
 
 // blockedInstances lists the parts that the cold start with the given timer would start in s. Nothing but a start
-// dependency keeps them down.
+// dependency keeps them down. timer is the position in c.Parts of the part that is down during that cold start.
 func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 	var blocked []int
 	for _, i := range c.startups.mayWait {
@@ -218,8 +222,9 @@ func (c *Coupled) updateColdStarts(s Joint) {
 	}
 }
 
-// blockedCulprit returns the cause to blame while part i is Blocked in s. That is its cold start if one is under way,
-// and otherwise the wait for its first unavailable start dependency.
+// blockedCulprit returns the cause to blame while a start dependency keeps part i (a position in c.Parts) down in
+// state s. That is its cold start if one is under way, and otherwise the wait for its first unavailable start
+// dependency.
 func (c *Coupled) blockedCulprit(s Joint, i int) Culprit {
 	p := &c.System.Parts[c.Parts[i]]
 	for _, timer := range p.ColdStarts {

@@ -98,8 +98,9 @@ var cloudReserved = sync.OnceValue(func() *regexp.Regexp {
 		`(task|vm|worker)-(\d+s|unchecked).*)$`)
 })
 
-// newCloudDrafter returns a drafter for c that has chosen all names, but has declared nothing yet.
-// Each part gets a unique name. A name that is reserved or already taken gets a suffix.
+// newCloudDrafter returns a drafter, which generates the model text for the Terraform resources in c. It has chosen
+// all names, but has declared nothing yet. Each part (resource) gets a unique name. A name that is reserved or already
+// taken gets a suffix.
 func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 	d := &cloudDrafter{
 		Cloud:    c,

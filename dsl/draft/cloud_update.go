@@ -166,7 +166,8 @@ func splitReplicas(text string) [3]string {
 
 // updateRuns applies the changes in the component, the number and the place of the replicas of a service. Each of the
 // three is kept if the user has edited it, and a conflict is reported. In `runs k of`, it lowers a k that exceeds the
-// new number. If the service no longer has a clause of the form `runs P x n`, it only reports the change.
+// new number. If the service no longer has a clause of the form `runs P x n`, it only reports the change. was and now
+// describe the service s in the last import and in this one.
 func (m *merge) updateRuns(s *syntax.Service, was, now *cloudEntry) {
 	if was.runs == now.runs {
 		return

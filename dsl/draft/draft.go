@@ -160,7 +160,8 @@ type drafter struct {
 	parts     strings.Builder // other components
 }
 
-// newDrafter returns a drafter for t that has declared nothing yet.
+// newDrafter returns a drafter, which generates the model text for the services and calls in t. It has declared
+// nothing yet.
 func newDrafter(t *topology.Topology) *drafter {
 	d := &drafter{
 		topology:     t,

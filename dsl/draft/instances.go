@@ -67,7 +67,8 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 }
 
 // hangClause returns the clause for the hangs of an instance of s, which depends on its probes. It also returns the
-// suffix that describes these probes in the name of the component. plusDelay is the result of plusStartDelay.
+// suffix that describes these probes in the name of the component. plusDelay is "" or text to add to the restart time,
+// such as " + 60s" for the initial delay of a readiness probe.
 func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suffix string) {
 	restart := "20s"
 	if s.StaysDown && d.topology.Platform == topology.Kubernetes {

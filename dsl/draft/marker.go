@@ -43,10 +43,10 @@ func (m marker) String() string {
 	return "[" + m.tag + ": " + strings.NewReplacer("[", "(", "]", ")").Replace(m.value) + "]"
 }
 
-// before returns the comment "# [tag] text".
+// before returns the comment "# [tag] text", where [tag] is m, the machine-readable part of a generated comment.
 func (m marker) before(text string) string { return "# " + m.String() + " " + text }
 
-// after returns the comment "# text [tag]".
+// after returns the comment "# text [tag]", where [tag] is m, the machine-readable part of a generated comment.
 func (m marker) after(text string) string { return "# " + text + " " + m.String() }
 
 // markerPattern matches a marker. Its submatches are the tag and the value.
@@ -59,8 +59,9 @@ var (
 	})
 )
 
-// leadingMarker returns the marker that begins a comment. For a comment that an earlier release wrote without a
-// marker, it returns the marker that the comment would have today. For any other comment, it returns the zero marker.
+// leadingMarker returns the marker, a tag in brackets such as [entry], that begins a comment. For a comment that an
+// earlier release wrote without a marker, it returns the marker that the comment would have today. For any other
+// comment, it returns the zero marker.
 func leadingMarker(comment string) marker {
 	if m := leadingPattern().FindStringSubmatch(comment); m != nil {
 		return marker{tag: m[1], value: m[2]}
@@ -68,8 +69,9 @@ func leadingMarker(comment string) marker {
 	return legacyLeadingMarker(comment)
 }
 
-// trailingMarker returns the text of a comment and the marker that ends it. Both are zero if there is no marker.
-// A comment that an earlier release wrote without a marker gives the text and marker that it would have today.
+// trailingMarker returns the text of a comment and the marker that ends it, a tag in brackets such as [guess]. Both
+// are zero if there is no marker. A comment that an earlier release wrote without a marker gives the text and marker
+// that it would have today.
 func trailingMarker(comment string) (text string, _ marker) {
 	if m := trailingPattern().FindStringSubmatch(comment); m != nil {
 		return m[1], marker{tag: m[2], value: m[3]}

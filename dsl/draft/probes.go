@@ -42,7 +42,8 @@ func (d *drafter) healthCheck(s *topology.Service) string {
 }
 
 // plusStartDelay returns the model text that adds the initial delay of the readiness probe of s to a repair time, such
-// as " + 60s". A new instance gets no requests before its first probe. It returns "" unless the delay is above slowStart.
+// as " + 60s". A new instance gets no requests before its first probe. It returns "" unless the delay is above
+// slowStart (10 s).
 func plusStartDelay(s *topology.Service) string {
 	if s.Readiness.InitialDelay <= slowStart {
 		return ""
@@ -51,7 +52,7 @@ func plusStartDelay(s *topology.Service) string {
 }
 
 // livenessDetection returns the model text for the time until a liveness probe restarts a hung instance. slow selects
-// the services whose probes are slower than slowProbe.
+// the services whose probes are slower than slowProbe (120 s).
 //
 // If any service has a readiness probe, the restart races against a health check, so the distribution of the time
 // matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean

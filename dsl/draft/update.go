@@ -160,7 +160,8 @@ func applyEdits(file *syntax.File, text []byte, edits []edit) []byte {
 	return out.Bytes()
 }
 
-// newUpdate parses a model and indexes its declarations and words. It ignores syntax errors.
+// newUpdate returns an update, which collects edits to the model text. It parses the model and indexes its
+// declarations and words. It ignores syntax errors.
 func newUpdate(text []byte) *update {
 	u := &update{
 		text:    text,

@@ -32,7 +32,8 @@ var extraDeclarations = []string{
 	"component relief[2] { fails silent every 2y detect every 6mo repair 8h }\nsystem valves = series(c1, any of relief)",
 }
 
-// randomModel returns the text of a random model, followed by one of extraDeclarations.
+// randomModel returns the text of a random model, followed by one of extraDeclarations, which add features such as
+// maintenance and inspections. The seed decides both.
 func randomModel(seed uint64) string {
 	text := modeltest.Random(seed, modeltest.Telling{})
 	return text + extraDeclarations[int(seed/7)%len(extraDeclarations)] + "\n"

@@ -55,7 +55,8 @@ func startOf(p model.Pos) start { return start{file: p.File, line: p.Line, colum
 // Takeover is the default failover time of an added standby. Zero would overstate the saving.
 const Takeover = "30s"
 
-// New returns the Text of a model file. Its arguments are those of dsl.Load.
+// New returns a Text, which turns recommended changes into edits of a model file and the files that it uses. name and
+// src are the file's name and content, and opts are the options for loading it.
 func New(name string, src []byte, opts dsl.Options) *Text {
 	return &Text{Takeover: Takeover, name: name, files: map[string][]byte{name: src}, opts: opts}
 }

@@ -46,8 +46,8 @@ var hostile = map[string]string{
 	"open functions": "param p = " + many("min(1, ", 100_000),
 }
 
-// TestHostile checks that each hostile source gives an error in a reasonable time. The memory that it
-// allocates must be bounded by a fixed amount for the longest statement, plus a multiple of its length.
+// TestHostile checks that parsing each of a set of huge invalid sources gives an error in a reasonable time. The
+// memory that it allocates must be bounded by a fixed amount for the longest statement, plus a multiple of its length.
 func TestHostile(t *testing.T) {
 	for name, src := range hostile {
 		var before, after runtime.MemStats

@@ -161,7 +161,8 @@ func joinTokens(words []lexer.Token, cells []int) string {
 	return text.String()
 }
 
-// declarationLayout returns a layout whose head is a keyword, a name and a title, which may be nil.
+// declarationLayout returns a layout whose head is a keyword, a name and a title, which may be nil. A layout tells the
+// printer what to write: a fixed head, followed by parts such as options.
 func declarationLayout(keyword string, name *Name, title *String) layout {
 	l := layout{head: keyword + " " + name.Text, name: name}
 	if title != nil {
@@ -170,7 +171,8 @@ func declarationLayout(keyword string, name *Name, title *String) layout {
 	return l
 }
 
-// groupLayout returns the layout of a statement of the form "keyword name { options }".
+// groupLayout returns the layout of a statement of the form "keyword name { options }". A layout tells the printer
+// what to write: a fixed head, followed by parts such as options.
 func groupLayout(keyword string, name *Name, options ...part) layout {
 	l := declarationLayout(keyword, name, nil).with(options...)
 	l.body = true
@@ -492,7 +494,8 @@ func canonicalLayout(n Node) layout {
 	return layout{}
 }
 
-// componentLayout returns the layout of a component or domain.
+// componentLayout returns the layout of a component or domain. A layout tells the printer what to write: a fixed head,
+// followed by parts such as options.
 func componentLayout(n *Component) layout {
 	l := declarationLayout(n.Kind, n.Name, nil)
 	for _, more := range n.More { // "component a, b"

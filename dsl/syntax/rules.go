@@ -89,7 +89,8 @@ func statementRules() map[string]statementRule {
 	}
 }
 
-// clauseRules returns the rules for the clauses in clauseStarts, by kind of body and then by keyword.
+// clauseRules returns the parsing functions for clauses such as "fails" and "needs", by kind of body, such as
+// "service", and then by keyword. It covers the keywords in clauseStarts.
 func clauseRules() map[string]map[string]rule[Clause] {
 	availability := grammar[Clause, Availability]()
 	answersIn := grammar[Clause, AnswersIn]()
@@ -236,7 +237,7 @@ func matches(t lexer.Token, pattern string) bool {
 
 // keepsWording reports whether the printer keeps the original tokens of c even if it has no synonyms. It always does
 // for maintenance, common cause and crew clauses, whose tree does not record which of several notations was used. For
-// any other clause, it does so if keepTyped was called.
+// any other clause, it does so if the parser found a notation that the tree does not record, and called keepTyped.
 func keepsWording(c Clause) bool {
 	switch c.(type) {
 	case *Maintenance, *CommonCause, *RepairedBy:

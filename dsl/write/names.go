@@ -19,7 +19,8 @@ type label struct {
 // used with it: 3 after "db-3" was made, and 1 if no suffix was needed yet.
 type nameTable map[string]int
 
-// assign gives each label a unique, valid name. Labels whose original names are valid keep them, and take priority.
+// assign gives each label (the name and title of one declaration) a unique, valid name. Labels whose original names
+// are valid keep them, and take priority.
 //
 // A renamed label without a title gets its original name as the title. Changing dots to hyphens, as from "eu.db" to
 // "eu-db", does not count as renaming.

@@ -104,8 +104,8 @@ func (w *writer) indexArrays() {
 	}
 }
 
-// checkPlaces marks a as split, unless its members are all in one domain or are placed round-robin in an array of
-// domains.
+// checkPlaces marks the array a as split, so that its parts get separate declarations, unless its members are all in
+// one domain or are placed round-robin in an array of domains.
 func (w *writer) checkPlaces(a *array) {
 	if a.checked || !a.indexed {
 		return

@@ -23,10 +23,12 @@ type provider struct {
 	unsupported string
 }
 
-// providers lists the tables of all clouds.
+// providers returns the tables that say how to model the Terraform resource types of AWS, Azure, Google Cloud and
+// Kubernetes.
 func providers() []*provider { return []*provider{aws(), azure(), google(), kubernetes()} }
 
-// kubernetes returns the tables for the provider of Kubernetes objects.
+// kubernetes returns the table of resource types for Terraform's Kubernetes provider. It only lists deployments and
+// stateful sets as unsupported.
 func kubernetes() *provider {
 	return &provider{
 		unsupported: `kubernetes_deployment kubernetes_deployment_v1 kubernetes_stateful_set kubernetes_stateful_set_v1`,
@@ -135,7 +137,7 @@ func kindOf(resourceType string) kind {
 	return allKinds[resourceType]
 }
 
-// isWanted reports whether a resource type appears in any table.
+// isWanted reports whether the import reads a Terraform resource type, because some cloud provider's table lists it.
 func isWanted(resourceType string) bool {
 	indexTypes.Do(index)
 	return wantedTypes[resourceType]

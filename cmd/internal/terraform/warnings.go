@@ -12,8 +12,9 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// warnings returns the warnings about what the files leave open. It also adds the assumptions to the cloud, so that
-// every evaluation of the model can repeat them.
+// warnings returns the warnings about what the Terraform files leave open: assumed values, unread modules and data
+// stores that nothing calls. Each Kubernetes cluster gets a note that its workloads are not read. It also adds the
+// assumptions to the cloud, so that every evaluation of the model can repeat them.
 func (im *importer) warnings(cloud *topology.Cloud) []model.Diagnostic {
 	var problems model.Problems
 	im.reportVariables(&problems, cloud)
@@ -36,7 +37,7 @@ func (im *importer) warnings(cloud *topology.Cloud) []model.Diagnostic {
 	return problems.Diagnostics
 }
 
-// modeled returns the nodes that are in the model.
+// modeled returns the nodes (Terraform resources) that appear in the generated model.
 func (im *importer) modeled() []*node {
 	return slices.DeleteFunc(slices.Clone(im.nodes), func(n *node) bool { return !n.isInModel() })
 }
@@ -109,7 +110,7 @@ func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.
 }
 
 // reportModules gives one warning for the modules whose source is not available. It adds an entry to cloud.Assumed for
-// each of them that may run code but has no node.
+// each of them that may run code but has no node (a resource that can appear in the model).
 func (im *importer) reportModules(problems *model.Problems, cloud *topology.Cloud) {
 	unread := im.unreadModules()
 	if unread == nil {

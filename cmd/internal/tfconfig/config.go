@@ -121,7 +121,8 @@ func position(r hcl.Range) model.Pos {
 // tooLargeHelp is the help for a configuration that exceeds a limit.
 const tooLargeHelp = "Import a smaller root module, or use variables to switch parts of this one off."
 
-// Spend counts work against MaxSteps. It returns false if the evaluation must stop, for this or any other error.
+// Spend adds steps to the work done in evaluating the configuration, and records an error if the total exceeds
+// MaxSteps. It returns false if the evaluation must stop, for this or any other error.
 func (c *Config) Spend(steps int) bool {
 	c.steps += min(steps, MaxSteps+1) // the cap prevents an overflow
 	if c.steps > MaxSteps {

@@ -52,8 +52,8 @@ func (c *Config) toJSON(value any) any {
 	return c.tokensIn(value)
 }
 
-// decodeJSON parses JSON text, and returns a failure if it is not valid. The text may have unknown tokens in place of
-// whole values.
+// decodeJSON parses JSON text, and returns a failure if it is not valid. The text may have unknown tokens, the special
+// characters that stand for unknown values, in place of whole values.
 func (c *Config) decodeJSON(text string) any {
 	var decoded any
 	if !c.Spend(len(text)/bytesPerStep) || json.Unmarshal([]byte(quoteBareTokens(text)), &decoded) != nil {

@@ -39,7 +39,7 @@ const splatItem = "*"
 // A namespace is the value of the start of a dotted name, such as "var", "data.aws_subnet" or "aws_lb".
 type namespace string
 
-// with returns the scope with one more binding.
+// with returns a copy of s in which name has the given value. A scope gives the names in an expression their values.
 func (s scope) with(name string, value any) scope {
 	return scope{module: s.module, bindings: &binding{name: name, value: value, outer: s.bindings}}
 }

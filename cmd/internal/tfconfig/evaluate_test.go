@@ -25,7 +25,8 @@ func load(inputs []Input, files ...string) *Config {
 	return Load(Source{FS: fsys, Root: ".", Name: path.Clean}, inputs)
 }
 
-// show returns a value as JSON, with <NAME> for each unknown token and (NAME) for each origin token.
+// show returns a value as JSON, with <NAME> for each unknown token and (NAME) for each origin token. These are special
+// characters that stand for an unknown value, or mark where a known value comes from.
 func (c *Config) show(value any) string {
 	var shown strings.Builder
 	for _, r := range c.encodeJSON(value) {
@@ -254,7 +255,8 @@ locals { result = [for d in db.a : [d.script, d.settings[0].replica[0].zone]] }
 	}
 }
 
-// TestModules checks the addresses, regions and doubts of resources in local, downloaded and unread modules.
+// TestModules checks the addresses, regions and doubts of resources in local, downloaded and unread modules. Doubts
+// are the unknown values that leave open how many instances exist.
 func TestModules(t *testing.T) {
 	c := load(nil, "main.tf", `
 		variable "open" {}
@@ -340,7 +342,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestStandInsParse checks the syntax of the stand-ins for modules of the registry.
+// TestStandInsParse checks the syntax of the stand-ins, the embedded Terraform files that replace registry modules
+// that were not downloaded.
 func TestStandInsParse(t *testing.T) {
 	entries, _ := standIns.ReadDir("registry")
 	for _, entry := range entries {

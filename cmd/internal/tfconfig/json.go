@@ -119,6 +119,7 @@ func hasDynamic(e hcl.Expression) bool {
 }
 
 // jsonExpression converts a JSON value to an expression. If templates is true, its strings may have interpolations.
+// Otherwise they are literal text.
 func (c *Config) jsonExpression(e hcl.Expression, templates bool) hclsyntax.Expression {
 	if items, problems := hcl.ExprList(e); !problems.HasErrors() {
 		list := &hclsyntax.TupleConsExpr{SrcRange: e.Range()}

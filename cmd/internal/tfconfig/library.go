@@ -132,8 +132,8 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	return result
 }
 
-// toCty converts a value for go-cty, and returns false if it has no equivalent there. Origin tokens are removed unless
-// keepTokens is true.
+// toCty converts a value for go-cty, and returns false if it has no equivalent there. Origin tokens, the special
+// characters that mark where a value comes from, are removed unless keepTokens is true.
 func (c *Config) toCty(value any, keepTokens bool) (cty.Value, bool) {
 	if !c.Spend(1) {
 		return cty.NilVal, false

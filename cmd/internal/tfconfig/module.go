@@ -119,7 +119,8 @@ func (m *module) instantiate(b *block) any {
 	return list[0]
 }
 
-// instancesIn returns the resources or modules in a result of instantiate.
+// instancesIn returns the resources or modules in value, which is a single instance, or the list or object of
+// instances that count or for_each gives.
 func instancesIn(value any) []any {
 	var list []any
 	switch value.(type) {

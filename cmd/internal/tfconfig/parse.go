@@ -119,7 +119,7 @@ func isOverride(name string) bool {
 	return strings.HasSuffix("_"+stem, "_override")
 }
 
-// newFolder returns a folder without declarations.
+// newFolder returns an empty folder, which will hold the declarations of the Terraform module at path.
 func newFolder(path string) *folder {
 	return &folder{path: path, byAddress: map[string]*block{}, locals: map[string]hclsyntax.Expression{}}
 }
@@ -281,9 +281,9 @@ func blockOf(native *hclsyntax.Block) *block {
 	return b
 }
 
-// declare adds the blocks of a file to a module, and ignores the kinds that are not in labelCounts. The blocks of an
-// override file change those that are already there. In any other file, a block that is declared twice is an error. So
-// is a block with the wrong number of labels.
+// declare adds the blocks of a file to the module f, and ignores the kinds of block that the import does not need. If
+// overrides is set, the file is an override file, whose blocks change those that are already there. In any other file,
+// a block that is declared twice is an error. So is a block with the wrong number of labels.
 func (c *Config) declare(f *folder, file *block, overrides bool) {
 	for _, b := range file.blocks {
 		labels, matters := labelCounts[b.kind]

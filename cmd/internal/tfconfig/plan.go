@@ -110,8 +110,8 @@ type planName struct {
 	step Step // the instance whose expression it is, if the expression uses count.index or each.key
 }
 
-// LoadPlan reads the JSON form of a plan, and adds tokens to its values to show which resources they refer to. The
-// name of the file is used only in diagnostics. Errors are reported in the Err of the result.
+// LoadPlan reads the JSON form of a plan, and adds tokens (special characters) to its values to show which resources
+// they refer to. The name of the file is used only in diagnostics. Errors are reported in the Err of the result.
 func LoadPlan(file string, text []byte) *Config {
 	p := &planReader{
 		Config:   newConfig(),
@@ -406,8 +406,9 @@ func hasSameName(values, expressions any) bool {
 	return ok && fields["name"] == name
 }
 
-// withTokens adds tokens to a planned value. tokens holds an unknown token for each name in the value's expression.
-// A missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource.
+// withTokens adds tokens to a planned value. tokens holds an unknown token for each name in the value's expression. A
+// missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource. A
+// token is a special character that stands for an unknown value or marks where a value comes from.
 //
 // A text that already has a token is left alone. That token identifies one instance, whereas a name can refer to all
 // instances of a block.

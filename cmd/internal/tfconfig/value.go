@@ -150,7 +150,7 @@ func (v Value) Items() []Value {
 	return list
 }
 
-// IsSet reports whether v has any item.
+// IsSet reports whether v has any item, that is, whether the path that it was read from has a value other than null.
 func (v Value) IsSet() bool { return len(v.items) > 0 }
 
 // IsKnown reports whether no part of v is unknown.

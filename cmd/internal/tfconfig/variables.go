@@ -107,7 +107,8 @@ func typeOf(variable *block) (cty.Type, *typeexpr.Defaults) {
 }
 
 // variable returns the value of a variable of m, converted to its type. The value comes from the module call, or from
-// the inputs for the root module, or else from the default. Without any of these, the result is an unknown token.
+// the inputs for the root module, or else from the default. Without any of these, the result is an unknown token, a
+// special character that stands for an unknown value.
 func (m *module) variable(name string) any {
 	c := m.config
 	value, given := c.given[name]

@@ -44,8 +44,8 @@ func main() {
 	os.Exit(code)
 }
 
-// save writes output to a new file in folder, after a line with the command's arguments. It does nothing if folder
-// is "".
+// save writes output to a new file in the directory that the global variable folder names, after a line with the
+// command's arguments. It does nothing if folder is "".
 func save(output []byte) error {
 	if folder == "" {
 		return nil
