@@ -54,8 +54,9 @@ func (s *System) suspicion(detectors []string, switchTime float64) suspicion {
 	}
 }
 
-// timeToSuspicion returns the distribution of the time until the active member of slot p is wrongly declared failed. It
-// returns nil if there are no false positives, if the member does not answer, or if no failover is possible in s.
+// timeToSuspicion returns the distribution of the time until the active member of slot p is wrongly declared failed.
+// It returns nil if there are no false positives, if the member does not answer, or if no failover is possible in s. A
+// slot is an active position in a standby.
 func (c *Coupled) timeToSuspicion(s Joint, p int) dist.Law {
 	active := c.slotState(s, p)[memberWord]
 	every := c.suspicions[c.slots[p].group][active].every
@@ -72,7 +73,8 @@ func (c *Coupled) timeToSuspicion(s Joint, p int) dist.Law {
 }
 
 // suspectActive begins a failover of slot p although its active member is up. If the standby is fenced, the old member
-// stops. Otherwise it keeps running beside the new member, which is a split brain.
+// stops. Otherwise it keeps running beside the new member, which is a split brain. A slot is an active position in a
+// standby.
 func (c *Coupled) suspectActive(s Joint, p int) {
 	w := c.slotState(s, p)
 	active := w[memberWord]

@@ -84,7 +84,8 @@ func BenchmarkEvents(b *testing.B) {
 	}
 }
 
-// benchmarkEvents reports the CPU time per event of a plain run of sys. k decides whether states last their mean times.
+// benchmarkEvents reports the CPU time per event of a plain run of sys. k is the kind of run, which decides whether
+// each state lasts its mean time or a sampled time.
 func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 	p, err := newProgram(context.Background(), sys)
 	if err != nil {

@@ -22,7 +22,8 @@ const (
 // otherwise. All times are in seconds.
 type builder struct{ sys model.System }
 
-// newBuilder returns a builder for an empty system with a mission of one day.
+// newBuilder returns a builder for an empty system with a mission of one day. Tests add parts, nodes and targets to
+// it.
 func newBuilder() *builder { return &builder{model.System{Mission: day}} }
 
 // exponential returns the exponential distribution with the given mean.
@@ -46,7 +47,8 @@ func byzantine(every, detect, repair float64) model.Mode {
 	return m
 }
 
-// restart returns a failure mode in which the component restarts and then resynchronizes.
+// restart returns a failure mode in which the component restarts and then resynchronizes. The arguments are the means
+// of exponential times.
 func restart(every, repair, resync float64) model.Mode {
 	return model.Mode{Kind: model.FailRestart, Every: exponential(every), Repair: exponential(repair), Resync: exponential(resync)}
 }
@@ -149,7 +151,7 @@ func (b *builder) target(name string, node int) *model.System {
 	return &b.sys
 }
 
-// newProgram compiles a whole system, without a limit on the effort.
+// newProgram compiles a whole system into the form that the simulator runs, without a limit on the effort.
 func newProgram(ctx context.Context, sys *model.System) (*program, error) {
 	return compile(ctx, &subsystem{sys: sys, effort: math.Inf(1)})
 }

@@ -26,7 +26,7 @@ func simulateCauses(t *testing.T, sys *model.System, target string, opts Options
 	return report.Results[0]
 }
 
-// causeKey returns a cost without its amounts.
+// causeKey returns a cause of downtime without its amounts, so that only the fields that identify it remain.
 func causeKey(c model.Cost) model.Cost {
 	return model.Cost{Name: c.Name, Title: c.Title, Cause: c.Cause, Own: c.Own, Pos: c.Pos}
 }

@@ -26,8 +26,9 @@ type chainResults struct {
 	takeovers       float64 // per second
 }
 
-// solveRule builds the Markov chain of a rule in which all times are exponential, and returns its steady state.
-// describe returns the results in a single state, without the takeovers. A transition may have one random outcome.
+// solveRule builds the Markov chain of r, a state machine of the simulator in which all times are exponential, and
+// returns its steady state. describe returns the results in a single state, without the takeovers. A transition may
+// have one random outcome.
 func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
 	type arrival struct {
 		from int
@@ -101,8 +102,8 @@ func oneIf(condition bool) float64 {
 	return 0
 }
 
-// TestCountedChain checks that a counted standby has the same steady state as the rules of model.Coupled. All times are
-// of similar length, so that every kind of transition matters.
+// TestCountedChain checks that a standby whose identical members are only counted has the same steady state as the
+// rules of model.Coupled. All times are of similar length, so that every kind of transition matters.
 func TestCountedChain(t *testing.T) {
 	const times = "detect exponential(mean 1h) switch exponential(mean 2h) "
 	const manual = "succeeds 70% else exponential(mean 3h)"
@@ -141,7 +142,8 @@ func TestCountedChain(t *testing.T) {
 	}
 }
 
-// followingMembers is Simulate without the counting of members. It also returns the final saved state.
+// followingMembers is like Simulate, but tracks each member of a standby instead of only counting the members. It also
+// returns the final saved state.
 func followingMembers(t *testing.T, sys *model.System, opts Options) (*Report, []byte) {
 	t.Helper()
 	s, chosen, err := prepare(context.Background(), sys, opts)
@@ -255,7 +257,8 @@ func TestFailedPromotionNotCounted(t *testing.T) {
 	}
 }
 
-// TestSetsOnly checks that a field which is not listed switches a shortcut off, but only if it is set.
+// TestSetsOnly checks that setsOnly rejects a struct in which a field outside the given list is set, and accepts it if
+// that field is empty.
 func TestSetsOnly(t *testing.T) {
 	type settings struct {
 		Old int

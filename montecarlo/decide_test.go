@@ -12,7 +12,8 @@ import (
 	"nines/model/modeltest"
 )
 
-// bounds returns requirements that four measures are at most factor times their true values.
+// bounds returns requirements that the unavailability, outage rate, MTTF and reliability are at most factor times
+// their values in truth.
 func bounds(truth map[model.Measure]float64, factor float64) []*model.Requirement {
 	var list []*model.Requirement
 	for _, m := range []model.Measure{model.Unavailability, model.Outages, model.MTTF, model.Reliability} {

@@ -22,7 +22,8 @@ standby site { east, west  detect 5m  switch 10m }
 `, east, west, databases)
 }
 
-// badDeploys is the unavailability of twoSites through bad deploys, when west is active for a share of the time.
+// badDeploys returns the unavailability that bad deploys cause in the model twoSites. west is the share of the time in
+// which the west site is active.
 func badDeploys(west float64) float64 { return (0.01*(1-west) + 0.1*west) * 10 * minute / model.Week }
 
 // TestRareFailovers simulates four variants of twoSites, in which failovers are rare. The interval of the

@@ -91,7 +91,8 @@ var healthCases = []struct {
 	},
 }
 
-// TestHealthSettings compares the simulator, and the solver where it is exact, with the values of healthCases.
+// TestHealthSettings compares the simulator, and the solver where it is exact, with unavailabilities worked out by
+// hand. The models (healthCases) have hangs, health checks, ejection and deadlines.
 func TestHealthSettings(t *testing.T) {
 	measures := []model.Measure{model.Unavailability}
 	for _, c := range healthCases {

@@ -12,7 +12,7 @@ import (
 )
 
 // partial declares a named system or service in which a failure affects only some of the requests. kind selects the
-// mechanism, and must be less than partials.
+// mechanism, from 0 to 6: a mix, a partial fallback, hidden failures, a cache, bad deploys, lost calls or overload.
 func (w *writer) partial(kind int, name string) {
 	percent := func() string { return fmt.Sprintf("%.3g%%", w.between(1, 90)) }
 	a, b := w.parts[w.IntN(len(w.parts))], w.parts[w.IntN(len(w.parts))]
@@ -52,7 +52,8 @@ func (w *writer) partial(kind int, name string) {
 // partials is the number of mechanisms that writer.partial knows.
 const partials = 7
 
-// partialModel writes a random model with partial outcomes of two kinds.
+// partialModel returns the text of a random model with two targets, x and y, in which a failure affects only some of
+// the requests.
 func partialModel(seed int) string {
 	w := &writer{Rand: rand.New(rand.NewPCG(uint64(seed), 8)), ageing: seed/partials%3 == 2}
 	for i := range 2 + w.IntN(2) {

@@ -106,7 +106,8 @@ func (w *writer) model(joined bool) string {
 	return w.text.String()
 }
 
-// studyOf returns the name of the study that estimated a measure of a target, and that study's number of events.
+// studyOf returns the name of the study that estimated a measure of a target, and that study's number of events. A
+// study is a set of runs of one kind, such as "missions" or "lives".
 func (s *simulation) studyOf(target int, m model.Measure) (name string, events float64) {
 	for _, study := range s.studies {
 		switch t := slices.Index(study.program.targets, target); {
@@ -217,7 +218,7 @@ func (y *tally) model(t *testing.T, number, seeds int) {
 
 // TestRandomCalibration checks that, for each measure, 93% to 97% of the two-sided 95% intervals contain the exact
 // value. One-sided bounds for unobserved events rarely miss, so with them included each study needs only at least 93%.
-// The median interval from branches may be at most 1.5 times as wide as that from plain runs.
+// The median interval from rare-event simulation may be at most 1.5 times as wide as that from plain runs.
 func TestRandomCalibration(t *testing.T) {
 	y := &tally{byStudy: map[string]coverage{}, twoSided: map[string]coverage{}, widths: map[string][]float64{}}
 	t.Run("models", func(t *testing.T) {
@@ -252,8 +253,8 @@ func TestRandomCalibration(t *testing.T) {
 }
 
 // TestSeldomTogether uses models whose downtime mostly comes from failures that rarely overlap. Plain runs usually see
-// no overlap, but their intervals must still contain the true value. Branches must find the overlap, although another
-// component fails far more often.
+// no overlap, but their intervals must still contain the true value. Rare-event simulation must find the overlap,
+// although another component fails far more often.
 func TestSeldomTogether(t *testing.T) {
 	const often = "component a { fails every 1d repair 1s }\n"
 	for name, c := range map[string]struct {
@@ -285,8 +286,8 @@ func TestSeldomTogether(t *testing.T) {
 	}
 }
 
-// TestWornMeanwhile uses a component that may wear out during the repair of another. Branches cannot represent its age,
-// so they must be refused, and the default method must give the right value.
+// TestWornMeanwhile uses a component that may wear out during the repair of another. Rare-event simulation cannot
+// represent its age, so it must be refused, and the default method must give the right value.
 func TestWornMeanwhile(t *testing.T) {
 	sys := Load(t, `
 component pump { fails every weibull(shape 3.7, mean 8d) repair 5h }

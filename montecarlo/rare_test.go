@@ -102,8 +102,9 @@ func rares() []rare {
 	return all
 }
 
-// estimates runs branches with one seed. It returns the share of time down, the share of unserved requests, the rate of
-// outages and the rate of branches that have an outage.
+// estimates runs a rare-event simulation of p with one seed. Its runs of forced failures are called branches. It
+// returns the share of time down, the share of unserved requests, the rate of outages and the rate of branches that
+// have an outage.
 func (r *rare) estimates(p *program, processes []*process, seed uint64, confidence float64) [4]estimate {
 	s := &simulation{}
 	study := s.addStudy(branched, p, processes)

@@ -8,7 +8,8 @@ import (
 	"nines/montecarlo"
 )
 
-// wantWithin simulates a model and checks that a measure of its first target has a narrow interval around want.
+// wantWithin simulates the model in text with the given number of runs. It checks that the 99.9% interval of measure m
+// of the first target contains want, and spans at most a factor of 1.3.
 func wantWithin(t *testing.T, text string, runs int, m model.Measure, want float64) {
 	t.Helper()
 	opts := montecarlo.Options{Runs: runs, Measures: []model.Measure{m}, Confidence: 0.999, Seed: 1}

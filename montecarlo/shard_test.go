@@ -161,7 +161,8 @@ func TestResume(t *testing.T) {
 	}
 }
 
-// TestPile checks that batchSums gives bitwise the same sums however the batches are split into three ranges.
+// TestPile checks that batchSums, which adds up the statistics of batches of runs, gives bitwise the same sums however
+// the batches are split into three ranges.
 func TestPile(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	chunks := make([]block, 100)

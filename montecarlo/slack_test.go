@@ -7,7 +7,8 @@ import (
 )
 
 // TestSlack checks after each event of a plain run that skipping the evaluator has not changed what the targets
-// deliver, and that some events are skipped. Failures are frequent, so that groups often run out of slack.
+// deliver, and that some events are skipped. Failures are frequent, so that groups often run out of slack. A group's
+// slack is the number of further failures that it can absorb.
 func TestSlack(t *testing.T) {
 	const components = `
 		component a { fails every 9h repair 1h }

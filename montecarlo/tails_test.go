@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// TestLongRepairs checks that branches converge when most outages happen during a few very long repairs. The right
-// values come from the embedded chain of the M/G/1 queue with three sources, by quadrature.
+// TestLongRepairs checks that rare-event simulation converges when most outages happen during a few very long repairs.
+// The right values come from the embedded chain of the M/G/1 queue with three sources, by quadrature.
 func TestLongRepairs(t *testing.T) {
 	for median, want := range map[string]map[model.Measure]float64{
 		"30m": {model.Unavailability: 4.5676e-6, model.Outages: 4.6074e-4},

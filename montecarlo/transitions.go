@@ -45,7 +45,7 @@ type draft struct {
 	busy      bool // a recovery is under way
 }
 
-// clear empties d, and keeps its memory.
+// clear empties the lists of pending transitions in d, and keeps their memory.
 func (d *draft) clear() {
 	d.failures = d.failures[:0]
 	d.others = d.others[:0]
@@ -159,7 +159,8 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 }
 
 // expand calculates the rates of the state with index i, which belongs to rule r. It stores the timers of the state,
-// and all its transitions except the failures.
+// and all its transitions except the failures. A rule is the state machine of a component, a set of interacting
+// components, or a service's bad deploys.
 func (x *process) expand(r, i int32) {
 	t := &x.tables[r]
 	joint := x.details[i].joint
@@ -196,7 +197,8 @@ func (x *process) expand(r, i int32) {
 const notListed = -1
 
 // failureRange returns the range of x.transitions that holds the failures of an expanded state of rule r. It adds them
-// on the first call, which may move x.transitions.
+// on the first call, which may move x.transitions. A rule is the state machine of a component, a set of interacting
+// components, or a service's bad deploys.
 func (x *process) failureRange(r, state int32) (first, count int32) {
 	s := &x.states[state]
 	if s.firstFailure == notListed {
@@ -205,21 +207,24 @@ func (x *process) failureRange(r, state int32) (first, count int32) {
 	return s.firstFailure, s.failures
 }
 
-// listFailures adds the failures of a state of rule r to x.transitions.
+// listFailures adds the failures of a state of rule r to x.transitions. A rule is the state machine of a component, a
+// set of interacting components, or a service's bad deploys.
 func (x *process) listFailures(r, state int32) {
 	d := x.draftState(&x.tables[r], x.details[state].joint)
 	x.states[state].firstFailure = x.addTransitions(d.failures)
 }
 
 // failuresNow returns the range of x.transitions that holds the failures that can occur in the current state of a
-// module. It adds them on first use, which may move x.transitions.
+// module. It adds them on first use, which may move x.transitions. A module is a component, a set of interacting
+// components, or a service's bad deploys.
 func (x *process) failuresNow(module int32) (first, count int32) {
 	m := &x.modules[module]
 	return x.failureRange(m.rule, m.state)
 }
 
 // failureByClock returns the index in x.transitions of the failure with the given clock in a state of rule r, or -1 if
-// it cannot occur in that state.
+// it cannot occur in that state. A rule is the state machine of a component, a set of interacting components, or a
+// service's bad deploys.
 func (x *process) failureByClock(r, state, clock int32) int32 {
 	first, count := x.failureRange(r, state)
 	return x.transitionOf(first, count, clock)

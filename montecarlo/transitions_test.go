@@ -52,7 +52,8 @@ system s = series(warm, pumps)`}
 	}
 }
 
-// sameDraft reports whether a and b list the same clocks.
+// sameDraft reports whether a and b list the same pending transitions and timers of a state, and agree on whether a
+// recovery is under way.
 func sameDraft(a, b *draft) bool {
 	sameTimer := func(x, y stateTimer) bool { return reflect.DeepEqual(x, y) }
 	return a.busy == b.busy &&

@@ -63,7 +63,8 @@ func require(sys *model.System, most, window float64, atLeast bool) {
 	})
 }
 
-// limitOf returns the limit that belongs to a requirement, or the zero Limit.
+// limitOf returns the simulated result in d for the downtime limit that the requirement r sets on a time window, or
+// the zero Limit if there is none.
 func limitOf(d *model.Distributions, r *model.Requirement) (found model.Limit) {
 	for _, w := range d.Windows {
 		for _, l := range w.Limits {

@@ -44,7 +44,8 @@ type dependency struct {
 	succeeds bool // the random outcome for the current request; see success
 }
 
-// newCallGraph returns a random graph of four components or pools and three to five services.
+// newCallGraph returns a random graph of four components or pools and three to five services. The test uses it as a
+// reference model of requests, demands and capacities.
 func newCallGraph(seed uint64) *callGraph {
 	m := &callGraph{Rand: rand.New(rand.NewPCG(seed, 3))}
 	// rate returns 0, which means no limit or no demand, two times out of three.
@@ -310,7 +311,8 @@ func (m *callGraph) states(visit func(p float64)) {
 }
 
 // requestsTo sets each combination of random outcomes in turn for a request to servers in the current state, and calls
-// visit with its probability. known is as for keptShare.
+// visit with its probability. known caches, for this state, the share of its requests that each server has the
+// capacity for.
 func (m *callGraph) requestsTo(servers []*server, known map[*server]float64, visit func(p float64)) {
 	next := visit
 	seen := map[*server]bool{}

@@ -65,8 +65,8 @@ func referencesOf(t *testing.T, name string, sys *model.System) (refs [2]referen
 	return refs
 }
 
-// computeReference evaluates the target "main" of sys without cells. It solves the joint Markov chain if that is small
-// and exact, and otherwise runs a long simulation.
+// computeReference evaluates the target "main" of sys without dividing it into submodels (cells). It solves the joint
+// Markov chain if that is small and exact, and otherwise runs a long simulation.
 func computeReference(t *testing.T, sys *model.System) model.Result {
 	t.Helper()
 	opts := mainOptions()
@@ -115,16 +115,16 @@ func TestCells(t *testing.T) {
 	compareRandom(t, randomDesigns("Design", modeltest.Design, modeltest.Cases(6, 200)))
 }
 
-// TestCellsWithTies is like TestCells, for shocks that strike several cells and for stacks in the same zones. In design
-// 59, nearly all downtime comes from a shock to both stacks. Its error would be over 10 %, so it must be left to the
-// simulator.
+// TestCellsWithTies compares the estimates by submodels (cells) with reference values, for shocks that strike several
+// cells and for stacks in the same zones. In design 59, nearly all downtime comes from a shock to both stacks. Its
+// error would be over 10 %, so it must be left to the simulator.
 func TestCellsWithTies(t *testing.T) {
 	compareRandom(t, randomDesigns("DesignWithTies", modeltest.DesignWithTies, modeltest.Cases(4, 60), 59))
 }
 
 // TestCellsOfHardTies evaluates five standbys of stacks that are tied together, for example by a database or a shock.
 // The estimate by cells for the stacks that share a database must match its reference. The other four designs must get
-// no estimate.
+// no estimate. A cell is a submodel with its own Markov chain.
 func TestCellsOfHardTies(t *testing.T) {
 	const parts = `
 component a, b, c, d { fails every 60d repair 1h }
@@ -167,7 +167,8 @@ standby main { (blue, green) detect 100s switch 30s }`},
 
 // TestCellsOfHardImages compares the estimates by cells with the references, for designs in which a surrogate or a
 // dependency between cells is easy to get wrong. They have shocks, elections, cold spares or maintenance. The last
-// design, with two kinds of maintenance that never overlap, must get no estimate.
+// design, with two kinds of maintenance that never overlap, must get no estimate. A cell is a submodel with its own
+// Markov chain.
 func TestCellsOfHardImages(t *testing.T) {
 	compareCells(t, []design{
 		// Independent failures cause most of the time in which both stacks are down, but shocks cause most such outages.
@@ -255,21 +256,23 @@ system main = series(g0, g1, g2, g3)`)
 	}
 }
 
-// TestBriefOutages checks that a large cell, which leaves out rare states, keeps the elections after a zone failure,
-// however short they are.
+// TestBriefOutages checks that a large submodel (cell), which leaves out rare states, keeps the elections after a zone
+// failure, however short they are.
 func TestBriefOutages(t *testing.T) {
 	compareCells(t, []design{{name: "Design(63)", text: modeltest.Design(63)}})
 }
 
-// TestCellsOnCall is like TestCells, for groups that back each other up and share a repair crew, but are too many for
-// one cell. A design in which waiting for the crew may cause much of the downtime must get no estimate.
+// TestCellsOnCall compares the estimates by submodels (cells) with reference values, for groups that back each other
+// up and share a repair crew, but are too many for one cell. A design in which waiting for the crew may cause much of
+// the downtime must get no estimate.
 func TestCellsOnCall(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	refused := []uint64{0, 1, 2, 10, 14, 15, 19, 20, 22, 23}
 	compareRandom(t, randomDesigns("DesignOnCall", modeltest.DesignOnCall, 30, refused...))
 }
 
-// compareRandom calls compareCells, and also requires that 19 of 20 values are within both 1 % and their stated error.
+// compareRandom compares the solver's estimates by submodels (cells) with the reference values of each design, using
+// compareCells. It also requires that 19 of 20 values are within both 1 % and their stated error.
 func compareRandom(t *testing.T, designs []design) {
 	compared, outside := compareCells(t, designs)
 	t.Logf("%d of %d values are off by more than their stated error or by more than 1 %%", outside, compared)
@@ -278,9 +281,10 @@ func compareRandom(t *testing.T, designs []design) {
 	}
 }
 
-// compareCells evaluates each design by cells, as a subtest. It requires the unavailability and the outage rate to be
-// within 1 % of their references or within their stated errors. A design that is marked as refused must give an error
-// instead. It returns the number of values compared, and the number that are not within both limits.
+// compareCells evaluates each design by dividing it into submodels (cells), as a subtest. It requires the
+// unavailability and the outage rate to be within 1 % of their references or within their stated errors. A design that
+// is marked as refused must give an error instead. It returns the number of values compared, and the number that are
+// not within both limits.
 func compareCells(t *testing.T, designs []design) (compared, outside int) {
 	for _, d := range designs {
 		t.Run(d.name, func(t *testing.T) {
@@ -455,9 +459,9 @@ maintenance work { takes b every 1w for 3m announced }`, analytic.Options{MaxSta
 	measure(t, r, model.Planned, 0, 0)
 }
 
-// TestShockOverCellsAdvised checks two things about a shock that strikes several cells. For a target that needs only
-// one cell, the shock is counted once, so the cut sets add up to about the unavailability. For a target that needs all,
-// the suggested changes are evaluated by cells too, so the work limit allows trying them all.
+// TestShockOverCellsAdvised checks two things about a shock that strikes several submodels (cells). For a target that
+// needs only one cell, the shock is counted once, so the cut sets add up to about the unavailability. For a target
+// that needs all, the suggested changes are evaluated by cells too, so the work limit allows trying them all.
 func TestShockOverCellsAdvised(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	text := "domain z[3] { fails every 200d repair 3h }\nshock every 100d hits p0, p1, p2, p3 each 100% repair 4h\n"
@@ -478,8 +482,9 @@ func TestShockOverCellsAdvised(t *testing.T) {
 	}
 }
 
-// TestImagesThatMislead checks maintenance and repair crews whose effects the surrogates do not fully capture. Cells
-// must give either no estimate, or a range that reaches the reference.
+// TestImagesThatMislead checks maintenance and repair crews whose effects the solver's simplified stand-ins
+// (surrogates) do not fully capture. Solving by submodels (cells) must give either no estimate, or a range that
+// reaches the reference.
 func TestImagesThatMislead(t *testing.T) {
 	const pairs = `
 domain zone[3] { fails every 2y repair 2h }
@@ -531,8 +536,8 @@ system other = slow
 	}
 }
 
-// TestCrewOfLittleWork compares the estimate by cells with the reference, for two standbys that share a crew. The
-// repairs of one standby take only a nanosecond, so they must not be given a surrogate workload.
+// TestCrewOfLittleWork compares the estimate by submodels (cells) with the reference, for two standbys that share a
+// crew. The repairs of one standby take only a nanosecond, so they must not be given a surrogate workload.
 func TestCrewOfLittleWork(t *testing.T) {
 	compareCells(t, []design{{name: "negligible-repairs", text: `
 component a { fails every 40d repair 3h }
@@ -543,8 +548,8 @@ crew ops x 1 { repairs g, h }
 system main = series(g, h)`}})
 }
 
-// TestShockBeyondCap checks that a large cell, which keeps only states with few failures, still keeps the states that
-// one shock leads to.
+// TestShockBeyondCap checks that a large submodel (cell), which keeps only states with few failures, still keeps the
+// states that one shock leads to.
 func TestShockBeyondCap(t *testing.T) {
 	sys := parse(t, `
 domain zone[3] { fails every 3y repair 2h }
@@ -562,8 +567,8 @@ system main = series(log, store)`)
 	}
 }
 
-// TestSharedShockExplained checks that a shock that strikes several cells is one single point of failure. Its
-// probability is the probability that all four repairs are still in progress.
+// TestSharedShockExplained checks that a shock that strikes several submodels (cells) is one single point of failure.
+// Its probability is the probability that all four repairs are still in progress.
 func TestSharedShockExplained(t *testing.T) {
 	sys := parse(t, `
 component a, b { fails every 10y repair 1m }

@@ -205,7 +205,8 @@ func worse(s *model.System, part, mode int) *model.System {
 	return &changed
 }
 
-// hurried returns the distribution whose hazard rate is often times the hazard rate of l.
+// hurried returns the distribution whose hazard rate is that of l multiplied by the package-level factor named often.
+// It panics unless l is exponential or Weibull.
 func hurried(l dist.Law) dist.Law {
 	switch l := l.(type) {
 	case dist.Exponential:

@@ -10,7 +10,8 @@ import (
 )
 
 // suspectedPair returns a standby of two members with the given failure modes. Its detector has false positives at the
-// rate r, which last for a mean time l. change is the mean failover time.
+// rate r, which last for a mean time l. change is the mean failover time. If fenced is set, a replaced member stops at
+// once, so there is no split brain.
 func suspectedPair(r, l, change float64, fenced bool, modes ...model.Mode) *sketch.Builder {
 	s := &sketch.Builder{}
 	s.Detectors = []model.Detector{{Name: "other"}, {Name: "hb", Quality: model.Quality{Rate: r, Lasting: l}}}

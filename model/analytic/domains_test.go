@@ -66,7 +66,8 @@ func inDomainsIf(s *sketch.Builder, divided bool) structure.Plan {
 }
 
 // TestReversals compares cells with the joint chain on outages that begin when a failure domain recovers. That happens
-// if a pool member in the domain has an undetected failure, or if the target needs something not to work.
+// if a pool member in the domain has an undetected failure, or if the target needs something not to work. Cells are
+// submodels that are solved separately.
 func TestReversals(t *testing.T) {
 	s := &sketch.Builder{}
 	a := s.Part("zone[1]", sketch.Stop(5*day, 12*hour))
@@ -100,7 +101,7 @@ func TestReversals(t *testing.T) {
 }
 
 // TestSharedDomains compares cells in shared failure domains with the joint chain on random systems. It compares the
-// measures, the causes of downtime and the importances.
+// measures, the causes of downtime and the importances. Cells are submodels that are solved separately.
 func TestSharedDomains(t *testing.T) {
 	var compared, outside int
 	for seed := range uint64(modeltest.Cases(2, 100)) {
@@ -140,9 +141,10 @@ func TestSharedDomains(t *testing.T) {
 	}
 }
 
-// compareReports checks that each value from cells is within three times its stated error of the value from the joint
-// chain. That is the margin at which `check` relies on it. It returns the number of values, and the number that are off
-// by more than the stated error itself or by more than 1 %.
+// compareReports checks that each value in divided, from separately solved submodels, is within three times its stated
+// error of the value in joint, from one Markov chain. That is the margin at which `check` relies on it. It returns the
+// number of values, and the number that are off by more than the stated error itself or by more than 1 %. what labels
+// the failure messages.
 func compareReports(t *testing.T, divided, joint []*result.Report, what string) (compared, outside int) {
 	t.Helper()
 	for i, r := range joint {
@@ -196,9 +198,9 @@ func severalModes(seldom float64) *sketch.Builder {
 	return s
 }
 
-// TestUnlikelyStates solves a quorum and a standby as cells, under a limit that makes them keep only their likeliest
-// states. Every value must be within 1 % and within its stated error of the value from the joint chain. The
-// unavailability of the two in series must have a range that is at most 1 % wide.
+// TestUnlikelyStates solves a quorum and a standby as separate submodels (cells), under a limit that makes them keep
+// only their likeliest states. Every value must be within 1 % and within its stated error of the value from the joint
+// chain. The unavailability of the two in series must have a range that is at most 1 % wide.
 func TestUnlikelyStates(t *testing.T) {
 	s := severalModes(1)
 	small, divided := byPlan(t, &s.System, s.Targets, Options{LongRun: true, MaxStates: 1000}, inDomainsIf(s, true))
@@ -239,8 +241,8 @@ func TestRareJointFailure(t *testing.T) {
 	}
 }
 
-// compareImportance checks that cells and the joint chain agree on the importance of components and failure domains for
-// the first target of s.
+// compareImportance checks that cells and the joint chain agree on the importance of components and failure domains
+// for the first target of s. Cells are submodels that are solved separately.
 func compareImportance(t *testing.T, s *sketch.Builder, cache *Cache, what string) {
 	t.Helper()
 	importance := func(divided bool) (all map[string]model.Importance, down float64) {

@@ -51,7 +51,8 @@ func explainAll(t *testing.T, s *model.System, opts ExplainOptions) map[string]m
 	return byName
 }
 
-// jobFor returns the job that Evaluate would use for all targets of sys.
+// jobFor returns the job that Evaluate would use for all targets of sys. A job holds what an evaluation must compute
+// and its limits.
 func jobFor(t *testing.T, sys *model.System, opts Options) job {
 	t.Helper()
 	j := opts.job(t.Context())
@@ -62,7 +63,8 @@ func jobFor(t *testing.T, sys *model.System, opts Options) job {
 	return j
 }
 
-// byPlan evaluates targets in one decision diagram that is built according to plan.
+// byPlan evaluates targets in one decision diagram that is built according to plan. It returns the steady-state
+// solution and the targets' reports, and fails the test on an error.
 func byPlan(
 	t *testing.T, sys *model.System, targets []model.Target, opts Options, plan structure.Plan,
 ) (*longrun.Solution, []*result.Report) {

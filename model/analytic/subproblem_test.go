@@ -99,7 +99,8 @@ func TestOptional(t *testing.T) {
 	}
 }
 
-// jointProblems returns the subproblems into which the joint method groups all targets of sys, with cells switched off.
+// jointProblems returns the subproblems into which the solver groups all targets of sys when it uses joint Markov
+// chains. The division into smaller submodels (cells) is switched off.
 func jointProblems(t *testing.T, sys *model.System) []*subproblem {
 	all := make([]int, len(sys.Targets))
 	for i := range all {

@@ -16,7 +16,8 @@ func (g *testBench) addSystem(node int, name string, args ...any) {
 	g.Target(fmt.Sprintf(name, args...), node)
 }
 
-// fourParts returns a testBench with one component for each kind of failure mode.
+// fourParts returns a system under construction with four components, one for each kind of failure mode: stop, silent,
+// Byzantine and restart.
 func fourParts() *testBench {
 	g := &testBench{}
 	g.Part("stop", sketch.Stop(100, 7))

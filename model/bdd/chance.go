@@ -18,8 +18,9 @@ type Chance struct {
 	all   Ref    // the conjunction of the drawn variables
 }
 
-// Chance returns a Chance in which the given variables are drawn at random. Each must have a probability strictly
-// between 0 and 1.
+// Chance returns a Chance, which finds the states in which a function is possible or likely. The variables in drawn
+// are drawn at random, and the others make up the state. Each drawn variable must have a probability strictly between
+// 0 and 1.
 func (w *Weights) Chance(drawn []int) *Chance {
 	m := w.m
 	c := &Chance{w: w, drawn: make([]bool, m.Vars()), all: True}
@@ -215,7 +216,7 @@ func (l *thresholdSearch) branch(s residual, level int32) verdict {
 }
 
 // distanceFrom returns the total amounts by which the probabilities in s are smaller and larger than those in other.
-// Both residuals must have the same functions.
+// Both residuals must have the same functions. A residual is a random choice among subfunctions.
 func (s residual) distanceFrom(other residual) (less, more float64) {
 	less = max(other.sure-s.sure, 0)
 	more = max(s.sure-other.sure, 0)
@@ -227,8 +228,8 @@ func (s residual) distanceFrom(other residual) (less, more float64) {
 	return less, more
 }
 
-// mergeTerms combines lists of weighted functions into one residual. It adds up the weights of equal functions, and
-// drops False.
+// mergeTerms combines lists of weighted functions into one residual, which is a random choice among them. It adds up
+// the weights of equal functions, and drops False.
 func mergeTerms(lists ...[]weightedRef) residual {
 	all := slices.Concat(lists...)
 	slices.SortFunc(all, func(a, b weightedRef) int { return cmp.Compare(a.f, b.f) })
@@ -271,8 +272,8 @@ func (l *thresholdSearch) maxProb(f Ref) float64 {
 	return p
 }
 
-// key returns two map keys for s. functions identifies only its open functions. all also includes the probabilities,
-// with their last 6 bits rounded off.
+// key returns two map keys for s, a random choice among subfunctions. functions identifies only the subfunctions that
+// are still undecided. all also includes the probabilities, with their last 6 bits rounded off.
 func (s residual) key() (functions, all string) {
 	const refBytes, probBytes = 4, 8
 	key := make([]byte, 0, (refBytes+probBytes)*len(s.open)+probBytes)

@@ -43,7 +43,8 @@ func ordinary(b *bench) []Prob {
 }
 
 // checkEntries compares, for one random transition of each group, the probability from Entries that it makes j false
-// with the truth table.
+// with the truth table. j is a function with its truth table, and groups holds the first variable of each group of
+// variables.
 func checkEntries(t *testing.T, w *Weights, j judged, groups []int) {
 	t.Helper()
 	rates := rand.New(rand.NewPCG(7, 7))
@@ -151,8 +152,9 @@ func TestCases(t *testing.T) {
 	}
 }
 
-// lostBetween returns the probability, over the other variables, that t is true if a group has the bits from, and false
-// if it has the bits to.
+// lostBetween returns the probability, over the other variables, that t is true if a group has the bits from, and
+// false if it has the bits to. The group consists of size variables, starting with first. vars holds the probability
+// of each variable.
 func lostBetween(t truth, vars []Prob, first, size, from, to int) float64 {
 	s, u := t, t
 	for i := range size {

@@ -40,7 +40,8 @@ const (
 	minusOp
 )
 
-// NewFamilies returns an empty store. The options limit it as they do a Manager, and Options.Reorder is ignored.
+// NewFamilies returns an empty store for families of sets, such as minimal cut sets. The options limit it as they do a
+// Manager, and Options.Reorder is ignored.
 func NewFamilies(opts Options) *Families {
 	s := &Families{
 		limits:      opts.limits(),
@@ -191,8 +192,8 @@ func (s *Families) Minus(f, g Family) Family {
 	return s.remember(f, g, minusOp, r)
 }
 
-// foldFamily calculates a value for each node of f from the values of its children, and returns the values by node. The
-// two constants have the values ofEmpty and ofUnit.
+// foldFamily calculates a value for each node of f from the values of its children, and returns the values by node.
+// The family without sets has the value ofEmpty, and the family with only the empty set has the value ofUnit.
 func foldFamily[T any](s *Families, f Family, ofEmpty, ofUnit T, value func(d *familyNode, lo, hi T) T) []T {
 	values := make([]T, max(f+1, 2))
 	values[Empty] = ofEmpty

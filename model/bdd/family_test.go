@@ -222,7 +222,8 @@ type multiValued struct {
 }
 
 // randomMultiValued returns a random function of groups with two to four values. Bit i of a group says that its value
-// is i, given that it is no smaller value.
+// is i, given that it is no smaller value. If monotone is set, the function stays true when a group leaves the value
+// 0.
 func randomMultiValued(rng *rand.Rand, groups int, monotone bool) multiValued {
 	r := multiValued{m: New(Options{})}
 	states := 1
@@ -291,7 +292,8 @@ func (r *multiValued) meets(state int, hits []int) bool {
 	return true
 }
 
-// elements returns the bit set of the elements that a state has: one for each group that is not in its normal case.
+// elements returns the bit set of the elements that a state has: one for each group that does not have its normal
+// value, 0.
 func (r *multiValued) elements(state int) uint {
 	set, first := uint(0), 0
 	for g, digit := range r.digits(state) {

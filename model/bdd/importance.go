@@ -70,8 +70,9 @@ type backwardPass struct {
 	entered [][lanes]float64 // the part of adjoint that comes from paths that enter the node's group at this node
 }
 
-// run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each lane in
-// use. See Birnbaum for their meaning. It leaves out the drops of groups that have a single variable.
+// run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each
+// assignment of probabilities (lane) in use. See Birnbaum for their meaning. It leaves out the drops of groups that
+// have a single variable.
 func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	p, adjoint, entered := b.probs, b.adjoint, b.entered
 	clear(adjoint)
@@ -119,8 +120,9 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	}
 }
 
-// addDrops adds the contribution of one node to the drops of its group g. cases holds the node's cofactor for each case
-// of g. weight is, for each lane, the adjoint of the paths that enter g at the node.
+// addDrops adds the contribution of one node to the drops of its group g. cases holds the node's cofactor for each
+// case of g. weight is, for each lane, the adjoint of the paths that enter g at the node. A drop is P(f | case 0) -
+// P(f | another case), and a lane is one assignment of probabilities to the variables.
 func (b *backwardPass) addDrops(drops [][]float64, g group, cases []Ref, weight *[lanes]float64) {
 	first := cases[0]
 	for c, other := range cases[1:] {

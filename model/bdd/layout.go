@@ -14,7 +14,8 @@ type placed struct {
 	v      uint32
 }
 
-// newLayout copies the diagrams of fs into a new layout, and returns their Refs within it.
+// newLayout copies the diagrams of fs into a new layout, and returns their Refs within it. A layout is a compact array
+// of nodes, children first, for calculating probabilities in one pass.
 func (m *Manager) newLayout(fs []Ref) (l *layout, roots []Ref) {
 	l = &layout{Manager: m, place: make([]uint32, len(m.nodes)), nodes: make([]placed, 1)}
 	roots = make([]Ref, len(fs))
@@ -24,7 +25,8 @@ func (m *Manager) newLayout(fs []Ref) (l *layout, roots []Ref) {
 	return l, roots
 }
 
-// add copies the nodes of f into the layout if they are not there yet, and returns f's Ref within the layout.
+// add copies the nodes of f into the layout, a compact array with children before parents, if they are not there yet,
+// and returns f's Ref within the layout.
 func (l *layout) add(f Ref) Ref {
 	n := f.node()
 	if n != 0 && l.place[n] == 0 {

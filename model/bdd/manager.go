@@ -65,7 +65,8 @@ const (
 	initialSiftAt = 1 << 16 // the first value of Manager.siftAt, unless the node limit is low
 )
 
-// New returns a manager without variables.
+// New returns a manager without variables. A manager builds and stores Boolean functions as binary decision diagrams,
+// within the limits in opts.
 func New(opts Options) *Manager {
 	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}}
 	m.limit = m.maxNodes

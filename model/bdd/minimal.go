@@ -30,7 +30,9 @@ type converter struct {
 	limited map[uint64]Family // with a size limit, by limitedKey
 }
 
-// newConverter prepares a conversion of functions of m. It panics if the choices are not in the order of the variables.
+// newConverter prepares a conversion of functions of m into families of sets, such as their minimal cut sets. Each
+// choice describes the values of one group of variables. It panics if the choices are not in the order of the
+// variables.
 func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
 	c := &converter{
 		Families: s,

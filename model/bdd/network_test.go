@@ -72,7 +72,8 @@ type frontier struct {
 	done  map[string]Ref
 }
 
-// build returns the function of the links from i on, given the connected component of each node so far.
+// build returns the function of the links from i on that is true if they connect all terminals. pieces holds the
+// connected component of each node so far.
 func (b *frontier) build(i int, pieces []byte) Ref {
 	required := b.required(pieces)
 	if len(required) == 1 {
@@ -100,7 +101,8 @@ func (b *frontier) build(i int, pieces []byte) Ref {
 	return f
 }
 
-// required returns the connected components that contain a terminal.
+// required returns the connected components that contain a terminal. pieces holds the connected component of each
+// node.
 func (b *frontier) required(pieces []byte) []byte {
 	var required []byte
 	for _, t := range b.terminals {
@@ -110,7 +112,8 @@ func (b *frontier) required(pieces []byte) []byte {
 	return slices.Compact(required)
 }
 
-// active returns the connected component of each node that has a link from i on, and 255 for the other nodes.
+// active returns the connected component of each node that has a link from i on, and 255 for the other nodes. pieces
+// holds the connected component of each node.
 func (b *frontier) active(i int, pieces []byte) []byte {
 	active := slices.Repeat([]byte{255}, b.nodes)
 	for _, link := range b.links[i:] {

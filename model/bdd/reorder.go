@@ -56,8 +56,8 @@ func (m *Manager) sift(more []Ref) {
 	m.kept = m.live
 }
 
-// newSifter counts the references to each node, finds the variables that interact, and lists the groups in order. The
-// functions in more are extra roots.
+// newSifter returns a sifter, which reorders the variables to shrink the diagrams. It counts the references to each
+// node, finds the variables that interact, and lists the groups in order. The functions in more are extra roots.
 func (m *Manager) newSifter(more []Ref) *sifter {
 	s := &sifter{
 		Manager:         m,

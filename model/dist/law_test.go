@@ -26,7 +26,7 @@ var someLaws = []string{
 	"empirical 5 1 2 2 9.5", "empirical 3",
 }
 
-// everyLaw runs check as a subtest for each distribution in someLaws.
+// everyLaw runs check as a subtest for each distribution in someLaws, a fixed list of examples.
 func everyLaw(t *testing.T, check func(t *testing.T, l Law)) {
 	for _, text := range someLaws {
 		t.Run(text, func(t *testing.T) { check(t, parseLaw(t, text)) })

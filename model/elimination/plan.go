@@ -43,8 +43,8 @@ type scopedTable struct {
 	vars  []int
 }
 
-// NewPlan returns the plan that eliminates variables in the order o. scopes lists the variables of each input table, in
-// ascending order.
+// NewPlan returns a plan for multiplying tables over binary variables, and summing out (eliminating) the variables in
+// the order o. scopes lists the variables of each input table, in ascending order.
 func NewPlan(scopes [][]int, o Order) *Plan {
 	p := &Plan{tables: len(scopes)}
 	position := map[int]int{} // by variable: its position in the order

@@ -196,7 +196,8 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 	return columns
 }
 
-// columnsWithoutComponent returns a copy of columns without "component", in which the named column is required.
+// columnsWithoutComponent returns a copy of the columns of an incident table without "component", in which the named
+// column is required.
 func columnsWithoutComponent(required string) []table.Column {
 	var list []table.Column
 	for _, c := range columns {
@@ -443,9 +444,9 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "hours", unit: "h"},
 }
 
-// addDuration returns the first cell of a row that is in one of the durationColumns and is not empty, with the unit of
-// its column appended. It also passes the cell to addNumber, for detecting the table's decimal mark. It returns the
-// zero cell if the row has no duration.
+// addDuration returns the first cell of a row that is in one of the durationColumns, such as "duration" or "minutes",
+// and is not empty, with the unit of its column appended. It also passes the cell to addNumber, for detecting the
+// table's decimal mark. It returns the zero cell if the row has no duration.
 func (r *reader) addDuration(cells *table.Row) cell {
 	for _, c := range durationColumns {
 		if text := cells.Cell(c.column); text != "" {

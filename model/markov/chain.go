@@ -186,7 +186,8 @@ type builder struct {
 	opts  Options
 }
 
-// newBuilder returns a builder for an empty chain. opts must already have its defaults.
+// newBuilder returns a builder, which assembles a Markov chain from the transitions of one state after another. opts
+// must already have its defaults.
 func newBuilder(opts Options) *builder {
 	return &builder{chain: Chain{start: []int{0}}, opts: opts}
 }

@@ -32,8 +32,8 @@ type repair struct {
 	fail, mend float64
 }
 
-// count returns the model's chain with the number of failed machines as its state. No machine fails in a state for
-// which halt is true.
+// count returns the chain of the machine repair model r with the number of failed machines as its state. No machine
+// fails in a state for which halt is true.
 func (r repair) count(t testing.TB, halt func(down int) bool) *Space[uint64] {
 	t.Helper()
 	sp, err := Explore(0, func(down uint64, emit func(uint64, float64)) {
@@ -51,7 +51,8 @@ func (r repair) count(t testing.TB, halt func(down int) bool) *Space[uint64] {
 	return sp
 }
 
-// bits returns the model's chain with one bit for each machine. The failed machines share the repair capacity equally.
+// bits returns the chain of the machine repair model r with one bit for each machine. The failed machines share the
+// repair capacity equally.
 func (r repair) bits(t testing.TB) *Space[uint64] {
 	t.Helper()
 	sp, err := Explore(0, func(s uint64, emit func(uint64, float64)) {

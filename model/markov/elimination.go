@@ -98,7 +98,9 @@ func eliminate(p *sojourn, limit int) (*factor, error) {
 	return &e.factor, e.finishDense(p.ctx)
 }
 
-// newEliminator copies the scaled rates of a sojourn problem into an eliminator, and queues all its states.
+// newEliminator returns an eliminator, which solves p by removing its states one by one. p asks for the expected time
+// in each state of a set before the chain leaves the set. newEliminator copies the scaled rates of p, and queues all
+// its states.
 func newEliminator(p *sojourn) *eliminator {
 	n := len(p.states)
 	unit := p.rateScale() // a power of two that keeps small rates from underflowing

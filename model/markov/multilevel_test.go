@@ -57,7 +57,7 @@ func TestMultilevelAgainstElimination(t *testing.T) {
 }
 
 // compareSolvers fails the test unless multilevel iteration and elimination agree on p, within the iteration's error
-// estimate.
+// estimate. p asks for the expected time in each state of a set before the chain leaves the set.
 func compareSolvers(t *testing.T, name string, p *sojourn) {
 	t.Helper()
 	f, err := eliminate(p, fallbackBudget)

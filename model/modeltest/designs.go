@@ -13,7 +13,8 @@ type designer struct {
 	text strings.Builder
 }
 
-// newDesigner returns a designer whose random numbers come from the given seed and stream.
+// newDesigner returns a designer, which writes the text of a random model. Its random numbers come from the given seed
+// and stream.
 func newDesigner(seed, stream uint64) *designer {
 	return &designer{Rand: rand.New(rand.NewPCG(seed, stream))}
 }

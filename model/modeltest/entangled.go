@@ -25,8 +25,9 @@ type declaration struct {
 	clauses []string
 }
 
-// NewEntangled draws a model from the seed. If seed%3 is 0, its components share failure domains. If it is 1, those
-// domains are also nested. If it is 2, the model has overlapping maintenance instead.
+// NewEntangled draws a model from the seed, for testing that the order of declarations does not change the results. If
+// seed%3 is 0, its components share failure domains. If it is 1, those domains are also nested. If it is 2, the model
+// has overlapping maintenance instead.
 func NewEntangled(seed uint64) *Entangled {
 	e := &Entangled{Series: map[string][]string{}}
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 3))}

@@ -22,7 +22,7 @@ import (
 // small models, which saves the tests a quarter of their time.
 var reserve = make([]byte, 64<<20)
 
-// init refers to reserve, so that the linker does not drop it.
+// init refers to reserve, a heap ballast that makes garbage collection rarer, so that the linker does not drop it.
 func init() { runtime.KeepAlive(reserve) }
 
 // Long reports whether the environment variable LONG is set. Tests then run their full sweeps and calibrations, and not

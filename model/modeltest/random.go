@@ -40,7 +40,8 @@ var Constructs = len(constructs)
 
 // Random returns the text of a small random model. Its components fail between once a day and once in a million years,
 // and are repaired within ten days. The seed determines the whole model. Each of the first Constructs seeds has one
-// language feature, and later seeds mostly have two.
+// language feature, and later seeds mostly have two. how selects a variant of the same model, such as a renamed or
+// reversed one.
 func Random(seed uint64, how Telling) string {
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 1)), Telling: how}
 	for range 2 + w.IntN(2) {
@@ -122,7 +123,7 @@ func (w *writer) between(low, high float64) float64 {
 // oneOf returns one of the choices at random.
 func (w *writer) oneOf(choices ...string) string { return choices[w.IntN(len(choices))] }
 
-// time formats t seconds as a duration of the model language, scaled by Telling.Times.
+// time formats t seconds as a duration of the model language, multiplied by the factor Telling.Times if that is set.
 func (w *writer) time(t float64) string {
 	return strconv.FormatFloat(t*cmp.Or(w.Times, 1), 'f', -1, 64) + "s"
 }

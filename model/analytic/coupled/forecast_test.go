@@ -145,8 +145,8 @@ var interchangeable = []string{
 	maintenance patch { takes q every 1w for fixed(20m) 2 at a time }`,
 }
 
-// unexplored returns the chain of c before its exploration, and the events of its calendar. If maxFailed is positive, the
-// chain is truncated. It returns nil if there is no such chain.
+// unexplored returns the chain of c before its exploration, and the events of its calendar. If maxFailed is positive,
+// the chain is truncated to that many simultaneous failures. It returns nil if there is no such chain.
 func unexplored(c *model.Coupled, references map[int][]string, maxFailed int) (*Chain, []calendarEvent) {
 	ctx := effort.Limit(context.Background(), int64(modeltest.Cases(1e7, 3e7)))
 	if len(c.Maintenances) > 0 {
@@ -169,7 +169,9 @@ func unexplored(c *model.Coupled, references map[int][]string, maxFailed int) (*
 	return chain, nil
 }
 
-// exploreBlindly visits every state of c once, without a forecast. fits is false if that takes too much work.
+// exploreBlindly visits every state of c once, without first forecasting its size. It also follows the scheduled
+// maintenance in events. It returns the number of states and the steps of work spent. fits is false if that takes too
+// much work.
 func exploreBlindly(c *Chain, events []calendarEvent) (actual size, fits bool) {
 	eventsByKind := lists.Group(events, calendarEvent.kind)
 	next := func(name string, emit func(string, float64)) {

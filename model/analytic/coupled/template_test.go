@@ -31,7 +31,9 @@ func ratesFrom(c *Chain, name string) (rates map[string]float64, spent int64) {
 }
 
 // compareTemplates follows the transitions of the first states of c both by its templates and by the rules of the
-// model, and fails the test if they differ. It returns the number of states that reused a template.
+// model, and fails the test if they differ. It returns the number of states that reused a template. A template caches
+// the transitions of states that differ only in their clocks' phases. events holds the scheduled maintenance, and text
+// is shown on a failure.
 func compareTemplates(t *testing.T, c *Chain, events []calendarEvent, text string) (reused int) {
 	t.Helper()
 	cache := c.newTemplateCache()
@@ -67,7 +69,8 @@ func compareTemplates(t *testing.T, c *Chain, events []calendarEvent, text strin
 }
 
 // TestTemplates checks that templates give the same transitions for the same effort as the rules of the model, in the
-// full, truncated and periodic chains of many models.
+// full, truncated and periodic chains of many models. A template caches the transitions of states that differ only in
+// their clocks' phases.
 func TestTemplates(t *testing.T) {
 	exponentialRepair := regexp.MustCompile(`repair ([0-9.]+[smhd])( })`) // gets two phases instead
 	texts := []string{agingUnderShocks}

@@ -9,7 +9,8 @@ import (
 	"nines/model/bdd"
 )
 
-// coherent returns a random tree without negations whose gates share many arguments, and its root.
+// coherent returns a random tree without negations whose gates share many arguments, and a slice with its one root.
+// inputs is the number of basic events.
 func coherent(rng *rand.Rand, inputs int) (*Tree, []Literal) {
 	c := New()
 	var below []Literal

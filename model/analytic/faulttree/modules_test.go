@@ -8,8 +8,8 @@ import (
 	"nines/model/bdd"
 )
 
-// bush returns a random tree with the given number of inputs, and up to three roots. Most gates have only one parent, so
-// many are modules.
+// bush returns a random tree with the given number of inputs, and up to three roots. Most gates have only one parent,
+// so many are modules (subtrees that share nothing with the rest).
 func bush(rng *rand.Rand, parts int) (*Tree, []Literal) {
 	c := New()
 	var open, used []Literal
@@ -67,8 +67,8 @@ func TestModules(t *testing.T) {
 	}
 }
 
-// alone reports whether all parents of the descendants of gate i are gate i or its descendants. parents comes from
-// parentCounts.
+// alone reports whether all parents of the descendants of gate i are gate i or its descendants. parents holds the
+// number of parents of each gate, from parentCounts.
 func (c *Tree) alone(i int, parents []int) bool {
 	inside := map[int]int{} // by descendant: the number of its parents at or below gate i
 	var visit func(i int)

@@ -39,7 +39,8 @@ type lifetime struct {
 	kinks                  []float64 // positive times at which the density is not smooth
 }
 
-// newLifetime returns the lifetime of a member that fails at the earliest of the competing failure times in race.
+// newLifetime returns the lifetime distribution of a standby member that fails at the earliest of the competing
+// failure times in race.
 func newLifetime(race []dist.Law) *lifetime {
 	l := &lifetime{survival: func(t float64) float64 { return dist.RaceSurvival(race, t) }}
 	l.density = func(t float64) (sum float64) {
@@ -155,8 +156,9 @@ func panelError(c [meshNodes]float64) float64 {
 // end returns a time by which the lifetime has ended with all but negligible probability.
 func (s *lifetime) end() float64 { return s.timeScales[len(s.timeScales)-1] }
 
-// NewSpares solves a standby. lives holds the distributions of the competing times to failure of each member, and speed
-// is how fast a waiting member ages (0 cold, 1 hot). It returns nil in these cases:
+// NewSpares calculates the distribution of the time until all members of a standby without repair have failed. lives
+// holds the distributions of the competing times to failure of each member, and speed is how fast a waiting member
+// ages (0 cold, 1 hot). It returns nil in these cases:
 //
 //   - A member has no distribution or a discrete one, unless the member is cold and has just a fixed life.
 //   - speed is positive, there are more than two members, and a density has kinks.

@@ -274,9 +274,9 @@ func (r *decoder) openRequired(p *project, n *yaml.Node) (topology.File, bool) {
 	return f, err == nil
 }
 
-// withBases returns the layers of the services that l extends, directly or indirectly, followed by l
-// itself. The depth is the length of the chain so far. It reports an error if a base is missing or the
-// chain is too long, and the result is then incomplete.
+// withBases returns the layers of the services that l extends, directly or indirectly, followed by l itself. The depth
+// is the length of the chain so far. It reports an error if a base is missing or the chain is too long, and the result
+// is then incomplete. A layer is one file's definition of a service.
 func (r *decoder) withBases(l layer, depth int) []layer {
 	extends := l.Get("extends")
 	if extends == nil {

@@ -93,8 +93,9 @@ func (r *decoder) findServices() {
 }
 
 // readDependsOn fills in the dependsOn list of each service from all its layers. An entry is optional if it has
-// "required: false", and shared if several services get it from the same place in a file. It returns the names of
-// the jobs, which are the services that another one waits for with the condition service_completed_successfully.
+// "required: false", and shared if several services get it from the same place in a file. It returns the names of the
+// jobs, which are the services that another one waits for with the condition service_completed_successfully. A layer
+// is one file's definition of a service.
 func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	jobs = map[string]bool{}
 	users := map[model.Pos]int{}
@@ -115,8 +116,8 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	return jobs
 }
 
-// readDependsOnLayer adds the depends_on entries in one layer to s. They are a list of names, or a map from names to
-// options. It marks in jobs the services that must complete before s starts.
+// readDependsOnLayer adds the depends_on entries from one file's definition (layer) of the service to s. They are a
+// list of names, or a map from names to options. It marks in jobs the services that must complete before s starts.
 func (r *decoder) readDependsOnLayer(s *service, on layer, jobs map[string]bool) {
 	if !on.IsMap() {
 		for _, name := range on.Items() {
@@ -376,9 +377,9 @@ func (r *decoder) environment(s *service) []variable {
 	return slices.DeleteFunc(list, func(v variable) bool { return v.name == "" })
 }
 
-// pairs returns the names and values at a path of keys in all layers of s. Each layer has a map, or a
-// list of texts of the form NAME=value. A name without a value takes the value of the project's variable
-// of that name. It returns nil if the size limit of the import is exceeded.
+// pairs returns the names and values at a path of keys in all definitions (layers) of the service s. Each layer has a
+// map, or a list of texts of the form NAME=value. A name without a value takes the value of the project's variable of
+// that name. It returns nil if the size limit of the import is exceeded.
 func (r *decoder) pairs(s *service, keys ...string) []variable {
 	var list []variable
 	for _, l := range s.valuesAt(keys...) {

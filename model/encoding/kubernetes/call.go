@@ -212,7 +212,7 @@ func (d *decoder) findCalls() {
 }
 
 // keepIfNotJob puts a called pool back into the model if it was left out only because its name, such as "backup",
-// suggests a job.
+// suggests a job. A pool is a set of interchangeable pods.
 func (d *decoder) keepIfNotJob(p *pool) {
 	for _, w := range p.workloads {
 		if p.leftOut && w.software.LeftOut == topology.Job {
@@ -412,8 +412,8 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	}
 }
 
-// callAddress adds a call from w to each pool at the address a, except its own pool and pools that are left out. If a
-// pool was left out only because it looked like a job, a request to it brings it back.
+// callAddress adds a call from w to each pool (set of interchangeable pods) at the address a, except its own pool and
+// pools that are left out. If a pool was left out only because it looked like a job, a request to it brings it back.
 //
 // The calls are doubtful if doubt gives a reason. They are also doubtful if the address may be for telemetry, resolves
 // to several pools, or matches a workload but no Service. A bare name gives a doubtful call, and only to a data store.
@@ -501,7 +501,8 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 }
 
 // addCall records a call from a pool to the service named to, and marks the callee's pool as called. A pool has at
-// most one call to each callee. The first one is kept, except that a certain call replaces a doubtful one.
+// most one call to each callee. The first one is kept, except that a certain call replaces a doubtful one. A pool is a
+// set of interchangeable pods.
 func (d *decoder) addCall(from *pool, to string, call topology.Call) {
 	call.To = to
 	if callee := d.names[to]; callee != nil {

@@ -255,8 +255,8 @@ var harmlessKeys = []string{
 	"commonLabels", "commonAnnotations", "images", "buildMetadata", "sortOptions",
 }
 
-// needsBuild reports whether a kustomization has a key outside harmlessKeys, such as a patch or a generator, or lists
-// a resource that is not a YAML or JSON file in its own folder.
+// needsBuild reports whether a kustomization has a key that requires `kustomize build`, such as a patch or a generator
+// (any key outside harmlessKeys), or lists a resource that is not a YAML or JSON file in its own folder.
 func needsBuild(kustomization *yaml.Node) bool {
 	for key, value := range kustomization.Entries() {
 		if !slices.Contains(harmlessKeys, key.Text()) {

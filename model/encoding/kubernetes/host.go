@@ -11,9 +11,10 @@ import (
 
 // A pool is a set of interchangeable pods, or an external system. This file finds the pools behind a host name.
 
-// resolve returns the pools that a host name refers to from a namespace, or nil if it is unknown. Like
-// the cluster's DNS, it accepts "name", "name.namespace" and "name.namespace.svc.cluster.local", each
-// optionally after the name of a pod. For the host of a managed service, it creates an external pool.
+// resolve returns the pools that a host name refers to from a namespace, or nil if it is unknown. Like the cluster's
+// DNS, it accepts "name", "name.namespace" and "name.namespace.svc.cluster.local", each optionally after the name of a
+// pod. For the host of a managed service, it creates an external pool. A pool is a set of interchangeable pods, or an
+// external service.
 func (d *decoder) resolve(host, namespace string) []*pool {
 	// Drop ".svc" and everything after it. The added dot also finds ".svc" at the end of the host.
 	local, _, hasSvcSuffix := strings.Cut(host+".", ".svc.")
@@ -32,7 +33,8 @@ func (d *decoder) resolve(host, namespace string) []*pool {
 }
 
 // resolveInCluster returns the pools that a host name in the cluster refers to from a namespace, or nil if it is
-// unknown. The name is given as its dot-separated parts, without ".svc" and what follows it.
+// unknown. The name is given as its dot-separated parts, without ".svc" and what follows it. A pool is a set of
+// interchangeable pods, or an external service.
 func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
 	switch len(parts) {
 	case 1: // name
@@ -82,10 +84,11 @@ func poolOfPod(name string, pools []*pool) []*pool {
 	return nil
 }
 
-// resolveService returns the pools behind the named Service in a namespace, or nil if there are none. It
-// follows ExternalName Services, and creates external pools for those that point out of the cluster. A
-// Service with neither a selector nor an external name is also taken to be external. If there is no such
-// Service, a name such as "db-rw" refers to an operator's custom resource whose name it starts with.
+// resolveService returns the pools behind the named Service in a namespace, or nil if there are none. It follows
+// ExternalName Services, and creates external pools for those that point out of the cluster. A Service with neither a
+// selector nor an external name is also taken to be external. If there is no such Service, a name such as "db-rw"
+// refers to an operator's custom resource whose name it starts with. A pool is a set of interchangeable pods, or an
+// external service.
 func (d *decoder) resolveService(name, namespace string) []*pool {
 	var best *service
 	for _, s := range d.services[name] {
@@ -120,8 +123,8 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 }
 
 // resolveCustomResource returns the pools that an operator runs for the custom resource with the given name. The name
-// can have a suffix, so "db-rw" finds the resource "db". It returns nil if there is no such resource, or if the
-// search exceeds the import's work limit.
+// can have a suffix, so "db-rw" finds the resource "db". It returns nil if there is no such resource, or if the search
+// exceeds the import's work limit. A pool is a set of interchangeable pods, or an external service.
 func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	resources := d.operated
 	if len(resources) == 0 {
@@ -139,8 +142,9 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	return nil
 }
 
-// externalPool returns the pool for an external service at host, as a slice with one element. It creates
-// the pool on the first call for that host. An empty remark defaults to the host.
+// externalPool returns the pool for an external service at host, as a slice with one element. It creates the pool on
+// the first call for that host. An empty remark defaults to the host. name, title and remark describe the service in
+// the model.
 func (d *decoder) externalPool(host, name, title, remark string, at model.Pos) []*pool {
 	if d.external[host] == nil {
 		p := &pool{order: len(d.objects)} // sorts after the pools that the files define

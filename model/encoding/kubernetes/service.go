@@ -141,7 +141,7 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	return groupOf
 }
 
-// poolsOf returns the distinct pools that the workloads belong to.
+// poolsOf returns the distinct pools that the workloads belong to. A pool is a set of interchangeable pods.
 func poolsOf(workloads []*workload) []*pool {
 	var list []*pool
 	seen := map[*pool]bool{}

@@ -90,8 +90,8 @@ type container struct {
 	inner   map[string]*container
 }
 
-// newContainer returns an empty, public container inside parent, which can be nil. It does not add it to
-// parent.
+// newContainer returns an empty, public container inside parent, which can be nil. It does not add it to parent. A
+// container is the scope of the names in a fault tree or component.
 func newContainer(name string, parent *container) *container {
 	c := &container{
 		name:    name,

@@ -135,7 +135,8 @@ func (l *addressList) addItem(words []string, item string) {
 }
 
 // add adds an address of the form "host" or "host:port". It skips an address that is malformed or already listed, and
-// any beyond the first maxHosts. It also skips the address if words contains one of the ignoredWords.
+// any beyond the first maxHosts. It also skips the address if words, the words in the setting's name, contains one of
+// the ignoredWords, such as "cors" or "otel".
 //
 // The argument kind becomes Address.Kind. If it is "", the port decides. The argument certain becomes
 // Address.Certain, except in a setting for telemetry or for the program's own address.

@@ -143,8 +143,8 @@ func (r *decoder) readJSON(whole model.Pos, text io.Reader, place func(offset in
 // wrapperKeys are the keys under which API responses hold their lists of entries.
 var wrapperKeys = strings.Fields("data result trace traces batches resourceSpans resource_spans")
 
-// readValue reads the next JSON value, which is stored under key at the given depth. It adds the entries
-// of a list to r. In an object, it looks for lists under the wrapperKeys. It ignores any other value.
+// readValue reads the next JSON value, which is stored under key at the given depth. It adds the entries of a list to
+// r. In an object, it looks for lists under the wrapperKeys, such as "data" and "result". It ignores any other value.
 func (r *decoder) readValue(in *json.Decoder, key string, place func(offset int) model.Pos, depth int) error {
 	opening, err := in.Token()
 	if err != nil {
@@ -173,8 +173,8 @@ func (r *decoder) readValue(in *json.Decoder, key string, place func(offset int)
 	return err
 }
 
-// readField reads one key and its value in an object at the given depth. It descends into wrapper keys,
-// remembers a top-level error message, and skips everything else.
+// readField reads one key and its value in an object at the given depth. It descends into the wrapperKeys, such as
+// "data" and "result", remembers a top-level error message, and skips everything else.
 func (r *decoder) readField(in *json.Decoder, place func(offset int) model.Pos, depth int) error {
 	const maxDepth = 10
 	token, err := in.Token()

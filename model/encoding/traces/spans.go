@@ -44,7 +44,8 @@ var usedTags = []string{
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
 }
 
-// readTags returns the values of the usedTags in t, by name. It ignores malformed tags.
+// readTags returns the values of the span tags in t that the import uses (usedTags), such as "span.kind", by name. It
+// ignores malformed tags.
 func readTags(t tags) map[string]string {
 	found := map[string]string{}
 	set := func(name string, value json.RawMessage) {

@@ -40,10 +40,12 @@ const (
 // holds it until the promotion of another member begins or the slot becomes vacant.
 func (s slot) hasMember() bool { return s.phase <= returning }
 
-// hasCandidate reports whether the slot has reserved s.candidate for a promotion.
+// hasCandidate reports whether the slot has reserved s.candidate for a promotion. A slot is an active position in a
+// standby or quorum.
 func (s slot) hasCandidate() bool { return doubled <= s.phase && s.phase < vacant }
 
-// beforeSwitch reports whether s.member holds the slot alone, and no switch to another member has begun.
+// beforeSwitch reports whether s.member holds the slot alone, and no switch to another member has begun. A slot is an
+// active position in a standby or quorum.
 func (s slot) beforeSwitch() bool { return s.phase <= overdue }
 
 // queuePosition returns the position of s, from 1, in the queue of the active positions (slots) that wait for a member.
@@ -59,15 +61,18 @@ func (s slot) queuePosition() int {
 func (in *Interpreter) group(k int) *model.Node { return &in.sys.Nodes[in.slots[k]] }
 
 // firstMember returns the member that fills slot k at time 0. It is also the position of the slot within its group.
-// The slots of a group are consecutive in in.slots, which holds the node of the group for each.
+// The slots of a group are consecutive in in.slots, which holds the node of the group for each. A slot is an active
+// position in a standby or quorum.
 func (in *Interpreter) firstMember(k int) int { return k - slices.Index(in.slots, in.slots[k]) }
 
-// partOf returns the index of the part that is the given member of the group of slot k.
+// partOf returns the index of the part that is the given member of the group of slot k. A slot is an active position
+// in a standby or quorum.
 func (in *Interpreter) partOf(k int, member uint8) int {
 	return in.sys.Nodes[in.group(k).Children[member]].Part
 }
 
-// condition returns the condition of a member of the group of slot k, including the effect of its domains.
+// condition returns the condition of a member of the group of slot k, including the effect of its domains. A slot is
+// an active position in a standby or quorum.
 func (in *Interpreter) condition(s *state, k int, member uint8) model.Condition {
 	return in.sys.Effective(in.conditions(s), nil)[in.partOf(k, member)]
 }
@@ -85,13 +90,14 @@ func (in *Interpreter) standbysOf(i int) (nodes []int) {
 	return nodes
 }
 
-// shared reports whether a member of the standby of slot k also belongs to another standby.
+// shared reports whether a member of the standby of slot k also belongs to another standby. A slot is an active
+// position in a standby or quorum.
 func (in *Interpreter) shared(k int, member uint8) bool {
 	return len(in.standbysOf(in.partOf(k, member))) > 1
 }
 
 // startChance returns the probability that a member of the standby of slot k starts when it is promoted, or nil if it
-// cannot fail to start.
+// cannot fail to start. A slot is an active position in a standby or quorum.
 func (in *Interpreter) startChance(k int, member uint8) *model.Prob {
 	return in.sys.Parts[in.partOf(k, member)].Static // for a member of a standby, Static applies to each start
 }
@@ -119,9 +125,9 @@ func (in *Interpreter) speed(s *state, i, mode int) float64 {
 	return speed
 }
 
-// answer returns the outcome of the requests to slot k in s. There is no answer if no member holds the slot. The answer
-// is wrong in a split brain whose candidate answers, and in a quorum with a Byzantine voter. Otherwise the condition
-// of the slot's member decides.
+// answer returns the outcome of the requests to slot k in s. There is no answer if no member holds the slot. The
+// answer is wrong in a split brain whose candidate answers, and in a quorum with a Byzantine voter. Otherwise the
+// condition of the slot's member decides. A slot is an active position in a standby or quorum.
 func (in *Interpreter) answer(s *state, k int) model.Outcome {
 	at := s.slots[k]
 	isWrong := func(m uint8) bool { return in.condition(s, k, m) == model.Wrong }
@@ -136,7 +142,8 @@ func (in *Interpreter) answer(s *state, k int) model.Outcome {
 	return in.condition(s, k, at.member).Outcome()
 }
 
-// voters lists the members of the quorum of slot k that answer with up-to-date state, correctly or not.
+// voters lists the members of the quorum of slot k that answer with up-to-date state, correctly or not. A slot is an
+// active position in a standby or quorum.
 func (in *Interpreter) voters(s *state, k int) (members []uint8) {
 	for m := range uint8(len(in.group(k).Children)) {
 		if c := in.condition(s, k, m); c == model.Up || c == model.Wrong {
@@ -146,7 +153,8 @@ func (in *Interpreter) voters(s *state, k int) (members []uint8) {
 	return members
 }
 
-// canSwitch reports whether everything that a failover of slot k depends on is up in s.
+// canSwitch reports whether everything that a failover of slot k depends on is up in s. A slot is an active position
+// in a standby or quorum.
 func (in *Interpreter) canSwitch(s *state, k int) bool {
 	for _, node := range in.group(k).Waiting.Needs {
 		dependency := model.Target{Node: node, UpAt: in.sys.Nodes[node].UpAt}
@@ -157,9 +165,10 @@ func (in *Interpreter) canSwitch(s *state, k int) bool {
 	return true
 }
 
-// available reports whether slot k may promote a member now. The member must not be known to be down, no other slot may
-// have it, and the dependencies of the failover must be up. If promotions take no time, a member is also unavailable
-// when its failure domain has an undetected failure and the member itself has none.
+// available reports whether slot k may promote a member now. The member must not be known to be down, no other slot
+// may have it, and the dependencies of the failover must be up. If promotions take no time, a member is also
+// unavailable when its failure domain has an undetected failure and the member itself has none. A slot is an active
+// position in a standby or quorum.
 func (in *Interpreter) available(s *state, k int, member uint8) bool {
 	i := in.partOf(k, member)
 	c := in.condition(s, k, member)
@@ -177,7 +186,8 @@ func (in *Interpreter) available(s *state, k int, member uint8) bool {
 	return in.canSwitch(s, k)
 }
 
-// next returns the first member that slot k may promote, searching in cyclic order from the member after the given one.
+// next returns the first member that slot k may promote, searching in cyclic order from the member after the given
+// one. A slot is an active position in a standby or quorum.
 func (in *Interpreter) next(s *state, k int, after uint8) (member uint8, found bool) {
 	n := uint8(len(in.group(k).Children))
 	for step := range n {
@@ -203,7 +213,8 @@ func (in *Interpreter) plain(k int) bool {
 	return n.K <= 1 && len(n.Waiting.Needs) == 0 && !n.Waiting.Returns
 }
 
-// promote begins a failover of slot k to the next available member after the given one.
+// promote begins a failover of slot k to the next available member after the given one. A slot is an active position
+// in a standby or quorum.
 //
 // If no member is available, the slot waits. Its phase becomes overdue if the failed member may still resume, and
 // vacant otherwise. Its candidate becomes the member after which the search will continue.
@@ -241,7 +252,7 @@ func (in *Interpreter) detected(s *state, i int) {
 
 // preferred returns an available member that slot k should fail back to, if there is one. A standby with Returns
 // prefers the slot's first member. Every standby also moves away from a spare that is shared or can fail to start. It
-// prefers the first available member that is neither.
+// prefers the first available member that is neither. A slot is an active position in a standby or quorum.
 func (in *Interpreter) preferred(s *state, k int) (member uint8, found bool) {
 	now := s.slots[k].member
 	first := uint8(in.firstMember(k))
@@ -259,7 +270,8 @@ func (in *Interpreter) preferred(s *state, k int) (member uint8, found bool) {
 	return 0, false
 }
 
-// react updates the phase of slot k in s after its member has failed or recovered, and begins a failback if one is due.
+// react updates the phase of slot k in s after its member has failed or recovered, and begins a failback if one is
+// due. A slot is an active position in a standby or quorum.
 //
 // A quorum becomes vacant if it has too few voters, or its leader is not among them. A standby resumes with a member
 // that answers before a promotion has begun, and starts noticing a member that is known to be down. In a split brain,
@@ -290,7 +302,7 @@ func (in *Interpreter) react(s *state, k int) {
 }
 
 // serveWaiting lets each slot that lacks a member try again to promote one, in the order in which they began to wait.
-// It renumbers the turns of the slots that must go on waiting.
+// It renumbers the turns of the slots that must go on waiting. A slot is an active position in a standby or quorum.
 func (in *Interpreter) serveWaiting(s *state) {
 	var waiting []int
 	for k, at := range s.slots[:len(in.slots)] {
@@ -344,7 +356,7 @@ func (in *Interpreter) settle(s state, rate float64, to emit) {
 }
 
 // detectorQuality returns the rate and duration of the false positives of the detector of slot k's standby. It returns
-// the zero value if there is no detector.
+// the zero value if there is no detector. A slot is an active position in a standby or quorum.
 func (in *Interpreter) detectorQuality(k int) model.Quality {
 	for _, d := range in.sys.Detectors {
 		if w := in.group(k).Waiting; w != nil && d.Name == w.By { // By names the standby's detector
@@ -376,7 +388,7 @@ func (in *Interpreter) timer(s *state, k int) (lasts float64, running bool) {
 }
 
 // slotEvents emits the successors of s in which the phase of slot k ends, or its active member is wrongly declared
-// failed.
+// failed. A slot is an active position in a standby or quorum.
 func (in *Interpreter) slotEvents(s state, k int, to emit) {
 	if lasts, running := in.timer(&s, k); running {
 		in.endPhase(s, k, 1/lasts, to)
@@ -397,7 +409,8 @@ func (in *Interpreter) slotEvents(s state, k int, to emit) {
 	}
 }
 
-// endPhase emits the states that can follow s when the timer of slot k expires, and splits rate among them.
+// endPhase emits the states that can follow s when the timer of slot k expires, and splits rate among them. A slot is
+// an active position in a standby or quorum.
 //
 // In a quorum, each voter is equally likely to be elected. A standby that was noticing a failure begins a promotion.
 // If the candidate does not answer, a split brain ends with the old member, and any other phase searches again.
@@ -453,7 +466,8 @@ func (in *Interpreter) endPhase(s state, k int, rate float64, to emit) {
 }
 
 // activate makes the candidate of slot k its active member, and records whether that counts as a failover. If the new
-// member cannot fail to start, activate also resets all members that can to up, so that they may be tried again.
+// member cannot fail to start, activate also resets all members that can to up, so that they may be tried again. A
+// slot is an active position in a standby or quorum.
 func (in *Interpreter) activate(s *state, k int) {
 	at := &s.slots[k]
 	n := in.group(k)

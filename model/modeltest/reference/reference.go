@@ -70,8 +70,9 @@ type Transition struct {
 // Mode returns the index of the failure mode that a part is in. It has no meaning if the part is up.
 func (s *State) Mode(part int) int { return int(s.state.parts[part].mode) }
 
-// New returns an interpreter for sys. The error wraps ErrUnsupported if sys has a feature that the interpreter has no
-// rule for. It is ErrTooLarge if sys has too many parts, streams of deploys, active members, data copies or starts.
+// New returns an interpreter for sys, which calculates measures by enumerating all states, as a reference for tests.
+// The error wraps ErrUnsupported if sys has a feature that the interpreter has no rule for. It is ErrTooLarge if sys
+// has too many parts, streams of deploys, active members, data copies or starts.
 func New(sys *model.System) (*Interpreter, error) {
 	in := &Interpreter{
 		MaxStates: 50_000,

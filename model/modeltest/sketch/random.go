@@ -27,7 +27,8 @@ const (
 	noByzantine   = false
 )
 
-// NewRandom builds the random system for a seed. Its targets are its services and four expressions.
+// NewRandom builds a small random system for tests, with failure domains, services and bad deploys. The seed
+// determines it. Its targets are its services and four expressions.
 func NewRandom(seed uint64) *Random {
 	d := &Random{Rand: rand.New(rand.NewPCG(seed, 7)), Places: []int{model.None, model.None}, States: 1}
 	for i := range d.IntN(3) {

@@ -15,8 +15,8 @@ const (
 	resets = 1.0 / 30   // a cell recovers
 )
 
-// steady returns the exact chain of one domain with the given number of cells, and its steady-state distribution.
-// A state is the state of the domain and the number of broken cells.
+// steady returns the exact chain of one domain with the given number of cells, and its steady-state distribution. A
+// state is the state of the domain and the number of broken cells. A cell is a submodel of components in the domain.
 func steady(t *testing.T, cells int) (*markov.Space[[2]int], []float64) {
 	t.Helper()
 	space, err := markov.Explore([2]int{}, func(s [2]int, emit func([2]int, float64)) {
@@ -44,7 +44,7 @@ func steady(t *testing.T, cells int) (*markov.Space[[2]int], []float64) {
 }
 
 // TestManyCells checks the scenarios for many identical cells in one domain against the exact chain, which counts the
-// broken cells.
+// broken cells. A cell is a submodel of components in the domain.
 func TestManyCells(t *testing.T) {
 	const within = 1e-3 // the relative error allowed for the quadrature
 	for _, n := range []int{2, 30, 400} {
