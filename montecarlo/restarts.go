@@ -13,9 +13,14 @@ import (
 // A placement is a choice of active members, and placement 0 is that of a new system. Imagine that every outage
 // restarts the system in placement 0. The mean time between outages of that process is the MTTF.
 //
-// A branch is a simulated sequence of forced failures and their recoveries. A study of restarts simulates branches from
-// each placement. They give the rate of outages, and the rates of failovers without an outage. The Markov chain tree
-// theorem turns these rates into unbiased weights of the placements, as in leaders.go.
+// A branch is a simulated sequence of forced failures and their recoveries. A study is a number of independent runs of
+// one kind. A study of restarts simulates branches from each placement. They give the rate of outages, and the rates of
+// failovers without an outage. The Markov chain tree theorem turns these rates into unbiased weights of the placements,
+// as in leaders.go.
+//
+// A program is a model compiled for simulation, and a process is the state of one worker. A target is a system or
+// service whose results are reported. x.sums holds a vector of statistics for each target, indexed by constants such as
+// failures and span.
 
 // restartFlows returns the rates from each placement to each other one, as estimated during planning.
 //
@@ -35,9 +40,11 @@ func (p *program) restartFlows() ([][]float64, *placementPlan) {
 }
 
 // needsRestarts reports whether a target may fail while its active members still depend on how the system started.
-// That is so if more than soonForgotten outages are expected in that time, or if planning found no outage to judge by.
-// It returns false if restartFlows returns nil, if some part has only a probability of being up, or if the target has
-// no time to failure.
+// That is so if the expected number of outages in that time exceeds the small constant soonForgotten. It is also
+// assumed if planning found no outage to judge by.
+//
+// It returns false if restartFlows returns nil, if some component has only a probability of being up, or if the target
+// has no time to failure.
 func (p *program) needsRestarts(target int) bool {
 	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].hasMTTF || len(p.statics) > 0 {
 		return false
@@ -55,7 +62,8 @@ func (p *program) needsRestarts(target int) bool {
 // time to failure, and needsRestarts holds for at least one of its targets.
 func (s *simulation) planRestarts() {
 	for _, steady := range slices.Clone(s.studies) {
-		// steady.lives simulates until the first outage. The branches give the time to failure if that takes too long.
+		// steady.lives is the study that simulates a new system until its first outage. If that takes too long, the
+		// branches give the time to failure instead.
 		if steady.kind != branched || steady.lives == nil {
 			continue
 		}
@@ -72,14 +80,14 @@ func (s *simulation) planRestarts() {
 // returns to the first placement after every outage. It leaves the weighted total in x.sums.
 func (x *process) runRestarts() {
 	b := &x.branches
-	time := x.p.branching.idleTime()
+	idleTime := x.p.branching.idleTime()
 	planned, plan := x.p.restartFlows()
 	b.discovers = false
 	if plan == nil {
 		b.strata = &x.p.branching.strata
 	} else {
-		// inAlone holds the node numbers of the standbys in the small program that the plan was made with. These
-		// branches run in the whole program, so use the numbers of that program instead.
+		// The plan was made with a smaller program, and its field inAlone numbers the standbys as nodes of that
+		// program. These branches run in the whole program, so use a copy that has the whole program's numbers.
 		inWhole := *plan
 		inWhole.inAlone = plan.standbys
 		b.placements = &inWhole
@@ -102,8 +110,9 @@ func (x *process) runRestarts() {
 	b.survivals = nil
 	x.active = x.active[:0]
 
-	// treeWeights is proportional to the steady-state probabilities. This constant brings their sum near 1.
-	usual := sum(treeWeights(planned))
+	// The results of treeWeights are only proportional to the steady-state probabilities. Dividing them by
+	// plannedTotal brings their sum near 1.
+	plannedTotal := sum(treeWeights(planned))
 	flows := make([][]float64, len(planned))
 	for t := range x.sums {
 		for from := range flows {
@@ -113,11 +122,11 @@ func (x *process) runRestarts() {
 			}
 			for to, flow := range flows[from] {
 				// Convert weights to rates. Branches can have negative weights, so a sum may be below 0.
-				flows[from][to] = max(0, flow) / time
+				flows[from][to] = max(0, flow) / idleTime
 			}
 		}
 		for from, weight := range treeWeights(flows) {
-			x.sums[t].add(&sums[from][t], weight/usual)
+			x.sums[t].add(&sums[from][t], weight/plannedTotal)
 		}
 	}
 }

@@ -6,12 +6,18 @@ import (
 	"nines/model"
 )
 
-// A plain run simulates all events in order, without any bias. It covers an interval of the steady state, a mission of
-// fixed length, the time until the first failure, several windows, or a story.
+// A plain run simulates all events in order, without any bias. It covers one of these:
+//   - an interval of the steady state, or several consecutive windows of it
+//   - a new system until a fixed time (a mission), or until its first failure
+//   - a story, which is a run whose events are listed for the user
 //
-// A module is an independent state machine of the system: one component, or a set of components that interact.
-// x.answers.rows is a table whose rows say how well the targets serve requests, and x.row is the row of the present
-// state. A ledger keeps the statistics of a target that counts only certain hours or only long outages.
+// A process x is the state of one worker, and x.p is the compiled model. A module is an independent state machine of
+// the system: one component (part), or a set of components that interact. A stay is the time spent in one state.
+//
+// A target is a system or service whose results are reported. x.sums holds a vector of statistics for each target,
+// indexed by constants such as failures and length. x.answers.rows is a table whose rows say how well the targets serve
+// requests, and x.row is the row of the present state. A ledger keeps the statistics of a target that counts only
+// certain hours or only long outages (week.go).
 
 // A life tracks the time to the first failure of a target in a run.
 type life struct {
@@ -85,7 +91,8 @@ func (x *process) startLives() {
 	}
 }
 
-// runLeadIn simulates for the time x.p.leadIn, and discards the statistics of that time.
+// runLeadIn simulates for the time x.p.leadIn, and discards the statistics of that time. That brings bad deploys,
+// repairs that wait for working hours, and outages in progress to their steady state.
 func (x *process) runLeadIn() {
 	log := x.log
 	x.log = nil
@@ -139,9 +146,9 @@ func (x *process) goTo(module, state int32) {
 	x.setState(module, state)
 }
 
-// advance simulates until the next event, but for no longer than most seconds, and records that time in the statistics
-// of the run. It returns false if no event occurred within that time, or if the context has ended.
-func (x *process) advance(most float64) bool {
+// advance simulates until the next event, but for no longer than maxTime seconds, and records that time in the
+// statistics of the run. It returns false if no event occurred within that time, or if the context has ended.
+func (x *process) advance(maxTime float64) bool {
 	x.rebaseIfDue()
 	began := x.week + x.origin + x.now // counted from the start of the week in which the run began
 	var causes *division
@@ -149,7 +156,7 @@ func (x *process) advance(most float64) bool {
 		// A division says which causes are to blame for the failed requests of a state.
 		causes = x.divisionOf(x.row) // before the step leaves the state
 	}
-	more := x.step(&x.p.branching.all, most)
+	more := x.step(&x.p.branching.all, maxTime)
 	x.elapsed += x.lastStay
 	x.answers.spend(x.row, x.lastStay)
 	if x.answers.ledgers != nil {
@@ -263,6 +270,8 @@ func (x *process) runMemoryless(end float64) {
 		if !x.visible { // the event cannot have affected a target
 			continue
 		}
+		// x.key is a hash of the present state. If the cache shows that this state has the same row as the previous
+		// one, and no failover (takeover) has happened, there is nothing to record.
 		cached := a.slot(x.key)
 		sameRow := cached.key == x.key && cached.row == x.row+1 // the cache stores each row plus 1
 		if !sameRow || len(x.takeovers) > 0 {
@@ -308,7 +317,9 @@ func (x *process) untilFailure(maxEvents int64) {
 			break
 		}
 	}
-	if forever && x.p.weekly { // a target that is down now may count as down only when it opens
+	// Nothing can change anymore, but a target that counts only certain hours may be down outside them. Let a week
+	// pass so that this failure is recorded.
+	if forever && x.p.weekly {
 		x.advance(model.Week)
 	}
 	x.finishRun()
@@ -321,19 +332,20 @@ func (x *process) untilFailure(maxEvents int64) {
 	}
 }
 
-// runWindows simulates count consecutive windows of the steady state that last for each seconds. It records the
+// runWindows simulates count consecutive windows of the steady state, each windowLength seconds long. It records the
 // downtime and the outages of every window in x.log, and their totals in x.sums.
-func (x *process) runWindows(each float64, count int) {
+func (x *process) runWindows(windowLength float64, count int) {
+	// Draw the members of standbys that are active at the start. They pass to beginRun in x.active.
 	x.drawPlacements()
 	x.beginRun(true) // in the steady state
 	x.active = x.active[:0]
 	for range count {
-		x.runFor(each)
+		x.runFor(windowLength)
 		clear(x.window)
 		x.answers.add(x.window)
 		for t := range x.window {
 			w := &x.window[t]
-			x.log.downtimes[t] = append(x.log.downtimes[t], min(w.downtime(), each))
+			x.log.downtimes[t] = append(x.log.downtimes[t], min(w.downtime(), windowLength))
 			x.log.outageCounts[t] = append(x.log.outageCounts[t], w[outages])
 			x.sums[t].add(w, 1)
 		}

@@ -11,12 +11,17 @@ import (
 // The requests that fail in a state are divided by the Shapley value (Shapley, A value for n-person games, 1953).
 //
 // The players are what is wrong in the state: each failed independent component, the bad deploys of each service, each
-// set of interacting components, each call that fails at random, and each recovery tail that is under way. A coalition
-// is worth the share of the requests that would fail if only its players were wrong. The Shapley value is linear in the
-// game, so its mean over the steady state is the breakdown that the solver calculates.
+// set of interacting components, each call that fails at random, and each recovery tail that is under way. A recovery
+// tail is the time for which a caller keeps failing after its dependency is back.
 //
-// A charge assigns a share of one target's requests to a cause. A division is the list of charges of one state. A
-// module is an independent state machine of the system.
+// A coalition is worth the share of the requests that would fail if only its players were wrong. The Shapley value is
+// linear in the game, so its mean over the steady state is the breakdown that the solver calculates.
+//
+// A target is a system or service whose results are reported. An account is a pair of a target and a cause, and a
+// charge assigns a share of the target's requests to an account. A division is the list of charges of one state.
+//
+// A process is the state of one worker's simulation. A module is an independent state machine of the system. A buffer
+// is the timer of a recovery tail, or of a dependency whose short outages are tolerated.
 
 const (
 	// maxExactPlayers is the number of players up to which all coalitions are evaluated.
@@ -42,8 +47,9 @@ type player struct {
 	call   int32 // the node of a call that fails at random
 }
 
-// A divider divides the failed requests of the states of one process. It evaluates coalitions with an evaluator of its
-// own, in which nothing is wrong between two divisions.
+// A divider divides the failed requests of the states of one process. It has an evaluator of its own, which calculates
+// how well each node serves requests. The divider switches the players of a coalition on in that evaluator, and
+// switches them all off again before the next division.
 type divider struct {
 	table     *causeTable
 	ev        *evaluator
@@ -63,7 +69,8 @@ type blameKey struct {
 	state  uint64 // see hashJoint
 }
 
-// newCauseLog returns an empty log for one process of p, which must have a table of causes.
+// newCauseLog returns an empty log, in which one process of p records the causes of its failed requests. p.causes must
+// not be nil.
 func newCauseLog(p *program) *causeLog {
 	own := *p.graph
 	own.nodes = slices.Clone(own.nodes) // calls are switched on and off in them
@@ -89,7 +96,7 @@ func newCauseLog(p *program) *causeLog {
 }
 
 // beginRun prepares the divider for a run with the given seed. It forgets the divisions that came from random orders.
-// It also empties each of the other two caches of states if that has more than maxDivisions entries.
+// It also empties d.divisions and d.blamed, each only if it has more than maxDivisions entries.
 func (d *divider) beginRun(seed uint64) {
 	d.seed = seed
 	clear(d.sampled)

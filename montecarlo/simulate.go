@@ -13,6 +13,15 @@ import (
 	"nines/model"
 )
 
+// A study is a number of independent runs of one kind. Its runs are done in stages, between which its results are
+// examined. A plain run simulates events in order, without any bias. A life is a run until the first outage, and a
+// mission is a run of a fixed length from a new system. A branch is a sequence of forced failures and their recoveries,
+// which is the unit of rare-event simulation (branches.go).
+//
+// A target is a system, service or store whose results are reported. A subsystem holds some targets and everything that
+// they depend on. A program is a subsystem compiled for simulation, and a process is one worker's state for a program.
+// Effort measures the cost of simulating, in events of a small system.
+
 // Options say how long to simulate and what to report. The zero value reports every target, and stops at a relative
 // half-width of one percent or after a few seconds of work.
 //
@@ -74,7 +83,7 @@ type Options struct {
 	Resume []byte
 
 	// Causes names the targets whose downtime is divided among its causes, in Result.Budget. The causes are not part
-	// of a saved state, so this cannot be combined with Save, Resume or shards.
+	// of a saved state, so this cannot be combined with Save or Resume. Nor can the simulation be split into shards.
 	Causes []string
 }
 
@@ -276,10 +285,6 @@ const (
 )
 
 // A simulation holds the studies of all subsystems of a system, and their results.
-//
-// A study is a number of independent runs of one kind. Its runs are done in stages, between which its results are
-// examined. A life is a run until the first outage, and a mission is a run of a fixed length. Branches are the
-// rare-event simulation of branches.go.
 type simulation struct {
 	Options
 	system       *model.System
@@ -370,8 +375,8 @@ func (s *simulation) planDistributions() {
 		if !first.kind.isSteadyState() || p.data || p.unplanned != nil {
 			continue
 		}
-		// Regenerative branches give the mean time to failure without a study of lives, but the distribution needs
-		// one.
+		// Regenerative branches all begin in the same state, so they give the mean time to failure without a study of
+		// lives. The distribution still needs such a study.
 		if first.regenerative && p.hasLifetime() {
 			lives := s.addStudy(lifetime, p, first.processes)
 			lives.distributionOnly = true
@@ -405,9 +410,9 @@ func (s *simulation) windowLimits(target int, length float64) []limit {
 	return limits
 }
 
-// planFreshBranches adds a study of branches from a new system to each study of missions whose steady state uses
-// branches and for which needsFreshBranches holds. Such missions may be too reliable to show a failure. It does nothing
-// unless reliability, durability or data loss is wanted.
+// planFreshBranches adds studies of fresh branches, which force failures during a mission. They help where plain
+// missions may be too reliable to show a failure. A study of missions gets one if its steady state uses branches and
+// needsFreshBranches holds. planFreshBranches does nothing unless reliability, durability or data loss is wanted.
 func (s *simulation) planFreshBranches() {
 	if !s.wants(nil, model.Reliability, model.Durability, model.DataLoss) {
 		return
@@ -559,6 +564,7 @@ func (s *simulation) work(ctx context.Context) error {
 			return nil
 		}
 		if next.kind == lifetime && next.runs == trialLives {
+			// The first lives are a trial of whether lives are short enough to simulate.
 			// abandon gives up the targets that live too long to be simulated.
 			someLeft := next.abandon()
 			next.done = s.judge(next) || !someLeft || s.hasEnoughRuns(next)
@@ -588,9 +594,9 @@ func (s *simulation) runEvents(study *study) int64 {
 	return max(minRunEvents, int64(events))
 }
 
-// next returns the study to continue. A study with an unfinished stage comes first. Otherwise it is the open study with
-// the least effort so far, multiplied by its effortDivisor. next returns nil if all studies are done, or if the budget
-// is spent and that study has had its first stage.
+// next returns the study to continue. A study with an unfinished stage comes first. Otherwise it picks the study that
+// is furthest behind its share of the effort. next returns nil if all studies are done, or if the budget is spent and
+// the study that it picks has had its first stage.
 func (s *simulation) next() *study {
 	var least *study
 	for _, study := range s.studies {
@@ -626,9 +632,9 @@ func (s *simulation) effort() float64 {
 // stageOf returns the number of runs in the next stage of the study next. The stage gets no more than that study's
 // share of the remaining budget. For the first stage of lives, stageOf also limits the events of each life.
 //
-// The first stage has trialLives lives, or between minRuns and firstStage other runs. Later stages quadruple the runs
-// up to firstStage, and then add the share stageGrowth. No stage goes beyond s.Runs. If there is neither a precision
-// goal nor a requirement, the second stage has all remaining runs up to s.Runs.
+// A first stage of lives has trialLives runs. Any other first stage has between minRuns and firstStage runs. Later
+// stages quadruple the total until it reaches firstStage, and then increase it by the fraction stageGrowth. No stage
+// goes beyond s.Runs. If there is neither a precision goal nor a requirement, the second stage has all remaining runs.
 func (s *simulation) stageOf(next *study) int {
 	// Grow fourfold up to firstStage runs, and then by stageGrowth.
 	n := max(min(firstStage-next.runs, 3*next.runs), int(stageGrowth*float64(next.runs)))

@@ -12,11 +12,11 @@ import (
 //
 // The slack of a group is the number of further members that may go down while it still works fully. For example, a
 // group that needs 3 of 5 members has a slack of 1 while one member is down. A change of a member is invisible if the
-// slack is at least 0 both before and after it, and no failure domain is down. The evaluators learn of an invisible
-// change later, together with the next visible one.
+// slack is at least 0 both before and after it, and no failure domain is down. The evaluators, which calculate how well
+// the targets serve requests, learn of an invisible change together with the next visible one.
 //
-// A module is an independent state machine: one component, or a set of components that interact. Each module subtracts
-// from one counter.
+// A module is an independent state machine: one component (part), or a set of components that interact. Its rule gives
+// its states and transitions. Each module subtracts from one counter. A program is a model compiled for simulation.
 
 // The indexes of the counters of slack. The first two belong to no group.
 const (
@@ -87,6 +87,7 @@ func (p *program) planSlack() {
 		for _, child := range node.Children {
 			part := p.sys.Nodes[child].Part
 			p.modules[p.moduleOf[part]].counter = int32(firstGroupSlack + len(p.slack))
+			// Place is the enclosing failure domain, so this walks outward through the domains.
 			for domain := p.sys.Parts[part].Place; domain != model.None; domain = p.sys.Parts[domain].Place {
 				if module := p.moduleOf[domain]; module != model.None {
 					p.modules[module].counter = domainSlack
@@ -111,7 +112,7 @@ func (p *program) hasSlack(node *model.Node) bool {
 			return false
 		}
 	}
-	// The fields that this list does not name must be zero.
+	// setsOnly reports whether all fields of node are zero, apart from those named here.
 	return setsOnly(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
 }
 
@@ -130,6 +131,8 @@ func (p *program) isPlainMember(part int) bool {
 	if leaf := &p.graph.nodes[at.leaves[0]]; len(leaf.parents) != 1 || len(leaf.targets) > 0 {
 		return false
 	}
+	// Neither the part nor a domain around it may be taken down by other parts (Causes), or have only a probability of
+	// being up (static).
 	for around := part; around != model.None; around = p.sys.Parts[around].Place {
 		if len(p.sys.Parts[around].Causes) > 0 || p.parts[around].static {
 			return false

@@ -7,13 +7,15 @@ import "slices"
 // A new system has the first member of each standby active. In the steady state, other members are active too. The
 // difference matters when failures are so rare that the time to failure and the results of missions must be taken from
 // the steady state. The start is "forgotten" once the active members no longer depend on it.
+//
+// A target is a system or service whose results are reported, and a program is a model compiled for simulation.
 type slowStart struct {
 	time   float64   // the approximate seconds until the start is forgotten
 	ratios []float64 // by target: the largest factor by which other active members change the outage rate
 }
 
-// newSlowStart returns a slowStart for several choices of active members. flows[i][j] is the rate from choice i to
-// choice j. All ratios of the result are 1 until compare is called.
+// newSlowStart returns a slowStart for a system that moves between several choices of active members. flows[i][j] is
+// the rate per second from choice i to choice j. All ratios of the result are 1 until compare is called.
 func (p *program) newSlowStart(flows [][]float64) slowStart {
 	var exits []float64
 	for _, from := range flows {

@@ -9,6 +9,10 @@ import (
 	"nines/model"
 )
 
+// A study is a number of independent runs of one kind. Each worker simulates in a process of its own. The moments of a
+// target are the means and covariances of its statistics over many runs. Its record holds the individual observations
+// that distributions need.
+
 // A stage is a number of runs after which the results of a study are examined. It is divided into batches, each of
 // which one worker does. The division depends on the model and the number of runs, but not on the workers. So the sums
 // do not depend on the workers either.
@@ -153,8 +157,9 @@ func (s *study) processFor(ctx context.Context, worker int) *process {
 	x.stopped = ctx.Err() != nil
 	for t := range x.lives {
 		scope := s.program.scopes[t]
-		// The first outage is tracked (mortal) if the target has a time to failure. A mission also tracks it if the
-		// target depends on parts that have only a probability. An abandoned target lives too long to be simulated.
+		// A target is mortal if the run tracks its first outage. That is so if it has a time to failure. In a mission
+		// (a run of a fixed length from a new system), it is also so if the target depends on parts that have only a
+		// probability. An abandoned target is never mortal, because it takes too long to fail.
 		tracked := scope.hasMTTF || (scope.hasStatics && s.kind == mission)
 		x.lives[t].mortal = tracked && !s.abandoned[t]
 	}
@@ -185,7 +190,8 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 			x.lastEvent = x.events + s.runEvents
 		}
 		s.run(x)
-		// The process checks the limit only now and then, and not at the same events on every worker.
+		// The process checks the limit only now and then, and not at the same events on every worker. Check it again
+		// here, so that the outcome does not depend on the worker.
 		if x.events > x.lastEvent {
 			c.overran = true
 			x.stopped = true
@@ -232,8 +238,8 @@ func (s *study) updateTotals() {
 }
 
 // batchSums adds up the moments of batches in a fixed binary tree: in pairs by their numbers, then in pairs of pairs,
-// and so on. So the rounding errors of the total are the same whether or not shards have added up some of the batches
-// first.
+// and so on. So the rounding errors of the total are the same if the simulation is split into shards, each of which
+// adds up some of the batches first.
 type batchSums []block
 
 // A block is the sum of 2^level consecutive batches. The number of its first batch is divisible by 2^level.

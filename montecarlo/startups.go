@@ -11,7 +11,10 @@ import (
 // often than the components that wait for it. The parts "behind" a start dependency are those that it depends on.
 //
 // Rare-event simulation follows branches, which are sequences of forced failures (branches.go). This file steers the
-// branches toward failures behind start dependencies.
+// branches toward failures behind start dependencies. An initiator is a failure that can begin a branch.
+//
+// A program is a model compiled for simulation, and a part is a component or failure domain. A part of the kind
+// model.ColdStart is only the timer of a service's cold start, so this file skips its start dependencies (StartNeeds).
 
 // startShare is the share of branches that begin with a failure behind a start dependency, on top of their usual share.
 // It was chosen by hand, and affects only the width of the intervals.
@@ -43,8 +46,9 @@ func (p *program) favorStartNeeds(first []float64) {
 	behind := p.behindStarts()
 	byDowntime := make([]float64, len(first))
 	for i, o := range p.initiators {
-		if o.law == nil && o.part != model.None && behind[o.part] { // an initiator with a law cannot be forced
-			byDowntime[i] = o.rate * o.stay
+		// An initiator whose field law is set has a distribution that does not allow forcing the failure.
+		if o.law == nil && o.part != model.None && behind[o.part] {
+			byDowntime[i] = o.rate * o.stay // stay is the mean recovery time
 		}
 	}
 	total := sum(byDowntime)
@@ -72,7 +76,8 @@ func (p *program) withStartFailures(sizes []int) []int {
 
 // addStartPartners makes branches combine the failure of a part with failures behind its start dependencies.
 // p.partners[i] lists the parts that a branch prefers to fail next once part i has failed. The parts behind a start
-// dependency are added to the list of the dependent part, and to the lists of its failure domains and its causes.
+// dependency are added to the list of the dependent part. They are also added to the lists of everything that can take
+// that part down, such as its failure domains.
 func (p *program) addStartPartners() {
 	behind := map[int][]int32{} // by node
 	for i := range p.sys.Parts {

@@ -7,8 +7,11 @@ import (
 	"nines/model"
 )
 
-// A stateIndex finds the states of one rule in process.states. It is a hash table with linear probing. Unlike a map, it
-// needs no second copy of each state as its key, and a large set of components meets millions of states.
+// A stateIndex finds the number of a state from its contents, a model.Joint, which is a slice of 16-bit words. Each
+// kind of state machine in a simulation (a rule) has its own index.
+//
+// It is a hash table with linear probing. Unlike a map, it needs no second copy of each state as its key. That matters
+// because a large set of components can reach millions of states.
 type stateIndex struct {
 	slots []indexSlot // the length is a power of 2, and at most half of them are in use
 	count int

@@ -14,10 +14,14 @@ import (
 	"nines/model"
 )
 
+// A story lists the events of one simulated run in words, with their effects on the targets. A target is a system or
+// service whose results are reported. A program is a model compiled for simulation, and a process simulates one run of
+// it at a time. The eventLog of the process collects the lines of the story.
+
 // A line is one event of a story, in words.
 type line struct {
 	time      float64 // seconds since the start
-	subject   int32   // the number of the part, service's deploys, node or shock that the event is about
+	subject   int32   // what the event is about: a component, a service's deploys, a node or a shock; see subjectName
 	recovered bool    // the subject has fully recovered after this event
 	incident  bool    // the event is part of an incident; see markIncidents
 	what      string
@@ -31,7 +35,8 @@ type effect struct {
 	before float64 // the share that failed until then
 }
 
-// storyStudy is the study number that seeds the runs of stories. No real study has this number.
+// storyStudy selects the random numbers of stories. Other runs use the number of their study (a set of runs of one
+// kind) in its place. No study has this number.
 const storyStudy = 1 << 32
 
 // Tell simulates a new system until opts.At, and returns all events of that run. If opts.Runs is more than 1, it
@@ -120,12 +125,12 @@ func (t *narrator) run(x *process, run int) (down float64) {
 func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	j := newEventLog(t.program)
-	j.story = true
-	j.overflow = func() { end(errTooLong) }
+	log := newEventLog(t.program)
+	log.story = true
+	log.overflow = func() { end(errTooLong) }
 	x := newProcess(t.program)
 	x.ctx = ctx
-	x.log = j
+	x.log = log
 	t.run(x, run)
 	if x.stopped || x.err() != nil {
 		return nil, cmp.Or(x.err(), context.Cause(ctx))
@@ -140,12 +145,12 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 			s.Happenings = append(s.Happenings, h)
 		}
 	}
-	j.markIncidents()
-	for _, l := range j.lines {
+	log.markIncidents()
+	for _, l := range log.lines {
 		h := model.Happening{Time: l.time, What: l.what, Incident: l.incident}
-		h.Name, h.Kind = j.p.subjectName(l.subject)
+		h.Name, h.Kind = log.p.subjectName(l.subject)
 		for _, e := range l.effects {
-			e.Target = j.p.sys.Targets[e.target].Name
+			e.Target = log.p.sys.Targets[e.target].Name
 			h.Effects = append(h.Effects, e.Effect)
 		}
 		s.Happenings = append(s.Happenings, h)
@@ -157,22 +162,22 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	return s, nil
 }
 
-// narrate appends a line with the text what to j.lines, the timeline of a run. subject is the number of the part, group
-// or other element that the line is about. recovered says whether that subject has then fully recovered. narrate calls
-// j.overflow if there are more than maxLines lines.
-func (j *eventLog) narrate(subject int, recovered bool, what string) {
-	j.lines = append(j.lines, line{subject: int32(subject), recovered: recovered, what: what})
-	if len(j.lines) > maxLines {
-		j.overflow()
+// narrate appends a line with the text what to log.lines, the timeline of a run. subject is the number of the part,
+// group or other element that the line is about. recovered says whether that subject has then fully recovered. narrate
+// calls log.overflow if there are more than maxLines lines.
+func (log *eventLog) narrate(subject int, recovered bool, what string) {
+	log.lines = append(log.lines, line{subject: int32(subject), recovered: recovered, what: what})
+	if len(log.lines) > maxLines {
+		log.overflow()
 	}
 }
 
 // addEffect attaches e, an effect on a target, to one of the timeline's lines for the current moment. It picks the
 // first such line about subject, or else the last such line. It does nothing if the moment has no lines.
-func (j *eventLog) addEffect(subject int32, e effect) {
-	// The lines from j.stamped on belong to the current moment.
-	for i := j.stamped; i < len(j.lines); i++ {
-		if l := &j.lines[i]; l.subject == subject || i == len(j.lines)-1 {
+func (log *eventLog) addEffect(subject int32, e effect) {
+	// The lines from log.stamped on belong to the current moment.
+	for i := log.stamped; i < len(log.lines); i++ {
+		if l := &log.lines[i]; l.subject == subject || i == len(log.lines)-1 {
 			l.effects = append(l.effects, e)
 			return
 		}
@@ -183,10 +188,10 @@ func (j *eventLog) addEffect(subject int32, e effect) {
 type interval struct{ begin, end float64 }
 
 // failing returns, for each target, the intervals in which more of its requests fail than at the start of the story.
-func (j *eventLog) failing() [][]interval {
-	all := make([][]interval, len(j.p.sys.Targets))
+func (log *eventLog) failing() [][]interval {
+	all := make([][]interval, len(log.p.sys.Targets))
 	usual := map[int32]float64{} // by target: the share that fails at the start
-	for _, l := range j.lines {
+	for _, l := range log.lines {
 		for _, e := range l.effects {
 			if _, known := usual[e.target]; !known {
 				usual[e.target] = e.before
@@ -208,36 +213,36 @@ func (j *eventLog) failing() [][]interval {
 // markIncidents marks the lines that are part of an incident. An episode consists of the lines of one subject, from its
 // failure until it has fully recovered. It is an incident if a target that depends on the subject loses more requests
 // than usual during it.
-func (j *eventLog) markIncidents() {
-	failing := j.failing()
+func (log *eventLog) markIncidents() {
+	failing := log.failing()
 	episodes := make(map[int32][]int) // by subject: the lines of its current episode
-	for i := range j.lines {
-		l := &j.lines[i]
+	for i := range log.lines {
+		l := &log.lines[i]
 		episodes[l.subject] = append(episodes[l.subject], i)
 		if l.recovered {
-			j.markIncident(episodes[l.subject], l.time, failing)
+			log.markIncident(episodes[l.subject], l.time, failing)
 			delete(episodes, l.subject)
 		}
 	}
 	// These episodes have not ended by the end of the story.
 	for _, lines := range episodes {
-		j.markIncident(lines, math.Inf(1), failing)
+		log.markIncident(lines, math.Inf(1), failing)
 	}
 }
 
 // markIncident marks the lines of one episode as an incident if it overlaps an interval in which a dependent target
 // loses requests. The episode lasts until the time end. failing holds these intervals by target.
-func (j *eventLog) markIncident(lines []int, end float64, failing [][]interval) {
-	start, subject := j.lines[lines[0]].time, j.lines[lines[0]].subject
+func (log *eventLog) markIncident(lines []int, end float64, failing [][]interval) {
+	start, subject := log.lines[lines[0]].time, log.lines[lines[0]].subject
 	for t, times := range failing {
 		// Find the first interval that ends at or after the episode's start.
 		first := sort.Search(len(times), func(i int) bool { return times[i].end >= start })
 		overlaps := first < len(times) && times[first].begin <= end
-		if !overlaps || !j.dependsOn[t][subject] {
+		if !overlaps || !log.dependsOn[t][subject] {
 			continue
 		}
 		for _, i := range lines {
-			j.lines[i].incident = true
+			log.lines[i].incident = true
 		}
 		return
 	}

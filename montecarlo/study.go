@@ -7,8 +7,14 @@ import (
 	"nines/model"
 )
 
-// Branches are forced failures and the recoveries from them (branches.go). A life is the time from the start of a new
-// system until the first outage of a target. Effort is counted in events of a small system.
+// A program is a model compiled for simulation, and a process is one worker's state for it. A target is a system or
+// service whose results are reported. Each run gives a vector of statistics for each target, indexed by constants such
+// as failures, span and downTime.
+//
+// A plain run simulates events in order, without any bias. A branch is a sequence of forced failures and the recoveries
+// from them (branches.go). It begins while the system is idle, with no recovery under way. A life is the time from the
+// start of a new system until the first outage of a target. A placement is a choice of the active members of standbys.
+// Effort is counted in events of a small system.
 
 // A kind says what each run of a study simulates.
 type kind uint8
@@ -136,7 +142,7 @@ func (s *study) run(x *process) {
 	case branched:
 		x.runBranches()
 	case longRun:
-		// A placement is a choice of the active members of standbys. The run may combine several.
+		// The run may combine several placements.
 		x.overPlacements(longRun, func() {
 			x.beginRun(true) // in the steady state
 			first := x.answers.causes.mark()
@@ -221,7 +227,8 @@ func (s *study) sample(target int, confidence float64) sample {
 	case branched, freshBranches, restarts:
 		found.kind = branched
 		found.idleSeconds = found.mean[idleSeconds]
-		// First failures are spread so evenly that nearly all runs may have the same number of each kind.
+		// The branches of a run spread their first failures evenly over the kinds of failure, so nearly all runs may
+		// be alike. Allow for an outcome that none of the branches has shown.
 		found.minHalfWidth = rounding + zeroCountBound(found.runs*float64(s.program.branching.count), confidence)
 	case longRun, mission:
 		found.unobserved = s.unobservedPerRun(target, confidence)
@@ -234,10 +241,13 @@ func (s *study) sample(target int, confidence float64) sample {
 func (s *study) unobservedPerRun(target int, confidence float64) vector {
 	m := &s.totals[target]
 	more := s.program.unobserved(target, m.runs*m.mean[length], confidence) // per second
+	// Convert each amount per second to an amount per run.
 	for f := range more {
 		if f == outages || f == completeOutages { // counts grow with the length of the run
 			more[f] *= m.mean[length]
-		} else { // a loss of x per second of uptime takes the share x/(1+x) of the time that is not lost yet
+		} else {
+			// The other statistics are lost time. Losing x seconds for each second of uptime takes the share x/(1+x)
+			// of the time that is not already lost.
 			more[f] *= (m.mean[length] - m.mean[f]) / (1 + more[f])
 		}
 	}
@@ -247,8 +257,8 @@ func (s *study) unobservedPerRun(target int, confidence float64) vector {
 	return more
 }
 
-// Branches estimate the mttf if a life takes more than longLives events and the mixing time is less than the share
-// soonForgotten of a life. The initial state then hardly matters.
+// Branches estimate the mttf if a life takes more than longLives events and the initial state hardly matters. It hardly
+// matters if the time in which the system forgets it (the mixing time) is below the fraction soonForgotten of a life.
 const (
 	longLives     = 64
 	soonForgotten = 0.005
@@ -408,9 +418,9 @@ func (s *study) expectedEffort() float64 {
 		events += p.warmUpEvents
 	}
 	if s.kind.isSteadyState() {
-		// A run is repeated in count placements, and spends further events on estimating their weights.
-		count, more := p.placementCost(s.kind)
-		events = float64(count)*events + more
+		// A run is repeated for count placements, and spends weightEvents further events on estimating their weights.
+		count, weightEvents := p.placementCost(s.kind)
+		events = float64(count)*events + weightEvents
 	}
 	return events*p.cost + float64(1+len(p.parts))
 }

@@ -6,7 +6,9 @@ import (
 	"nines/model"
 )
 
-// A subsystem holds some targets of a system and everything that they depend on, as a system of its own.
+// A subsystem holds some targets of a system and everything that they depend on, as a system of its own. A target is a
+// system or service whose results are reported. Nodes are the vertices of the dependency graph, and parts are the
+// components and failure domains at its leaves.
 type subsystem struct {
 	sys        *model.System
 	targets    []int   // by target of sys: its index in the whole system
@@ -42,8 +44,8 @@ func indices(all []bool) (list []int) {
 }
 
 // Simulating components that a target does not depend on is wasted work. So up to fewTargets targets are simulated
-// separately. More targets are combined into clusters, as long as each cluster has so few failures under way that
-// rare-event simulation applies. Both limits on a cluster grow with the number of clusters.
+// separately. More targets are combined into clusters. A cluster must keep few failures under way at a time, or
+// rare-event simulation would not apply to it. Both limits on a cluster grow with the number of clusters.
 const (
 	fewTargets                 = 8
 	clusterMeanFailed          = 0.05 // the limit on the mean number of failed components
@@ -61,9 +63,9 @@ func clusters(sys *model.System, targets []int) [][]int {
 	for _, t := range targets {
 		r.add(sys.Targets[t].Node)
 		last := len(all) - 1
-		// slack is the factor by which the limits have grown: 1 at first, and 4 at fewClusters clusters.
-		slack := math.Pow(1+float64(len(all))/fewClusters, 2)
-		tooBusy := r.meanFailed > clusterMeanFailed*slack || r.rate*r.longest > clusterFailuresPerRecovery*slack
+		// growth is the factor by which the limits have grown: 1 at first, and 4 at fewClusters clusters.
+		growth := math.Pow(1+float64(len(all))/fewClusters, 2)
+		tooBusy := r.meanFailed > clusterMeanFailed*growth || r.rate*r.longest > clusterFailuresPerRecovery*growth
 		// Timeless means that a target has no hours, varying traffic or minimum outage length.
 		canJoin := last >= 0 && len(targets) > fewTargets && !tooBusy &&
 			sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless()
@@ -149,8 +151,9 @@ func (r *reach) addPart(part int) {
 			for _, part := range set.Parts {
 				r.addPart(part)
 			}
-			r.todo = append(r.todo, set.Groups...)
+			r.todo = append(r.todo, set.Groups...) // the nodes of the set's standbys and quorums
 		}
+		// Causes are the other parts that take this one down.
 		for _, cause := range r.sys.Parts[part].Causes {
 			r.addPart(cause)
 		}

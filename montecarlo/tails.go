@@ -8,14 +8,15 @@ import (
 )
 
 // When repair times have a heavy tail, most outages of a redundant system happen during the few repairs that take a
-// hundred times as long as usual. The branches of rare-event simulation therefore draw long recovery times more often
-// than they occur, and correct for it with a likelihood ratio (importance sampling).
+// hundred times as long as usual. Rare-event simulation follows branches, which are sequences of forced failures and
+// their recoveries. A branch draws long recovery times more often than they occur, and corrects for that with a
+// likelihood ratio (importance sampling).
 //
 // A time is drawn through its survival probability u, which is uniform for every distribution. Level j holds the
 // values of u from 2^-(j+1) to 2^-j. The biased draw picks a level by its importance, and then u uniformly within it.
 
 const (
-	tailLevels = 48
+	tailLevels = 48 // the number of levels that a biased draw picks from
 
 	// A distribution has a heavy tail if one time in a million exceeds heavyTail times the mean. The exponential
 	// distribution reaches 13.8 times its mean there.
@@ -28,8 +29,8 @@ const (
 
 // A tail is the biased distribution of a recovery time.
 type tail struct {
-	shares []float64 // of each level
-	pick   alias
+	shares []float64 // by level: the probability that a biased draw picks it
+	pick   alias     // draws a level with these probabilities, by the alias method
 }
 
 // A knownTail is a cached result of tailOf.
@@ -82,7 +83,7 @@ func newTail(law dist.Law, longest float64, failures int) *tail {
 	}
 	times := make([]float64, tailLevels)
 	for level := range times {
-		// The factor 1.4, about √2, gives the geometric middle of the level.
+		// The times are multiples of the mean. The factor 1.4, about √2, gives the geometric middle of the level.
 		times[level] = min(law.SurvivalQuantile(1.4*levelChance(level)), max(longest, mean)) / mean
 	}
 	t := &tail{shares: make([]float64, tailLevels)}

@@ -7,11 +7,14 @@ import (
 	"nines/model"
 )
 
-// A timer is a pending transition (a clock) whose time is not exponentially distributed. It belongs to a module, which
-// is an independent state machine of the system. All times are in seconds.
+// A timer is a pending transition whose time is not exponentially distributed. It belongs to a module, which is an
+// independent state machine of the system. The module numbers its possible transitions, and calls them clocks.
 //
-// A wear-out failure is a failure whose rate depends on age. Its expiry counts from the start of the run. All other
-// expiries count from process.origin, like process.now.
+// All times are in seconds. A process x is the state of one worker's simulation. x.now is the current time, counted
+// from x.origin, which moves forward during a long run (see rebase). Most expiries also count from x.origin.
+//
+// The exception is a wear-out failure, which is a failure whose rate depends on age. Its expiry counts from the start
+// of the run, and it waits in x.wearQueue. x.timers lists the modules that have other timers.
 type timer struct {
 	clock     int32
 	wears     bool    // it is a wear-out failure
@@ -20,7 +23,7 @@ type timer struct {
 	remaining float64 // the time left at speed 1, as of the last change of speed
 	age       float64 // for a wear-out failure: the component's age when its speed last changed
 	since     float64 // when that was, counted from the start of the run
-	share     float64 // in a buffer (buffers.go): the share of requests that fail once the previous timer expires
+	share     float64 // for a tolerated outage (buffers.go): the share of requests lost once the previous timer expires
 }
 
 // updateTimers updates the timers of a module that has moved between the states from and to. fired is the clock that
@@ -57,7 +60,7 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 	}
 	x.listTimers(module)
 	x.findNextExpiry()
-	if !x.inBranch {
+	if !x.inBranch { // rare-event simulation forces wear-out failures instead; see startTimer
 		x.scheduleWear(module)
 	}
 }
@@ -191,7 +194,7 @@ func (x *process) expireTimers() {
 }
 
 // expireFirstTimer fires one timer that expires at x.nextExpiry. Depending on its module, that takes a transition,
-// starts the next period of the week, or advances a buffer. It panics if there is no such timer.
+// starts the next period of the week, or ends a tolerated outage. It panics if there is no such timer.
 func (x *process) expireFirstTimer() {
 	for _, module := range x.timers {
 		m := &x.modules[module]
@@ -231,6 +234,7 @@ func (x *process) expireDueTimers() {
 func (x *process) wearOut() {
 	module := x.wearQueue[0].module
 	m := &x.modules[module]
+	// The state's failure transitions have the count consecutive indexes from first on.
 	first, count := x.failureRange(m.rule, m.state)
 	if m.ages && count == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
 		x.fireQuickly(module, first)

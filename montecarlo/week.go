@@ -14,6 +14,10 @@ import (
 // The time of the week is not stored in the simulated state, because most of its effects can be calculated. The end of
 // a repair that depends on working hours is calculated when the repair begins. A target with opening hours counts only
 // the part of each interval that falls within them. Only a change of load needs an event of its own.
+//
+// A target is a system or service whose results are reported. A program is a model compiled for simulation, and a
+// process is one worker's state for it. A vector holds a target's statistics, indexed by constants such as length and
+// outages.
 
 // weekTolerance is the time, in seconds, within which an event of the week and an event of a maintenance calendar count
 // as simultaneous. The two are calculated separately, so rounding can separate them.
@@ -39,7 +43,7 @@ func meanRepair(shift *model.Shift, length float64) float64 {
 	if shift == nil {
 		return length
 	}
-	const n = 64
+	const n = 64 // evenly spaced times of failure to average over
 	mean := 0.0
 	for i := range n {
 		at := model.Week * float64(i) / n
@@ -84,7 +88,8 @@ func newPeriods(st *model.Structure) (all []period) {
 	return all
 }
 
-// setPeriod makes the evaluator use the loads of the given period of the week from the next call of propagate on.
+// setPeriod makes ev, which calculates how well each node serves requests, use the loads of the given period of the
+// week. It marks the nodes that have loads, so that the next call of propagate recalculates them.
 func (ev *evaluator) setPeriod(period int) {
 	if ev.period != period {
 		ev.period = period
@@ -98,14 +103,14 @@ func (ev *evaluator) setPeriod(period int) {
 // in the ledger, with all requests that have failed in it, once it has lasted long enough.
 type ledger struct {
 	*model.Target
-	number   int32        // the index of the target
-	busy     *model.Hours // the times within both the target's hours and the hours of its Traffic
-	was      targetAnswer // how well the target served requests in the last interval within its hours
-	lasts    float64      // the length of the current outage so far, in seconds
-	open     vector       // the statistics of that outage that are not entered yet
-	entered  vector       // the statistics that count
-	requests float64      // the entered time, weighted by traffic
-	charges  ledgerCharges
+	number   int32         // the index of the target
+	busy     *model.Hours  // the times within both the target's hours and the hours of its Traffic
+	was      targetAnswer  // how well the target served requests in the last interval within its hours
+	lasts    float64       // the length of the current outage so far, in seconds
+	open     vector        // the statistics of that outage that are not entered yet
+	entered  vector        // the statistics that count
+	requests float64       // the entered time, weighted by traffic
+	charges  ledgerCharges // the failed requests by cause, likewise kept as open and entered
 }
 
 // newLedgers returns a ledger for each target of sys that has hours, varying traffic, or a minimum outage length.
@@ -193,9 +198,9 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	return !answer.up
 }
 
-// close ends a run for a target that counts only certain hours or only long outages. It overwrites the statistics in
-// sums with those that count (l.entered), moves their downtime by cause to causes, and resets these totals. Amounts of
-// requests are scaled so that all requests together equal the counted time.
+// close ends a run. It copies the statistics that count (l.entered) to sums, moves their downtime by cause to causes,
+// and resets the totals of l. It first converts numbers of requests to seconds, with a factor that makes all requests
+// together equal the counted time.
 func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
 		l.charges.close(causes, l.entered[length]/l.requests)
@@ -220,8 +225,8 @@ func (x *process) enterStay(at float64, causes *division) {
 		l := &x.answers.ledgers[i]
 		wasDown := l.spend(x.answers.of(x.row, l.number), at, x.lastStay, causes)
 		if wasDown && x.lives[l.number].alive {
-			// The life ends at the first moment of the step that lies within the target's hours. An on-call repair of
-			// length 0 waits for exactly that moment, so Shift.End finds it.
+			// The time to failure ends at the first moment of the interval that lies within the target's hours. To find
+			// it, borrow Shift.End: an on-call repair of length 0 would end at exactly that moment.
 			opens := (&model.Shift{Hours: l.Hours, OnCall: true}).End(at, 0)
 			x.endLife(l.number, x.elapsed-x.lastStay+opens-at)
 		}

@@ -8,14 +8,19 @@ import (
 	"nines/model"
 )
 
+// A window is a period of a fixed length, such as 30 days, whose downtime is measured. A study is a number of
+// independent runs of one kind, and each run of a study of windows simulates consecutive windows. A finding collects
+// the results of all studies for one target, which is a system or service. A quantileSketch is a histogram from which
+// quantiles can be estimated.
+
 // budgets are the error budgets of the usual availability goals, from 99 % to 99.99 %, as shares of the requests.
 var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
 
 // maxWindowsPerRun limits the memory that a run of windows takes.
 const maxWindowsPerRun = 1 << 12
 
-// setWindows prepares s to simulate windows of length seconds. If runs need a warm-up, each run gets enough windows to
-// take as many events as the warm-up.
+// setWindows prepares s to simulate windows of length seconds. Runs may need a warm-up to reach the steady state. Each
+// run then gets enough windows to take as many events as the warm-up, so that the warm-up does not dominate the cost.
 func (s *study) setWindows(length float64) {
 	s.windowLength = length
 	s.limits = make([][]limit, len(s.totals))
@@ -44,9 +49,9 @@ func medianHalfWidth(n int64, confidence float64) float64 {
 }
 
 // distribution returns the quantiles of the values in d, with confidence intervals. mean is the estimate of their mean,
-// and most is the largest value that is possible.
-func (d *quantileSketch) distribution(mean estimate, confidence, most float64) model.Spread {
-	return d.curve(confidence).summarize(d.count, mean, confidence, most)
+// and maxValue is the largest value that is possible.
+func (d *quantileSketch) distribution(mean estimate, confidence, maxValue float64) model.Spread {
+	return d.curve(confidence).summarize(d.count, mean, confidence, maxValue)
 }
 
 // public returns the value and the confidence interval of e as a model.Estimate.
@@ -62,7 +67,7 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 	switch {
 	case s.kind == windows:
 		found := s.sample(t, confidence)
-		openTime := s.windowLength * f.Target.Hours.Share()
+		openTime := s.windowLength * f.Target.Hours.Share() // the time within the target's opening hours
 		// The sample estimates the odds p/(1-p) that a request fails. The share p of the open time is the downtime.
 		meanDowntime := found.failedOdds().mapIncreasing(shareOfOdds).times(openTime)
 		// outages and length are indexes of statistics, so this rate is outages per simulated second.
@@ -115,16 +120,16 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 	if earlier := f.Spread.Outage; earlier != nil && int64(earlier.Count) >= n {
 		return
 	}
-	// The mean length is the downtime per outage. unit selects one statistic.
+	// The mean length is the total downtime divided by the number of outages. unit(i) selects the statistic i.
 	const countVariance = 1 // the least variance to assume: that of a count
 	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), countVariance)
 	spread := r.outage.distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
 	share := func(k int64) model.Estimate { return binomialEstimate(float64(k), float64(n), confidence).public() }
-	// Merge the counts by name, because one name can have two subject numbers. That happens for a dependency whose
-	// short outages are tolerated. An outage begins when the tolerated time runs out, and ends when the dependency
-	// recovers.
+	// A subject is the number of something that can begin or end an outage. Merge the counts by name, because a
+	// dependency whose short outages are tolerated has two such numbers. One begins the outage when the tolerated time
+	// runs out, and the other ends it when the dependency recovers.
 	byName := map[model.Cause]causeCount{}
 	for subject, count := range r.causes {
 		if subject == model.None {

@@ -11,6 +11,10 @@ import (
 	"nines/model/markov"
 )
 
+// A target is a system or service whose results are reported, and a subproblem is a set of targets that are evaluated
+// together. An attempt builds one binary decision diagram for a subproblem, with the settings of a structure.Plan.
+// A job holds the limits and the purpose of the whole evaluation.
+
 // smallDiagramNodes is the size, in nodes, up to which a decision diagram takes hardly any time to build.
 const smallDiagramNodes = 1 << 17
 
@@ -26,7 +30,7 @@ var (
 	singleTarget   = structure.Plan{}
 )
 
-// A solver evaluates targets in as few decision diagrams as the node limits allow.
+// A solver evaluates targets in as few decision diagrams as the node limits allow. It passes each result to handle.
 type solver struct {
 	job
 	handle  diagramHandler
@@ -43,14 +47,15 @@ type solver struct {
 //  3. Evaluate the targets that fit in one diagram, and solve the rest separately.
 //  4. Split the targets in half, since a variable order that is good for one target may be bad for another.
 //
-// isRest marks p as the remainder of an earlier call, which skips step 1. tryModules says whether such a remainder
-// takes step 2, and is otherwise ignored. It is false once the modules have turned out to be dependent.
+// isRest means that p holds targets left over from an earlier call. Step 1 is then skipped, and tryModules says whether
+// to take step 2. It is false once the modules have turned out to be dependent. Without isRest, tryModules is ignored.
 func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	var answered, rest *subproblem
 	single := len(p.targets) == 1
 	err := bdd.ErrNodes // a skipped attempt counts as one that was too large
 	if !isRest {
 		if single {
+			// p.division is set if the system was divided into submodels.
 			tryModules = !s.purpose.needsDiagram() && p.division == nil && hasManyFallbacks(p.sys, p.targets[0])
 		} else {
 			answered, rest, err = s.attempt(p, allTogether)
@@ -123,7 +128,8 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 	plan.EveryDomain = s.purpose == forExplanation
 	plan.EveryMember = plan.EveryDomain && p.division != nil
 	plan.SameDraws = s.purpose == forPlannedWork // compare the same request with and without maintenance
-	// Reuse the spare diagram of an earlier evaluation, unless the plan drops targets by the size of the diagram.
+	// Reuse the spare diagram of an earlier evaluation. A plan with EnoughNodes cannot do so, because the old nodes
+	// would count toward the size at which it stops taking targets.
 	if plan.EnoughNodes == 0 {
 		plan.Spare = s.Cache.Spare.Swap(nil)
 	}
@@ -150,7 +156,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 
 // record stores err, which is nil on success, as the outcome of every target of p. If the work limit is used up, it
 // stores markov.ErrWork in place of any error. It also reports progress, unless err means that a Markov chain was too
-// large, in which case the next method will try these targets.
+// large. Such targets are not finished, because the next entry of methods (methods.go) will try them.
 func (s *solver) record(p *subproblem, err error) {
 	if err != nil && errors.Is(effort.Err(s.ctx), effort.ErrSpent) {
 		err = markov.ErrWork

@@ -17,13 +17,19 @@ import (
 	"nines/model/markov"
 )
 
-// byCells returns the subproblems for evaluating the open (still unanswered) targets by decomposition into cells. A cell
-// is a submodel: one redundancy group with a small Markov chain of its own (see the packages cells and failover). The
-// cost is linear in the number of cells, and the results are estimates.
+// Components that interact in time, for example through a shared repair crew, form a coupling (model.Coupled). The
+// exact method solves one joint Markov chain for each coupling. This file plans a cheaper method, which splits a
+// coupling into cells. A cell is a submodel: one redundancy group with a small Markov chain of its own. A
+// cells.Division records that split.
+//
+// A stack is a member of a standby that is a whole service and not a single component. A shock is an event that fails
+// several components at once. A dependenceSets holds the couplings that one target (a system or service) depends on.
+
+// byCells returns the subproblems for evaluating the open (still unanswered) targets by decomposition into cells (see
+// the packages cells and failover). The cost is linear in the number of cells, and the results are estimates.
 //
 // The method applies to groups that share failure domains, shocks, scheduled maintenance or a repair crew. It also
-// applies to standbys of stacks, whose members are whole services and not single components. Targets that it does not
-// apply to are left out.
+// applies to standbys of stacks. Targets that it does not apply to are left out.
 func (p *planner) byCells(open []int) (all []*subproblem) {
 	open = p.withBenefit(open, cellsShrinkChains, cellsRequired) // keep the targets that cells can help
 	standbys := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
@@ -52,7 +58,7 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	var sharing []int
 	var others []dependenceSets
 	for _, i := range targets {
-		// Passing the system twice keeps its soft dependencies.
+		// The second argument is normally the system without soft dependencies. Pass the whole system to keep them.
 		if n := dependenceSetsOf(d.System, d.System, i); maxCells(n.couplings, d.Split) > 1 {
 			sharing = append(sharing, i)
 		} else {
@@ -100,8 +106,9 @@ const fewTargets = 4
 //   - A joint chain would approximate a detection time badly (standbysWithThreshold).
 //   - A joint chain has too many states (manyJointStates).
 //
-// Otherwise cells shrink the chains if a joint chain has stacks, is split, or loses its scheduled maintenance. They
-// change nothing if p has no division, or if the target has no joint chain.
+// Otherwise cells shrink the chains if a joint chain has stacks, splits into several cells, or has scheduled
+// maintenance that its only cell leaves out. Cells change nothing if p.division is nil, or if the target has no joint
+// chain.
 func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	mostCells := maxCells(n.couplings, (*model.Coupled).Divide)
 	if p.division == nil || n.couplings == nil {
@@ -166,8 +173,8 @@ func (n dependenceSets) standbysWithThreshold() []int {
 }
 
 // phasesTooCoarse reports whether a phase-type approximation of a detection time is too inaccurate for the target.
-// That is so if one of its standbysWithThreshold would detect over 5% more failures of a stack with ten phases than
-// with a fixed detection time.
+// That is so if, in one of its standbysWithThreshold, ten phases would detect over 5% more failures of a stack than a
+// fixed detection time would.
 func (n dependenceSets) phasesTooCoarse() bool {
 	const phases = 10
 	for _, node := range n.standbysWithThreshold() {
@@ -238,8 +245,8 @@ type cellSize struct {
 
 // manyJointStates reports whether the joint Markov chain of cells, for target t, would have more than
 // structure.FewStates states. It counts states that differ only by an exchange of identical cells as one (lumping).
-// struck says that a shock strikes the cells. The chain must then also exceed StatesOfGroup, the general limit for a
-// set of interacting components.
+// struck says that a shock strikes the cells. The result is then true only if the chain also exceeds StatesOfGroup, the
+// general limit for a set of interacting components.
 func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target, struck bool) bool {
 	// references records where the model refers to each component, which decides what can be lumped. The argument
 	// true includes soft dependencies.
@@ -327,7 +334,7 @@ func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []
 	if err != nil {
 		return err
 	}
-	reports[0].Vague = t.Vague // keep the mark that the steady-state share of time up is imprecise
+	reports[0].Vague = t.Vague // Vague marks the steady-state share of time up as too imprecise; keep that mark
 	// Add the errors of the surrogates (Images) that replace shared crews and maintenance.
 	longrun.EstimateFromStart(joint.Targets[0], l.Division.Images, j.At)
 	t.Adopt(reports[0], absent...) // copy these measures into t

@@ -24,6 +24,10 @@ import (
 	"nines/model/markov"
 )
 
+// A target is a system or service whose results are reported, and a result.Report collects its measures. A
+// structure.Structure holds the binary decision diagram of some targets, and a longrun.Solution adds their steady
+// state. A system is timeless if nothing in it depends on the length of outages or on the time of the week.
+
 // A job holds what an evaluation must compute and the limits it must respect. The settings of a single attempt are in
 // a structure.Plan.
 type job struct {
@@ -40,7 +44,7 @@ type purpose int
 
 const (
 	forFigures     purpose = iota // only the reports are used
-	forDegraded                   // like forFigures, but soft dependencies must be kept; see dependenceSets
+	forDegraded                   // like forFigures, but keeps soft dependencies, which the degraded share needs
 	forPlannedWork                // the diagram is used to find the time lost to announced maintenance
 	forExplanation                // the diagram is explained, so everything with a name needs its own variables
 )
@@ -170,12 +174,13 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 
 // inOneDiagram evaluates targets in a single decision diagram. It returns the steady-state solution and a report for
 // each target that fits within plan. The solution is nil if variable elimination (boolean.Sum) gave the reports without
-// that diagram. The error wraps markov.ErrSize if a chain had to be truncated too much.
+// that diagram. The error wraps markov.ErrSize if a Markov chain had to omit too many states; see checkTruncation.
 func (j job) inOneDiagram(
 	sys *model.System, targets []model.Target, plan structure.Plan,
 ) (*longrun.Solution, []*result.Report, error) {
 	var reports []*result.Report
-	// tryElimination fills in reports without a decision diagram if it can, and reports whether it did.
+	// tryElimination fills in reports without a decision diagram if it can, and reports whether it did. With
+	// lastResort, it accepts reports that lack some of the wanted measures.
 	tryElimination := func(lastResort bool) bool {
 		if !j.purpose.needsDiagram() && !plan.ByModules {
 			reports = boolean.Sum(j.ctx, sys, targets, j.Request, cmp.Or(plan.Nodes, j.MaxNodes), lastResort)
@@ -294,8 +299,8 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 		return false
 	}
 	for _, b := range t.Affecting {
-		// Without a Markov chain, the block cannot be followed over time. Report the reason under the name of its
-		// service, without the suffix that marks requests dropped by deploys.
+		// Without a Markov chain, the block cannot be followed over time. That happens for the deploys of a service.
+		// Report the reason under the service's name, without the suffix that marks requests dropped by deploys.
 		if l.ChainOf(b) == nil {
 			name := strings.TrimSuffix(l.Subject(b).Name, model.DropsSuffix)
 			t.OmitFor(name, model.ComplexDeploys, result.FromStart...)

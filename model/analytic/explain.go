@@ -13,8 +13,9 @@ import (
 
 // ExplainOptions say what to explain. The zero value counts the cut sets of every target and lists none.
 //
-// A cut set is a set of failures that together take the target down. Its order is the number of these failures. A path
-// set is a set of components that together keep the target up.
+// A target is a system or service whose results are reported. A cut set is a set of failures that together take the
+// target down. Its order is the number of these failures. A path set is a set of components that together keep the
+// target up. A fix is a change to the model that would reduce downtime. To soften a dependency is to make it optional.
 type ExplainOptions struct {
 	Options
 	Cuts   int  // the number of minimal cut sets to list
@@ -66,7 +67,8 @@ func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 	return list, notes, err
 }
 
-// completeFromOutlines adds details to the explanations in list from the results of Outline.
+// completeFromOutlines adds details to the explanations in list. It takes them from outlines, which are explanations
+// that follow from the structure alone; see Outline.
 //
 // An explanation may treat a whole set of interacting components as one event (a module event), because they form one
 // Markov chain. An outline names the individual components, so its cut sets replace those of such an explanation.
@@ -105,8 +107,9 @@ func completeFromOutlines(ctx context.Context, sys *model.System, list []model.E
 	return tolerated
 }
 
-// Advise adds a remedy to each verdict in failed: the fix that helps the required measure most, and whether that is
-// enough. For a `survives` requirement, the remedy adds a replica of a component from a failing combination.
+// Advise adds a remedy to each verdict in failed, which lists the requirements that are missed. A remedy is the fix
+// that helps the required measure most, and says whether that is enough. For a `survives` requirement, the remedy adds
+// a replica of a component from a failing combination.
 //
 // A verdict gets no remedy if no fix helps or the search reaches a limit. Its OpenFixes list the fixes that the solver
 // cannot rate, for the caller to simulate. With opts.Soften, softening a dependency becomes the remedy only if it meets
@@ -185,7 +188,7 @@ func (j job) explain(sys *model.System, targets []model.Target, opts explain.Opt
 	}
 	j.purpose = forExplanation
 	if opts.Text != nil && len(targets) > 1 {
-		opts.Text = explain.KeepingSystems(opts.Text)
+		opts.Text = explain.KeepingSystems(opts.Text) // load each edited model only once for all targets
 	}
 	j.targetsSharingWork = len(targets)
 	all := make([]model.Explanation, len(targets))

@@ -9,7 +9,9 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A subproblem is a set of targets that are evaluated together, because they agree on which components interact.
+// A subproblem is a set of targets that are evaluated together, because they agree on which components interact. A
+// target is a system or service whose results are reported. Components that interact in time are coupled, and share one
+// Markov chain. For example, a shock (an event that fails several components at once) couples those that it strikes.
 //
 // For example, take two databases that share only their zones. A target that needs one database has a Markov chain for
 // that database alone. A target that needs both has a joint chain, whose size can be the product of the two. So these
@@ -22,7 +24,7 @@ type subproblem struct {
 	division        *cells.Division // the decomposition into cells (submodels) that produced sys, or nil
 	smallChains     bool            // refuse large Markov chains, because cells can be tried next
 
-	// The sets of interacting components that the targets have so far.
+	// The sets of interacting components of the targets added so far. admits compares a new target with them.
 	setOfPart     []int       // by component: the index of its set, or model.None
 	setSize       []int       // by set: the number of its components
 	setOfShock    map[int]int // by shock: the set that it strikes; striking a second set would couple the two
@@ -52,7 +54,7 @@ func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 // dependenceSets holds the sets of interacting components that decide whether one target is up.
 //
 // Soft dependencies only decide whether the target is degraded. They are left out if they would couple sets that are
-// otherwise independent, such as two databases in the same zones of which the target needs only one.
+// otherwise independent. An example is a hard and a soft dependency on two databases in the same zones.
 type dependenceSets struct {
 	sys       *model.System    // the whole system, or the system without soft dependencies
 	target    int              // index into sys.Targets

@@ -17,11 +17,12 @@ import (
 // dependencies that tolerate short outages, and package weekly solves targets that depend on the time of the week. A
 // target that either package refuses is reported like one that reached a limit.
 //
-// The rewriting replaces such a dependency with an "equivalent" component, which is an approximation. Its worst case
-// is a second rewritten system, whose results give the size of the error.
+// The rewriting replaces such a dependency with an "equivalent" component, which is an approximation. To estimate the
+// error, a second system is evaluated too, with the worst case for that approximation.
 
 // rewrite replaces each dependency that tolerates short outages by an equivalent component, for the given targets of
-// whole. It returns an error if whole has start dependencies. See tolerance.Rewrite.
+// whole. See tolerance.Rewrite. It returns an error if whole has start dependencies, which are services that a
+// component needs in order to start again.
 func (j job) rewrite(whole *model.System, targets []model.Target) (*tolerance.Rewriting, error) {
 	if whole.HasStartNeeds() {
 		return nil, structure.Refusef("start dependencies are combined with the length of outages or the time of the week")
@@ -41,7 +42,7 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 	if err != nil {
 		return nil, err
 	}
-	best, err := j.evaluateRewritten(rewriting.Sys, rewriting.Targets)
+	estimates, err := j.evaluateRewritten(rewriting.Sys, rewriting.Targets)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 			reports[i] = result.Unanswered(targets[i], t.Refused)
 			continue
 		}
-		r := best[t]
+		r := estimates[t]
 		r.Target = targets[i]
 		if t.HasEquivalents() {
 			// Widen the bounds of r by its distance from the worst case. If there is none, pass an empty result.
@@ -149,8 +150,10 @@ func (j job) leaveToSimulation(sys *model.System, r *result.Report, wantsFailure
 }
 
 // explainTimed is like explain, for a system that is not timeless. A dependency that tolerates short outages appears as
-// a single event in the explanation. Targets that depend on the time of the week or on a recovery tail, or that
-// count only long outages, get a diagnostic instead of an explanation.
+// a single event in the explanation.
+//
+// Some targets get a diagnostic instead of an explanation: those that depend on the time of the week, count only long
+// outages, or depend on a recovery tail. That is a time for which a caller keeps failing after its dependency is back.
 func (j job) explainTimed(
 	whole *model.System, targets []model.Target, opts explain.Options,
 ) ([]model.Explanation, []model.Diagnostic, error) {

@@ -1,10 +1,11 @@
 // Package conditional evaluates functions of modules that are independent given a few shared variables, such as
 // services whose instances are in the same zones.
 //
-// A Diagram is the upper level of a two-level decision diagram. A module is a function of many variables in the full
-// diagram, and a single variable in the upper one, with a probability for each state of the shared variables. The full
-// diagram would repeat a module in every context in which it occurs, while the upper one has one node there. The result
-// is the mean over the states of the shared variables, by the law of total probability.
+// The caller has an ordinary binary decision diagram, called the full diagram. A module is a function of many variables
+// in it. A Diagram is a second, upper level, in which each module is a single variable. That variable has a probability
+// for each state of the shared variables. The full diagram would repeat a module in every context in which it occurs,
+// while the upper one needs one node there. The result is the mean over the states of the shared variables, by the law
+// of total probability.
 //
 // The caller creates the modules with Diagram.Module, combines them into functions, and calls Diagram.Share. It can
 // then ask for probabilities (Diagram.Probs) and their derivatives (Diagram.Birnbaum). A bdd.Prob holds the probability
@@ -77,8 +78,9 @@ func (d *Diagram) Share() bool {
 	return len(d.Shared) <= MostShared
 }
 
-// Slopes computes derivatives of the probabilities of functions of modules. It works on cases: a case is one assignment
-// of probabilities to the variables, with the shared variables fixed in one state.
+// Slopes computes derivatives of the probabilities of functions of modules. An assignment gives a probability to every
+// variable of the full diagram. A case is one assignment with the shared variables fixed in one state, which makes the
+// modules independent.
 type Slopes struct {
 	*Diagram
 	Vars            [][]bdd.Prob   // by case: the probabilities of the variables of the full diagram
@@ -162,9 +164,10 @@ func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	return s
 }
 
-// Of returns the derivatives of the probability of f, which must be fs[i] of the call to Diagram.Slopes. modules[c][k]
-// is the derivative with respect to module k in case c, times the probability of that case. shared[a][k] is the
-// derivative with respect to the variable Shared[k] under assignment a.
+// Of returns the derivatives of the probability of f. f must be fs[i], where fs was passed to Diagram.Slopes.
+//
+// modules[c][k] is the derivative with respect to module k in case c, times the probability of that case. shared[a][k]
+// is the derivative with respect to the variable Shared[k] under assignment a.
 func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	// The Birnbaum importance of a variable is the derivative of the probability of f with respect to it.
 	modules, _ = s.Manager.Birnbaum([]bdd.Ref{f}, s.weights...)

@@ -1,5 +1,6 @@
 // Package copies finds targets that are copies of each other, such as region[1].shop and region[2].shop when both are
-// declared once, so that only one of them has to be evaluated.
+// declared once, so that only one of them has to be evaluated. A target is a system, service or store whose results are
+// reported. It depends on nodes, which form a graph with components (parts) at its leaves.
 //
 // Two targets are copies if a one-to-one map between the components and nodes that they depend on preserves all their
 // properties. Find takes the candidates from the names of the targets, and then walks the two structures side by side.
@@ -25,9 +26,9 @@ type Copy struct {
 	names map[string]string // maps names in the original to names in the copy
 }
 
-// Name translates first, the name of a component or node in the original, to the corresponding name in the copy. An
-// unknown name is returned unchanged.
-func (c *Copy) Name(first string) string { return cmp.Or(c.names[first], first) }
+// Name translates the name of a component or node in the original to the corresponding name in the copy. An unknown
+// name is returned unchanged.
+func (c *Copy) Name(original string) string { return cmp.Or(c.names[original], original) }
 
 // maxComparisons limits the total number of pairs of nodes and components that Find compares. Targets that need more
 // count as originals.
@@ -192,8 +193,9 @@ func (p *pairing) sameNodes(a, b int) bool {
 		return false
 	}
 	if a == b {
-		// Both targets depend on this same node. Each of its dependencies must then correspond to itself. Otherwise
-		// the node could favor one target, through the caches that reduce its load or the components of its network.
+		// Both targets depend on this same node, so each of its dependencies must correspond to itself. That includes
+		// the caches that reduce its load and the components of its network. If one of these were paired with something
+		// else, the node could affect the two targets differently.
 		dependencies := p.sys.Dependencies(a)
 		return slices.EqualFunc(dependencies, dependencies, p.matchNodes)
 	}

@@ -12,9 +12,9 @@ import (
 	"nines/model/markov"
 )
 
-// A Cache holds the explored states of chains. Identical groups, such as ten databases with the same settings, are then
-// explored only once. So is a group that stays the same while other parts of a model change. It is safe for concurrent
-// use.
+// A Cache holds the states and transitions of Markov chains that have been explored. Identical groups of components,
+// such as ten databases with the same settings, are then explored only once. So is a group that stays the same while
+// other parts of a model change. It is safe for concurrent use.
 type Cache struct {
 	explored memo.Memo[memo.Key, exploration]
 }
@@ -22,14 +22,14 @@ type Cache struct {
 // An exploration is the outcome of exploring a chain.
 type exploration struct {
 	space       *markov.Space[string] // shared by all chains with the same key, so it must not be changed
-	exceededCap bool
-	tooLarge    error // set instead of space if the chain has too many states
+	exceededCap bool                  // states with too many simultaneous failures were left out
+	tooLarge    error                 // set instead of space if the chain has too many states
 }
 
 // NewCache returns an empty cache that keeps about 64 MB of chains.
 func NewCache() *Cache {
 	c := new(Cache)
-	c.explored.Most = 64 << 20
+	c.explored.Most = 64 << 20 // bytes
 	c.explored.Size = exploration.bytes
 	return c
 }
@@ -58,14 +58,15 @@ func (c *Cache) Attach(ctx context.Context) context.Context {
 }
 
 // explore finds the states and transitions of c, and sets c.Space. It takes them from the Cache of c's context if it
-// can. See exploreAnew for the arguments.
+// can. events lists the scheduled maintenance, and opts limits the size. A chain with maintenance is never cached.
 func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 	cache, _ := c.ctx.Value(cacheKey{}).(*Cache)
 	if cache == nil || len(c.Maintenances) > 0 {
 		return c.exploreAnew(events, opts)
 	}
 	key, ok := c.key(opts)
-	// A chain that needs more work than is left must be refused in the same way whether or not it is cached.
+	// The context limits the work, and Effort is the work that the cached chain took. If that is more than is left,
+	// explore anew. The chain is then refused in the same way whether or not it is cached.
 	if !ok || cache.explored.Effort(key) > effort.Left(c.ctx) {
 		return c.exploreAnew(events, opts)
 	}
@@ -96,6 +97,8 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 // key returns a key for everything that determines the states and transitions of c. It does not depend on the names of
 // the components or on the rest of the system. ok is false if c cannot be separated from the rest of the system.
 func (c *Chain) key(opts markov.Options) (key memo.Key, ok bool) {
+	// Describe the chain by a subsystem of only its own components and nodes, so identical groups get equal keys.
+	// c.Groups lists the nodes of its standbys and electing quorums.
 	nodes := nodesWithin(c.Coupled)
 	groups := make([]int, len(c.Groups)) // as indexes into nodes
 	for g, node := range c.Groups {

@@ -1,5 +1,6 @@
 // Package coupled builds the Markov chains of components that interact in time: components that wait for the same
-// repair crew, fail over to each other, or are struck by the same shocks.
+// repair crew, fail over to each other, or are struck by the same shocks. A shock is an event that can fail several
+// components at once.
 //
 // The input is a model.Coupled, which lists the components and defines which events can happen in each state. The
 // output is a Chain, found by exploring all states that are reachable from the initial one. Package markov solves it.
@@ -45,8 +46,8 @@ type Chain struct {
 	MaxFailed     int      // the most simultaneous failures before the truncated state, or 0 if not truncated
 	TruncatedTime float64  // the mean time in the truncated state, in seconds
 
-	// Shifts are the jumps that scheduled maintenance and inspections cause at fixed times of each Period. Period is in
-	// seconds, and is 0 if there is no maintenance. See Maintain.
+	// Shifts are the jumps between states that scheduled maintenance and inspections cause at fixed times. They repeat
+	// every Period seconds. Period is 0 if there is no maintenance. See Maintain.
 	Shifts []markov.Shift
 	Period float64
 
@@ -67,7 +68,7 @@ type Chain struct {
 	// onFire, if not nil, is called by Follow for each outcome of each clock that fires.
 	onFire func(s, next model.Joint, clock int, rate float64)
 
-	templates *templateCache // nil except while a chain that can use templates is explored
+	templates *templateCache // transitions shared by similar states (template.go); set only during exploration
 
 	// Buffers that are reused from state to state.
 	currentState  model.Joint
@@ -79,7 +80,7 @@ type Chain struct {
 // truncatedState is the name of the state that represents all states with more than MaxFailed failures.
 const truncatedState = "truncated"
 
-// The effort charged for firing one clock is clockEffort, plus partEffort for each component.
+// The effort charged against the work limit for firing one clock is clockEffort, plus partEffort for each component.
 const (
 	clockEffort = 1000
 	partEffort  = 30
@@ -172,8 +173,8 @@ func (c *Chain) countOutcomes(s model.Joint, hits []model.Hit) int {
 // firingEffort returns how many steps of the work limit are charged for firing one clock (timer) of c. The cost grows
 // with the number of components, and with the number of active members of the largest standby.
 func (c *Chain) firingEffort() int {
-	// Finding the role of a member searches all active positions of its standby. partEffort covers this many positions,
-	// which was measured on standbys with 16 and 128 active members.
+	// Finding the role of a member takes a search through the active members of its standby. partEffort already pays
+	// for searching usualActive of them. That number was measured on standbys with 16 and 128 active members.
 	const usualActive = 8
 	active := 0
 	for _, node := range c.Groups {

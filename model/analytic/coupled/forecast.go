@@ -21,6 +21,10 @@ import (
 // combinations of the phases of the clocks that run in it, and these can be counted without visiting them. So a short
 // search of the skeleton gives a forecast of the size, which can show that a chain is far too large.
 // See METHODS.md, "Refusing a chain early".
+//
+// Work (effort) is counted in steps, and the context of the chain limits it. Lumping merges states that differ only by
+// an exchange of interchangeable units, which c.Symmetry lists in classes. A unit is a component, or a failure domain
+// with its contents. A group is a standby or an electing quorum.
 
 // These constants limit the cost of a forecast. They were chosen by hand, and cannot make it refuse a chain that fits.
 const (
@@ -66,6 +70,7 @@ func (c *Chain) exploreAnew(events []calendarEvent, opts markov.Options) (err er
 	if c.statesOfFreeFailures() > limit.states {
 		return tooManyStates(limit)
 	}
+	// Try a second quick bound, which counts the orders in which a standby's failed members can queue for a spare.
 	if err := c.refusalForQueues(limit); err != nil {
 		return err
 	}
@@ -158,9 +163,9 @@ func (c *Chain) statesOfFreeFailures() float64 {
 	return states
 }
 
-// freeFailures returns the local indexes of components that can fail regardless of each other. It fails one component
-// after the other. A component counts if its failure clock runs both in the initial state and after all the earlier
-// failures, and if its failure changes the state of no other component. It stops at 64 components.
+// freeFailures returns the indexes in c.Parts of components that can fail regardless of each other. It fails one
+// component after the other. A component counts if its failure clock runs both in the initial state and after all the
+// earlier failures, and if its failure changes the state of no other component. It stops at 64 components.
 func (c *Chain) freeFailures() []int {
 	const enough = 64 // each further component takes longer, and a larger count rarely decides
 	skeleton := c.skeleton()
@@ -278,11 +283,13 @@ func (c *Chain) sizeOf(s model.Joint) size {
 func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float64 {
 	// The number of combinations of phases for each owner of clocks: the components, then the groups, then the shocks.
 	byOwner := slices.Repeat([]float64{1}, len(c.phases.offsets)-1)
-	type slotClocks struct {
+	// A symmetric standby is one whose members are all interchangeable. Its clocks with the same distribution are then
+	// interchangeable too. equalBefore holds how many clocks of each such kind have been counted.
+	type clockKind struct {
 		group int
 		law   *phaseType
 	}
-	equalBefore := map[slotClocks]float64{} // the clocks of symmetric standbys that have been counted
+	equalBefore := map[clockKind]float64{}
 	for _, clock := range running {
 		// These clocks never leave phase 0.
 		if clock.Speed == 0 || dist.Memoryless(clock.Law) || c.endsByCalendar(clock.Clock) {
@@ -300,7 +307,7 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 			byOwner[owner] = max(byOwner[owner], phases)
 		case slices.Contains(c.symmetricStandbys, group):
 			// The clocks with the same distribution are interchangeable, as in lumpCombinations.
-			kind := slotClocks{group: group, law: law}
+			kind := clockKind{group: group, law: law}
 			byOwner[owner] *= (phases + equalBefore[kind]) / (equalBefore[kind] + 1)
 			equalBefore[kind]++
 		default: // the owner's clocks take their phases independently

@@ -11,9 +11,16 @@ import (
 	"nines/model/markov"
 )
 
+// A model.Coupled is a set of components that interact in time. A local index is an index into its Parts. Its Groups
+// are its standbys and electing quorums, and its Ties give each component's repair crew and memberships in groups. A
+// shock is an event that can fail several components at once.
+//
+// A Symmetry is a list of classes of interchangeable units. A unit is a component, or a failure domain with its
+// contents. A lump is a set of states that differ only by an exchange of such units.
+
 // Lump builds the lumped chain of c, which merges the states that differ only by an exchange of identical components.
 // If that is too large and mayTruncate is set, it builds the truncated chain instead, which limits the number of
-// simultaneous failures. references is the result of References.
+// simultaneous failures. references is the result of References, and says where the model refers to each component.
 //
 // When components fail at the same moment, a repair crew takes them in the order of its list. The lumped chain keeps
 // identical components apart if that order could affect the result. The truncated chain merges them anyway, and leaves
@@ -93,26 +100,26 @@ func (c *Chain) Beyond(p []float64) float64 {
 	return byFailures[c.failureCap] * byFailures[c.failureCap] / byFailures[c.failureCap-1]
 }
 
-// Distribute spreads the steady-state probabilities p of the lumped chain c over the states of apart, the chain of the
-// same components without lumping. The states of one lump are equally likely, because exchanges preserve the unique
-// stationary distribution.
+// Distribute converts p, the steady-state probabilities of the lumped chain c, to probabilities of the states of
+// unlumped. That is the chain of the same components without lumping. The states of one lump are equally likely,
+// because exchanges preserve the unique stationary distribution.
 //
 // It returns nil for a chain in which that may not hold: the initial state is transient, the chain is truncated, a
 // crew repairs simultaneous failures in a fixed order, or lumping ignores which member of a standby is promoted. It
 // also returns nil if it cannot find the lump of a state.
-func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
+func (c *Chain) Distribute(p []float64, unlumped *Chain) []float64 {
 	if p[0] == 0 || // the chain leaves its initial state for good
 		c.MaxFailed > 0 || // the chain is truncated
 		c.Rivals() != nil || // a crew repairs simultaneous failures in a fixed order
 		c.symmetricStandbys != nil { // lumping also ignores which member of a standby is promoted
 		return nil
 	}
-	// Encoding a state of apart as a state of c gives the name of its lump.
+	// Encoding a state of unlumped as a state of c gives the name of its lump.
 	index := c.Index()
-	lumpOf := make([]int, apart.Len())
+	lumpOf := make([]int, unlumped.Len())
 	lumpSize := make([]float64, c.Len())
 	for i := range lumpOf {
-		k, found := index[c.encodeState(apart.State(i))]
+		k, found := index[c.encodeState(unlumped.State(i))]
 		// encodeState sorts the components of a state, one class of interchangeable components at a time. Two states
 		// of one lump can end up in different orders, and c may know only one of the two names.
 		if !found {
@@ -185,7 +192,7 @@ func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 // matters exactly if ordered[g] is set. The other parameters are the same as for symmetryOf.
 //
 // Interchangeable components must also agree in their repair crew, their roles in groups, the shocks that strike them,
-// and the dependencies that they need to start. A standby must also wrongly declare them failed in the same way.
+// and the dependencies that they need to start. The false positives of a standby's detector must affect them alike.
 //
 // A component of a network is never interchangeable. Neither is a part of the kind model.ReducedService, which times
 // how long one particular standby gives reduced service after a failover.
@@ -243,8 +250,8 @@ func symmetryGivenOrdered(
 			text += fmt.Sprint(" starts ",
 				p.StartNeeds, // the nodes that it needs to start
 				p.ColdStarts, // the cold starts that can start it without those nodes
-				// The name of its wait as a cause of downtime, so that separately reported causes stay apart. The rest
-				// of StartNeeds would add nothing, because the list is already in the text.
+				// The name under which its waiting is reported as a cause of downtime. Components with different names
+				// must stay apart. The name for the first dependency suffices, as the text has the whole list.
 				c.System.WaitingEvent(part, p.StartNeeds[0]).Name)
 		}
 		if inNetwork[part] || c.System.Parts[part].Kind == model.ReducedService {

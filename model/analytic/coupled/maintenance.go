@@ -12,9 +12,13 @@ import (
 	"nines/model/markov"
 )
 
-// Between two events of the calendar, maintained components form an ordinary Markov chain whose states also record
-// which component is out of service and which is next. At each event the chain jumps ("is shifted") to other states. If
-// maintenance has a fixed duration and never waits for a repair, its ends are events too.
+// The calendar says when scheduled maintenance falls due, and repeats after a period. Between two of its events, the
+// components form an ordinary Markov chain whose states also record which component is out of service and which is
+// next. At each event the chain jumps to other states, and such a jump is called a shift. If maintenance has a fixed
+// duration and never waits for a repair, its ends are events too.
+//
+// A clock is the timer of a transition, such as a repair or the end of maintenance. A clock that is not exponential
+// passes through a sequence of exponential phases. A model.Joint is the state of all components and clocks.
 //
 // A round is one pass of a maintenance through its components. The work on each of them is modeled as a component of
 // the kind model.PlannedWork, called a slot. The repair time of a slot's only mode is the duration of that work.
@@ -29,8 +33,8 @@ type calendarEvent struct {
 // kind returns a key that is equal for events that have the same effect.
 func (e calendarEvent) kind() string { return fmt.Sprint(e.rounds) }
 
-// Maintain builds the chain of components with scheduled maintenance or inspections. It sets Period, and sets Shifts to
-// the jumps between states that happen at fixed times in each period.
+// Maintain builds the Markov chain of c, a set of interacting components with scheduled maintenance or inspections.
+// The chain's Shifts are the jumps between states that happen at fixed times in each Period. opts limits its size.
 func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	chain, events, err := newPeriodicChain(opts.Context, c)
 	if err != nil {
@@ -64,8 +68,8 @@ func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendar
 	return chain, events, nil
 }
 
-// OnlyBegins reports whether every entry of c.Shifts starts scheduled maintenance, so that none is an inspection or the
-// end of maintenance.
+// OnlyBegins reports whether every entry of c.Shifts starts scheduled maintenance. It is false if an entry is an
+// inspection or the end of maintenance.
 func (c *Chain) OnlyBegins() bool {
 	inspects := func(k int) bool { return c.System.Maintenances[k].Inspects }
 	return !c.workEndsAtDates && !slices.ContainsFunc(c.Maintenances, inspects)

@@ -89,6 +89,9 @@ func (p *phaseType) reachablePhases() int {
 // A phaseLayout describes the extra elements ("words") that a Chain appends to a model.Joint, the vector that holds
 // its state. Each word holds the current phase of one non-exponential clock, which is a timer such as a time to
 // repair. The word is 0 in the first phase and while the clock is stopped.
+//
+// The owner of a clock is a component, a group (a standby or an electing quorum), or a shock (an event that can fail
+// several components at once). Each owner has consecutive words.
 type phaseLayout struct {
 	clocks     []clockInfo
 	stateWords int                // the number of extra words
@@ -166,7 +169,8 @@ func newPhaseLayout(c *model.Coupled, fixedEnds bool) phaseLayout {
 		owner := len(c.Parts) + g
 		add(n.Elect, "election", n.Name, owner, 0)
 		if w := n.Waiting; w != nil { // a standby
-			// Each of the K active members has a clock of its own. Listing the last one reserves a word for all.
+			// Each of the K active members has its own clock. Adding only the last is enough, because reserveWords
+			// reserves words up to the highest index.
 			last := max(n.K, 1) - 1
 			add(w.Detect, "detection", n.Name, owner, last)
 			add(w.Switch, "switch", n.Name, owner, last)
@@ -257,9 +261,9 @@ func (p *phaseLayout) fit(l dist.Law) *phaseType {
 func (c *Chain) HasPhases() bool { return c.phases.stateWords > 0 }
 
 // Approximated returns descriptions of the clocks whose phase-type distribution matches only the mean and variance of
-// the true distribution. lives reports whether a time to failure is among them. Maintenance at random times is not
-// listed (see Coincides).
-func (c *Chain) Approximated() (names []string, lives bool) {
+// the true distribution. hasLifetime reports whether a time to failure is among them. Maintenance at random times is
+// not listed (see Coincides).
+func (c *Chain) Approximated() (names []string, hasLifetime bool) {
 	for _, t := range c.phases.clocks {
 		if dist.Memoryless(t.law) || c.phases.fit(t.law).exact || t.activity == plannedWork {
 			continue
@@ -267,9 +271,9 @@ func (c *Chain) Approximated() (names []string, lives bool) {
 		if name := t.description(); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
-		lives = lives || t.activity == "failure" || t.activity == "time"
+		hasLifetime = hasLifetime || t.activity == "failure" || t.activity == "time"
 	}
-	return names, lives
+	return names, hasLifetime
 }
 
 // ApproximatedTimes returns the descriptions that Chain.Approximated would return for the chain of c, without building

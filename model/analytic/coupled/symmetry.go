@@ -22,9 +22,9 @@ type Symmetry []Class
 // components have the same position in every unit.
 type Class [][]int
 
-// References describes where the nodes below roots refer to each component. It returns a sorted list of labels for each
-// component, with one label for each reference. Only components with equal lists can be interchangeable. Soft
-// dependencies are left out unless uses is set.
+// References describes where the dependency graph below the nodes roots refers to each component. It returns a sorted
+// list of labels for each component, with one label for each reference. Only components with equal lists can be
+// interchangeable. Soft dependencies are left out unless uses is set.
 //
 // For example, all members of a pool at node 7 get the label "7". If the order of the children of that node matters,
 // they get "7.0", "7.1", and so on. A standby or an electing quorum normally gives its members no label, because its
@@ -42,6 +42,7 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 			return
 		}
 		seen[node] = true
+		// Caches lists the nodes that reduce the load on n.
 		for i, cache := range n.Caches() {
 			visit(cache, fmt.Sprintf("%d loads %d", node, i))
 		}
@@ -98,8 +99,8 @@ type symmetryFinder struct {
 }
 
 // NewSymmetry finds the classes of interchangeable components. local maps each component to consider to its local
-// index. tie describes how a component is coupled to others, and references is the result of References. Two components
-// are interchangeable only if they agree in both.
+// index. The function tie returns a text that describes how a component interacts with others, for example through its
+// repair crew. references is the result of References. Interchangeable components must have equal texts and references.
 //
 // No components are interchangeable if sys uses a field that package fields does not list as reviewed, because that
 // field might tell them apart.
@@ -142,9 +143,9 @@ func NewSymmetry(
 // causesOfBehaviour lists the candidates that can stop part without destroying its data. Such a stop can still cause a
 // failover.
 //
-// This matters only in a system built by DataView to compute the durability of a data store. There, sys.Parts say only
-// whether each copy of the data exists, and sys.Behaviour says whether the component is running. For any other system,
-// causesOfBehaviour returns nil.
+// This matters only in a system built by DataView to compute the durability of a data store. There, each of sys.Parts
+// models only whether a copy of the data exists. The entry of sys.Behaviour with the same index models whether the
+// component is running. For any other system, causesOfBehaviour returns nil.
 func (f *symmetryFinder) causesOfBehaviour(part int) []int {
 	if f.sys.Behaviour == nil || part >= len(f.sys.Behaviour) {
 		return nil

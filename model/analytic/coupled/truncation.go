@@ -13,20 +13,28 @@ import (
 	"nines/model/markov"
 )
 
+// A Chain is the Markov chain of a set of interacting components (a model.Coupled). Its groups are its standbys and
+// electing quorums, and a takeover is a failover or an election in one of them. A shock is an event that can fail
+// several components at once, and a strike is one way in which it occurs. A clock is the timer of a transition, and a
+// dist.Law is the distribution of its time. The chain replaces that distribution by a sequence of exponential phases.
+
 const (
 	maxTruncatedStates = 60_000 // the limit on the states of a truncated chain
 	// MostLoad is the repair load, in seconds of recovery work per second, above which a chain is not truncated.
 	MostLoad = 0.5
 )
 
-// Truncate builds the chain of c with as many simultaneous failures as fit within opts and maxTruncatedStates. All
-// further failures lead to one truncated state, which returns to the initial state after a mean time that is no shorter
-// than the true one. So the probability of the truncated state bounds the error of any other probability (METHODS.md,
-// "Truncation"). If not even the chain with one failure can be built, it returns the error of WithFailures.
+// Truncate builds the chain of c with as many simultaneous failures as fit within opts and maxTruncatedStates. symmetry
+// lists the interchangeable components, whose states are merged.
+//
+// All further failures lead to one truncated state. It returns to the initial state after a mean time that is no
+// shorter than the true one. So the probability of the truncated state bounds the error of any other probability
+// (METHODS.md, "Truncation"). If not even the chain with one failure can be built, Truncate returns the error of
+// WithFailures.
 func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
 	var found *Chain
-	for most := 1; most <= len(c.Parts); most++ {
-		chain, err := WithFailures(c, symmetry, most, opts)
+	for maxFailed := 1; maxFailed <= len(c.Parts); maxFailed++ {
+		chain, err := WithFailures(c, symmetry, maxFailed, opts)
 		if found != nil && errors.Is(err, markov.ErrSize) {
 			break
 		}
@@ -38,17 +46,17 @@ func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain,
 	return found, nil
 }
 
-// WithFailures builds the chain of c truncated to no more than most simultaneous failures (see Truncate). The error
+// WithFailures builds the chain of c truncated to at most maxFailed simultaneous failures (see Truncate). The error
 // wraps markov.ErrSize if the chain is too large or the repair load exceeds MostLoad.
-func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Options) (*Chain, error) {
+func WithFailures(c *model.Coupled, symmetry Symmetry, maxFailed int, opts markov.Options) (*Chain, error) {
 	opts.MaxStates = min(opts.MaxStates, maxTruncatedStates)
 	chain, err := newChain(opts.Context, c, symmetry, false) // maintenance has no fixed ends
 	if err != nil {
 		return nil, err
 	}
-	chain.MaxFailed = most
+	chain.MaxFailed = maxFailed
 	// The truncated state is entered with one failure more than the limit, and TruncatedTime is its mean duration.
-	chain.TruncatedTime = chain.busyPeriod(most + 1)
+	chain.TruncatedTime = chain.busyPeriod(maxFailed + 1)
 	chain.ignoresCrewOrder = repairOrder(c, symmetry) != nil
 	if math.IsInf(chain.TruncatedTime, 1) {
 		return nil, errLoadTooHigh
@@ -93,7 +101,7 @@ func (c *Chain) Failed(s model.Joint) int {
 		}
 	}
 	for g, parts := range c.groupParts {
-		// Busy means any phase but normal operation. The group counts only if none of its components does.
+		// A group is Busy unless it is in normal operation. Count it only if none of its components was counted above.
 		if c.Busy(s, g) && !slices.ContainsFunc(parts, func(i int) bool { return s[i] != 0 }) {
 			n++
 		}
@@ -310,7 +318,7 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	survival := func(age float64) float64 { return dist.RaceSurvival(race, age) }
 	age := first * mean
 	integral := age * survival(age)
-	// The frequency for a reset at the first age. The next line compares it with that for half the age.
+	// Start with the frequency for a reset at the first age. If half that age gives a higher one, assume no limit.
 	most := (1 - survival(age)) / integral
 	if atHalf := (1 - survival(age/2)) / (age / 2); atHalf > most*(1+1e-6) {
 		return math.Inf(1) // infant mortality: the frequency grows without bound toward age 0

@@ -12,6 +12,10 @@ import (
 	"nines/model/elimination"
 )
 
+// A Tree is a Boolean function of inputs, made of gates. A Literal is the output of a gate or its negation. Variable
+// elimination computes the exact probability of a literal by multiplying tables and summing out one variable at a time.
+// Its cost is the number of table entries. To condition or split on an input is to treat its two values separately.
+
 // roundingUnit is the relative error allowed for sums and products of positive numbers.
 const roundingUnit = 1e-12
 
@@ -57,10 +61,10 @@ type subcase struct {
 func (c *subcase) gap() float64 { return c.probability * (c.high - c.low) }
 
 // Enclose returns initial bounds on the probability of root, which Improve then narrows. inputs holds the probability
-// of each input. The argument most limits the size of the elimination tables for solving one case exactly. It is a
-// number of table entries, each of which takes 12 bytes.
-func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure {
-	e := &Enclosure{High: 1, inputs: inputs, maxCost: most}
+// of each input. maxEntries limits the size of the elimination tables for solving one case exactly. Each table entry
+// takes 12 bytes.
+func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, maxEntries float64) *Enclosure {
+	e := &Enclosure{High: 1, inputs: inputs, maxCost: maxEntries}
 	e.openCases = append(e.openCases, e.newSubcase(t, root, 1))
 	e.updateBounds()
 	return e
@@ -84,9 +88,10 @@ func (e *Enclosure) Gap() float64 {
 // is too large to solve.
 //
 // It takes the open case with the widest gap and fixes inputs at their likely values until the rest can be solved. The
-// cases in which one of these inputs has its unlikely value stay open. If unlikely values only make the root more
-// likely, as failures do in a coherent tree, those cases are bounded below by the solved one, and above by the case
-// with all these inputs at their unlikely values.
+// cases in which one of these inputs has its unlikely value stay open.
+//
+// Often the unlikely values can only make the root more likely, as failures do in a coherent tree. The solved case then
+// gives a lower bound for the open cases. The case with all these inputs at their unlikely values gives an upper bound.
 func (e *Enclosure) Improve(ctx context.Context) bool {
 	if len(e.openCases) == 0 || ctx.Err() != nil {
 		return false
@@ -151,15 +156,15 @@ func (e *Enclosure) boundSubcases(
 	// The polarity of an input says whether it occurs plain, negated or both below the root.
 	polarity := whole.polarities(whole.root)
 	for _, input := range fixed {
-		// risesIfUnlikely is the polarity that the input must have. An input that is usually false must occur only
+		// requiredPolarity is the polarity that the input must have. An input that is usually false must occur only
 		// plain, and one that is usually true must occur only negated. Its unlikely value then cannot make the root
 		// less likely.
-		risesIfUnlikely := occursPositively
+		requiredPolarity := occursPositively
 		if e.likelyValue(input) == trueLiteral {
-			risesIfUnlikely = occursNegated
+			requiredPolarity = occursNegated
 		}
 		// A polarity of 0 means that the root does not depend on the input.
-		if polarity[input] != 0 && polarity[input] != risesIfUnlikely {
+		if polarity[input] != 0 && polarity[input] != requiredPolarity {
 			return
 		}
 	}

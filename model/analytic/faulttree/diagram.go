@@ -11,7 +11,7 @@ import (
 
 // Limits on the nodes of a diagram during the search for a variable order.
 const (
-	nodeBudgetPerArgument = 30      // the order as listed is accepted with at most this many nodes per gate argument
+	nodeBudgetPerArgument = 30      // the first order tried is accepted with at most this many nodes per gate argument
 	nodeBudgetPerRoot     = 200     // nodes added to that budget for each root or module
 	maxReorderedNodes     = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
 )
@@ -31,10 +31,10 @@ type Diagram struct {
 // under a rising node limit, the most promising first, and finally dynamic reordering. The error is bdd.ErrNodes if
 // more than maxNodes nodes are needed, or the error of ctx.
 //
-// The argument "instead" lets the caller switch to another method, such as variable elimination. Diagram calls it once
+// The callback tryOther lets the caller switch to another method, such as variable elimination. Diagram calls it once
 // the diagrams have cost about as much as planning an elimination would. If it returns true, Diagram returns nil, nil.
 func (t *Tree) Diagram(
-	ctx context.Context, roots []Literal, inputs, maxNodes int, instead func() bool,
+	ctx context.Context, roots []Literal, inputs, maxNodes int, tryOther func() bool,
 ) (*Diagram, error) {
 	within := func(nodes int) bdd.Options { return bdd.Options{MaxNodes: min(nodes, maxNodes), Context: ctx} }
 	m := t.modularise(roots, inputs)
@@ -45,9 +45,9 @@ func (t *Tree) Diagram(
 	best, err := m.diagram(m.depthFirst(outputs, listedOrder), within(budget))
 	if errors.Is(err, bdd.ErrNodes) {
 		orders := m.orders()
-		// patience is the number of nodes after which race calls instead.
+		// race builds diagrams in these orders by turns, and calls tryOther once they have used patience nodes.
 		patience := min(edges*edges/edgePairsPerNode, maxNodesBeforeElimination)
-		best, err = m.race(ctx, orders, maxNodes, patience, instead)
+		best, err = m.race(ctx, orders, maxNodes, patience, tryOther)
 		if best == nil && err == nil { // the caller has switched to another method
 			return nil, nil
 		}
@@ -60,7 +60,7 @@ func (t *Tree) Diagram(
 	if err != nil {
 		return nil, err
 	}
-	// The diagram fits, but would be too large once its modules are expanded.
+	// The diagram fits, but may be too large once its modules are expanded. Reordering can shrink it.
 	if best.size() > maxNodes {
 		best.m.Reorder()
 	}

@@ -10,9 +10,12 @@ import (
 	"nines/model/elimination"
 )
 
-// An Elimination computes the probability of a root by variable elimination, without a decision diagram. Every gate and
-// input is a binary variable, and a table ties each gate to its arguments. All numbers are sums of products of the
-// input probabilities, so they keep their relative accuracy however small they are.
+// An Elimination computes the probability that the root of a fault tree is true, by variable elimination and without a
+// decision diagram. Every gate and input is a binary variable, and a table ties each gate to its arguments. The tables
+// are multiplied, and the variables are summed out one at a time. The order of the variables decides the cost.
+//
+// All numbers are sums of products of the input probabilities, so they keep their relative accuracy however small they
+// are. A bdd.Prob holds the probabilities of true (P) and false (Q). A Literal is a gate's output or its negation.
 type Elimination struct {
 	plan      *elimination.Plan
 	Cost      float64 // table entries computed for one sum
@@ -25,15 +28,15 @@ type Elimination struct {
 // Limits on the search for an elimination order.
 const (
 	maxOrdersTried   = 300
-	orderCost        = 4 // drawing one order costs as much as this many table entries times the variables squared
+	orderCost        = 4 // finding one order of n variables costs as much as orderCost*n*n table entries
 	minOrdersTried   = 5 // the search does not give up before it has tried this many orders
 	giveUpCostFactor = 8 // the search gives up if the best order still costs this many times the limit
 )
 
 // Eliminate plans the elimination of the gates below a root, in the cheapest of several orders. It returns nil if all
-// of them need more than most table entries. It also returns nil if the root is a constant or an input, or if there are
-// too many gates to search for an order.
-func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimination {
+// of them need more than maxCost table entries. It also returns nil if the root is a constant or an input, or if there
+// are too many gates to search for an order.
+func (t *Tree) Eliminate(ctx context.Context, root Literal, maxCost float64) *Elimination {
 	polarities := slices.Collect(maps.Values(t.polarities(root)))
 	// The root is unate if no input occurs both plain and negated.
 	unate := !slices.Contains(polarities, occursPositively|occursNegated)
@@ -47,8 +50,8 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	if search == nil {
 		return nil
 	}
-	order := cheapestOrder(ctx, search, most, giveUpCostFactor*most)
-	if order.Cost > most {
+	order := cheapestOrder(ctx, search, maxCost, giveUpCostFactor*maxCost)
+	if order.Cost > maxCost {
 		return nil
 	}
 	rootValue := 1
@@ -65,12 +68,12 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	}
 }
 
-// cheapestOrder returns the cheapest of several random elimination orders drawn from s. most is the cost that the
+// cheapestOrder returns the cheapest of several random elimination orders drawn from s. maxCost is the cost that the
 // caller can afford. The search stops once it has cost as much as using the best order would, or once that order is
-// still far above most after several draws.
+// still far above maxCost after several draws.
 //
 // A single draw is abandoned as soon as its cost reaches limit. If all are abandoned, the Cost of the result is +Inf.
-func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
+func cheapestOrder(ctx context.Context, s *elimination.Search, maxCost, limit float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
 	for draw := range maxOrdersTried {
 		if o, cheaper := s.Draw(min(best.Cost, limit), uint64(draw)); cheaper {
@@ -78,7 +81,7 @@ func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float
 		}
 		n := float64(s.Core()) // the number of variables that each draw has to order
 		searchCost := orderCost * n * n * float64(draw+1)
-		hopeless := best.Cost > giveUpCostFactor*most && draw >= minOrdersTried
+		hopeless := best.Cost > giveUpCostFactor*maxCost && draw >= minOrdersTried
 		if best.Cost < searchCost || hopeless || ctx.Err() != nil {
 			break
 		}

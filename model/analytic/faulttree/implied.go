@@ -5,8 +5,9 @@ import "slices"
 // maxImpliedLiterals limits the literals that are kept for one gate.
 const maxImpliedLiterals = 1000
 
-// implied returns for each gate the sorted literals that can be assumed true inside that gate. For example, in
-// "a and (b or (a and c))" the inner a may be replaced by true. If a is false, the inner gates make no difference.
+// implied returns for each gate of the fault tree the sorted literals that can be assumed true inside that gate. A
+// literal is the output of a gate or its negation. For example, in "a and (b or (a and c))" the inner a may be replaced
+// by true. If a is false, the inner gates make no difference.
 //
 // A literal qualifies if every path from the gate to a root passes through a conjunction that has the literal as
 // another argument (Niemela, "On simplification of large fault trees", Reliability Engineering and System Safety 44,

@@ -5,6 +5,9 @@ import "slices"
 // A modularTree is a tree divided into modules: gates whose descendants are used nowhere else (Dutuit, Rauzy, "A
 // linear-time algorithm to find modules of fault trees", IEEE Transactions on Reliability 45, 1996). A new input
 // represents each module where it is used.
+//
+// A Literal is the output of a gate or its negation. The arguments of a gate are literals, and come before it in
+// Tree.gates.
 type modularTree struct {
 	*Tree
 	inputs  int // the number of original inputs; input inputs+i represents modules[i]
@@ -29,7 +32,9 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	for _, r := range roots {
 		isModule[r.gate()] = false
 	}
+	// rebuild copies the gates from the bottom up. args holds the copies of the arguments of g.
 	m.roots = rebuild(t, roots, func(i int, g *gate, args []Literal) Literal {
+		// An argument of a conjunction is private if nothing else uses it or anything below it.
 		var private, shared []Literal
 		for k, a := range g.args {
 			b := a.gate()

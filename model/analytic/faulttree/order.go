@@ -7,6 +7,10 @@ import (
 	"nines/model/analytic/internal/lists"
 )
 
+// The size of a binary decision diagram depends on the order of its variables, which are the inputs (basic events) of
+// the fault tree. This file proposes orders that keep related inputs close together. A module is a subtree that shares
+// no input with the rest of the tree, and a modularTree replaces each module by an extra input.
+
 // listedOrder is the comparison for depthFirst that visits the arguments of a gate in the order in which they are
 // listed.
 func listedOrder(a, b int) int { return 0 }
@@ -18,9 +22,9 @@ func listedOrder(a, b int) int { return 0 }
 // "New algorithms for fault trees analysis", Reliability Engineering and System Safety 40, 1993). They differ in the
 // order in which they visit the arguments of a gate:
 //
-//   - gates before inputs, and then the arguments with the most parents first
+//   - gates before inputs, and within each kind the arguments with the most parents first
 //   - by FORCE position
-//   - the arguments with the most parents first, and then the smallest first
+//   - the arguments with the most parents first, and among equals those with the fewest inputs below them
 //   - as listed
 func (m *modularTree) orders() [][]int {
 	outputs := m.outputs()
@@ -187,8 +191,8 @@ func (t *Tree) forceRound(at []float64) []float64 {
 	return ranks
 }
 
-// spread adds up, over all gates, the width of the range that the gate and its arguments occupy, given the position at
-// of each gate.
+// spread adds up, over all gates, the width of the range that the gate and its arguments occupy. at[i] is the position
+// of gate i.
 func (t *Tree) spread(at []float64) float64 {
 	total := 0.0
 	for i := range t.gates {

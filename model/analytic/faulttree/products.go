@@ -8,15 +8,16 @@ import (
 )
 
 // products holds tables of numbers over binary variables. Multiplying the tables and summing over all values of the
-// variables gives the probability of a conjunction. This is an alternative to the tables of factorize.
+// variables gives the probability of a conjunction (an AND gate) of a fault tree. This is an alternative to factorize,
+// which has a variable for the value of every gate.
 //
 // Each conjunction below the root has a binary selector variable. If the selector is 1, the tables of the conjunction
 // give the probability that all its arguments hold. If it is 0, they give the sum over all values of the arguments,
 // which is 1. The probability that the conjunction is false is then the second result minus the first. A gate with
 // several parents also has a variable for its value, so that all parents see the same value.
 //
-// Each argument is thus tied to one selector by a table of its own, so the tables have far fewer variables. The price
-// is entries of -1, which lose digits.
+// Each argument is thus tied to one selector by a table of its own, so the tables have far fewer variables than those
+// of factorize. The price is entries of -1. The subtractions lose digits, so the tables carry bounds on their errors.
 type products struct {
 	variables int     // the number of variables
 	scopes    [][]int // by table: its variables
@@ -103,8 +104,8 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 // selector, and counts as always selected. parents and selector hold the number of parents and the selector variable
 // of each gate. inputs holds the probability of each input.
 func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector []int, inputs []bdd.Prob) {
-	// tie adds a table for the variable v of an argument. Its two other arguments hold the factors for v = 0 and v = 1:
-	// those that apply if the selector of gate i is 1, and those that apply if it is 0.
+	// tie adds a table for the variable v of an argument. selected holds the factors for v = 0 and v = 1 that apply if
+	// the selector of gate i is 1. unselected holds those that apply if it is 0.
 	tie := func(v int, selected, unselected [2]float64) {
 		if isRoot {
 			p.add([]float64{selected[0], selected[1]}, v)
@@ -118,7 +119,7 @@ func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector [
 		zeroMinusOne = [2]float64{1, -1} // the difference of the two terms
 		both         = [2]float64{1, 1}  // their sum
 	)
-	privateInputsHold := 1.0 // the probability that all those arguments hold that are inputs with no other parent
+	privateInputsHold := 1.0 // the probability that all arguments hold that are inputs used only by this gate
 	for _, a := range t.gates[i].args {
 		b := a.gate()
 		private := parents[b] == 1 // a private argument has no value variable

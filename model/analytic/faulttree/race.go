@@ -9,16 +9,17 @@ import (
 	"nines/model/bdd"
 )
 
-// No heuristic finds a good variable order for every tree, and a bad order may need a thousand times as many nodes. So
-// several orders race each other under a rising limit on nodes. An order that reaches the limit is suspended, and later
-// continues where it stopped.
+// The size of a fault tree's binary decision diagram depends on the order of its variables. No heuristic finds a good
+// order for every tree, and a bad order may need a thousand times as many nodes. So several orders race each other
+// under a rising limit on nodes. An order that reaches the limit is suspended, and later continues where it stopped.
 
 const (
 	firstRoundNodes = 1 << 17 // the limit of the first round, in which all orders are tried
 	roundGrowth     = 4       // the factor by which the limit rises from one round to the next
 
-	// The search for an elimination order takes about as long as building a diagram with edges²/edgePairsPerNode nodes,
-	// where edges is the size of the tree. That was measured on the Aralia benchmark. The search can be much faster if the
+	// These two constants decide when the caller should try variable elimination instead of a diagram. Planning an
+	// elimination takes about as long as building a diagram with edges²/edgePairsPerNode nodes, where edges is the
+	// size of the tree. That was measured on the Aralia benchmark of fault trees. Planning can be much faster if the
 	// tree is easy to eliminate, so it is never put off for more than maxNodesBeforeElimination nodes.
 	edgePairsPerNode          = 5
 	maxNodesBeforeElimination = 1 << 21
@@ -63,9 +64,9 @@ func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int)
 
 // turns yields each attempt that is to run next, with its new limit. The limit rises each round, up to maxNodes.
 //
-// The first attempt is the favorite. It runs up to the limit of the second round before the others begin, which costs
-// as many nodes as four others get in the first round. After each round, the attempts that have built the most gates
-// go first, and the worse half drops out. All attempts take part again in the last round, whose limit is maxNodes.
+// The first attempt is the favorite, and gets a head start: it runs up to the limit of the second round before the
+// others begin. After each round, the attempts that have built the most gates go first, and the worse half drops out.
+// All attempts take part again in the last round, whose limit is maxNodes.
 func turns(attempts []*attempt, maxNodes int) iter.Seq2[*attempt, int] {
 	return func(yield func(*attempt, int) bool) {
 		// turn lets an attempt run unless it has had that limit already, and reports whether the race goes on.
@@ -101,10 +102,10 @@ func turns(attempts []*attempt, maxNodes int) iter.Seq2[*attempt, int] {
 // race builds a diagram for each of the variable orders in turns, and returns the first diagram that is complete. The
 // error is bdd.ErrNodes if none fits within maxNodes nodes, or the error of ctx.
 //
-// instead lets the caller try another method. race calls it at most once, when the limits of all attempts add up to
-// patience nodes or all attempts have failed. If instead returns true, race returns nil, nil.
+// The callback tryOther lets the caller try another method. race calls it at most once, when the limits of all attempts
+// add up to patience nodes or all attempts have failed. If it returns true, race returns nil, nil.
 func (m *modularTree) race(
-	ctx context.Context, orders [][]int, maxNodes, patience int, instead func() bool,
+	ctx context.Context, orders [][]int, maxNodes, patience int, tryOther func() bool,
 ) (*Diagram, error) {
 	attempts := make([]*attempt, len(orders))
 	for i, order := range orders {
@@ -127,12 +128,12 @@ func (m *modularTree) race(
 		}
 		if !asked && patience <= 0 {
 			asked = true
-			if instead() {
+			if tryOther() {
 				return nil, nil
 			}
 		}
 	}
-	if !asked && instead() {
+	if !asked && tryOther() {
 		return nil, nil
 	}
 	return nil, err

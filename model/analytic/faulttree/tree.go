@@ -87,8 +87,8 @@ func (t *Tree) add(g gate) Literal {
 	return l
 }
 
-// Input returns the literal of the input (basic event) numbered in.
-func (t *Tree) Input(in int) Literal { return t.add(gate{op: opInput, basicEvent: in}) }
+// Input returns the literal of the input (basic event) with the given number.
+func (t *Tree) Input(number int) Literal { return t.add(gate{op: opInput, basicEvent: number}) }
 
 // And returns the conjunction of args. It removes constants and repetitions, and applies contradiction (a and not a),
 // absorption (a and (a or b) is a) and resolution (a and (not a or b) is a and b).
@@ -321,9 +321,9 @@ func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	})
 }
 
-// Functions builds the literals in wanted as decision diagrams in m, and counts the gates that it built before m
-// reached a limit. The call of(i) must return the function of input i. Intermediate results are released as soon as they
-// are no longer needed, so that they do not count against the node limit.
+// Functions builds a decision diagram in m for each literal in wanted. The call of(i) must return the diagram of input
+// i. built is the number of gates that were built, which shows how far the work got if m has reached a limit.
+// Intermediate results are released as soon as possible, so that they do not count against the node limit.
 func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
 	found = t.buildFunctions(m, wanted, of, &built)
 	return found, built

@@ -7,12 +7,12 @@ import (
 	"nines/model/bdd"
 )
 
-// Trimmed returns lower and upper bounds on the probability of each of roots, for trees whose exact diagrams are too
-// large. inputs holds the probability of each input.
+// Trimmed returns lower and upper bounds on the probability of each of roots, for fault trees whose exact binary
+// decision diagrams are too large. inputs holds the probability of each input.
 //
 // Each gate is built twice: as a function that implies the gate, and as a function that the gate implies. Whenever
-// either has more than size nodes, its least likely branches are cut off. err is bdd.ErrNodes if all diagrams together
-// take more than maxNodes nodes, or the error of ctx.
+// either has more nodes than size allows, its least likely branches are cut off. err is bdd.ErrNodes if all diagrams
+// together take more than maxNodes nodes, or the error of ctx.
 func (t *Tree) Trimmed(
 	ctx context.Context, roots []Literal, inputs []bdd.Prob, size, maxNodes int,
 ) (low, high []bdd.Prob, err error) {
@@ -25,6 +25,7 @@ func (t *Tree) Trimmed(
 	}
 	// Weigh attaches a probability to each variable, so that the probability of any function can be read off.
 	b := &trimmer{ctx: ctx, m: m, vars: vars, weights: m.Weigh(probs), maxFunctionNodes: size}
+	// rebuildIn calls b.build for each gate from the bottom up, and returns the results for the roots.
 	for _, f := range rebuildIn(m, t, roots, functionBounds.refs, b.build) {
 		low = append(low, b.weights.Prob(f.low))
 		high = append(high, b.weights.Prob(f.high))
@@ -64,6 +65,7 @@ func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 	case opAtLeast:
 		return b.atLeast(g.k, args)
 	}
+	// A conjunction needs all its arguments.
 	return b.atLeast(len(args), args)
 }
 

@@ -1,10 +1,13 @@
 // Package attime computes the time-dependent measures of a system that is new at time 0: point availability, interval
 // availability, and the expected number of outages.
 //
-// The input is a structure.Structure, whose decision diagram is a function of independent blocks, such as a component
-// or a group of interacting components. Each block is solved separately at the nodes of a quadrature over time. The
-// diagram then combines the blocks at each node, and the quadrature turns the resulting curve into an integral.
-// METHODS.md in this folder has the formulas.
+// The input is a structure.Structure, whose decision diagram is a function of independent blocks. A block is a random
+// variable, such as the condition of a component or of a group of interacting components. Each block is solved
+// separately at the times of a quadrature (a renewal.Schedule). Such a transient solution is a process.Course. The
+// diagram then combines the blocks at each time, and the quadrature turns the resulting curve into an integral.
+//
+// The quadrature divides the time into panels. A panel must end at each kink, which is a time at which the curve is not
+// smooth. A target is a system or service whose results are reported. METHODS.md in this folder has the formulas.
 package attime
 
 import (
@@ -57,8 +60,8 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 		return
 	}
 	kinks, ratio := breakpointsOf(s, targets, at)
-	// Round the rate up until at*rate is a power of ratio. Other evaluations then use the same times, and find their
-	// solutions in the cache.
+	// The fastest rate decides the times of the quadrature. Round it up until at*rate is a power of ratio. Evaluations
+	// with similar rates then use the same times, and find their solutions in the cache.
 	exponent := math.Ceil(math.Log(at*fastestRate(s, targets)) / math.Log(ratio))
 	fastest := math.Pow(ratio, exponent) / at
 
@@ -195,7 +198,7 @@ func (c *transientSolutions) solveBlock(b *structure.Block, chain *process.Chain
 		return course, nil
 	}
 	solve := func(ctx context.Context) (*process.Course, error) {
-		return c.ProcessOf(b).Course(ctx, c.times, false)
+		return c.ProcessOf(b).Course(ctx, c.times, false) // without the frequencies of failures
 	}
 	// The digest identifies the solution only if the chain describes the block completely. It does not for a
 	// population, for approximated distributions (Phases), or for events at fixed times (Dates).
@@ -245,8 +248,8 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 		// Encode turns the distribution of a block into the probabilities of its binary variables, which begin at
 		// b.First.
 		copy(vars[b.First:], structure.Encode(pi))
-		// A block for the bad deploys of a service has a further variable, b.Coin: "no bad deploy hits the request".
-		// Its value 1 means that some bad deploys are live.
+		// The block for the bad deploys of a service has the value 1 while some of them are live. It has a further
+		// variable, b.Coin, which is true if none of them hits the request.
 		if b.Coin > 0 && pi[1] > 0 {
 			// The number of live bad deploys has a Poisson distribution, so pi[1] = 1 - exp(-meanLive).
 			meanLive := -math.Log1p(-pi[1])
@@ -265,6 +268,6 @@ func (c *transientSolutions) basis(t *structure.Target) value.Basis {
 			phases = append(phases, c.ChainOf(b).Phases...)
 		}
 	}
-	// Neglected returns a note if these results ignore other maintenance that may delay the maintenance of t.
+	// Leaves describes an effect that the results leave out: other maintenance may delay the maintenance of t.
 	return value.Basis{Note: structure.TruncationNote, Phases: phases, Leaves: c.Neglected(t)}
 }

@@ -16,7 +16,7 @@ import (
 // Limits on Failures.
 const (
 	maxParts        = 200  // the most components that the target may depend on
-	fineRatio       = 1.5  // the growth of the panels of the finer quadrature
+	fineRatio       = 1.5  // the factor by which successive subintervals of the finer quadrature grow
 	exactTolerance  = 1e-7 // quadratures that agree to this relative difference give an exact result
 	usefulTolerance = 1e-3 // quadratures that differ by more give no result
 )
@@ -45,7 +45,7 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	// fastest is the highest rate, per second, that the quadrature must resolve. It starts at one change in a
 	// millionth of the time.
 	fastest := 1e6 / at
-	var kinks []float64
+	var kinks []float64 // the times at which the solution of some block is not smooth
 	for _, b := range blocks {
 		c := s.ChainOf(b)
 		// The block must have a Markov chain, and must not be a population of identical components.
@@ -58,11 +58,13 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 		fastest = max(fastest, c.Fastest)
 		kinks = append(kinks, more...)
 	}
-	// Give up if a move other than a first failure can take the target down.
+	// Give up if a move other than a first failure can take the target down. t.Up is the function "the target is up",
+	// and Preserved reports whether the moves keep it true.
 	if !s.Preserved(t.Up, laterMoves) {
 		return v, false
 	}
 
+	// Integrate twice. The difference between the two results estimates the error.
 	coarseSchedule := renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks))
 	coarse := at * meanFailureIntensity(s, t, blocks, coarseSchedule)
 	fine := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, fineRatio, kinks))
@@ -94,8 +96,9 @@ func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []
 	for i, b := range blocks {
 		processes[i] = s.ProcessOf(b)
 	}
+	// A course is the transient solution of a block. The argument true asks for its field Leaving, which holds the
+	// frequencies of the moves out of value 0 at each time. Not every solution provides them.
 	courses := process.Courses(s.Ctx, processes, schedule.Times, true)
-	// Leaving holds, for each time, the frequencies of the moves out of value 0. Not every solution provides them.
 	unusable := func(c *process.Course) bool { return !c.Exact || len(c.Leaving) != len(schedule.Times) }
 	if courses == nil || slices.ContainsFunc(courses, unusable) {
 		return math.NaN()

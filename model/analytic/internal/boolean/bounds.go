@@ -13,7 +13,8 @@ import (
 	"nines/model/bdd"
 )
 
-// ErrBounds means that the targets are not Boolean, see Applies.
+// ErrBounds means that the targets (systems or services) are not Boolean functions of components that are either up or
+// down. See Applies.
 var ErrBounds = errors.New("there are no bounds for it")
 
 // An unavailabilityBounds holds a lower and an upper bound on the unavailability of a target. In each bound, P is the
@@ -29,16 +30,19 @@ func (b unavailabilityBounds) relativeGap() float64 {
 // Boolean. If it finds no better bounds than 0 and 1 for any target, it returns the error that stopped it.
 //
 // It builds trimmed decision diagrams, which leave out the least likely states. They grow fourfold each round until the
-// bounds are close or decide the requirements in q, maxNodes is reached, or ctx ends. If small diagrams do not suffice,
-// it calls narrowByCases once before it goes on. If ctx has no deadline, it stops at sizes that take a few seconds.
+// bounds are close or decide the requirements in q, maxNodes is reached, or ctx ends. If ctx has no deadline, it stops
+// at sizes that take a few seconds.
+//
+// If small diagrams do not suffice, it tries case splitting once before it goes on (narrowByCases). Case splitting
+// fixes some components as up or down, until the rest of the problem can be solved exactly.
 func Bounds(
 	ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int,
 ) ([]model.Result, error) {
 	const (
 		// Sizes of a trimmed function, in nodes.
 		firstSize    = 1 << 5
-		sizeForCases = 1 << 11
-		lastSize     = 1 << 15
+		sizeForCases = 1 << 11 // case splitting is tried once the size has reached this
+		lastSize     = 1 << 15 // applies only if ctx has no deadline
 
 		// Relative gaps at which the bounds are close enough, before and after case splitting.
 		narrowGap     = 1e-6
@@ -106,7 +110,7 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	const (
 		maxTargets = 50
 		maxCases   = 200     // applies only if ctx has no deadline
-		maxNumbers = 1 << 26 // see faulttree.Tree.Enclose
+		maxEntries = 1 << 26 // the limit on the table entries for solving one case
 	)
 	var wide []int
 	for i := range known {
@@ -121,7 +125,7 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	t.simplify()
 	var enclosures []*faulttree.Enclosure
 	for _, i := range wide {
-		e := t.Enclose(t.targetUp[i].Not(), inputs, maxNumbers)
+		e := t.Enclose(t.targetUp[i].Not(), inputs, maxEntries)
 		e.Narrow(known[i].low.P, known[i].high.P)
 		enclosures = append(enclosures, e)
 	}

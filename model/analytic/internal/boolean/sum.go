@@ -16,6 +16,11 @@ import (
 	"nines/model/analytic/renewal"
 )
 
+// A target is a system or service whose results are reported. It is Boolean if it is a fault tree of independent
+// components that are either up or down (see Applies). Each component is described by a structure.Block, and a target's
+// Affecting lists the blocks that it depends on. A faulttree.Elimination computes the target's probability by summing
+// out one variable at a time. In a probability, P is the chance of being up and Q the chance of being down.
+
 // Sum returns a report on each Boolean target without building a decision diagram. The steady-state measures follow
 // from the target's probability and its derivatives, which variable elimination gives exactly.
 //
@@ -43,13 +48,13 @@ func Sum(
 	t.simplify()
 	var reports []*result.Report
 	// Allow two table entries for each node that a diagram could have had, up to a fixed limit.
-	numbersLeft := min(1<<24, 2*float64(maxNodes)) // the limit on the table entries of all targets together
+	entriesLeft := min(1<<24, 2*float64(maxNodes)) // the limit on the table entries of all targets together
 	for i, root := range targets {
-		sum := t.Eliminate(ctx, t.targetUp[i], numbersLeft)
+		sum := t.Eliminate(ctx, t.targetUp[i], entriesLeft)
 		if sum == nil {
 			return nil
 		}
-		numbersLeft -= sum.Cost
+		entriesLeft -= sum.Cost
 		target := &structure.Target{Report: result.New(root)}
 		target.DependOn(lists.Pick(blocks, sum.Inputs))
 		if !addLongRun(ctx, target, sum, q, t.hasOptional) {
@@ -82,8 +87,8 @@ func needsTransient(q result.Request, t *structure.Target) bool {
 	return !onlySteadyState
 }
 
-// addLongRun adds to t the steady-state measures that q wants, and reports whether sum could give them. hasOptional is
-// true if some service has a soft dependency. model.Degraded is then marked as absent.
+// addLongRun adds to t the steady-state measures that q wants, and reports whether elimination gave them. hasOptional
+// is true if some service has a soft dependency. model.Degraded is then marked as absent.
 //
 // It returns false if the elimination fails, or finds t to be always up or always down. It also returns false if the
 // outage frequency is wanted and the failure of one component can both take t down and bring it up.
@@ -95,7 +100,8 @@ func addLongRun(
 		return false
 	}
 	up := value.Certainly(p.P, p.Q)
-	// In a Boolean target all requests succeed while it is up, and none gets a wrong answer.
+	// All requests succeed while a Boolean target is up, so its shares of time up and of successful requests are equal.
+	// The share of wrong answers is 0.
 	t.AddShares(up, up, value.Interval{})
 	if q.Wants(model.Degraded) {
 		if hasOptional {
@@ -123,9 +129,9 @@ func addLongRun(
 	return true
 }
 
-// addBudget adds the causes of downtime to t. Like package budget, it computes each component's Shapley value by
-// integrating the derivatives of sum while all failure probabilities are scaled from 0 to their actual values. It
-// reports false if ctx ends. If the values do not add up to the unavailability, it records the causes as absent.
+// addBudget adds the causes of downtime to t. Like package budget, it computes each component's Shapley value. That is
+// an integral of the component's importance, taken while all failure probabilities are scaled from 0 to their actual
+// values. It reports false if ctx ends. If the values do not add up to the unavailability, the causes are left absent.
 func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum *faulttree.Elimination) bool {
 	tally := budget.NewTally(sys, t.Target)
 	for _, points := range budget.Points { // use more quadrature points until the shares add up

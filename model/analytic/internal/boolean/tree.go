@@ -1,6 +1,7 @@
 // Package boolean evaluates targets that are fault trees, when their decision diagram is too large. It translates the
 // system into a faulttree.Tree, and solves that exactly by variable elimination (Sum), or else within bounds (Bounds).
-// METHODS.md in this folder describes both methods.
+// A target is a system or service whose results are reported. It depends on a graph of nodes, whose leaves are
+// components (parts). METHODS.md in this folder describes both methods.
 package boolean
 
 import (
@@ -133,8 +134,9 @@ func (t *faultTree) isBoolean(node int) bool {
 	return n.Kind == model.Series || n.Kind == model.AtLeast || n.Kind == model.Not || n.Kind == model.Vote
 }
 
-// upOrDown reports whether every state of part and of its enclosing domains looks either up or down to an observer that
-// can distinguish the conditions in o.
+// upOrDown reports whether every state of part and of its enclosing domains looks either up or down to the node that
+// uses the part. o is the set of further conditions that this node can tell apart, such as an undetected failure (Lost)
+// or stale data (Stale). 0 is the empty set.
 func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 	for _, p := range sys.WithEnclosing(part) {
 		for _, state := range sys.Parts[p].Automaton.States {
@@ -153,7 +155,8 @@ func (t *faultTree) simplify() {
 	t.Tree, t.targetUp = t.Simplify(t.targetUp)
 }
 
-// inputBlocks returns a block (see structure.Block) for the component of each input of the tree, in input order.
+// inputBlocks returns a block for the component of each input of the tree, in input order. A block is a random variable
+// for the component's condition, with its steady-state probabilities.
 func (t *faultTree) inputBlocks() []*structure.Block {
 	blocks := make([]*structure.Block, len(t.parts))
 	for i, part := range t.parts {

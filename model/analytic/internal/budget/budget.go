@@ -1,10 +1,12 @@
 // Package budget divides the unavailability of a target among the causes of its downtime, using the Shapley value.
 //
-// Add does this for a steady-state solution. For each scenario, a Divider computes the Shapley value of every block of
-// the decision diagram (shapley.go). A block is an independent part of the system's state, such as one component or a
-// dependence group of components that interact in time. The value of a dependence group is then split among its members
-// (group.go). A Tally sums the amounts by cause and writes them to the target's report. METHODS.md in this folder has
-// the formula.
+// Add does this for a steady-state solution. A block is an independent part of the system's state, such as one
+// component or a dependence group of components that interact in time. A scenario is a condition under which the blocks
+// are independent, such as a recent history of the failure domains that they share.
+//
+// For each scenario, a Divider computes the Shapley value of every block (shapley.go). The value of a dependence group
+// is then split among its members (group.go). A Tally sums the amounts by cause and writes them to the target's report.
+// METHODS.md in this folder has the formula.
 package budget
 
 import (
@@ -35,8 +37,9 @@ func Add(l *longrun.Solution) {
 	if l.HasCells {
 		byDowntime := func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }
 		largest := slices.MaxFunc(l.Targets, byDowntime).Down
-		// ByEvents builds scenarios from the latest events in the history of the domains. Use one event fewer.
 		tolerance := mergeTolerance * max(largest, 1e-15) // always positive
+		// ByEvents builds scenarios from the latest events in the history of the domains. The unavailability uses
+		// longrun.Events of them. Use one event fewer here.
 		coarse, _ := l.ByEvents(longrun.Events-1, tolerance)
 		situations = []*longrun.Situation{coarse}
 	}
@@ -80,7 +83,7 @@ func NewTally(sys *model.System, t model.Target) *Tally {
 }
 
 // add adds share, an amount of unavailability, to the total of cause. owner is the service that the cause belongs to,
-// or model.None. It decides whether the cause is reported as the target's own or as inherited.
+// or model.None. The owner decides whether the cause is reported as the target's own or as inherited from a dependency.
 func (t *Tally) add(cause model.Event, owner int, share float64) {
 	t.costs.Add(t.sys.CostOf(model.Culprit{Event: cause, Owner: owner}, t.target), share)
 }

@@ -8,10 +8,12 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A dependence group, a set of components that interact in time, is a single player in the Shapley game. So its cost
-// must be divided further. The group's block is a variable whose values are the classes of states that look the same
-// from outside. The cost of each value is divided among the states with that value, in proportion to their
-// probabilities. The cost of a state is divided equally among its causes.
+// A dependence group is a set of components (parts) that interact in time, and has one Markov chain. It is a single
+// player in the Shapley game, so its cost must be divided further. A cost is an amount of unavailability.
+//
+// In the decision diagram, the group is one variable, called its block. Each value of the block represents the states
+// of the chain that look the same from outside. The cost of each value is divided among the states with that value, in
+// proportion to their probabilities. The cost of a state is divided equally among its causes (culprits).
 //
 // The causes of a group are numbered: first its parts, then the detection time of each part, and then all other causes.
 
@@ -23,9 +25,8 @@ type stateCauses struct {
 	causes   [][]int         // by state: the numbers of its causes
 }
 
-// stateCausesOf returns the causes of downtime to blame in each state of g, a set of interacting components, for a
-// target with the dependencies needs. It reuses the previous result for g if that target depended on the same members
-// of g.
+// stateCausesOf returns the causes of downtime to blame in each state of g. needs says what the target depends on. It
+// reuses the previous result for g if that was for a target that depends on the same members of g.
 func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCauses {
 	reliance := needs.RelianceOn(g.Coupled)
 	// A member counts as needed directly if its own condition is visible outside the group.
@@ -70,8 +71,8 @@ func sameReliance(a, b *model.Reliance) bool {
 	return slices.Equal(a.Parts, b.Parts) && slices.Equal(a.Groups, b.Groups)
 }
 
-// addGroup divides the cost of g among its causes and adds them to tally. costs holds the Shapley value of each value of
-// g's block, states holds the probability of each state of its chain, and needs is what the target depends on.
+// addGroup divides the cost of g among its causes and adds them to tally. costs[v] is the cost of the value v of g's
+// block. states holds the probability of each state of its chain, and needs is what the target depends on.
 //
 // The cost of a value is divided among its states in proportion to their probabilities, and the cost of a state
 // equally among its causes. Interchangeable parts get equal amounts.

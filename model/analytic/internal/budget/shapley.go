@@ -12,8 +12,10 @@ import (
 	"nines/model/bdd"
 )
 
-// A block is an independent part of the system's state, such as one component. It has value 0 while nothing in it has
-// failed.
+// A target is a system or service whose unavailability is divided. A structure.Structure holds its decision diagram,
+// which is a function of blocks. A block is an independent part of the system's state: one component, a group of
+// interacting components, or a population of identical components. It has value 0 while nothing in it has failed.
+// A scenario is a condition under which the blocks are independent, such as a history of shared failure domains.
 //
 // The share of a block is its Shapley value (Shapley, A value for n-person games, 1953). In the game, a set of blocks
 // is worth the unavailability U that the target would have if only those blocks ever failed. By Owen's multilinear
@@ -128,6 +130,7 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 		})
 		q.diagram[k] = d.M.Weigh(vars[k])
 	}
+	// birnbaum(i) gives the Birnbaum importances for target i, which are derivatives by the variables' probabilities.
 	birnbaum := d.Birnbaum(targets, vars, q.diagram)
 	// If a node can shed requests, perfect holds the probabilities for a system in which nothing fails.
 	var perfect *bdd.Weights
@@ -150,8 +153,8 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 			x.blocks[j] = d.blockValues(t, b, s.Pi(b.Member()), &q, slopes, drops)
 			x.total += process.Sum(x.blocks[j])
 		}
-		// A call that may be lost has a variable, Coin, that is false with the probability Q. Shares divides the
-		// losses of the call among their causes.
+		// Each call that may be lost has the variable call.Coin, which is false with the probability Q of a loss.
+		// call.Shares divides these losses among their causes.
 		for k, slope := range slopes {
 			for _, call := range d.Lossy {
 				for cause, share := range call.Shares {
@@ -187,12 +190,13 @@ func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []floa
 		switch {
 		case b.Population != nil:
 			for n, section := range b.Population.Sections {
-				// The probabilities that one member's failure makes a request fail (loses) or succeed (gains). It
-				// matters only while the member's section is Spared, which means that nothing else takes it down.
+				// Swings returns the probabilities that one member's failure makes a request fail (loses) or succeed
+				// (gains). The failure matters only while nothing else takes the member's section down, which is the
+				// condition section.Spared.
 				loses, gains := d.Swings(q.diagram[k], d.M.And(t.Right, section.Spared), b, Scaled(pi, q.factors[k]))
 				values[n] += q.weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
 			}
-		case hasSeveralFailures(b) && drops == nil: // a diagram with modules provides only slopes
+		case hasSeveralFailures(b) && drops == nil: // a diagram that is split into modules provides only slopes
 			for v, drop := range dropsFromSlopes(slope[b.First:], Scaled(pi, q.factors[k])) {
 				values[v+1] += q.weights[k] * pi[v+1] * drop
 			}
@@ -230,8 +234,9 @@ func dropsFromSlopes(slopes, pi []float64) []float64 {
 }
 
 // panelEnds returns the sorted ends of the panels (subintervals) into which the range 0 <= t <= 1 is split for
-// quadrature. The integrand has a narrow peak where the expected number of failures in a population reaches one of its
-// thresholds. So the range is split there, and ten standard deviations before and after.
+// quadrature. A threshold of a population is a number of members that must work. The integrand has a narrow peak where
+// the expected number of working members falls to a threshold. So the range is split there, and ten standard deviations
+// before and after.
 func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 	ends := []float64{0, 1}
 	for _, t := range targets {
@@ -325,7 +330,8 @@ func (d *Divider) addOverload(tally *Tally, t *structure.Target, overload float6
 	shed := make([]float64, len(nodes))
 	for i, node := range nodes {
 		admitted := d.Admitted[node]
-		// The overload of a pool is part of its answer, and does not show in Admitted.
+		// Admitted is the function "the node does not shed the request". It covers only the overload of a service. A
+		// pool's overload shows in OK, the function "the node answers correctly".
 		if d.Sys.Nodes[node].Kind != model.Service {
 			admitted = d.M.And(admitted, d.OK(node))
 		}
