@@ -11,10 +11,15 @@ import "math"
 //
 // A module is one of the independent state machines of the system, and a rule defines its transitions. A pool is a set
 // of modules from which failures are drawn. A way is an index of process.transitions.
+//
+// A program is the compiled system, and a process is the state of one worker's simulation of it. The targets are the
+// systems and services whose results are reported. A plain run simulates events in order, without any bias.
 
-// ages reports whether r is the rule of an independent component whose failures are all wear-out failures. Each must
-// have a distribution that is not exponential and has a usable hazard rate, and no shock may hit the component.
+// ages reports whether r is the rule of an independent component whose failures are all wear-out failures. No time to
+// failure may be exponential, and each must have a hazard rate that rare-event simulation can use. No shock (a common
+// cause of several failures) may hit the component.
 func (x *process) ages(r *rule) bool {
+	// r.laws holds the distributions of the times to failure. Only an independent component has them.
 	if r.laws == nil || len(r.set.Shocks) > 0 {
 		return false
 	}
@@ -40,9 +45,11 @@ func (p *program) planAging(x *process) {
 }
 
 // agelessRates returns the total recovery rate of all modules, and the total failure rate of those in the pool
-// ageless, which do not age. Both are per second. Like totalRates, it also sets x.excessRate.
+// ageless, which do not age. Both are per second. It also sets x.excessRate, the total by which modules in the pool
+// fail faster than they did initially. drawFailure needs that number.
 func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
-	// Start from the rate with all modules in their initial states, and correct it for those in x.away, which are not.
+	// Start from the rate with all modules in their initial states. Then correct it for the modules in x.away, which
+	// are recovering or have a changed failure rate. rateDeficit is the initial failure rate minus the current one.
 	failure = ageless.rate
 	x.excessRate = 0
 	for i := range x.away {
@@ -59,16 +66,16 @@ func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
 	return recovery, failure
 }
 
-// runAging continues the plain run until x.elapsed reaches end. It is a faster form of the loop over advance, for runs
-// without ledgers or an event log.
+// runAging continues the plain run until x.elapsed reaches end, in seconds. It is faster than calling advance for each
+// event. The run must have no event log, and no target may count only certain hours or only long outages.
 func (x *process) runAging(end float64) {
 	ageless := &x.p.branching.ageless
 	// mayContinue is slow, so call it only when its periodic check is due or the run has been stopped.
 	for (x.events < x.nextCheck && !x.stopped) || x.mayContinue() {
-		if x.tableBytes >= x.tableLimit {
+		if x.tableBytes >= x.tableLimit { // the cached states take too much memory
 			x.resetTables()
 		}
-		x.rebaseIfDue()
+		x.rebaseIfDue() // resets x.now to 0 before it is so large that rounding loses short intervals
 
 		// Find the time until the next exponential event, wear-out failure and other timer.
 		recoveryRate, failureRate := x.agelessRates(ageless)
@@ -87,7 +94,7 @@ func (x *process) runAging(end float64) {
 			stay = toExpiry
 		}
 		if left := end - x.elapsed; stay > left {
-			x.spend(x.row, left)
+			x.spend(x.row, left) // x.row identifies how well the targets serve requests in the current state
 			x.now += left
 			x.elapsed = end
 			return
@@ -127,6 +134,7 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 		module = x.drawRecovering(u)
 	}
 	s := &x.states[x.modules[module].state]
+	// The transitions from s.firstOther on are the exponential ones that are not failures.
 	x.fireQuickly(module, x.drawTransition(s.firstOther, s.others))
 }
 
@@ -134,6 +142,8 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 // same effect as fire, but is faster for the usual transitions of a component that ages.
 func (x *process) fireQuickly(module, way int32) {
 	to := x.transitions[way].to // negative if the next state is random or not yet known
+	// The shortcut records nothing for an event log, or for undoing a branch of rare-event simulation. It also needs a
+	// next state whose transitions are already listed (expanded).
 	mayShortcut := to >= 0 && x.modules[module].ages && !x.inBranch && x.log == nil && x.states[to].expanded
 	if mayShortcut {
 		if updated := x.updateWearTimer(module, x.details[to].timers); updated {
@@ -145,9 +155,9 @@ func (x *process) fireQuickly(module, way int32) {
 	x.fire(module, way)
 }
 
-// updateWearTimer is a shortcut of updateTimers for the most common changes of a component that ages: its only timer, a
-// wear-out failure, ends or starts. timers lists those of the new state. It reports false, and does nothing, in any
-// other case.
+// updateWearTimer is a shortcut of updateTimers for a component that ages. It handles the two most common changes: the
+// component's only timer, a wear-out failure, ends or starts. timers lists the timers of the new state. In any other
+// case, updateWearTimer does nothing and reports false.
 func (x *process) updateWearTimer(module int32, timers []stateTimer) bool {
 	m := &x.modules[module]
 	switch {
@@ -156,7 +166,7 @@ func (x *process) updateWearTimer(module int32, timers []stateTimer) bool {
 		m.wear = math.Inf(1)
 		return true
 	case len(timers) == 1 && len(m.timers) == 0 && timers[0].wears: // the component begins a new life
-		now := x.origin + x.now
+		now := x.origin + x.now // seconds since the start of the run
 		life := timers[0].Sample(x.stream.rng)
 		m.timers = append(m.timers, timer{
 			clock:     timers[0].clock,

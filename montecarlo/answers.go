@@ -11,6 +11,10 @@ import (
 // result is cached by a hash of the state, and the dependency graph is evaluated only for new states. States in which
 // all targets deliver the same share one row. A run adds up its time by row, and converts that to statistics by target
 // only at its end.
+//
+// What a target delivers is whether it is up or degraded, and what share of its requests fail. An evaluator calculates
+// that for every node of the dependency graph. Times and counts are weighted by the likelihood ratios of any biased
+// draws. A call is lost in transit if it fails at random, although the service that it calls is up.
 
 // answers caches what the targets deliver in the states that a process has met, and accumulates the time spent in
 // them. A target is a system or service whose results are reported. A process is the state of one worker's simulation.
@@ -28,7 +32,7 @@ type answers struct {
 	hash      uint64           // the sum of hashes
 	row       int32            // the row of the state that was evaluated last
 
-	passages     []passage
+	passages     []passage          // the transitions between rows that have occurred
 	passageIndex map[[2]int32]int32 // the indexes of the passages, by their two rows
 	passageCache [1 << 10]int32     // a direct-mapped cache for passageIndex; each entry is the index plus 1, or 0
 
@@ -229,6 +233,7 @@ func (a *answers) of(row, target int32) *targetAnswer {
 // one of the independent state machines of the system. It clears x.changed. The changes take effect in the next call
 // of answers.refresh.
 func (x *process) syncStructure() {
+	// x.changed lists the modules that have changed. A part is a component, a failure domain or a link.
 	for _, b := range x.p.buffers { // each buffer passes on only the failures that have outlasted its tolerated time
 		x.answers.evs[b.evaluator].setPassedShare(b.node, x.bufferedShare(&b))
 	}
@@ -243,7 +248,7 @@ func (x *process) syncStructure() {
 			joint := x.details[m.state].joint // the module's current state
 			r := x.tables[m.rule].rule
 			switch {
-			case r.counted != nil:
+			case r.counted != nil: // a large standby, whose state only counts its members
 				ev.setGroup(r.counted.node, r.counted.outcome(joint))
 			case r.set == nil: // the bad deploys of a service: add the change in the number that are live
 				ev.addLive(int(spec.deploys), r.live(joint)-ev.live[spec.deploys])
@@ -338,7 +343,8 @@ func (a *answers) compare(from, to int32, visit func(target int32, was, now *tar
 }
 
 // add adds the time and the outages that were recorded since the last call to sums, which is indexed by target. It then
-// clears these records. For a target that has a ledger, the ledger's statistics overwrite those in sums.
+// clears these records. A target that counts only certain hours or only long outages keeps its statistics in a ledger.
+// The ledger's statistics overwrite those in sums.
 func (a *answers) add(sums []vector) {
 	total := 0.0
 	for _, row := range a.visitedRows {

@@ -20,22 +20,29 @@ import (
 // proportion to that probability. There it forces another failure and begins the next segment (forced transitions:
 // Lewis and Böhm, Nuclear Engineering and Design 77, 1984). States count with their mean holding times.
 //
-// A module is one of the independent state machines of the system. A row is the index of what all targets deliver in a
-// state (answers.go). A way is the index of a transition. An initiator is a failure that can begin a busy period. A
-// wear-out failure has a hazard that depends on age. Strata and placements are choices of the active members of
-// standbys (leaders.go and placements.go).
+// A process is the state of one worker's simulation, and x.p.branching is its plan for the branches. A target is a
+// system or service whose results are reported. A part is a component, a failure domain or a link. A static part has
+// only a probability of being up.
+//
+// A module is one of the independent state machines of the system. A timer is a pending transition whose time is not
+// exponential. A way is the index of a transition. An initiator is a failure that can begin a busy period. A wear-out
+// failure has a hazard that depends on age. A row is the index of a cached record of how well each target serves
+// requests in a state (answers.go).
+//
+// A standby is a group whose spares take over from its active members. Strata and placements are choices of these
+// active members (leaders.go and placements.go).
 
 // branches holds the state of the current branch, and the totals of all branches of a run.
 type branches struct {
-	seed            uint64    // of the latest branch
-	likelihoodRatio float64   // of the biased draws since it was last set to 1
-	draws           int       // the number of biased draws in this branch
-	longDraws       int       // the number of recovery times in this branch that were biased toward their tail
-	forcing         int       // indexes program.branching.forcings: how many failures this branch is forced to have
-	survival        []float64 // by forcing: the probability of having survived the roulette so far
-	balanceWeight   float64   // 1 over the mean of these probabilities
-	parts           []int32   // scratch: the parts that are failed
-	partners        partnerSet
+	seed            uint64         // the seed of the latest branch's random numbers
+	likelihoodRatio float64        // of the biased draws since it was last set to 1
+	draws           int            // the number of biased draws in this branch
+	longDraws       int            // the number of recovery times in this branch that were biased toward their tail
+	forcing         int            // indexes program.branching.forcings: how many failures this branch is forced to have
+	survival        []float64      // by forcing: the probability of having survived the roulette so far
+	balanceWeight   float64        // 1 over the mean of these probabilities
+	parts           []int32        // scratch: the parts that are failed
+	partners        partnerSet     // scratch: the parts that back up the failed parts
 	candidates      []candidate    // scratch
 	deadline        float64        // seconds since the start after which outages do not count; 0 if there is no limit
 	spent           float64        // the weighted seconds of the current segment
@@ -52,7 +59,9 @@ type branches struct {
 	flows      [maxStrata + 1]float64 // by other stratum or placement: the total weight of the branches that end in it
 	handovers  int                    // the number of branches that end in another stratum or placement
 
-	survivals [][maxStrata + 1]float64 // by target: the flows of the branches in which it stayed up; nil if not wanted
+	// survivals is like flows, but has an entry for each target. That entry counts only the branches in which the target
+	// stayed up. survivals is nil if it is not wanted.
+	survivals [][maxStrata + 1]float64
 }
 
 // A branchOutage records when a target first went down in a branch.
@@ -101,7 +110,7 @@ func (x *process) runBranchesFrom(stratum int) {
 	if x.p.weekly {
 		x.week = x.stream.Float64() * model.Week
 	}
-	x.warmUp(plan.sets, true) // until the sets are idle
+	x.warmUp(plan.sets, true) // simulate each set of interacting components until it is in an idle steady state
 	x.enterStratum(&plan.strata, stratum)
 	x.suspend(plan.strata.modules) // their rates count only within branches
 	x.mergeTimers()
@@ -147,7 +156,7 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 	start = x.currentRow()
 	for left > 0 && x.mayContinue() {
 		x.keepPlacement()
-		for _, b := range x.p.buffers { // the path does not follow buffers
+		for _, b := range x.p.buffers { // buffers hide short outages of a dependency, and the path does not follow them
 			x.modules[b.module].timers = x.modules[b.module].timers[:0]
 		}
 		row := x.currentRow()
@@ -237,7 +246,7 @@ func (x *process) keepPlacement() {
 // numbers of the branches.
 const stride = 7919
 
-// forcingStep is the step of the low-discrepancy sequence that assigns forcings to the branches of a run.
+// forcingStep is the step of the low-discrepancy sequence that chooses how many failures each branch is forced to have.
 const forcingStep = 0.5698402909980532
 
 // nthBranch simulates the nth branch of a run of the steady state. A branch is a forced failure and the recovery from
@@ -261,7 +270,7 @@ func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float
 // branch's first failure cannot occur in the current state.
 //
 // The first failures are drawn by stratified sampling. Their distribution is cut into one slice for each branch of the
-// run. slot selects the slice, and failureOffset is the position within it.
+// run. slot selects the slice, and failureOffset is the position within it. row and forcingOffset are as for nthBranch.
 func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingOffset, gap float64) {
 	plan := &x.p.branching
 	_, u := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
@@ -387,8 +396,8 @@ func (x *process) followBranch(row int32, weight float64) {
 			return
 		}
 
-		// A high chance means that many failures follow, and their weights multiply. So the bias is 1 only up to a
-		// chance of 1/5. Above that it falls, to a minimum of (1/3)³.
+		// A high chance means that many failures follow, and their likelihood ratios multiply. So the bias is weakened
+		// to limit the variance. It is 1 (full strength) up to a chance of 1/5, and then falls to a minimum of (1/3)³.
 		bias := min(1, max(1.0/3, 1.25*(1-chance)))
 		bias *= bias * bias
 		// Pick the moment of the next failure from a mixture of the two reservoirs. total becomes its weight.
@@ -438,8 +447,8 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 		repairRate, forcedRate := x.totalRates(&x.p.branching.all)
 		freeRate := repairRate
 		toExpiry := x.nextExpiry - x.now
-		// When steering toward data loss, background failures occur naturally, provided that the state can end without
-		// a forced failure.
+		// When the branch is steered toward data loss, short harmless (background) failures occur naturally. That
+		// requires that the state can end without a forced failure.
 		focused := x.p.focus != nil && (freeRate > 0 || !math.IsInf(toExpiry, 1))
 		var loss lossState
 		if focused {
@@ -637,9 +646,9 @@ func (x *process) countTakeovers(weight float64) {
 	x.takeovers = x.takeovers[:0]
 }
 
-// recordPassage records, with the given weight, the failovers and outages that a branch has caused since it was in row.
-// It returns the row of the current state. It also records the first outage of each target in the branch, unless the
-// deadline has passed.
+// recordPassage records, with the given weight, the failovers and outages that the latest event of a branch has caused.
+// row is the row of the state before that event, and the result is the row of the current state. recordPassage also
+// records the first outage of each target in the branch, unless the deadline has passed.
 func (x *process) recordPassage(row int32, weight float64) int32 {
 	x.countTakeovers(weight)
 	now := x.currentRow()
@@ -688,9 +697,11 @@ func (x *process) fireRecovery(u float64) {
 	x.fire(module, way)
 }
 
-// drawStay draws the time to the next exponential event in a branch, given its rate. A result of until or more means
-// that the timer due after until seconds expires first. If that is rare, the draw is biased toward it and the
-// likelihood ratio is updated. So some outages outlast buffers and thresholds.
+// drawStay draws the seconds to the next exponential event in a branch, given its rate. The parameter until is the
+// number of seconds before the next timer expires. A result at least that large means that the timer expires first.
+//
+// If the timer rarely expires first, the draw is biased toward it and the likelihood ratio is updated. Otherwise hardly
+// any simulated outage would outlast a limit such as a tolerated time.
 func (x *process) drawStay(rate, until float64) float64 {
 	// Draw without bias if the timer practically never wins, or if it wins often enough by itself.
 	if rate*until > neverWins || rate*until < -math.Log(seldomWins) {

@@ -7,8 +7,9 @@ import (
 	"nines/model"
 )
 
-// A buffer, such as a queue, hides the short outages of a dependency. The model writes it as `tolerates`. The node
-// passes on only the smallest share of failing requests that its dependency has had during the tolerated time.
+// A buffer, such as a queue, hides the short outages of a dependency. The model writes it as `tolerates`, which becomes
+// a node of the kind Tolerant in the dependency graph. That node passes on only the smallest share of failing requests
+// that its dependency has had during the tolerated time.
 //
 // Each such node has a module, which is an independent state machine of the simulation. That module has a single state,
 // and keeps the history in its timers. So the history is undone and shifted in time with all other timers.
@@ -20,7 +21,12 @@ import (
 // For example, a node tolerates 5 minutes, and its healthy dependency begins to fail half of all requests. The timers
 // then hold the share 0, and the share 0.5 with an expiry in 5 minutes.
 //
-// A node with `recovers in` has a buffer too, whose timers recovery_tail.go describes.
+// A node with `recovers in` keeps failing for a while after its dependency is back. That time is called its tail. Such
+// a node has a buffer too, whose timers recovery_tail.go describes.
+//
+// A program is the compiled system, and a process is the state of one worker's simulation of it. An evaluator
+// calculates the share of failing requests at each node. A branch is a piece of rare-event simulation that is undone
+// afterward.
 
 // A buffer links a node with `tolerates` to the module that keeps its history.
 type buffer struct {
@@ -30,7 +36,7 @@ type buffer struct {
 }
 
 // addBuffers adds a buffer and its module for each node with `tolerates` or `recovers in`, in each evaluator. It raises
-// p.longestStay to the longest `recovers in` time.
+// p.longestStay, the longest mean recovery from a failure, to the longest `recovers in` time.
 func (p *program) addBuffers() {
 	for n := range p.sys.Nodes {
 		node := &p.sys.Nodes[n]
@@ -111,8 +117,9 @@ func (x *process) bufferedShare(b *buffer) float64 {
 	return 1
 }
 
-// currentRowInTime is currentRow for targets that also depend on buffers or on the time of the week. It also records in
-// each buffer the share of requests that its dependency fails now.
+// currentRowInTime returns the index of the row for the current state. A row is a cached record of how well each
+// reported service works. The row may depend on buffers and on the time of the week. currentRowInTime also
+// records in each buffer the share of requests that its dependency fails now.
 func (x *process) currentRowInTime() int32 {
 	// The cache key combines the hash of the state, the period of the week, and the share that each buffer passes on.
 	key := x.key + mix(uint64(x.period))
@@ -161,12 +168,12 @@ func (x *process) recordBufferShare(b *buffer, share float64) {
 // exhaustBuffer handles the expiry of a timer in a buffer's module. It drops the first timer, so that the share of the
 // next one applies from now on. With `tolerates`, that share is larger. With `recovers in`, it is smaller.
 func (x *process) exhaustBuffer(module int32) {
-	const endsEpisode = true // the narrated line is the last of its episode
+	const endsEpisode = true // in a narrated run (a story), this line is the last about the subject's trouble
 	x.saveUndo(module)
 	m := &x.modules[module]
 	m.timers = slices.Delete(m.timers, 0, 1)
 	b := x.p.bufferOf(module)
-	subject := x.p.nodeSubject(int(b.node))
+	subject := x.p.nodeSubject(int(b.node)) // the node's number in the event log
 	if b.tail {
 		if x.log != nil && x.log.story && !x.inBranch {
 			what := "ends"

@@ -11,6 +11,9 @@ const CautionCode = "N223"
 
 // cautions returns notes on the results of the chosen targets that may be inaccurate or are missing. There is one note
 // for each kind of problem, and it names all chosen targets that have the problem. The result is nil if there is none.
+//
+// A target is a system or service whose results are reported. chosen holds indexes of s.findings, which has the
+// results of each target.
 func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 	var notes []model.Diagnostic
 	// add appends one note that names all chosen targets to which it applies, at the position of the first of them.

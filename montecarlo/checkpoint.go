@@ -15,6 +15,12 @@ import (
 	"nines/model"
 )
 
+// This file saves and restores the progress of a simulation, and divides a simulation among machines (shards).
+//
+// A simulation consists of studies. A study is a number of independent runs of one kind, which it does in stages. A
+// stage consists of batches of runs. A study keeps sums for each target, which is a system or service whose results are
+// reported.
+
 // A coder encodes numbers into bytes, or decodes them. The same code walks over the data in both directions, so that
 // the two formats cannot differ.
 type coder struct {
@@ -88,7 +94,7 @@ func list[T any](c *coder, items *[]T, item func(*T)) {
 	}
 }
 
-// code encodes or decodes b.
+// code encodes or decodes b, which is one bin of a histogram.
 func (b *bin) code(c *coder) {
 	c.numbers(&b.low, &b.high, &b.count, &b.square, &b.cross)
 }
@@ -96,10 +102,12 @@ func (b *bin) code(c *coder) {
 // code encodes or decodes the progress and the results of s. When decoding, s must already be planned, and the coder
 // fails if the data is from a study of another shape.
 func (s *study) code(c *coder) {
+	// Begin with the numbers that describe the shape of the study.
 	c.same(uint64(s.kind))
 	c.same(s.number)
 	c.same(uint64(len(s.totals)))
-	// Parts, deploys, nodes and shocks are numbered in this order, so the number after the last shock is their total.
+	// A subject is something that can begin an outage: a part, a service's deploys, a node or a shock. Subjects are
+	// numbered in this order, so the number after the last shock is their total.
 	subjectCount := s.program.shockSubject(len(s.program.sys.Shocks))
 	c.same(uint64(subjectCount))
 	c.same(math.Float64bits(s.end))
@@ -125,6 +133,7 @@ func (s *study) code(c *coder) {
 			}
 		}
 	})
+	// A record holds the histograms of one target, such as the lengths of its outages.
 	for t := range s.records {
 		r := &s.records[t]
 		for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.cut} {
@@ -227,8 +236,7 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 	}
 	for _, study := range s.studies {
 		for study.runs < s.Runs && !study.done {
-			// A study proceeds in stages, and a stage consists of batches of runs. Each shard does some of the
-			// batches.
+			// Each shard does its share of the batches of every stage.
 			study.beginStage(s.stageOf(study))
 			from := study.stage.batches * shard / shards
 			to := study.stage.batches * (shard + 1) / shards
@@ -274,15 +282,15 @@ func Merge(ctx context.Context, sys *model.System, opts Options, states [][]byte
 		return nil, err
 	}
 	for i, state := range states {
-		part, _, err := prepare(ctx, sys, opts)
+		shard, _, err := prepare(ctx, sys, opts)
 		if err != nil {
 			return nil, err
 		}
-		if err := part.restore(state); err != nil {
+		if err := shard.restore(state); err != nil {
 			return nil, err
 		}
 		for k, study := range s.studies {
-			other := part.studies[k]
+			other := shard.studies[k]
 			// All shards must have reached the same stage, and must have given up on the same targets.
 			matches := study.stage == other.stage && study.done == other.done &&
 				slices.Equal(study.abandoned, other.abandoned)

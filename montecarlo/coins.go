@@ -7,8 +7,11 @@ import (
 	"nines/model"
 )
 
-// A coin is a random variable that is drawn for each request, such as which member of a pool gets it. If several
-// children of a node depend on the same coins, their outcomes are correlated, and their shares are not enough to give
+// A request to a node of the dependency graph has one of three outcomes: no answer, a wrong answer or success. The
+// shares of a node are the probabilities of these outcomes. An evaluator calculates them for the current state.
+//
+// A coin is a random variable that is drawn for each request, such as which member of a pool gets it. Several children
+// of a node may depend on the same coins. Their outcomes are then correlated, so their shares are not enough to give
 // the node's shares. An example is a fallback with limited coverage that two services depend on.
 //
 // The outcome of each node is therefore kept as a function of the coins: a decision diagram whose leaves are outcomes
@@ -28,7 +31,7 @@ const (
 	valuesOfCoin = 1 << 16 // the positions that are reserved for each node in the order of the coins
 
 	picksKept = 1 << 18 // cached results of pick after which all diagrams are discarded between evaluations
-	maxPicks  = 1 << 21 // cached results of pick after which a state is left to model.Structure
+	maxPicks  = 1 << 21 // cached results of pick after which the slower model.Structure evaluates the state instead
 )
 
 // A coinBranch is a node of a decision diagram. It leads to yes with the probability p.P, and to no with the
@@ -101,8 +104,13 @@ func (c *coinFunctions) branch(coin int64, p model.Prob, yes, no coinFunction) c
 	return f
 }
 
-// pick is a three-way if-then-else. It returns the function that equals none where f gives no answer, wrong where f
-// gives a wrong answer, and ok where f succeeds. If the cache is exhausted, it sets c.full and the result is invalid.
+// pick is a three-way if-then-else on the outcome of f. It returns a function that equals one of the other arguments:
+//
+//   - none, where f gives no answer;
+//   - wrong, where f gives a wrong answer;
+//   - ok, where f succeeds.
+//
+// If the cache has reached maxPicks, pick sets c.full and the result is invalid.
 func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 	switch {
 	case f < outcomes: // f is a constant, and its value selects the argument
@@ -153,8 +161,8 @@ func (c *coinFunctions) series(f, g coinFunction) coinFunction {
 	return c.pick(f, noAnswer, ifWrong, g)
 }
 
-// function returns the outcome of node n as a function of the coins. It returns unknown if the outcome depends on a
-// dependency cycle with mixed outcomes that only model.Structure could evaluate.
+// function returns the outcome of node n as a function of the coins. The result is the constant unknown if that outcome
+// depends on a dependency cycle whose function is not stored. Only model.Structure can evaluate the node then.
 func (ev *evaluator) function(n int32) coinFunction {
 	s := &ev.nodes[n]
 	if s.value.outcome != mixed { // all requests have the same outcome
@@ -179,6 +187,7 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	node := &ev.g.nodes[n]
 	// coin returns the position, in the order of all coins, of this node's coin with the given number.
 	coin := func(value int) int64 { return int64(node.rank)*valuesOfCoin - int64(value) }
+	// A group is a node such as a pool or quorum. node.timed marks a standby or a quorum that elects a leader.
 	isGroupOrNetwork := node.timed || node.kind.IsGroup() || node.kind == model.Connected
 	if isGroupOrNetwork && !node.selects { // selects marks a standby that delivers what its active members deliver
 		// A group draws its own outcome, independently of all other coins.
@@ -187,7 +196,7 @@ func (ev *evaluator) compose(n int32) coinFunction {
 		failed := c.branch(coin(1), wrong, wrongAnswer, noAnswer)
 		return c.branch(coin(0), model.Prob{P: s.OK, Q: s.Wrong + s.None}, rightAnswer, failed)
 	}
-	// children has an element for each child. Its storage is few if that is large enough, which avoids an allocation.
+	// children has an element for each child. It is stored in the array few if it fits, which avoids an allocation.
 	var few [16]coinFunction
 	children := append(few[:0], make([]coinFunction, len(node.rule.Children))...)
 	all := rightAnswer // the children in series

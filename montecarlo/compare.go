@@ -11,7 +11,8 @@ import (
 	"nines/model"
 )
 
-// A Change says how much a measure of a target differs between two systems.
+// A Change says how much a measure of a target differs between two systems. A target is a system or service whose
+// results are reported.
 type Change struct {
 	Target        string
 	Measure       model.Measure // the unavailability, or the outages per year
@@ -59,12 +60,13 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 	return changes, nil
 }
 
-// twins holds the processes of two programs that differ only in their numbers.
+// twins simulates two systems that differ only in their times, rates and probabilities. Each system is compiled into a
+// program, and has a process that holds the state of its simulation.
 type twins struct {
 	processes [2]*process
 
-	// moments summarizes the pairs of runs. Each pair adds one vector, which holds the first secondOffset statistics
-	// of process 0, followed by the same statistics of process 1.
+	// moments holds the means and covariances over the pairs of runs. Each pair adds one vector of statistics. That
+	// vector holds the first secondOffset statistics of process 0, followed by the same statistics of process 1.
 	moments
 }
 
@@ -76,9 +78,9 @@ const (
 	minPairs = 30
 )
 
-// newTwins prepares the simulation of one target in two systems, with about the given number of events in all. It
-// returns an error if a system cannot be compiled, if rare-event simulation does not apply, or if the components
-// differ.
+// newTwins prepares the simulation of one target in two systems, with about the given number of events in all. target
+// is an index of Targets in both systems. It returns an error if a system cannot be compiled, if rare-event simulation
+// does not apply, or if the components differ.
 //
 // A large standby is normally simulated by counting how many of its members are in each state (see counted.go). If
 // followsMembers is set, the simulation follows each member individually instead.
@@ -89,21 +91,21 @@ func newTwins(
 	name := before.Targets[target].Name
 	for i, sys := range [...]*model.System{before, after} {
 		subsystem := extract(sys.Unannounced(), []int{target}) // the target alone, without announced maintenance
-		// A run is planned to take at most about effort/firstRuns events, which is events/64. That leaves room for 32
-		// pairs of runs, just above minPairs.
+		// effort is a budget of events. Planning limits a run to about effort/firstRuns events, which here is events/64.
+		// That leaves room for 32 pairs of runs, just above minPairs.
 		subsystem.effort = events / 4
 		subsystem.followsMembers = followsMembers
 		program, err := compile(ctx, subsystem)
 		if err != nil {
 			return nil, err
 		}
-		if !program.branchesApply() {
+		if !program.branchesApply() { // branches are the forced failures of rare-event simulation
 			return nil, fmt.Errorf("cannot compare the versions of %s: that %s", name, rareConditions)
 		}
 		if err := program.planFailovers(ctx, program.branching.sets, 0); err != nil { // 0: no horizon was asked for
 			return nil, err
 		}
-		x := program.planner // its tables already hold the common states
+		x := program.planner // reuse the process from planning, which has already cached the common states
 		if x == nil {
 			x = newProcess(program)
 		}
@@ -119,6 +121,7 @@ func newTwins(
 	if !followsMembers && !slices.EqualFunc(first.counted, second.counted, bothOrNeither) {
 		return newTwins(ctx, before, after, target, events, true) // with followsMembers set
 	}
+	// Modules are the independent state machines of a program, and initiators are the failures that can begin a branch.
 	if len(first.modules) != len(second.modules) || len(first.initiators) != len(second.initiators) {
 		return nil, fmt.Errorf("cannot compare the versions of %s: they have different components", name)
 	}
@@ -170,12 +173,12 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 	return nil
 }
 
-// change compares the two systems by the statistic with the index total. Before and After are that statistic per
-// simulated second, multiplied by scale. The interval of their difference comes from the delta method. target and m
-// only label the result.
+// change compares the two systems by one statistic of their runs. The parameter total is the index of that statistic
+// in a vector. Before and After are that statistic per simulated second, multiplied by scale. The interval of their
+// difference comes from the delta method. target and m only label the result.
 func (p *twins) change(target string, m model.Measure, total int, scale, confidence float64) Change {
 	var values [2]float64
-	var slopes vector // of the difference, with respect to each mean
+	var slopes vector // the partial derivatives of the difference with respect to each mean
 	for i, sign := range [...]float64{-1, 1} {
 		// The indexes of the statistic and of the simulated time, for process i. The value is the ratio of their
 		// means.

@@ -12,6 +12,10 @@ import (
 // A counted standby is simulated by counting how many of its members are in each state, instead of following each
 // member (counted.go). This file decides which standbys can be simulated in that way. Counting must not change the
 // distribution of any result, so the conditions are strict.
+//
+// A standby is a group whose spares take over from its active members. A part is a component, a failure domain or a
+// link, and its automaton lists its states. A set (model.Coupled) holds parts that interact in time. A law is a
+// probability distribution, and a program is a system that is compiled for simulation.
 
 // minCountedMembers is the size from which a standby is counted. A smaller one has few enough states to be fast anyway.
 const minCountedMembers = 8
@@ -35,8 +39,8 @@ func (p *program) countsMembers() bool {
 	return slices.ContainsFunc(p.counted, func(c *countedStandby) bool { return c != nil })
 }
 
-// newCountedStandby returns the rule that simulates the standby in set by counting how many of its members are in each
-// state. set must consist of one large standby with identical members; see isCountable.
+// newCountedStandby returns the state machine that simulates the standby in set by counting its members in each state.
+// set must consist of one large standby with identical members; see isCountable.
 func newCountedStandby(set *model.Coupled) *countedStandby {
 	node := &set.System.Nodes[set.Groups[0]]
 	c := &countedStandby{
@@ -49,7 +53,7 @@ func newCountedStandby(set *model.Coupled) *countedStandby {
 	}
 	for _, state := range c.states {
 		c.stride = max(c.stride, len(state.Clocks))
-		if anyHasMemory(state.Laws()...) {
+		if anyHasMemory(state.Laws()...) { // a time that is not exponential needs a timer for each failed member
 			c.countsFailed = false
 		}
 	}
@@ -62,6 +66,7 @@ func (p *program) isCountable(set *model.Coupled) bool {
 	if len(set.Parts) < minCountedMembers || len(set.Groups) != 1 {
 		return false
 	}
+	// Nothing else may link the members. Risky means that a failure may or may not destroy a copy of data.
 	if len(set.Crews) > 0 || len(set.Shocks) > 0 || len(set.Maintenances) > 0 || set.Risky {
 		return false
 	}
@@ -74,6 +79,7 @@ func (p *program) isCountable(set *model.Coupled) bool {
 	first := &p.sys.Parts[set.Parts[0]]
 	for i, part := range set.Parts {
 		member := &p.sys.Parts[part]
+		// Roles lists the groups that the member belongs to.
 		if len(set.Ties[i].Roles) != 1 || !p.mattersOnlyToStandby(part) || !isSimpleMember(member) {
 			return false
 		}
@@ -88,20 +94,20 @@ func (p *program) isCountable(set *model.Coupled) bool {
 // members are up. If a promotion can fail, a manual promotion (Else) must follow. Without one, the standby would try
 // the members in their order, so that their identity would matter.
 func promotesAnyMember(node *model.Node) bool {
-	w := node.Waiting
+	w := node.Waiting // the failover settings
 	if node.Kind != model.Standby || node.K <= 1 || w == nil || w.Detect == nil || w.Switch == nil {
 		return false
 	}
 	return setsOnly(node, "Kind Name Title Children Part K Waiting Health Deploys UpAt Pos") &&
 		setsOnly(w, "Rate Detect Switch Succeeds Else Fenced") &&
-		(w.Succeeds.Q == 0 || w.Else != nil)
+		(w.Succeeds.Q == 0 || w.Else != nil) // Q is the probability that a promotion fails
 }
 
-// mattersOnlyToStandby reports whether no node, target or other part reads the condition of part. A standby does not
-// count, because the graph has no edges from its members.
+// mattersOnlyToStandby reports whether no node, reported service or other part depends on part. The standby that part
+// is a member of does not count, because the graph has no edges from the members of a standby.
 func (p *program) mattersOnlyToStandby(part int) bool {
 	at := &p.graph.places[part]
-	if len(at.inside) > 0 {
+	if len(at.inside) > 0 { // other parts go down with it
 		return false
 	}
 	for _, leaf := range at.leaves {

@@ -7,22 +7,25 @@ import (
 	"nines/model/dist"
 )
 
-// This file simulates a large standby by counting its members. model.Coupled records the state of every member and of
-// every slot, so an event costs more than the square of their number. But if the members are identical and do not age,
-// it does not matter which of them is healthy, or which slot it fills. It is then enough to list the few members and
-// slots that are in trouble. The rules are those of model/standby.go for a standby with several active members, and
-// TestCountedChain compares the two. countable.go has the conditions.
+// This file simulates a large standby by counting its members. A standby is a group whose spares take over from its
+// active members. Its general form, model.Coupled, records the state of every member, so the cost of an event grows
+// faster than the square of their number. But if the members are identical and do not age, it does not matter which of
+// them is healthy or active. It is then enough to list the few members and slots that are in trouble.
+//
+// The rules are those of model/standby.go for a standby with several active members, and TestCountedChain compares the
+// two. countable.go decides which standbys can be counted.
 //
 // A slot is the role of one active member. A member is free if no slot holds it or is promoting it. A clock is a
-// pending transition, such as a failure or a repair, and is identified by a number.
+// pending transition, such as a failure or a repair, and is identified by a number. A clock whose time is not
+// exponential needs a timer, which stores when it expires.
 
-// A countedStandby is the rule of a standby whose members are counted.
+// A countedStandby defines the states and transitions of a standby whose members are counted.
 //
 // Its state is a list of integers, called words. It begins with one counter for each state of a member's automaton: the
 // number of free members in that state. Then follow the entries, which describe single members and slots. Healthy
 // active members are not recorded, because they are all that remain.
 type countedStandby struct {
-	node     int
+	node     int   // the standby's index in System.Nodes
 	members  []int // indexes of System.Parts
 	slots    int   // the number of active members that it needs
 	failover *model.Waiting
@@ -129,8 +132,8 @@ func (c *countedStandby) failsOver(s model.Joint) bool {
 	return c.troubledSlots(s) > 0 && len(c.members)-c.failed(s) >= c.slots
 }
 
-// running returns the clocks that run in s, sorted by number. One clock represents all counted members in the same
-// state, and runs as fast as their clocks together. running reuses the storage of dst.
+// running returns the clocks that run in state s, sorted by number. The counted members in the same state share one
+// clock, whose speed is the sum of their speeds. The result reuses the storage of dst.
 func (c *countedStandby) running(s model.Joint, dst []model.Running) []model.Running {
 	dst = dst[:0]
 	// add appends the clocks of a member in the given state, numbered from the start of the given block.
@@ -202,7 +205,8 @@ func (c *countedStandby) completesFailover(s, next model.Joint, clock int) bool 
 	if e < 0 {
 		return false
 	}
-	// Of the entries with a timer, only those of a promotion can have a healthy member.
+	// A slot's clock ends a detection or a promotion. The member is down during a detection. So if it is healthy, a
+	// promotion has ended, and has succeeded unless a manual promotion follows.
 	return c.entry(s, e)[entryState] == 0 && c.entry(next, e)[entryRole] != roleManual
 }
 
@@ -373,8 +377,9 @@ func (c *countedStandby) laws() []dist.Law {
 	return all
 }
 
-// Branches (branches.go) prefer the failures of partners, which are the parts that back up a failed part. To take part
-// in that, a counted standby presents all its failed members as one part, and all its healthy members as another.
+// Rare-event simulation (branches.go) prefers to fail the components that back up a failed component. It identifies
+// components by their index in System.Parts, but counted members are anonymous. So one index represents all failed
+// members, and another represents all healthy members.
 
 // failedPart returns the part that represents each failed member.
 func (c *countedStandby) failedPart() int32 { return int32(c.members[0]) }

@@ -4,21 +4,27 @@ import (
 	"nines/model"
 )
 
-// publish gives the evaluator the state of a set of interacting components. It takes the conditions of the components
-// from parts, and the outcomes of the standbys and quorums from state. These two arguments differ only for the
-// evaluator that ignores announced maintenance.
-func (ev *evaluator) publish(set *model.Coupled, parts, state model.Joint) {
+// An evaluator calculates how well each node of the dependency graph serves requests. A set (model.Coupled) holds
+// components that interact in time, and a model.Joint is a state of a set. The groups of a set are its standbys and the
+// quorums that elect a leader. The outcome of a group is success, a wrong answer or no answer.
+
+// publish gives the evaluator the state of set. It takes the conditions of the components, such as up or down, from
+// partState. It takes the outcomes of the groups from groupState. The two states differ only for the evaluator that
+// ignores announced maintenance.
+func (ev *evaluator) publish(set *model.Coupled, partState, groupState model.Joint) {
 	for i, part := range set.Parts {
-		ev.setPart(part, set.Own(parts, i)) // its condition without the effect of its domains
+		ev.setPart(part, set.Own(partState, i)) // its condition without the effect of its failure domains
 	}
-	ev.publishGroups(set, state)
+	ev.publishGroups(set, groupState)
 }
 
-// publishGroups gives the evaluator the outcome in state of each standby and electing quorum of set. It also passes on
-// the active members of a standby if they decide what it delivers or its capacity.
+// publishGroups gives the evaluator the outcome that each group of set has in the given state. It also passes on the
+// active members of a standby, if they affect the standby's answers or its capacity.
 func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	for g, node := range set.Groups {
-		if ev.g.nodes[node].selects { // the active members decide the outcome, unless there is a split brain
+		// selects marks a standby of whole services, which answers as its active members do. Agreement is what the
+		// standby itself contributes, such as a wrong answer during a split brain.
+		if ev.g.nodes[node].selects {
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))
 		} else if ev.g.nodes[node].rule.CapacityVaries() { // the active members decide only the capacity
 			ev.setActive(node, set.Active(state, g), set.Outcome(state, g))
@@ -28,10 +34,12 @@ func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	}
 }
 
-// plannedSubsystems returns the subsystems that estimate the measure Planned for the chosen targets. That measure is
-// the downtime that announced maintenance alone causes. The subsystems evaluate each state with and without announced
-// maintenance, and count only the difference. A target is included only if it has announced maintenance and, when
-// requirements are decided, a requirement on Planned.
+// plannedSubsystems returns the subsystems that estimate model.Planned, the downtime that announced maintenance alone
+// causes. A subsystem holds some targets (reported systems or services) and everything that they depend on. These
+// subsystems evaluate each state with and without announced maintenance, and count only the difference.
+//
+// chosen holds the indexes of the targets to consider. A target is included only if it has announced maintenance. If
+// the simulation decides requirements, the target must also have a requirement on model.Planned.
 func (s *simulation) plannedSubsystems(chosen []int) []*subsystem {
 	isPlanned := func(m model.Measure) bool { return m == model.Planned }
 	var asked []int

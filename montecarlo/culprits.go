@@ -2,8 +2,12 @@ package montecarlo
 
 import "nines/model"
 
-// A causeTable numbers everything that downtime can be charged to, and records what each target depends on. It is
-// built once for a program, so that all workers use the same numbers.
+// A target is a system or service whose results are reported. A part is a component, a failure domain or a link. A
+// culprit is a cause of downtime. It consists of an event, such as a failure, and an owner, which is the service that
+// the event belongs to or model.None.
+
+// A causeTable numbers every culprit, and records what each target depends on. It is built once for a program (a
+// compiled system), so that all workers use the same numbers.
 type causeTable struct {
 	culprits []model.Culprit
 	numbers  map[model.Culprit]int32 // indexes of culprits
@@ -12,9 +16,8 @@ type causeTable struct {
 	lossy    []int32                 // nodes of the calls that fail at random
 }
 
-// newCauseTable returns a table that numbers every possible cause of downtime in p: the failed states and start
-// dependencies of parts, bad deploys, shocks, crews, failovers, recovery tails, overload and lost calls. It also
-// records what each of targets depends on.
+// newCauseTable returns a table that numbers every possible cause of downtime in p. targets holds the indexes of the
+// targets whose causes are wanted. The table also records what each of them depends on.
 func newCauseTable(p *program, targets []int32) *causeTable {
 	sys := p.sys
 	c := &causeTable{numbers: map[model.Culprit]int32{}, targets: targets, needs: map[int32]*model.Needs{}}
@@ -31,24 +34,24 @@ func newCauseTable(p *program, targets []int32) *causeTable {
 		}
 	}
 	for part := range sys.Parts {
-		for _, node := range sys.Parts[part].StartNeeds {
+		for _, node := range sys.Parts[part].StartNeeds { // the nodes that must be up before the part can start
 			c.add(sys.WaitingEvent(part, node), sys.Parts[part].Owner)
 		}
 	}
 	for i := range sys.Deploys {
 		c.add(sys.DeploysEvent(&sys.Deploys[i]), sys.Deploys[i].Service)
 	}
-	for i := range sys.Shocks {
+	for i := range sys.Shocks { // events that fail several parts at once
 		c.add(sys.Shocks[i].Event(), model.None)
 	}
-	for i := range sys.Crews {
+	for i := range sys.Crews { // shared repairers, for whom a repair may have to wait
 		c.add(sys.Crews[i].Event(), model.None)
 	}
 	for node := range sys.Nodes {
 		if sys.Timed(node) { // a standby, or a quorum that elects a leader
 			c.add(sys.FailoverEvent(node), model.None)
 		}
-		if sys.Nodes[node].HasTail() {
+		if sys.Nodes[node].HasTail() { // it keeps failing for a while after its dependency is back
 			c.add(sys.RecoveryEvent(node), model.None)
 		}
 		if sys.Nodes[node].Loads != nil { // it has a limited capacity
@@ -71,8 +74,8 @@ func (c *causeTable) add(event model.Event, owner int) {
 	}
 }
 
-// addCall appends node, a call that fails at random, to c.lossy. It numbers each reason for such a failure as a cause,
-// both without an owner and with the owner that it has for each target of c.
+// addCall appends node, a call that fails at random, to c.lossy. It numbers each reason for such a failure as a cause.
+// The owner of a reason depends on the target. So it is added once without an owner, and once for each target of c.
 func (c *causeTable) addCall(sys *model.System, node int) {
 	c.lossy = append(c.lossy, int32(node))
 	for _, loss := range sys.TryLosses(node) { // lost messages, errors and timeouts

@@ -7,14 +7,17 @@ import (
 	"nines/model"
 )
 
-// Data is lost only through destructive failures, which are often a tiny share of all failures: a disk restarts a
-// hundred times before it dies. Branches that force every failure spend nearly all of their draws on harmless ones. So
-// the branches of a store's data force only the failures that matter. Short harmless failures are background: they
-// occur at their natural rates, as repairs do, and still keep the crew busy.
+// Data is lost only through destructive failures, which are often a tiny share of all failures. For example, a disk
+// restarts a hundred times before it dies. If rare-event simulation forced every failure, nearly all of its draws would
+// be harmless. So when it simulates the data of a store, it forces only the failures that matter. Short harmless
+// failures are called background failures. They occur at their natural rates, and still keep the repair crew busy.
 //
 // A branch is a forced failure and the recovery from it (branches.go). An initiator is a failure that can begin a
 // branch, and a way is the index of a transition. A module is one of the independent state machines of the system, and
 // its rule defines its transitions. A clock is the number of one failure or recovery within a rule.
+//
+// A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
+// a failure domain or a link. A copy is one replica of the store's data.
 
 // A failureRole says how the branches of a store's data treat a failure.
 type failureRole uint8
@@ -30,7 +33,7 @@ type lossFocus struct {
 	roles      []map[int32]failureRole // by rule and clock
 	holds      []bool                  // by part: it holds a copy, or is a failure domain around a copy
 	preference []float64               // by initiator: its share of the draws that prefer destructive failures
-	forcedRate float64                 // of the initiators that are not background
+	forcedRate float64                 // the total rate of the initiators that are not background failures
 }
 
 // A lossState is what a lossFocus needs to know about a state of a module.
@@ -54,9 +57,11 @@ const (
 // recovery time of the destructive failures.
 const backgroundStays = 2
 
-// focusOnLoss steers the branches toward data loss if p is the data of a store that survives the loss of one copy. It
-// sets p.focus, favors destructive first failures, and favors branches with enough failures to lose the data. It does
-// nothing if no failure can be forced, if no failure is destructive, or if the members of a standby differ.
+// focusOnLoss steers the branches toward data loss. It sets p.focus, favors destructive first failures, and favors
+// branches with enough failures to lose the data. x is a process of p.
+//
+// It applies only if p simulates the data of a store that survives the loss of one copy. It also does nothing if no
+// failure can be forced, if no failure is destructive, or if the members of a standby differ.
 func (p *program) focusOnLoss(x *process) {
 	if !p.data || p.branching.firstFailure.share == nil || p.hasMixedStandby() {
 		return
@@ -101,7 +106,7 @@ func (f *lossFocus) assignRoles(x *process) bool {
 	p := x.p
 	var rate, meanFailed float64 // of the destructive failures
 	for _, o := range p.initiators {
-		if o.law == nil && f.destroys(x, o) { // only an initiator without a law can be forced
+		if o.law == nil && f.destroys(x, o) { // o.law is set only for a failure that cannot be forced
 			f.roles[p.modules[o.module].rule][o.clock] = destructive
 			rate += o.rate
 			meanFailed += o.rate * o.stay // stay is the mean recovery time, so this is the mean number failed
@@ -126,8 +131,8 @@ func (f *lossFocus) assignRoles(x *process) bool {
 	return true
 }
 
-// destroys reports whether the failure o destroys a copy of the data when it occurs in its module's initial state and
-// every random outcome that is possible comes true.
+// destroys reports whether the failure o can destroy a copy of the data. It tries o in the initial state of its module,
+// and lets every random outcome occur that has a positive probability.
 func (f *lossFocus) destroys(x *process, o initiator) bool {
 	m := &x.modules[o.module]
 	r := x.p.rules[m.rule]
@@ -139,8 +144,9 @@ func (f *lossFocus) destroys(x *process, o initiator) bool {
 	return f.countDestroyed(x.p, r, after) > 0
 }
 
-// countDestroyed counts the parts that have lost their data in the state joint of rule r. Only parts that hold a copy,
-// and failure domains around them, count. A shared failure domain counts only in its own module.
+// countDestroyed counts the parts that have lost their data in joint, which is a state of rule r. It considers only
+// parts that hold a copy, and the failure domains around them. A failure domain that several modules share has a module
+// of its own, and is counted only there.
 func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 	if r.set == nil {
 		return 0
@@ -163,8 +169,8 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 }
 
 // choosePreference sets f.preference, a distribution over the destructive initiators. Two thirds of it are proportional
-// to the share of time that each keeps a component down. One third is spread evenly over the kinds, because a rare
-// failure of a domain may destroy many copies at once.
+// to the share of time that each keeps a component down. One third is spread evenly over the kinds of failure, because
+// a rare failure of a domain may destroy many copies at once. Parts from the same template have the same kind.
 func (f *lossFocus) choosePreference(p *program) {
 	type kindOfFailure struct {
 		kind  int32 // of the part
@@ -189,8 +195,9 @@ func (f *lossFocus) choosePreference(p *program) {
 	}
 }
 
-// favorForcing gives a further share of the branches to the forcing with the given number of failures, and scales the
-// other shares down. It adds that forcing if it is new.
+// favorForcing makes a further share of the branches have the given number of forced failures. b.forcings lists each
+// such number with its share of the branches. favorForcing scales the existing shares down, and adds the number if it
+// is new.
 func (b *branching) favorForcing(failures int, share float64) {
 	for i := range b.forcings {
 		b.forcings[i].share *= 1 - share
@@ -267,7 +274,8 @@ type candidate struct {
 }
 
 // failTowardsLoss forces one more failure in a branch for data loss, and returns the likelihood ratio. It draws among
-// the failures that are not background, and prefers destructive ones. bias is the share of the full bias to apply.
+// the failures that are not background, and prefers destructive ones. bias is the strength of that preference, from 0
+// (draw by the true rates) to 1.
 func (x *process) failTowardsLoss(bias float64) float64 {
 	b := &x.branches
 	f := x.p.focus
@@ -346,8 +354,8 @@ func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model
 	return next
 }
 
-// momentBias returns the factor by which the biased draw prefers a moment in state s. It is biasPerCopy to the power of
-// the number of destroyed copies, of which at most maxCopies count.
+// momentBias returns the factor by which a branch prefers the state s as the moment of its next forced failure. It is
+// biasPerCopy to the power of the number of destroyed copies, of which at most maxCopies count.
 func (s lossState) momentBias(maxCopies int) float64 {
 	return math.Pow(biasPerCopy, float64(min(s.destroyed, maxCopies)))
 }

@@ -13,13 +13,17 @@ import (
 
 // A study is a number of independent runs of one kind. A mission is a run of fixed length that starts with a new
 // system. Fresh branches estimate the probability of a failure during a mission by rare-event simulation.
+//
+// A target is a system or service whose results are reported. A program is some targets and their dependencies,
+// compiled for simulation. A window is a period of fixed length, such as the 30 days of an SLO. A look is one
+// examination of a study's results so far.
 
 // A question is a requirement that the simulation is to decide.
 type question struct {
 	verdict model.Verdict // the best verdict so far
-	at      float64       // the time argument of the measure, in seconds
+	at      float64       // for a measure over a given time, such as reliability: that time in seconds
 	study   *study        // the study that estimates the measure; nil if none can
-	fresh   *study        // a mission with rare-event branches, which may decide a rare failure sooner; may be nil
+	fresh   *study        // a study of fresh branches, which may decide a rare failure sooner; may be nil
 	source  *study        // the study that gave the verdict, which is study or fresh
 	target  int           // the index of the target in the study's program
 	limit   int           // for a requirement on windows: its index in the study's limits
@@ -28,9 +32,9 @@ type question struct {
 // Decide simulates until each requirement in list is met or missed, or until a limit of opts is reached. It returns the
 // verdicts in the order of list. It ignores opts.Until, At, Windows and Targets.
 //
-// A verdict is wrong with a probability of at most 1 - Confidence, however often the results are examined. The k-th
-// look at a study uses intervals with the confidence 1 - (1 - Confidence)/(k(k+1)), and these errors add up to less
-// than 1 - Confidence.
+// A verdict is wrong with a probability of at most 1 - Confidence, however often the results are examined. To achieve
+// that, the k-th examination uses intervals with the confidence 1 - (1 - Confidence)/(k(k+1)). The probabilities of an
+// error then add up to less than 1 - Confidence.
 //
 // The report has no results, and its Converged field says whether all requirements are decided. The errors are those of
 // Simulate.
@@ -88,13 +92,16 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 // open reports whether the requirement is still undecided.
 func (q *question) open() bool { return q.verdict.Status == model.Undecided }
 
-// studyFor returns the kind of study that estimates the measure of r, and reports whether that measure has a meaning
-// for a target with the given scope. steadyState is the kind of study for the steady state, and regenerative says
-// whether that study also gives the time to failure.
+// studyFor returns the kind of study that estimates the measure of r. It also reports whether that measure is defined
+// for r's target, whose properties are in target. steadyState is the kind of study for the steady state. regenerative
+// says whether that study also gives the time to failure.
 //
-// A requirement with a confidence, such as `in 30d with 95%`, gets windows. A measure over a given time, such as
-// reliability or data loss, gets mission. MTTF and MTTDL get branched if regenerative is set, and lifetime otherwise.
-// All other measures get steadyState, and are always defined.
+// The kind of study depends on the requirement:
+//
+//   - A requirement with a confidence, such as `in 30d with 95%`, is simulated in windows.
+//   - A measure over a given time, such as reliability or data loss, is simulated in missions.
+//   - The MTTF and MTTDL come from rare-event simulation if regenerative is set, and otherwise from whole lifetimes.
+//   - All other measures come from the steady state, and are always defined.
 func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative bool) (k kind, defined bool) {
 	measure := r.Measure.Basis() // the measure that r.Measure is derived from
 	switch {
@@ -175,8 +182,8 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 	return nil
 }
 
-// judgeByFresh updates the verdict of q from the probability of failure that its fresh branches have found. It reports
-// whether more runs of these branches may help. It leaves the verdict alone if too few runs have had a failure, or if
+// judgeByFresh updates the verdict of q from the probability of failure that the study q.fresh has found. It reports
+// whether more runs of that study may help. It leaves the verdict alone if too few runs have had a failure, or if
 // failures are too common for rare-event simulation.
 func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	runs := q.fresh.sample(q.target, confidence)
@@ -199,8 +206,8 @@ func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	return q.open()
 }
 
-// offer proposes the verdict v, which comes from the study from. v replaces the verdict of q, with one exception: an
-// undecided v does not replace a verdict from another study whose interval is at least as narrow.
+// offer makes v the verdict of q, and records the study from as its source. There is one exception. If v is undecided,
+// it does not replace another study's verdict whose interval is at least as narrow.
 func (q *question) offer(v model.Verdict, from *study) {
 	width := func(v model.Verdict) float64 {
 		if v.Value == nil || !v.Value.Bounded {
@@ -237,7 +244,7 @@ func (s *simulation) judge(study *study) bool {
 		if q.study != study || !q.open() {
 			continue
 		}
-		if study.hasOnlyLongRuns() {
+		if study.hasOnlyLongRuns() { // its runs exceed the limit on events
 			q.verdict.Reason = model.RunTooLong.Because()
 			continue
 		}

@@ -8,9 +8,15 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// A figure is an index that names one statistic of a run. observer.go lists them. For example, length is the simulated
-// time, downTime is the time in which the target is down, and unserved is the time weighted by the share of requests
-// that fail. Runs of the kind branched use rare-event simulation, so their statistics are weighted sums.
+// This file calculates estimates and confidence intervals from independent simulation runs. A study is a number of such
+// runs of one kind. A target is a system or service whose results are reported.
+//
+// A run produces a vector of statistics for each target. A figure is an index of that vector; observer.go lists them.
+// For example, length is the simulated time, downTime is the time in which the target is down, and unserved is the time
+// weighted by the share of requests that fail.
+//
+// Plain runs simulate events without any bias. Runs of the kind branched use rare-event simulation, so their statistics
+// are weighted sums. Such a run forces failures (branches) while the system is idle, with no recovery under way.
 
 // An estimate is a number with its confidence interval. If nothing was observed, the value is only a confidence bound.
 type estimate struct {
@@ -54,8 +60,8 @@ func (e estimate) precision() float64 {
 // halfWidth returns half the width of the interval.
 func (e estimate) halfWidth() float64 { return (e.high - e.low) / 2 }
 
-// plus returns the estimate of the probability that one of two disjoint events occurs, given the estimates e and more
-// for each. If e is only an upper bound, it adds to the interval but not to the value.
+// plus returns the estimate of the probability that one of two disjoint events occurs. e and more are the estimates for
+// the two events. If e is only an upper bound, it adds to the interval but not to the value.
 func (e estimate) plus(more estimate) estimate {
 	if e.side > 0 {
 		e.value = 0
@@ -79,16 +85,16 @@ func complementOfOdds(x float64) float64 { return 1 / (1 + x) }
 type sample struct {
 	*moments
 	idleSeconds  float64 // the mean idle time of a run of branches
-	unobserved   vector  // the expected harm per run from events so rare that all runs may have missed them
-	kind         kind
+	unobserved   vector  // the expected statistics per run from events so rare that all runs may have missed them
+	kind         kind    // what each run simulates
 	minHalfWidth float64 // the least relative half-width, for variation that no run may have shown
 	spread       float64 // the factor by which intervals are widened because failovers are too rare to simulate, or 0
-	decides      bool    // requirements are decided by it
+	decides      bool    // the sample is used to decide requirements
 	confidence   float64
 }
 
-// effectiveRuns returns the effective sample size of the statistic figure. That is the number of runs in which it is
-// not 0, or fewer if a few runs dominate the sum.
+// effectiveRuns returns the effective sample size of the statistic with the index figure. That is the number of runs in
+// which the statistic is not 0, or fewer if a few runs dominate the sum.
 //
 // Domination is measured in two ways, by comparing the runs with a sample of exponential variables. The first finds the
 // size of such a sample that varies as much, 2(Σx)²/Σx². The second finds the size at which its largest value is as
@@ -111,8 +117,8 @@ func (s sample) effectiveRuns(figure int) int {
 	return n
 }
 
-// isDominatedByFew reports whether the statistic figure is nonzero in many runs, but a few of them dominate its sum.
-// Its variance may then be underestimated.
+// isDominatedByFew reports whether the statistic with the index figure is nonzero in many runs, but a few of them
+// dominate its sum. Its variance may then be underestimated.
 func (s sample) isDominatedByFew(figure int) bool {
 	return s.nonzero[figure] >= fewRuns && s.effectiveRuns(figure) < fewRuns
 }
@@ -178,8 +184,8 @@ func (s sample) failedAtEnd() estimate {
 	return e
 }
 
-// rate estimates how often something occurs per second. events is the figure that counts it, and time is the figure
-// that measures the duration. The result is only an upper bound if it never occurred.
+// rate estimates how often something occurs per second. Both arguments are indexes of statistics: events selects the
+// count, and time selects the duration. The result is only an upper bound if the count was 0 in all runs.
 func (s sample) rate(events, time int) estimate {
 	if s.nonzero[events] == 0 {
 		// The first term is the Poisson bound for no event in the whole simulated time.
@@ -202,8 +208,8 @@ const (
 )
 
 // ratio estimates the ratio of the means of a and b, which are linear combinations of the statistics. hits is the
-// effective number of runs that the ratio comes from. least is varianceOfCounts or varianceOfTimes, and sets a floor on
-// the variance; see intervalFactor. If either mean is not positive, the interval is from 0 to +Inf.
+// effective number of runs that the ratio comes from. The parameter least sets a floor on the variance, and is
+// varianceOfCounts or varianceOfTimes; see intervalFactor. If either mean is not positive, the interval is [0, +Inf].
 func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 	meanA := s.meanOf(&a)
 	meanB := s.meanOf(&b)
@@ -211,11 +217,11 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 		return atMost(math.Inf(1))
 	}
 	value := meanA / meanB
-	var log vector // by the delta method, log(a/b) has the variance of this combination
-	for i := range log {
-		log[i] = a[i]/meanA - b[i]/meanB
+	var logGradient vector // by the delta method, log(a/b) has the variance of this combination
+	for i := range logGradient {
+		logGradient[i] = a[i]/meanA - b[i]/meanB
 	}
-	variance := s.variance(&log)
+	variance := s.variance(&logGradient)
 	if s.kind == branched { // counts are then sums of weights, and vary like times
 		least = varianceOfTimes
 		wider := 1 + s.skewness(&a, &b)
@@ -260,10 +266,11 @@ func (s sample) unseenShare() float64 {
 	return x / s.mean[length] * zeroCountBound(n, s.confidence)
 }
 
-// meanLife estimates the mean time to the first failure, in seconds, as the time before first outages divided by their
-// number. It is 0 if the target is down from the start. If some lives were cut short before they failed, the result is
-// a lower bound. That bound is the lower confidence limit of the mean of the observed lengths, or the bound from
-// Markov's inequality if that is larger.
+// meanLife estimates the mean time to the first failure, in seconds. That is the time before first outages, divided by
+// their number. It is 0 if the target is down from the start.
+//
+// A life is a run from a new system until the first outage. If some lives were cut short, the result is a lower bound.
+// It is the larger of two bounds on the mean of the observed lengths, from Student's t and from Markov's inequality.
 func (s sample) meanLife() estimate {
 	// span is the time until the first outage or the end of the run, and failures counts the first outages.
 	switch {
@@ -331,7 +338,8 @@ func lengthMinus(figure int) (c vector) {
 const fewRuns = 30
 
 // intervalFactor returns f such that the confidence interval of a positive estimate x is from x/f to x·f. variance is
-// s², the variance of log x, and hits is the effective number of runs that x comes from.
+// s², the variance of log x. m summarizes all runs, and hits is the effective number of runs that x comes from. The
+// parameter least is varianceOfCounts or varianceOfTimes.
 //
 // Normally f is exp(t s), where t is the quantile of Student's t for hits runs, counting at least fewRuns of them.
 //

@@ -8,9 +8,15 @@ import (
 	"nines/model"
 )
 
-// This file calculates what each node of the dependency graph delivers. A node is full if it is up and not degraded.
-// A coin is a random variable that is drawn for each request (see coins.go). A component of the graph is a strongly
-// connected component, and so a single node or a dependency cycle.
+// This file calculates how well each node of the dependency graph serves requests. A request has one of three outcomes:
+// success, a wrong answer or no answer. A node is full if it is up and not degraded.
+//
+// A part is a component of the system, a failure domain or a link, and has a condition such as up or down. A leaf is a
+// node that represents a part. A group is a node with redundant members, such as a pool or a quorum. A target is a
+// system or service whose results are reported.
+//
+// A coin is a random variable that is drawn for each request (see coins.go). In the code below, "component" means a
+// strongly connected component of the graph, which is a single node or a dependency cycle.
 
 // mixed is the outcome of a node whose requests do not all have the same outcome.
 const mixed model.Outcome = 3
@@ -61,15 +67,15 @@ type evaluator struct {
 	live         []int             // by index of System.Deploys: the number of live bad deploys
 	groups       []model.Outcome   // by node: the outcome of a standby or electing quorum
 	active       [][]int           // by node: the active members of a standby, where they matter
-	passedShares map[int]float64   // by Tolerant node: the largest share of failing requests that it passes on
+	passedShares map[int]float64   // by node that tolerates short outages: the largest share of failures passed on
 	period       int               // the index of the period of the week
-	nodes        []status
-	dirty        []uint64 // a bit set of the graph's components that must be evaluated again
-	pending      int      // the number of bits in dirty
-	lowest       int      // no word of dirty before this index has a bit set
-	evaluations  int      // the number of node evaluations so far
-	changed      []int32  // the targets whose node has changed; may contain duplicates
-	open         []int32  // the nodes of the current cycle that must be evaluated again
+	nodes        []status          // by node
+	dirty        []uint64          // a bit set of the graph's components that must be evaluated again
+	pending      int               // the number of bits in dirty
+	lowest       int               // no word of dirty before this index has a bit set
+	evaluations  int               // the number of node evaluations so far
+	changed      []int32           // the targets whose node has changed; may contain duplicates
+	open         []int32           // the nodes of the current cycle that must be evaluated again
 	coins        *coinFunctions
 	err          error // model.ErrUnsettled or nil
 }
@@ -154,8 +160,8 @@ func (ev *evaluator) updatePart(part int) {
 	}
 }
 
-// partChanged updates a leaf node whose part has gone from the effective condition old to now, and notifies its
-// parents.
+// partChanged updates a leaf node whose part has changed, and notifies the leaf's parents. old and now are the part's
+// effective conditions before and after the change.
 func (ev *evaluator) partChanged(leaf int32, old, now model.Condition) {
 	for _, p := range ev.g.nodes[leaf].parents {
 		switch p.link {
@@ -170,8 +176,8 @@ func (ev *evaluator) partChanged(leaf int32, old, now model.Condition) {
 	}
 }
 
-// recount updates the tally of a group in which one member has gone from the condition old to now. It marks the group
-// for evaluation, unless it is a pool in which all requests still succeed.
+// recount updates the tally of a group in which one member has changed. old and now are that member's conditions before
+// and after. recount marks the group for evaluation, unless it is a pool in which all requests still succeed.
 func (ev *evaluator) recount(group edge, old, now model.Condition) {
 	s := &ev.nodes[group.node]
 	s.tally.Add(old, -1)
@@ -328,7 +334,8 @@ func (ev *evaluator) solveCycle(nodes []int) {
 	if ev.iterateCycle(nodes) {
 		return
 	}
-	// Take the values from the exact evaluation. Assume that all nodes are full, and then withdraw that where it fails.
+	// Take the values from the exact evaluation. First assume that all nodes are full. Then clear that flag in each node
+	// that is not, until nothing changes.
 	ev.open = ev.open[:0]
 	for i, shares := range ev.evaluateExactly(nodes...) {
 		ev.nodes[nodes[i]].epoch = 0
@@ -345,8 +352,8 @@ func (ev *evaluator) solveCycle(nodes []int) {
 // nothing changes. It reports whether it succeeded.
 //
 // This is valid only if a child's failure can never improve a node, because the order of evaluation would otherwise
-// matter. So it gives up on groups, networks, negations, buffers, loads and wrong answers. It also gives up if some
-// node's function of the coins is missing or has been discarded.
+// matter. So it gives up on groups, networks, negations, tolerated outages, capacity limits and wrong answers. It also
+// gives up if some node's function of the coins is missing or has been discarded.
 func (ev *evaluator) iterateCycle(nodes []int) bool {
 	ev.open = ev.open[:0]
 	for _, n := range nodes {

@@ -7,12 +7,17 @@ import (
 	"nines/model"
 )
 
+// A target is a system or service whose results are reported. A plain run simulates events in order, without any bias.
+// A subject is something that can change: a part (a component, failure domain or link), the deploys of a service, a
+// node of the dependency graph, or a shock (a common cause of several failures). A window is a period of fixed length,
+// such as the 30 days of an SLO.
+
 // An eventLog follows the individual outages of the targets in a plain run, and records what began and ended each of
 // them. It can also narrate every event in words, which is called a story.
 type eventLog struct {
 	p            *program
 	dependsOn    [][]bool    // by target and subject (a part, deploys, a node or a shock): the target depends on it
-	changes      []change    // of the current moment
+	changes      []change    // the changes at the current moment
 	present      []outage    // by target: its current outage, or noOutage
 	done         [][]outage  // by target: its finished outages
 	open         int         // the number of current outages that began in the run
@@ -61,9 +66,12 @@ func newEventLog(p *program) *eventLog {
 	return j
 }
 
-// subjectsOf returns, by subject number (see change), whether the subject can make requests to t fail. That is so for
-// t's node, the nodes, parts and deploys that are its hard dependencies, the failure domains and other causes of these
-// parts, and the shocks that strike any of those.
+// subjectsOf returns, by subject number (see change), whether the subject can make requests to t fail. These subjects
+// can:
+//
+//   - t's node, and the nodes, parts and deploys that are its hard dependencies;
+//   - the failure domains around these parts, and other parts that take them down;
+//   - the shocks that strike any of these parts.
 func (p *program) subjectsOf(t model.Target) []bool {
 	reached := make([]bool, p.shockSubject(len(p.sys.Shocks))) // the length is the number of all subjects
 	c := p.graph.cone(t.Node)                                  // the target's node and its hard dependencies
@@ -107,10 +115,11 @@ func (j *eventLog) begin() {
 	}
 }
 
-// note records which subjects change when a module of x moves between the states from and to because clock has fired.
-// The part, group or shock that owns the clock comes first, followed by the other parts whose state changes. For a
-// story, note also narrates failovers, elections and the work of crews. A module is one of the independent state
-// machines of the system.
+// note records which subjects change in one transition of a module, an independent state machine of the simulation x.
+// from and to are the indexes of the module's states before and after, and clock is the number of the transition.
+//
+// The part, group (standby or quorum) or shock that the transition belongs to comes first. The other parts whose state
+// changes follow. For a story, note also narrates failovers, elections and the work of repair crews.
 func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	m := &j.p.modules[module]
 	r := j.p.rules[m.rule]
@@ -162,19 +171,20 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	}
 }
 
-// noteCounted records a change in a standby whose members are only counted (see counted.go), from the state before to
-// the state now. A step of a failover is recorded for the standby's node. Any other event is recorded for a random
-// member, because the state does not say which member has changed. In the steady state, each is equally likely.
+// noteCounted records a change in a standby whose members are only counted (see counted.go). before and now are its
+// states before and after the change. A step of a failover is recorded for the standby's node. Any other event is
+// recorded for a random member, because the state does not say which member has changed. In the steady state, each
+// member is equally likely.
 func (j *eventLog) noteCounted(x *process, c *countedStandby, before, now model.Joint, clock int) {
-	if clock >= firstSlotClock {
+	if clock >= firstSlotClock { // a step of a failover
 		j.add(j.p.nodeSubject(c.node), 0, 0) // not a failure
 		return
 	}
 	member := c.members[x.stream.rng.IntN(len(c.members))]
 	if c.failed(now) < c.failed(before) {
-		j.add(member, 1, 0)
+		j.add(member, 1, 0) // a recovery
 	} else {
-		j.add(member, 0, 1)
+		j.add(member, 0, 1) // a failure
 	}
 }
 
@@ -190,10 +200,12 @@ func (j *eventLog) pass(time float64) {
 	}
 }
 
-// observe updates the log after an event. from and to are the rows (see answers.go) that say what the targets delivered
-// before it and deliver now. It begins an outage for each target that goes down, unless the log is closed. It ends the
-// outage of each target that comes up. For a story, it also records changes in the share of failing requests.
-// Afterward, the log is ready for the next moment.
+// observe updates the log after an event. from and to are the rows before and after the event. A row is the index of a
+// cached record of how well each target serves requests (see answers.go).
+//
+// It begins an outage for each target that goes down, unless the log is closed. It ends the outage of each target that
+// comes up. For a story, it also records changes in the share of failing requests. Afterward, the log is ready for the
+// next moment.
 func (j *eventLog) observe(x *process, from, to int32) {
 	x.answers.compare(from, to, func(t int32, was, now *targetAnswer) {
 		goesDown := was.up && !now.up

@@ -8,7 +8,10 @@ import (
 	"nines/model"
 )
 
-// A standby whose members differ remembers which member was active at the start until it has failed over several
+// A standby is a group whose spares take over from its active members. Before a run of the steady state counts, a
+// warm-up simulates the standby until its initial state no longer matters.
+//
+// But if the members differ, the member that was active at the start matters until the standby has failed over several
 // times. That can take much longer than the warm-up, for example when a failover needs two failures at once. This file
 // finds such standbys with a pilot run and chooses one of three remedies for their set:
 //
@@ -18,6 +21,9 @@ import (
 //
 // A set is a group of components that interact in time. The holders of a standby are its active members. A target's
 // harm is its downtime, failed requests and outages. An impact is the harm of one sequence of failures (impacts.go).
+//
+// A target is a system or service whose results are reported. A program is the compiled system, which consists of
+// independent state machines called modules. A process is the state of one simulation of a program.
 
 const (
 	// minDepartures is how often each member must lose the active role within a warm-up. A pair then fails over eight
@@ -83,8 +89,9 @@ func (p *program) beginPlanning(ctx context.Context) *process {
 	return x
 }
 
-// tryOtherMembers adds to p.impacts the harm that occurs only while other members of standbys are active than at the
-// start, and fills p.slowStarts. Branches of the steady state need neither. Call it after planFailovers, with the same
+// tryOtherMembers tries out failures while the active members of standbys differ from those at the start. It adds the
+// harm that it finds to p.impacts. It also fills p.slowStarts, which records how much the outage rates depend on the
+// active members. Rare-event simulation of the steady state needs neither. Call it after planFailovers, with the same
 // horizon.
 func (p *program) tryOtherMembers(ctx context.Context, horizon float64) {
 	x := p.beginPlanning(ctx)
@@ -167,15 +174,16 @@ func (p *program) unevenStandbys(set int) []standby {
 }
 
 // pilot simulates a set until every member of standbys has lost the active role minDepartures times, but for at most
-// limit seconds. Members that cannot be active in the steady state do not count. It returns the seconds until the last
-// standby that reached this goal did so, and the standbys that did not reach it.
+// limit seconds. Members that cannot be active in the steady state do not count.
+//
+// slow lists the standbys that did not reach this goal. needed is the time in seconds by which all others had.
 func (x *process) pilot(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
 	type progress struct {
 		standby
 		holders []int
 		missing map[int]int // departures that each member still needs
 	}
-	x.stream.start(0, 1, uint64(set)) // the same whichever other sets are planned
+	x.stream.start(0, 1, uint64(set)) // seed by the set, so that the result does not depend on other sets
 	x.reset()
 	x.startSet(set)
 	// open holds the standbys that still need departures.
@@ -227,8 +235,8 @@ func (x *process) pilot(set int, standbys []standby, limit float64) (needed floa
 	return needed, slow
 }
 
-// lengthenWarmUp makes the warm-up of a set last at least time seconds, and raises the expected events of the warm-ups
-// in proportion.
+// lengthenWarmUp makes the warm-up of a set last at least the given time in seconds. It raises the expected number of
+// events in the warm-ups in proportion.
 func (p *program) lengthenWarmUp(set int, time float64) {
 	warm := &p.warmUps[set]
 	if time <= warm.time {
@@ -245,10 +253,12 @@ func (p *program) lengthenWarmUp(set int, time float64) {
 	}
 }
 
-// widenFor widens the confidence intervals so that they hold whichever members of the standbys are active. The steady
-// state is a mixture of these cases, so it lies between their extremes. It stores the widening factor of each target
-// in p.spread. For one standby, the factor is the largest ratio between the harm with another active member and the
-// harm with the first. The factors of several standbys multiply, up to maxSpread.
+// widenFor widens the confidence intervals so that they hold whichever members of the standbys in slow are active. The
+// steady state is a mixture of these cases, so it lies between their extremes. widenFor tries the cases in x, and
+// stores the widening factor of each target in p.spread.
+//
+// For one standby, the factor is the largest ratio between the harm with another active member and the harm with the
+// first. The factors of several standbys multiply, up to maxSpread.
 func (p *program) widenFor(x *process, slow []standby) {
 	if len(slow) == 0 {
 		return

@@ -18,10 +18,15 @@ import (
 // failed yet. Multiply the rate at which busy periods begin by the probability that such a period has an outage before
 // the mission ends. The expected integral of that product is the probability that the target fails. The branches
 // estimate this integral without bias.
+//
+// A target is a system or service whose results are reported. A program is the compiled system, which consists of
+// independent state machines called modules. A process is the state of one worker's simulation of it. A part is a
+// component, a failure domain or a link. A timer is a pending transition whose time is not exponential. A study is a
+// number of independent runs of one kind.
 
-// needsFreshBranches reports whether the reliability over time seconds should be estimated by freshBranches. That is so
-// if freshBranchesApply and the start matters. The start matters if something ages, if the members of a standby differ,
-// or if time is shorter than missionRecoveries times the longest recovery.
+// needsFreshBranches reports whether the reliability over the given time in seconds should be estimated by
+// freshBranches. That requires that the method applies and that the start matters. The start matters if something ages,
+// if the members of a standby differ, or if the time is shorter than missionRecoveries times the longest recovery.
 func (p *program) needsFreshBranches(time float64) bool {
 	startIsIrrelevant := !p.hasAging && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time
 	return !startIsIrrelevant && p.freshBranchesApply()
@@ -75,9 +80,11 @@ func (p *program) hasInspections() bool {
 // runFreshBranches simulates a mission of a new system for end seconds. It follows branches from evenly spaced moments
 // of the mission, skipping those at which a recovery is under way.
 //
-// It leaves three statistics for each target in x.sums. length is the length of the mission. failures is the weighted
-// count of first failures, which estimates the probability that the target fails. failoverCount is 1 if every standby
-// whose members differ has another active member at the end than at the start.
+// It leaves three statistics for each target in x.sums, at these indexes:
+//
+//   - length: the length of the mission;
+//   - failures: the weighted count of first failures, which estimates the probability that the target fails;
+//   - failoverCount: 1 if every standby whose members differ ends with another active member than it began with.
 func (x *process) runFreshBranches(end float64) {
 	b := &x.branches
 	plan := &x.p.branching
@@ -87,12 +94,13 @@ func (x *process) runFreshBranches(end float64) {
 	clear(b.firstFailures)
 	x.beginRun(false) // with a new system
 	for t, l := range x.lives {
-		// A mortal target is one whose first outage is tracked.
+		// A mortal target is one whose first outage is tracked. It is alive until that outage, and x.alive counts the
+		// targets that are.
 		if l.mortal && !l.alive { // down from the start
 			b.firstFailures[t] = 1
 		}
 	}
-	gap := end / float64(plan.count)
+	gap := end / float64(plan.count) // the seconds between two branches; plan.count is their number
 	// Each offset is drawn once and used for the whole run, which spreads the branches evenly.
 	failureOffset := x.stream.Float64()
 	timeOffset := x.stream.Float64()
@@ -125,8 +133,9 @@ func (x *process) runFreshBranches(end float64) {
 	clear(b.failed)
 }
 
-// followMission continues the mission until x.elapsed reaches until, every target has failed, or the run is stopped. A
-// timer that expires while the system is idle, such as the start of a maintenance, begins branches too.
+// followMission continues the mission up to the time until, in seconds since its start. It returns earlier if every
+// target has failed or the run is stopped. A timer that expires while the system is idle, such as the start of a
+// maintenance, begins branches too.
 func (x *process) followMission(until float64) {
 	plan := &x.p.branching
 	for x.elapsed < until && x.alive > 0 && !x.stopped {
@@ -188,7 +197,7 @@ func (x *process) branchWithOtherFailures(gap float64) {
 			continue
 		}
 		first, count := x.failuresNow(module)
-		for way := first; way < first+count; way++ {
+		for way := first; way < first+count; way++ { // way is the index of a failure in x.transitions
 			// An initiator can also occur at the start, so beginNthBranch covers it.
 			if x.p.initiatorOf(module, x.transitions[way].clock) >= 0 {
 				continue
@@ -200,7 +209,8 @@ func (x *process) branchWithOtherFailures(gap float64) {
 	}
 }
 
-// allMixedStandbysMoved reports whether every standby with unlike members is led by another member than at the start.
+// allMixedStandbysMoved reports whether every standby whose members differ now has another first active member than it
+// had at the start.
 func (x *process) allMixedStandbysMoved() bool {
 	for i := range x.modules {
 		m := &x.modules[i]
@@ -254,8 +264,8 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 }
 
 // freshPrecision returns the number that is compared with the precision goal for target t in a study of fresh
-// branches. It is the relative half-width of the probability of failure. It is divided by freshSlack unless the
-// options list the wanted measures.
+// branches. It is the relative half-width of the probability of failure. If the options do not list the wanted
+// measures, it is divided by freshSlack, which makes the goal easier to meet.
 //
 // The result is 0, so that the goal is met, if the target cannot fail or fails often enough for plain missions.
 func (s *study) freshPrecision(t int, confidence float64) float64 {

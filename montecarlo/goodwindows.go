@@ -8,13 +8,15 @@ import (
 	"nines/model"
 )
 
-// GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. Unlike
-// Decide, it does not stop when the verdict is clear, so its results can be compared between models. Unlike Simulate,
-// it spends all its work on windows. It stops when the half-width of the interval is at most opts.Until, which here is
-// an absolute value. It ignores opts.At, Windows, Measures and Targets.
+// GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. A window is
+// one period of the length that q names, here 30 days.
 //
-// The result has the measures Met and Unavailability, or none if the windows of the target cannot be simulated. The
-// errors are those of Simulate and of ctx.
+// Unlike Decide, it does not stop when the verdict is clear, so its results can be compared between models. Unlike
+// Simulate, it spends all its work on windows. It stops when the half-width of the confidence interval is at most
+// opts.Until, which here is absolute rather than relative. It ignores opts.At, Windows, Measures and Targets.
+//
+// The result has the measures Met (the share of windows that meet q) and Unavailability. It has none if the windows of
+// q's system or service cannot be simulated. The errors are those of Simulate and of ctx.
 func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, opts Options) (model.Result, error) {
 	opts.At = 0
 	opts.Windows = nil

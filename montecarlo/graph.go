@@ -7,8 +7,13 @@ import (
 	"nines/model"
 )
 
+// A part is a component of the system, a failure domain or a network link. A target is a system or service whose
+// results are reported. A group is a node with redundant members, such as a pool or a quorum. A call is lost in transit
+// if it fails at random, although the service that it calls is up. Below, "component" always means a strongly connected
+// component of nodes.
+
 // A graph is the dependency structure of a system with its edges reversed, so that a change can be followed from a
-// part up to the targets. "Component" in this file means a strongly connected component of nodes.
+// part up to the targets.
 type graph struct {
 	st     *model.Structure
 	nodes  []node
@@ -26,7 +31,7 @@ type graph struct {
 type node struct {
 	kind      model.NodeKind
 	timed     bool // it is a standby or electing quorum, and has a state of its own
-	selects   bool // it is a standby of stacks (whole services), and delivers what its active members deliver
+	selects   bool // it is a standby of whole services, and answers as its active members do
 	loaded    bool // its load may exceed its capacity
 	component int32
 	rank      int32 // its position when nodes are sorted by component
@@ -155,8 +160,8 @@ func (g *graph) rankNodes() {
 // withDelivered returns sys with a second copy of each node that depends on a call which can be lost in transit. In the
 // copies no call is lost. It also returns the index of each node's copy, or the node's own index if it has no copy.
 //
-// The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded.
-// Both have the loads of the system with losses.
+// The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded,
+// because lost calls are not outages. Both have the loads of the system with losses.
 func withDelivered(sys *model.System) (*model.System, []int32) {
 	delivered := make([]int32, len(sys.Nodes))
 	// users lists, for each node, the nodes that depend on it directly.
@@ -179,21 +184,21 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 			users[child] = append(users[child], i)
 		}
 	}
-	whole := *sys
-	whole.Nodes = slices.Clone(sys.Nodes)
+	extended := *sys
+	extended.Nodes = slices.Clone(sys.Nodes)
 	// Copy the lossy calls and every node that depends on them.
 	for todo := slices.Clone(lossy); len(todo) > 0; {
 		i := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if delivered[i] == int32(i) {
-			delivered[i] = int32(len(whole.Nodes))
-			whole.Nodes = append(whole.Nodes, sys.Nodes[i])
+			delivered[i] = int32(len(extended.Nodes))
+			extended.Nodes = append(extended.Nodes, sys.Nodes[i])
 			todo = append(todo, users[i]...)
 		}
 	}
 	// In the copies, a call becomes a series of one child, which loses nothing.
 	for _, i := range lossy {
-		call := &whole.Nodes[delivered[i]]
+		call := &extended.Nodes[delivered[i]]
 		call.Kind = model.Series
 		call.Call = nil
 	}
@@ -205,8 +210,8 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 		return nodes
 	}
 	// Make the copies depend on copies. Each copy is also its own lossless copy.
-	for i := len(sys.Nodes); i < len(whole.Nodes); i++ {
-		n := &whole.Nodes[i]
+	for i := len(sys.Nodes); i < len(extended.Nodes); i++ {
+		n := &extended.Nodes[i]
 		n.Children = copies(n.Children)
 		n.Uses = copies(n.Uses)
 		delivered = append(delivered, int32(i))
@@ -214,11 +219,11 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 	// A Tolerant node hides short outages of its child. Lost calls are not outages, so the node must also watch the
 	// child's lossless copy. Uses, which otherwise lists soft dependencies, holds that copy.
 	for i := range sys.Nodes {
-		if n := &whole.Nodes[i]; n.Kind == model.Tolerant && delivered[i] != int32(i) {
+		if n := &extended.Nodes[i]; n.Kind == model.Tolerant && delivered[i] != int32(i) {
 			n.Uses = copies(n.Children)
 		}
 	}
-	return &whole, delivered
+	return &extended, delivered
 }
 
 // toInt32 returns a copy of xs with its elements converted to int32.
@@ -266,8 +271,9 @@ type cone struct {
 	nodes, parts, deploys []int // parts includes the enclosing failure domains
 }
 
-// cone returns the node from and all nodes that it depends on, directly or not, other than through soft dependencies.
-// The result also lists the parts of these nodes with the failure domains around them, and the deploys of the services.
+// cone returns the node with the index from, and all nodes that it depends on, directly or not. It does not follow soft
+// dependencies. The result also lists the parts of these nodes, the failure domains around them, and the deploys of the
+// services.
 func (g *graph) cone(from int) *cone {
 	sys := g.st.System
 	c := &cone{nodes: []int{from}}

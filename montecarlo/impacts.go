@@ -14,11 +14,15 @@ import (
 // A branch is a forced failure and the recovery from it. An initiator is a failure that can begin a branch. A module
 // is an independent state machine of the system, and a clock is one of its pending transitions. A busy period lasts
 // from a failure until all recoveries are over.
+//
+// A target is a system or service whose results are reported. Harm is what failures add to a statistic of a target,
+// such as its downtime or its number of outages. A plain run simulates events without any bias. A program is the
+// compiled system, and a process is the state of one simulation of it.
 
 // An impact is the harm that a sequence of failures does to one statistic of a target.
 type impact struct {
-	initiator, target int32
-	figure            int     // the statistic, such as downTime
+	initiator, target int32   // the first failure of the sequence, and the target that it harms
+	figure            int     // the index of the statistic, such as downTime
 	single            bool    // the initiator causes it without further failures or bad luck
 	rate              float64 // how often the sequence occurs, per second
 	harm              float64 // what it adds to the statistic, per second
@@ -63,9 +67,9 @@ func (p *program) addImpact(i impact) {
 	}
 }
 
-// unobserved returns the harm per second to target that time seconds of plain simulation may have missed. For each
-// statistic, it goes through the impacts from the most harmful occurrence to the least. It adds them up as long as the
-// simulation may plausibly contain none of them, which means with a probability above (1-confidence)/2.
+// unobserved returns the harm per second to target that a plain simulation of the given time in seconds may have
+// missed. For each statistic, it goes through the impacts from the most harmful occurrence to the least. It adds them
+// up for as long as the probability that none of them was simulated is above (1-confidence)/2.
 func (p *program) unobserved(target int, time, confidence float64) (harm vector) {
 	var expected vector // the expected occurrences of the impacts so far
 	for _, i := range p.impacts[target] {
@@ -107,7 +111,7 @@ func (p *program) tryInitiators(x *process) []impact {
 		clock     int32
 	}
 	tried := map[failure]result{}
-	x.inBranch = true
+	x.inBranch = true // record all changes, so that they can be undone
 	for n := range p.initiators {
 		o := &p.initiators[n]
 		first := len(all)
@@ -234,9 +238,9 @@ func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
 	return lasts, evaluations
 }
 
-// tryMeanwhile tries up to budget further failures in the current state of the trial t, and appends their impacts to
-// *all. The state is reached with the probability chance, and lasts for stay seconds. The failures are those of the
-// same module and of the partners of the failed part.
+// tryMeanwhile tries further failures in the current state of the trial t, and appends their impacts to *all. budget is
+// the most failures to try. chance is the probability of reaching the state, and stay is its duration in seconds. The
+// failures are those of the same module, and of the components that back up the failed component.
 func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[]impact) {
 	modules := []int32{t.module}
 	if part := x.partOf(t.module, t.clock); part != model.None {

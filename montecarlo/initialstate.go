@@ -9,6 +9,13 @@ import (
 	"nines/model/dist"
 )
 
+// This file lets a run start in the steady state. An independent component draws its state and age directly. Components
+// that interact are warmed up: they are simulated for a while before the run counts.
+//
+// A program is the compiled system. A part is a component, a failure domain or a link. A clock is a pending transition,
+// and its law is the distribution of its time. A plain run simulates events in order, without any bias. Effort is a
+// budget of simulated events.
+
 // An equilibrium is the steady state of one independent component: the distribution of its state at a random moment,
 // and of the time that it has spent in that state.
 //
@@ -168,7 +175,7 @@ func survivalKnots(l dist.Law) []float64 {
 }
 
 // draw returns how many seconds a component has already spent in its current state, at a random moment of the steady
-// state. The density of that age is proportional to the probability that none of the times a.laws has ended by then.
+// state. The density of that age is proportional to the probability that no clock of the state has fired by then.
 func (a *ageLaw) draw(s *stream) float64 {
 	total := a.areas[len(a.areas)-1]
 	for {
@@ -240,10 +247,12 @@ func (p *program) planWarmUps() {
 	}
 }
 
-// planLeadIn sets p.leadIn, the time that a plain run is simulated before it counts. That time brings bad deploys,
-// repairs that wait for a shift, buffers and outages in progress to their steady state. Only the time for deploys and
-// repairs is limited by the allowed effort. A model with weekly schedules gets one more week. The events of the
-// lead-in are added to p.warmUpEvents.
+// planLeadIn sets p.leadIn, the time for which a plain run is simulated before it counts. It adds the events of that
+// time to p.warmUpEvents.
+//
+// The lead-in brings four things to their steady state: bad deploys, repairs that wait for working hours (a shift),
+// tolerated outages of dependencies, and outages in progress. Only the time for deploys and repairs is limited by the
+// allowed effort. A model with weekly schedules gets one more week.
 func (p *program) planLeadIn() {
 	const forgotten = 1e-9 // the probability that a bad deploy outlasts the lead-in
 	var slowest float64    // the longest repair that waits for a shift
@@ -275,7 +284,8 @@ func (p *program) planLeadIn() {
 	if p.weekly {
 		p.leadIn += model.Week
 	}
-	longest := 0.0 // the longest minimum outage length (Over), in elapsed time rather than within a target's hours
+	// A target counts only outages that last for t.Over within its hours. Find the longest such limit in elapsed time.
+	longest := 0.0
 	for _, t := range p.sys.Targets {
 		longest = max(longest, t.Over/t.Hours.Share())
 	}

@@ -11,6 +11,10 @@ import (
 // A branch is a forced failure and the recovery from it (branches.go). A rare failure may cause most of a target's
 // downtime. So the first failure of a branch is drawn from a mixture: by rate, by impact on each target, and evenly
 // over the kinds of component.
+//
+// A target is a system or service whose results are reported. A part is a component, a failure domain or a link. Parts
+// from the same template have the same kind. A set is a group of parts that interact in time. A program is the compiled
+// system, and a process is the state of one simulation of it.
 
 // An initiator is a failure that can occur while the system is idle, which means that no recovery is under way. It
 // belongs to a module (an independent state machine), in which it is a clock (a pending transition).
@@ -71,7 +75,7 @@ func (r *rule) isCalendarClock(clock int) bool {
 	if r.set == nil {
 		return false
 	}
-	// Owner returns None three times only for the calendar's clock.
+	// The calendar's clock is the only one that belongs to no part, group or shock.
 	part, group, shock := r.set.Owner(clock)
 	return part == model.None && group == model.None && shock == model.None
 }
@@ -124,8 +128,8 @@ func (o *initiatorSampler) at(u float64) int {
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
-	singles := p.singleImpacts(x)
-	kinds := map[int32]float64{} // the total relevance of each kind that can be forced
+	singles := p.singleImpacts(x) // by initiator: its share of the harm, such as downtime, that single failures do
+	kinds := map[int32]float64{}  // the total relevance of each kind that can be forced
 	for _, o := range p.initiators {
 		p.failureRate += o.rate
 		p.longestStay = max(p.longestStay, o.stay)
@@ -165,18 +169,18 @@ func (p *program) chooseInitiators(x *process) {
 		p.cost += first[i] * o.evaluations / evaluationsPerEvent
 		if r := p.rules[p.modules[o.module].rule]; r.set != nil {
 			p.cost += first[i] * newStateCost(r.set)
-		} else if r.counted != nil {
+		} else if r.counted != nil { // a large standby, whose state only counts its members
 			p.cost += first[i] * r.counted.extraCost(p.parts[r.counted.members[0]].equilibrium)
 		}
 	}
-	p.favorStartNeeds(first)
+	p.favorStartNeeds(first) // moves some draws to the components that others need in order to start
 	p.byImpact = newInitiatorSampler(byImpact)
 	p.branching.firstFailure = newInitiatorSampler(first)
 }
 
-// relevance returns the weight of o among the initiators of its kind. It is 1, except that it is 0.05 for a component
-// without partners, which are the components that back it up. The failure of such a component can contribute to a
-// multiple failure only by keeping a crew busy.
+// relevance returns the weight of o among the initiators of its kind. It is 0.05 for a component that no other
+// component backs up, and 1 otherwise. Such a component can contribute to a multiple failure only by keeping a repair
+// crew busy.
 func (p *program) relevance(o *initiator) float64 {
 	if o.part != model.None && len(p.partners[o.part]) == 0 {
 		return 0.05

@@ -7,15 +7,21 @@ import (
 	"nines/model/dist"
 )
 
-// This file builds the tables of states and transitions as a process meets them. A rule gives the states of a module,
-// which is an independent state machine. A clock is a pending transition. A timer is a clock whose time is not
-// exponential, and a wear-out failure is a timer that branches can force by its hazard rate.
+// This file builds the tables of states and transitions. A process, which is one worker's simulation, adds each state
+// when it first meets it.
+//
+// A module is an independent state machine, and a rule gives its states. Many rules describe a set of parts (components
+// and failure domains) that interact. A model.Joint is the state of all these parts together. A group is a standby or
+// quorum in such a set. A target is a system or service whose results are reported.
+//
+// A clock is a pending transition. A timer is a clock whose time is not exponential. A branch is a piece of rare-event
+// simulation that forces failures. A wear-out failure is a timer that branches can force by its hazard rate.
 
 // A jointTable indexes the states of a rule that a process has met.
 type jointTable struct {
 	*rule
 	index   stateIndex
-	initial int32
+	initial int32         // the index of the rule's initial state
 	healthy []healthyPart // by part; nil unless the rule is a set of several components
 }
 
@@ -34,7 +40,7 @@ type jointState struct {
 	others       int32   // the number of other exponential transitions
 	scheduled    int32   // the number of timers, and of clocks that belong to other modules
 	busy         int32   // 1 if a recovery is under way, else 0
-	slackTaken   int32   // what a module in this state takes from its counter of slack; see slack.go
+	slackTaken   int32   // how much of its group's redundancy a module uses up in this state; see slack.go
 	uneven       bool    // one of the other exponential transitions is much rarer than the rest
 	drawable     bool    // its failures form an alias table; that is left undone until one of them is drawn
 	expanded     bool    // its transitions have been listed; until then only key is set
@@ -44,13 +50,13 @@ type jointState struct {
 // another module fires these transitions, so they are not drawn by rate.
 func (s *jointState) firstScheduled() int32 { return s.firstOther + s.others }
 
-// A jointDetail holds the parts of a state that are rarely needed, so that jointState stays small.
+// A jointDetail holds the properties of a state that are rarely needed, so that jointState stays small.
 type jointDetail struct {
 	joint       model.Joint
 	timers      []stateTimer
-	failedParts []int32 // the parts that are not fully operational
-	leads       []int32 // by group: the cached result of leader; nil until it is needed
-	loss        lossState
+	failedParts []int32   // the parts that are not fully operational
+	leads       []int32   // by group: the cached result of leader; nil until it is needed
+	loss        lossState // cached totals for branches that are steered toward data loss
 }
 
 // leader returns the first active member of a group in a state of rule r, as an index of r.set.Parts. It returns -1 if
@@ -87,7 +93,7 @@ const maxTableBytes = 1 << 25
 // resetTables empties the tables of states to free their memory. It keeps the initial and the current state of each
 // module.
 func (x *process) resetTables() {
-	x.syncStructure()
+	x.syncStructure() // pass pending changes to the evaluators of the dependency graph while the indexes are valid
 	joints := map[int]model.Joint{}
 	for i := range x.modules {
 		if m := &x.modules[i]; m.state != m.initial {
@@ -185,13 +191,13 @@ func (x *process) hasUsableHazard(l dist.Law) bool {
 	return x.usableHazards[l]
 }
 
-// successor returns the state that module m reaches by the transition way. If that state is random, it is drawn.
-// Otherwise it is cached in the transition.
+// successor returns the index of the state that module m reaches by the transition x.transitions[way]. If that state is
+// random, it is drawn. Otherwise it is cached in the transition.
 func (x *process) successor(m *moduleState, way int32) int32 {
 	t := &x.tables[m.rule]
 	joint := x.details[m.state].joint
 	w := &x.transitions[way]
-	if w.to == notAsked {
+	if w.to == notAsked { // the transition has not been taken before
 		// Calculate the next state. next asks for the outcome of each step that has a probability, such as a failover.
 		// The state is random if any of these steps can go both ways.
 		var questions []model.Prob
@@ -207,7 +213,7 @@ func (x *process) successor(m *moduleState, way int32) int32 {
 			w.to = x.state(m.rule, next)
 			return w.to
 		}
-		w.to = x.addFork(questions[0])
+		w.to = x.addFork(questions[0]) // begin a decision tree that caches the outcomes; see outcomes.go
 	}
 	// In a branch that is steered toward data loss, a failure that may destroy copies has a bias of its own.
 	if f := x.p.focus; f != nil && x.inBranch && f.roles[m.rule][w.clock] == destructive {

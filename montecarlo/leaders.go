@@ -6,19 +6,25 @@ import (
 	"nines/model"
 )
 
-// In a standby whose members differ, one member may hardly ever be active and yet cause half of the outages. Or the
-// active member may change too rarely for any warm-up. A plain path would miss both. So runs are stratified by the
-// active members: each run has branches from every stratum, and these branches also estimate the rates between the
-// strata. A branch is a forced failure and the recovery from it. A mixed standby is one whose members may differ.
+// A standby is a group whose spares take over from its active members. It is mixed if its members may differ. In a
+// mixed standby, one member may hardly ever be active and yet cause half of the outages. Or the active member may
+// change too rarely for any warm-up. Waiting for failovers to occur by themselves would miss both effects.
+//
+// So rare-event simulation is stratified by the active members. It uses branches, each of which is a forced failure and
+// the recovery from it. Branches begin while the system is idle, with no recovery under way. Each run has branches from
+// every stratum, and these branches also estimate the rates between the strata.
 //
 // The weight of a stratum is a sum over all spanning trees that lead to it, of the product of the rates in the tree. By
 // the Markov chain tree theorem, that is proportional to its steady-state probability (Leighton and Rivest, IEEE
 // Transactions on Information Theory 32, 1986). The estimate is unbiased, because a tree takes one rate from each other
 // stratum, and these are independent.
+//
+// A program is the compiled system, which consists of independent state machines called modules. A process is the state
+// of one simulation of it. A target is a system or service whose results are reported.
 
 // strata lists the idle states of some sets of interacting components. Each stratum is one choice of active members.
 type strata struct {
-	sets    []int
+	sets    []int           // indexes of program.sets
 	modules []int32         // all modules of these sets
 	states  [][]model.Joint // by stratum and module
 	flows   [][]float64     // the rates from one stratum to another, per second, as estimated during planning
@@ -108,7 +114,7 @@ func (x *process) tryStrata(s *strata) bool {
 				return false
 			}
 		}
-		row := x.currentRow()
+		row := x.currentRow() // identifies how well the targets serve requests in the idle state
 		end := x.events + strataEvents
 		n := 0
 		for ; n < 2*plan.count && x.events < end; n++ {
@@ -167,7 +173,8 @@ func (x *process) stratum() int {
 	return len(b.strata.states) - 1
 }
 
-// runBranches does one run of rare-event simulation of the steady state, and leaves its statistics in x.sums.
+// runBranches does one run of rare-event simulation of the steady state, and leaves its statistics in x.sums. For slow
+// standbys that have no strata, overPlacements first draws the active members.
 func (x *process) runBranches() { x.overPlacements(branched, x.runStrata) }
 
 // runStrata simulates branches from each stratum, which is a choice of active members, and leaves their weighted total
@@ -197,12 +204,12 @@ func (x *process) runStrata() {
 			flows[i][to] /= plan.idleTime()
 		}
 	}
-	usual := sum(treeWeights(plan.strata.flows)) // a constant that brings the total weight near 1
+	plannedTotal := sum(treeWeights(plan.strata.flows)) // a constant that brings the total weight near 1
 	for i, weight := range treeWeights(flows) {
 		for t := range x.sums {
-			x.sums[t].add(&sums[i][t], weight/usual)
+			x.sums[t].add(&sums[i][t], weight/plannedTotal)
 		}
-		x.answers.causes.weigh(marks[i], marks[i+1], weight/usual)
+		x.answers.causes.weigh(marks[i], marks[i+1], weight/plannedTotal)
 	}
 }
 
@@ -231,8 +238,9 @@ func treeWeights(rates [][]float64) []float64 {
 	return weights
 }
 
-// addImpactsOfStrata adds to p.impacts the harm that failures do in each stratum but the first, weighted by the
-// stratum's steady-state probability. p.impacts lists the harm that plain runs may miss.
+// addImpactsOfStrata tries out failures in each stratum but the first, and adds the harm that they do to p.impacts. The
+// harm, such as downtime, is weighted by the stratum's steady-state probability. p.impacts lists the harm that runs
+// without importance sampling may miss.
 //
 // It also appends an entry to p.slowStarts, which records how much the outage rates of the strata differ. atStart holds
 // each target's outage rate in the first stratum.

@@ -11,6 +11,10 @@ import (
 // This file turns the sums of studies into measures. A study is a number of independent runs of one kind. A life is a
 // run until the first outage, and a mission is a run of a fixed length. Both start with a new system. Branches are the
 // rare-event simulation of branches.go. Fresh branches begin from a mission instead of from the steady state.
+//
+// A target is a system or service whose results are reported. A sample holds the statistics of a study's runs for one
+// target. A scope says which measures have a meaning for a target. A static part is a component that has only a
+// probability of being up. A busy period lasts from a failure until all recoveries are over and the system is idle.
 
 // A finding collects the results of all studies for one target.
 type finding struct {
@@ -46,8 +50,8 @@ func (f *finding) addProbability(m model.Measure, p, complement estimate, s samp
 	f.Values[len(f.Values)-1].Complement = complement.public()
 }
 
-// addOrZero adds e to f as the value of measure m if possible is true. Otherwise the measure cannot be anything but 0,
-// and addOrZero adds that as an exact value.
+// addOrZero adds e to f as the value of measure m. The flag possible says whether the measure can be above 0 at all. If
+// it cannot, addOrZero adds an exact 0 instead.
 func (f *finding) addOrZero(possible bool, m model.Measure, e estimate, s sample) {
 	if possible {
 		f.add(m, e, s)
@@ -58,6 +62,7 @@ func (f *finding) addOrZero(possible bool, m model.Measure, e estimate, s sample
 
 // addOutageMeasures adds five measures from the steady-state sample s: the yearly outages, the yearly complete outages,
 // the MTBF, the mean outage length and the mean up time.
+//
 // If the target has static parts (hasStatics), the mean times are not defined and are recorded as absent. If no run had
 // an outage, the mean outage length and the mean up time are recorded as absent.
 func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
@@ -84,7 +89,7 @@ func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
 // addFirstFailure adds the mean time to the first failure in the sample s as measure m. If some life can never end, it
 // records m as absent instead. If some lives were cut short, it notes that the value is a lower bound.
 func (f *finding) addFirstFailure(s sample, m model.Measure) {
-	// nonzero counts the runs in which a statistic is not 0.
+	// nonzero counts the runs in which a statistic is not 0. endless is 1 if a run is stuck without having failed.
 	if s.nonzero[endless] > 0 {
 		f.lacks(model.MayNeverFail, m)
 		return
@@ -104,13 +109,14 @@ func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, targ
 	// startFactor is the factor by which the outage rate over a time from the start may differ from the steady
 	// state's.
 	shortest := e.value / p.startFactor(target, 0) // if the least reliable members are active at the start
-	// late is the relative error that may come from ignoring that the system starts new.
-	late := max(p.mixingTime()/e.value, p.startFactor(target, shortest)-1)
-	e.low /= 1 + late
-	e.high *= 1 + late
+	// startError is the relative error that may come from ignoring that the system starts new. mixingTime is the time
+	// in which the system forgets its start.
+	startError := max(p.mixingTime()/e.value, p.startFactor(target, shortest)-1)
+	e.low /= 1 + startError
+	e.high *= 1 + startError
 	f.add(m, e, s)
 	// soonForgotten is the relative error below which the start does not matter.
-	if v := &f.Values[len(f.Values)-1]; v.Note == "" && late > soonForgotten {
+	if v := &f.Values[len(f.Values)-1]; v.Note == "" && startError > soonForgotten {
 		v.Note = "measured from a random moment in the steady state, not from the start"
 	}
 }
@@ -136,8 +142,9 @@ func (f *finding) conclude(sys *model.System) {
 	}
 }
 
-// addStudy adds to f the measures that study s gives for its target t. at is the time argument for the measures of
-// missions. It adds nothing for an auxiliary study, and records the measures as absent if no run has finished.
+// addStudy adds to f the measures that study s gives for its target t. at is the length of a mission in seconds. It
+// records the measures as absent if no run has finished. It adds nothing for an auxiliary study, whose results are
+// reported through another study.
 //
 // Besides any distributions, a study gives one group of measures: the downtime of announced maintenance, data loss, the
 // results of a mission, the MTTF from lives, or the steady state.
@@ -145,7 +152,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	if s.kind.auxiliary() {
 		return
 	}
-	if s.hasOnlyLongRuns() {
+	if s.hasOnlyLongRuns() { // its runs exceed the limit on events
 		if s.distributionOnly {
 			f.longWindows = true
 		} else {
@@ -157,7 +164,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		f.lacks(model.NoRunFinished, s.measures()...)
 		return
 	}
-	if s.records != nil {
+	if s.records != nil { // the study keeps histograms
 		f.addDistributions(s, t, confidence)
 	}
 	found := s.sample(t, confidence)
@@ -169,7 +176,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	// This study measures only the downtime that announced maintenance causes.
 	case s.program.unplanned != nil:
 		f.add(model.Planned, found.failedOdds().mapIncreasing(shareOfOdds).times(f.Target.Year()), found)
-	case s.program.data:
+	case s.program.data: // the study simulates whether a store loses its data
 		f.addDataMeasures(s, t, found)
 	// changes reports whether the target has measures that depend on time.
 	case s.kind == mission && scope.changes():
@@ -181,8 +188,8 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	}
 }
 
-// leavesToBranches reports whether s, a study of runs until the first outage, has given up on target t because these
-// runs are too long, and rare-event simulation (branches) gives the target's mean time to failure instead.
+// leavesToBranches reports whether branches give the mean time to failure of target t instead of s, a study of lives.
+// That requires that s has given up on the target because its lives are too long to simulate.
 func (s *study) leavesToBranches(t int) bool { return s.fallback && s.abandoned[t] }
 
 // addDataMeasures adds the measures of data loss that study s gives for its target t, the data of a store. found is
@@ -370,10 +377,12 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 		return s.forecastFromSteadyState(t, steady, recovery)
 	}
 
-	// The missions may have missed a rare complete outage among frequent partial ones, a static part that is rarely
-	// down, or a rare long outage that no trial has allowed for. The study of the steady state has seen more, so the
-	// upper bounds are raised to its upper bound.
-	// unserved is time weighted by the share of failed requests. It equals downTime if every outage is complete.
+	// The missions may have missed a rare complete outage among frequent partial ones, or a static part that is rarely
+	// down. They may also have missed a rare long outage, if planning could not try out every sequence of failures. The
+	// study of the steady state has seen more, so the upper bounds are raised to its upper bound.
+	//
+	// The statistic unserved is the time weighted by the share of failed requests. It equals downTime if every outage is
+	// complete.
 	hasPartialOutages := steady.mean[unserved] != steady.mean[downTime]
 	mayHaveMissed := hasPartialOutages || scope.hasStatics || (s.program.trialsIncomplete && forgetsStart)
 	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == 0 {
@@ -410,8 +419,8 @@ func (s *study) forecastFromSteadyState(t int, steady sample, recovery float64) 
 // complement returns 1 - p.
 func complement(p float64) float64 { return 1 - p }
 
-// longestRecovery returns the longest mean time from a failure until the system is idle again, in seconds. For a set it
-// counts the sum of the recovery times of all its components.
+// longestRecovery returns the longest mean time from a failure until the system is idle again, in seconds. For a set of
+// interacting components, it counts the sum of their recovery times, because the repairs may queue.
 func (p *program) longestRecovery() float64 {
 	longest := p.longestStay
 	for _, set := range p.sets {

@@ -9,6 +9,13 @@ import (
 	"nines/model/dist"
 )
 
+// This file divides a program, which is a compiled system, into independent state machines.
+//
+// A part is a component, a failure domain or a link. A set (model.Coupled) holds parts that interact in time, and its
+// groups are its standbys and electing quorums. A model.Joint is the state of one state machine. A target is a system
+// or service whose results are reported. A law is a probability distribution. A timer stores the expiry of a transition
+// whose time is not exponential. A branch is a piece of rare-event simulation that forces failures.
+
 // A module is a state machine that changes independently of the rest of the system, apart from the failure domains
 // around it. It is a single component, the bad deploys of a service, or a set of components that interact in time.
 // Each pending transition of a module, such as a failure or a repair, is called a clock and has a number.
@@ -18,7 +25,7 @@ type module struct {
 	part      int32      // for a single component: its index in System.Parts; else model.None
 	deploys   int32      // for bad deploys: their index in System.Deploys; else model.None
 	set       int32      // the index in program.sets of the set that it belongs to, or model.None
-	counter   int32      // the index in process.slack of its counter; see slack.go
+	counter   int32      // the index in process.slack of the counter of its group's remaining redundancy; see slack.go
 	followers []follower // for a shared failure domain: the modules with components inside it
 }
 
@@ -48,7 +55,7 @@ type rule struct {
 	// For an independent component: its failures while it is fully operational.
 	clocks []int32
 	laws   []dist.Law   // by index of clocks
-	first  dist.Outcome // the race between these clocks
+	first  dist.Outcome // the probability that each of these clocks fires first, and the mean time until one does
 
 	standbys [][]int32 // by group of the set: the targets that report its failovers; nil if there are none at all
 }
@@ -148,7 +155,7 @@ func (p *program) addSetModules(s int) {
 }
 
 // addSingleModules adds a module for each component that can fail over time and belongs to no set. Identical components
-// share a rule, unless a shock strikes them. Interchangeable members of a group also share a key factor.
+// share a rule, unless a shock strikes them. Interchangeable members of a group also share a keyFactor.
 func (p *program) addSingleModules() {
 	// A shock is a common cause that can fail several parts at once.
 	struck := make([]bool, len(p.parts))
@@ -159,7 +166,7 @@ func (p *program) addSingleModules() {
 	}
 	type class struct{ group, domain, firstAlike int32 }
 	factors := map[class]uint64{}
-	rules := map[int32]int32{}        // by part.firstAlike
+	rules := map[int32]int32{}        // the index of a rule, by the first of its identical parts (firstAlike)
 	latestByMean := map[float64]int{} // the latest part that has a rule of its own, by its mean cycle
 	for i := range p.parts {
 		at := &p.parts[i]
@@ -200,7 +207,7 @@ func (p *program) addSingleModules() {
 
 // behaveAlike reports whether the independent components a and b can share a rule. They must have the same automaton,
 // and neither they nor their failure modes may set any field outside a fixed list of harmless fields. The result is
-// always false if p describes the data of a store.
+// always false if p describes the data of a store, which is when p.sys.Behaviour is set.
 func (p *program) behaveAlike(a, b int) bool {
 	if p.sys.Behaviour != nil || !reflect.DeepEqual(p.sys.Parts[a].Automaton, p.sys.Parts[b].Automaton) {
 		return false
@@ -242,7 +249,8 @@ func (r *rule) findStandbys(sys *model.System) {
 	}
 }
 
-// takeover returns the group that completed a failover when clock fired between the states s and next, or model.None.
+// takeover returns the index of the group that completed a failover, or model.None. s and next are the states before
+// and after clock fired.
 func (r *rule) takeover(s, next model.Joint, clock int) int {
 	if r.counted == nil {
 		return r.set.Takeover(s, next, clock)
@@ -269,12 +277,12 @@ func (r *rule) findFirstFailure() {
 }
 
 // hazard returns the rate of one failure mode of an independent component whose age is unknown. number is the clock of
-// that failure mode. All that is known is that the component was working at a random moment of the steady state, time
-// seconds ago, and has worked since.
+// that failure mode. All that is known is that the component was working at a random moment of the steady state, and
+// has worked since. elapsed is the number of seconds since that moment.
 //
-// The rate is the probability that this clock ends a life that is longer than time, divided by the integral of the
-// survival function from time on.
-func (r *rule) hazard(number int32, time float64) float64 {
+// The rate is a ratio. The numerator is the probability that a life lasts longer than elapsed and ends by this clock.
+// The denominator is the integral of the survival function from elapsed on.
+func (r *rule) hazard(number int32, elapsed float64) float64 {
 	clock := slices.Index(r.clocks, number)
 	const noClock = -1
 	// survival returns the probability that no clock other than except has fired by age.
@@ -287,14 +295,14 @@ func (r *rule) hazard(number int32, time float64) float64 {
 		}
 		return s
 	}
-	// The integral of the survival function up to time, by Simpson's rule.
-	passed := time / 6 * (1 + 4*survival(time/2, noClock) + survival(time, noClock))
+	// The integral of the survival function from 0 to elapsed, by Simpson's rule.
+	passed := elapsed / 6 * (1 + 4*survival(elapsed/2, noClock) + survival(elapsed, noClock))
 	if passed >= r.first.Mean {
 		return 0
 	}
 	// Win is the probability that this clock ends a life at any age. Subtract the approximate probability that it does
-	// so before time.
-	return max(0, r.first.Win[clock]-r.laws[clock].CDF(time)*survival(time/2, clock)) / (r.first.Mean - passed)
+	// so before the age elapsed.
+	return max(0, r.first.Win[clock]-r.laws[clock].CDF(elapsed)*survival(elapsed/2, clock)) / (r.first.Mean - passed)
 }
 
 // memoryless reports whether l is an exponential distribution with a positive mean.
@@ -360,8 +368,8 @@ func (r *rule) start() model.Joint {
 	return model.Joint{}
 }
 
-// onlyTimers reports whether the rule is that of a buffer or of the periods of the week. Such a module has a single
-// state.
+// onlyTimers reports whether the rule has a single state and exists only to hold timers. Such timers track a tolerated
+// outage (see buffers.go) or the periods of the week.
 func (r *rule) onlyTimers() bool { return r.set == nil && r.deploys == nil && r.counted == nil }
 
 // running returns the clocks that run in state s, sorted by number. It reuses the storage of dst. A set's clocks
@@ -562,8 +570,8 @@ func hasUsableHazard(l dist.Law) bool {
 	for i := range n {
 		meanHazard += l.Hazard(l.Quantile((float64(i)+0.5)/n)) / n
 	}
-	last := l.Hazard(l.SurvivalQuantile(1e-9)) * l.Mean() // the relative hazard at an age that hardly any life reaches
+	oldAgeHazard := l.Hazard(l.SurvivalQuantile(1e-9)) * l.Mean() // relative hazard at an age that few lives reach
 	// A smooth distribution has an unevenness of about 1 or more. A lower value means that it has jumps, not a hazard.
 	unevenness := meanHazard * l.Mean()
-	return unevenness > 0.5 && unevenness < maxHazardSpread && last < 100*maxHazardSpread
+	return unevenness > 0.5 && unevenness < maxHazardSpread && oldAgeHazard < 100*maxHazardSpread
 }

@@ -6,15 +6,20 @@ import (
 	"nines/model"
 )
 
-// This file forces the further failures of a branch (see branches.go). A clock is the number of a pending transition in
-// a module, and a way is the index of a transition in process.transitions. The partners of a component are the
-// components that back it up.
+// This file forces the further failures of a branch. A branch is a piece of rare-event simulation that begins with a
+// forced failure and follows the recovery from it (see branches.go). An initiator is a failure that can begin a branch.
+//
+// A process is the state of one worker's simulation. It consists of modules, which are independent state machines. A
+// clock is the number of a pending transition in a module, and a way is the index of a transition in
+// process.transitions. A wear-out failure is one whose rate depends on age. A part is a component, a failure domain or
+// a link. The partners of a part are the parts that back it up.
 
 // hazard returns the current failure rate, per second, of a module's clock at the age of its component. In a branch,
 // the age of an independent component that has not failed yet is unknown, so the rate is averaged over its steady-state
 // ages. The result is 0 if the clock is not running as a wear-out failure.
 func (x *process) hazard(module, clock int32) float64 {
 	m := &x.modules[module]
+	// Only an independent component has r.laws. Without a running timer, its age is unknown.
 	if r := x.tables[m.rule].rule; r.laws != nil && len(m.timers) == 0 {
 		return r.hazard(clock, x.now)
 	}
@@ -55,8 +60,8 @@ func (x *process) countRelevantFailures() (n int) {
 	return n
 }
 
-// failNext forces one more failure in the current branch, and returns its likelihood ratio. bias is the share of the
-// full bias to apply. The result is 0 if the drawn component cannot fail now, which ends the branch.
+// failNext forces one more failure in the current branch, and returns its likelihood ratio. bias is the strength of the
+// failure biasing, from 0 to 1. The result is 0 if the drawn component cannot fail now, which ends the branch.
 //
 // The failure is drawn from a mixture of three distributions: by the true rates, among the partners of the failed
 // components, and by impact. With a bias of 0, only the true rates are used.
@@ -132,9 +137,11 @@ const (
 	youngFailures = 0.5  // the probability that a young component fails when it is drawn, at full bias
 )
 
-// fireForced fires the failure way of a module, which was drawn at its mean rate, and returns a further likelihood
-// ratio. A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired,
-// the state stays the same and the ratio may be negative.
+// fireForced fires the failure x.transitions[way] of a module, and returns a further likelihood ratio. The caller must
+// have drawn the failure at its mean rate. bias is as for failNext.
+//
+// A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
+// stays the same and the ratio may be negative.
 func (x *process) fireForced(module, way int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
@@ -194,9 +201,9 @@ func (x *process) failuresOf(module, part int32) (first, count int32) {
 	return first, count
 }
 
-// downShare estimates the share of time for which the count failure transitions from index first on keep a module
-// failed. That is the sum of each rate times its mean recovery time, which is known only for initiators. A millisecond
-// is added to every recovery time, so the result is positive.
+// downShare estimates the share of time for which the failures x.transitions[first:first+count] keep a module failed.
+// That is the sum of each rate times its mean recovery time, which is known only for initiators. A millisecond is added
+// to every recovery time, so the result is positive.
 func (x *process) downShare(module, first, count int32) float64 {
 	const minRecovery = 1e-3 // seconds
 	total := 0.0

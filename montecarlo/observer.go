@@ -1,5 +1,9 @@
 package montecarlo
 
+// A target is a system or service whose results are reported. An evaluator calculates how well each node of the
+// dependency graph serves requests. A call is lost in transit if it fails at random, although the service that it calls
+// is up.
+
 // The figures are the statistics that a run collects for each target. These constants are their indexes in a vector.
 // The figures are integrals and counts over the time that the run represents. All times are in seconds.
 const (
@@ -19,7 +23,7 @@ const (
 	endless                  // 1 if the target has not failed and nothing more can happen
 	figures                  // the number of figures
 
-	idleSeconds = ending // runs of branches have no end state, so they use this entry for their idle time
+	idleSeconds = ending // rare-event runs have no end state, so this entry holds their time with no recovery under way
 )
 
 // A vector holds the statistics of one run for one target, indexed by the figures above.
@@ -45,10 +49,10 @@ func weigh(sums []vector, weight float64) {
 	}
 }
 
-// An observer reads from the evaluators what one target delivers.
+// An observer reads from the evaluators whether one target is up or degraded, and what share of its requests fail.
 type observer struct {
-	targetAnswer // the latest reading
-	node         int32
+	targetAnswer         // the latest reading
+	node         int32   // the target's node in the dependency graph
 	delivered    int32   // the copy of node in which no call is lost in transit
 	upAt         float64 // the share of requests that must succeed for the target to be up; 0 means all
 }

@@ -2,17 +2,20 @@ package montecarlo
 
 import "nines/model"
 
-// Some transitions have a random outcome, such as the winner of an election. A rule decides it by asking whether some
-// events occur, one after the other, and calculating the next state from the answers is slow. So the process keeps the
-// questions and their results in a decision tree for each such transition, which grows as answers are drawn. The same
-// questions are asked with and without the tree, so no random draw depends on what it already contains.
+// Some transitions have a random outcome, such as the winner of an election. Transitions belong to modules, which are
+// the independent state machines of the system. A module's rule calculates its next state. To do so, the rule asks a
+// series of yes-or-no questions, each about whether some random event occurs.
+//
+// That calculation is slow. So the process (one worker's simulation) caches the questions and the resulting states in a
+// decision tree for each such transition. The tree grows as answers are drawn. The same questions are asked with and
+// without the tree, so no random draw depends on what it already contains.
 
 // A fork is a node of such a decision tree.
 type fork struct {
 	chance model.Prob // the probability that the event occurs
 
 	// next says what follows if the event does not occur (0) and if it does (1). Like transition.to, each element is the
-	// index of a state, notAsked, or a reference to another fork.
+	// index of a state, a reference to another fork, or the constant notAsked if the result is not known yet.
 	next [2]int32
 }
 
@@ -29,9 +32,9 @@ func (x *process) addFork(chance model.Prob) int32 {
 	return forkIndex(int32(len(x.forks) - 1))
 }
 
-// followForks returns the state that module m reaches by the transition way, whose outcome is random. It walks down
-// the transition's decision tree and calls occurs to decide each event. If it reaches an unknown result, it asks the
-// rule and adds the result to the tree.
+// followForks returns the index of the state that module m reaches by x.transitions[way], whose outcome is random. It
+// walks down the transition's decision tree and calls occurs to decide each event. If it reaches an unknown result, it
+// asks the rule and adds the result to the tree.
 func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob) bool) int32 {
 	var last forkAnswer
 	x.forkAnswers = x.forkAnswers[:0]

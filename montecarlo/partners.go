@@ -6,6 +6,12 @@ import (
 	"nines/model"
 )
 
+// Rare-event simulation forces sequences of failures, called branches. This file plans how many failures a branch has,
+// and which components are worth failing together.
+//
+// A program is the compiled system. A target is a system or service whose results are reported. A part is a component,
+// a failure domain or a link. Parts from the same template have the same kind. A crew is a group of shared repairers.
+
 // maxForcedFailures is the most failures that a branch of rare-event simulation is forced to have.
 const maxForcedFailures = 12
 
@@ -15,12 +21,14 @@ const maxForcedFailures = 12
 //
 //   - the size of the smallest cut set of each redundant node, and of each target with nested redundancy;
 //   - one more than the size of each crew with several repairers;
-//   - two, for a failure domain and a component outside it.
+//   - two, for a failure domain and a component outside it;
+//   - one more than each of these, if components need others in order to start.
 //
 // A cut set is a set of components whose failures together take a node down.
 func (p *program) chooseForcings() {
 	var sizes []int
 	for n := range p.graph.nodes {
+		// rule is the node's definition in the model.
 		if size := childrenToFail(p.graph.nodes[n].rule); 1 < size && size <= maxForcedFailures {
 			sizes = append(sizes, 2, size)
 		}
@@ -55,14 +63,14 @@ func childrenToFail(node *model.Node) int {
 		return all - max(1, node.K) + 1
 	case model.BFT:
 		return (all + 2) / 3 // a third of the members, rounded up
-	case model.Else, model.Cached:
+	case model.Else, model.Cached: // a fallback or a cache, each with two children
 		return 2
 	}
 	return 1
 }
 
-// failureOrders returns, by node, the number of component failures that take it down if nothing below it is shared, up
-// to maxForcedFailures. It is 0 for a node without children.
+// failureOrders returns, by node, the number of component failures that take it down. It assumes that no two children
+// share a component. Each number is at most maxForcedFailures, and is 0 for a node without children.
 func (p *program) failureOrders() []int {
 	order := make([]int, len(p.graph.nodes))
 	// The strongly connected components list each node after its dependencies, except within a cycle.
@@ -82,9 +90,9 @@ func (p *program) failureOrders() []int {
 	return order
 }
 
-// forceOnlyFailovers lowers the numbers of failures that branches are forced to have, in a program whose targets are
-// standbys and that only estimates how often they fail over. A failover needs only one member to go down. Branches that
-// go on until all members are down cost the most, and add almost nothing to these rates.
+// forceOnlyFailovers lowers the numbers of failures that branches are forced to have. It is for a program that only
+// estimates how often its targets, which are standbys, fail over. A failover needs only one member to go down. Branches
+// that go on until all members are down cost the most, and add almost nothing to these rates.
 func (p *program) forceOnlyFailovers() {
 	order := p.failureOrders()
 	enough := 2
@@ -153,8 +161,8 @@ func (p *program) findPartners() {
 			p.partners[cause] = append(p.partners[cause], p.partners[part]...)
 		}
 	}
-	p.mergeCountedPartners()
-	p.addStartPartners()
+	p.mergeCountedPartners() // for large standbys whose members are anonymous
+	p.addStartPartners()     // for components that need others in order to start
 	p.prunePartners()
 }
 

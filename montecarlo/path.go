@@ -11,7 +11,14 @@ import (
 // bias. A plain run does that for all modules, and a warm-up for one set of interacting components. Rare-event
 // simulation does it for the idle path, which consists of the modules that remember something between failures.
 //
-// A way is the index of a transition in process.transitions.
+// A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
+// a failure domain or a link. A set is a group of parts that interact in time.
+//
+// A way is the index of a transition in process.transitions. A timer is a pending transition whose time is not
+// exponential. A wear-out failure is a timer whose rate depends on age.
+//
+// The system is idle while no recovery is under way. A branch is a forced failure that begins from the idle path, and
+// the recovery from it. Effort is a budget of simulated events.
 
 // A pool is the Poisson stream of the failures of some modules at their initial rates. If a module now fails at a lower
 // rate, its draws are rejected in proportion (thinning).
@@ -34,15 +41,16 @@ func (x *process) newPool(modules []int32) pool {
 	return p
 }
 
-// step advances to the next event of the modules in p and fires it, but advances by no more than most seconds. It
-// stores the elapsed time in x.lastStay. It returns false if no event occurred within that time, or if the context has
-// ended. If most is +Inf and nothing more can happen, no time passes. Modules outside p must be in their initial state
-// or suspended.
+// step advances to the next event of the modules in p and fires it. The parameter most limits the step, in seconds.
+// step stores the elapsed time in x.lastStay. It returns false if no event occurred within the limit, or if the context
+// has ended. If the limit is +Inf and nothing more can happen, no time passes. Modules outside p must be in their
+// initial state or suspended.
 func (x *process) step(p *pool, most float64) bool {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
-	// The time to the next exponential event is a multiple of its mean. With meanStays, that multiple is not random.
+	// The time to the next exponential event is a random multiple of its mean. If x.meanStays is set, each state lasts
+	// for exactly its mean, and x.stayLeft is the share of that time which remains.
 	recoveryRate, failureRate := x.totalRates(p)
 	multiple := x.stayLeft
 	x.stayLeft = 1
@@ -157,7 +165,7 @@ func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
 		}
 	}
 	s := &x.states[x.modules[module].state]
-	if !s.drawable {
+	if !s.drawable { // the alias table of the state's failures is built on first use
 		first, count := x.failuresNow(module)
 		x.makeAlias(x.transitions[first : first+count])
 		s.drawable = true
@@ -184,10 +192,10 @@ type branching struct {
 
 // The number of branches.
 const (
-	branchesPerEvent = 8    // for each event of the path
-	minBranches      = 16   // in a run, even if branches are expensive
-	usualBranches    = 256  // in a run
-	maxBranches      = 2048 // in a run
+	branchesPerEvent = 8    // the branches for each event of the path
+	minBranches      = 16   // the fewest in a run, even if branches are expensive
+	usualBranches    = 256  // the normal number in a run
+	maxBranches      = 2048 // the most in a run
 	firstRuns        = 16   // the effort for the first results must cover this many runs
 	minBranchEvents  = 8    // the assumed events of a branch in which nothing else fails
 )
@@ -195,8 +203,9 @@ const (
 // planBranching builds the pools in p.branching, decides which modules are on the idle path, and chooses the number and
 // spacing of the branches in a run.
 //
-// A module of a set is on the path if it has a group or a timer in its initial state. So is a failure domain around
-// such a module. Sets whose active members are handled by strata (leaders.go) stay off the path.
+// A module of a set is on the path if it has a standby or electing quorum, or a timer in its initial state. So is a
+// failure domain around such a module. A set stays off the path if each choice of its active members (a stratum) gets
+// branches of its own; see leaders.go.
 //
 // Branches are spaced so that there are branchesPerEvent for each event of the path. If the path has no events, there
 // is one branch for each failure.
@@ -327,7 +336,8 @@ func (x *process) reset() {
 	}
 }
 
-// evenStatics is the share of the steady-state runs in which static parts are drawn with a bias toward being down.
+// evenStatics is the share of the steady-state runs in which static parts are drawn with a bias toward being down. A
+// static part has only a probability of being up.
 const evenStatics = 0.25
 
 // drawStaticStates draws each part that has only a probability as up or down, and returns the likelihood ratio of the
@@ -417,9 +427,9 @@ func (x *process) warmUp(sets []int, idle bool) {
 	}
 }
 
-// startSet prepares a set for its warm-up. It starts the timers at a random date of the maintenance calendar, and
-// applies the assignments in x.active that belong to the set. If the warm-up was cut short, it also gives the
-// components random ages.
+// startSet prepares a set for its warm-up. It starts the timers at a random date of the maintenance calendar. If
+// x.active names active members for the set's standbys, it makes them active. If the warm-up was cut short, it also
+// gives the components random ages.
 func (x *process) startSet(set int) {
 	modules := x.p.branching.setPools[set].modules
 	for _, module := range modules {

@@ -7,14 +7,18 @@ import (
 	"nines/model"
 )
 
-// A placement says which members are active in the standbys of a set that fail over too rarely for a warm-up. Runs of
-// the steady state begin in a placement that is drawn from the steady-state distribution.
+// A standby is a group whose spares take over from its active members. Some standbys fail over too rarely for a warm-up
+// to reach their steady state. A placement says which members are active in such standbys of one set. Runs of the
+// steady state begin in a placement that is drawn from the steady-state distribution.
 //
 // That distribution follows from the rates at which one placement changes into another, by the Markov chain tree
 // theorem (see leaders.go). Each run estimates these rates anew with branches in a model of the standbys alone, so
 // their sampling error is part of the confidence interval.
 //
 // A branch is a forced failure and the recovery from it. A set is a group of components that interact in time.
+// A program is a compiled system, and a process is the state of one simulation of it. A program's planner is the
+// process that was used to plan it. A study is a number of independent runs of one kind. A target is a system or
+// service whose results are reported.
 
 // An assignment names the active members of a standby.
 type assignment struct {
@@ -24,12 +28,12 @@ type assignment struct {
 
 // A placementPlan holds what is needed to draw the placements of one set.
 type placementPlan struct {
-	set        int
+	set        int // an index of program.sets
 	standbys   []standby
 	placements [][][]int   // by placement and standby: the active members
 	flows      [][]float64 // per second, from one placement to another, as estimated during planning
 	alone      *program    // simulates only the standbys and what they depend on
-	inAlone    []standby   // the standbys in that program
+	inAlone    []standby   // the same standbys, located in the program alone
 }
 
 const (
@@ -42,9 +46,9 @@ const (
 	forgottenCycle = 2    // lifetimes of a component after which its initial age counts as forgotten
 )
 
-// planPlacements finds the placements of slow, the standbys of a set that rarely fail over. It returns nil if there
-// are too many placements, if the ages of components decide them, or if branches cannot estimate the rates between
-// them. It returns an error if the standbys cannot be compiled by themselves.
+// planPlacements finds the placements of a set. slow lists the standbys of that set that rarely fail over. It returns
+// nil if there are too many placements, if the ages of components decide them, or if branches cannot estimate the rates
+// between them. It returns an error if the standbys cannot be compiled by themselves.
 func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (*placementPlan, error) {
 	alone, err := p.compileAlone(ctx, slow)
 	if err != nil {
@@ -102,8 +106,8 @@ func (p *program) compileAlone(ctx context.Context, standbys []standby) (*progra
 	return compile(ctx, piece)
 }
 
-// discover extends plan.placements and fills plan.flows, by simulating branches from each placement. alone is a process
-// for plan.alone. discover stops early if there are more than maxStrata placements.
+// discover extends plan.placements and fills plan.flows, by simulating branches from each placement. Its argument is a
+// process of the program plan.alone. discover stops early if there are more than maxStrata placements.
 //
 // It reports whether a single run can estimate the rates. That requires at least two placements. Also, at least
 // minHandovers branches per run must leave each placement, with at most one exception.
@@ -189,9 +193,10 @@ func (plan *placementPlan) assignments(dst []assignment, standbys []standby, pla
 	return dst
 }
 
-// flowsFrom estimates the rates per second at which failovers lead from the placement from to each other one, indexed
-// by placement. A placement is a choice of the active members of the plan's standbys. flowsFrom does one run of
-// rare-event simulation in alone, a process that simulates only these standbys and what they depend on.
+// flowsFrom estimates the rates per second at which failovers leave the placement with the index from. The result is
+// indexed by the placement that they lead to. A placement is a choice of the active members of the plan's standbys.
+//
+// flowsFrom does one run of rare-event simulation in the given process, which must belong to the program plan.alone.
 func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	alone.branches.placements = plan
 	alone.active = plan.assignments(alone.active[:0], plan.inAlone, from)
@@ -259,15 +264,15 @@ func (x *process) sampleWeights(plan *placementPlan) []float64 {
 	x.stopped = x.stopped || alone.stopped
 	weights := treeWeights(flows)
 	// Dividing by the planned total, a constant, brings the sum near 1 without adding bias.
-	usual := sum(treeWeights(plan.flows))
+	plannedTotal := sum(treeWeights(plan.flows))
 	for i := range weights {
-		weights[i] /= usual
+		weights[i] /= plannedTotal
 	}
 	return weights
 }
 
-// placementPlans returns the plans that a kind of study uses. For branches it leaves out the sets that are stratified
-// (see leaders.go), because the strata already account for their active members.
+// placementPlans returns the plans that a study of kind k uses. A study of branches leaves out the stratified sets, in
+// which every choice of active members already gets branches of its own (see leaders.go).
 func (p *program) placementPlans(k kind) []*placementPlan {
 	var plans []*placementPlan
 	for _, plan := range p.placements {

@@ -10,6 +10,10 @@ import (
 	"nines/model/dist"
 )
 
+// A program is a compiled system. Its targets are the systems and services whose results are reported. A part is a
+// component, a failure domain or a link, and a static part has only a probability of being up. An evaluator calculates
+// how well each node of the dependency graph serves requests.
+
 // A process holds the changing state of a program during a run. Each worker has its own.
 //
 // The system consists of modules, which are independent state machines. A module's rule gives its states, and its
@@ -21,10 +25,10 @@ import (
 // A branch is a forced failure and the recovery from it, which are simulated and then undone (see branches.go).
 type process struct {
 	p             *program
-	stream        stream
+	stream        stream            // the random numbers
 	tables        []jointTable      // by rule
 	usableHazards map[dist.Law]bool // the cached results of hasUsableHazard
-	tails         []knownTail       // the cached results of tailOf
+	tails         []knownTail       // the cached results of tailOf, for recovery times with a heavy tail
 	states        []jointState
 	details       []jointDetail     // by state
 	partLists     arena[int32]      // holds jointDetail.failedParts
@@ -45,11 +49,11 @@ type process struct {
 	away       []awayModule // the modules that are recovering, or whose failure rate differs from the initial one
 	busy       int          // the number of modules in which a recovery is under way
 	excessRate float64      // the sum of the failure rates above the initial ones, as of the last call of totalRates
-	answers    *answers
-	key        uint64  // a hash of the current state of the system
-	changed    []int32 // the modules whose changes the evaluators have not seen yet
-	slack      []int64 // the counters that show which changes need no evaluation; see slack.go
-	visible    bool    // some change since the last call of observe may matter to the targets
+	answers    *answers     // caches how well the targets serve requests in each state
+	key        uint64       // a hash of the current state of the system
+	changed    []int32      // the modules whose changes the evaluators have not seen yet
+	slack      []int64      // the groups' remaining redundancy, which shows when no evaluation is needed; see slack.go
+	visible    bool         // some change since the last call of observe may matter to the targets
 
 	// Timers are the clocks that are not exponential. Their expiry times count from origin. Wear-out failures, which
 	// are failures whose rate depends on age, are the exception: their times count from the start of the run.
@@ -66,8 +70,8 @@ type process struct {
 	undos    []undo
 	saved    []timer // the earlier timers of the modules in undos
 
-	timeDependent bool    // what the targets deliver depends on buffers, or on the period of the week
-	planning      bool    // failures are being tried out, so buffers tolerate nothing
+	timeDependent bool    // the results depend on buffers (which hide short outages), or on the period of the week
+	planning      bool    // failures are being tried out before the runs, so buffers hide nothing
 	week          float64 // the time of the week at the start of the run, in seconds
 	period        int     // the index of the current period of the week
 
@@ -75,8 +79,8 @@ type process struct {
 	row       int32     // the index in answers.rows of what the targets deliver now
 	lastStay  float64   // the duration of the last step, in seconds
 	elapsed   float64   // seconds since the start
-	lives     []life    // by target
-	alive     int       // the number of targets that are alive
+	lives     []life    // by target: the time until its first outage
+	alive     int       // the number of targets that have not had their first outage
 	weighted  bool      // static parts are drawn with a bias
 	weight    float64   // the likelihood ratio of that draw
 	meanStays bool      // each state lasts for its mean holding time
@@ -88,7 +92,7 @@ type process struct {
 	causes    *causeLog // nil until a study of this process wants causes of downtime
 
 	active []assignment                // the active members with which this run begins, if they are not the first ones
-	alone  map[*placementPlan]*process // the processes that estimate the rates between placements
+	alone  map[*placementPlan]*process // the processes that estimate rates of rare failovers; see placements.go
 
 	branches   branches
 	drawChance func(model.Prob) bool // stream.occurs, stored so that passing it does not allocate
@@ -102,7 +106,7 @@ type process struct {
 // A moduleState is the current state of a module in a process.
 type moduleState struct {
 	keyFactor uint64 // see module.keyFactor
-	key       uint64 // the key of its state
+	key       uint64 // a hash of its state
 	state     int32  // an index of process.states
 	initial   int32  // its state in a new system
 	awayIndex int32  // its index in process.away, or -1
@@ -120,7 +124,7 @@ type moduleState struct {
 
 // An awayModule is a module that is recovering, or whose failure rate differs from its initial one.
 type awayModule struct {
-	recoveryRate, rateDeficit float64 // those of its jointState, or 0 while it is suspended
+	recoveryRate, rateDeficit float64 // copied from its jointState, or 0 while process.suspend hides the module
 	module                    int32
 	ages                      bool // see moduleState.ages
 }
@@ -186,8 +190,8 @@ func newProcess(p *program) *process {
 	return x
 }
 
-// drawTransition draws one of the count transitions from index first on, in proportion to their rates, and returns its
-// index. These transitions must form an alias table.
+// drawTransition draws one of x.transitions[first:first+count] in proportion to their rates, and returns its index.
+// These transitions must form an alias table.
 func (x *process) drawTransition(first, count int32) int32 {
 	if count == 1 {
 		return first
@@ -201,7 +205,7 @@ func (x *process) drawTransition(first, count int32) int32 {
 }
 
 // fire makes a module take the transition with index way in x.transitions. It draws the next state if that is random,
-// and has all the effects of change.
+// and then calls the method change.
 func (x *process) fire(module, way int32) {
 	to := x.transitions[way].to
 	if to < 0 { // the next state is random, or has not been calculated yet
@@ -210,15 +214,16 @@ func (x *process) fire(module, way int32) {
 	x.change(module, to, x.transitions[way].clock)
 }
 
-// change moves a module to the state to, as the result of the given clock. It counts the event, records it for undo and
-// in the event log, updates the module's timers, and passes the change on to the module's followers.
+// change moves a module to the state with the index to, because the given clock has fired. It counts the event, records
+// it for undo and in the event log, and updates the module's timers. If the module is a failure domain, it passes the
+// change on to its followers, which are the modules with components inside it.
 func (x *process) change(module, to, clock int32) {
 	x.events++
 	m := &x.modules[module]
 	if !x.states[to].expanded {
 		x.expand(m.rule, to)
 	}
-	if r := x.tables[m.rule].rule; r.standbys != nil {
+	if r := x.tables[m.rule].rule; r.standbys != nil { // some targets count the module's failovers
 		if group := r.takeover(x.details[m.state].joint, x.details[to].joint, int(clock)); group != model.None {
 			x.takeovers = append(x.takeovers, r.standbys[group]...)
 		}
@@ -323,9 +328,9 @@ func (x *process) rollBack(to int) {
 // evenOutcomes is the share of the random outcomes in a branch that are drawn with more even odds.
 const evenOutcomes = 0.5
 
-// drawOutcome draws the state that module m reaches by the transition way, which has random outcomes, such as a failover
-// that may fail. In a branch, up to half of the draws are biased toward even odds so that rare outcomes occur, and the
-// branch's likelihood ratio is updated.
+// drawOutcome draws the state that module m reaches by x.transitions[way]. That transition has random outcomes, such as
+// a failover that may fail. In a branch, up to half of the draws are biased toward even odds so that rare outcomes
+// occur, and the branch's likelihood ratio is updated.
 func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	if !x.inBranch {
 		return x.followForks(m, way, x.drawChance)
@@ -333,7 +338,8 @@ func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	share := evenOutcomes * x.biasShare()
 	biased := x.stream.Float64() < share
 	// The biased probabilities are a mixture of the true ones, with the weight trueShare, and even odds.
-	// A shock draws an outcome for each of many components, so it is biased less than a failover.
+	// A shock (a common cause of failures) draws an outcome for each of many components, so it is biased less than a
+	// failover. Only the clocks of failovers and elections belong to a group.
 	trueShare := 0.0
 	if set := x.tables[m.rule].set; set != nil {
 		if _, group, _ := set.Owner(int(x.transitions[way].clock)); group == model.None {
@@ -353,8 +359,8 @@ func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	return next
 }
 
-// mayContinue reports whether the context is still active and the run is within its limit on events. It checks that only
-// once in eventsPerCheck events, so every loop over events can call it.
+// mayContinue reports whether the context is still active and the run is within its limit on events. It checks that
+// only once in eventsPerCheck events, so every loop over events can call it.
 func (x *process) mayContinue() bool {
 	if x.events >= x.nextCheck {
 		x.nextCheck = x.events + eventsPerCheck

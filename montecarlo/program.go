@@ -11,11 +11,17 @@ import (
 	"nines/model"
 )
 
+// A target is a system or service whose results are reported. A subsystem holds some targets and everything that they
+// depend on. A part is a component, a failure domain or a link. A static part has only a probability of being up.
+//
+// A plain run simulates events in order, without any bias. A warm-up is simulated time that does not count, and brings
+// components to their steady state. A process is the state of one worker's simulation of a program.
+
 // A program is a subsystem that has been compiled for simulation. All workers share it, and it does not change during
 // runs.
 type program struct {
 	*subsystem
-	graph       *graph
+	graph       *graph // the dependency graph
 	unplanned   *graph // the graph without announced maintenance, if the subsystem is for the measure Planned; else nil
 	parts       []part
 	statics     []int   // the parts that have only a probability, and are drawn once at the start of a run
@@ -32,10 +38,10 @@ type program struct {
 	coupledRate  float64           // the approximate events per second in all sets
 
 	// Standbys that fail over too rarely for a warm-up.
-	// A placement says which members of these standbys are active; see placements.go. Strata are in leaders.go.
+	// A placement or stratum says which members of these standbys are active; see placements.go and leaders.go.
 	placements []*placementPlan // for the sets whose active members are drawn at the start of a run
 	spread     []float64        // by target: the factor by which widenFor widens its intervals; nil if there is none
-	slowStarts []slowStart      // one for the strata, and one for each placement plan
+	slowStarts []slowStart      // how outage rates depend on the active members: one for the strata, one for each plan
 
 	// Tolerated outages and weekly schedules.
 	buffers      []buffer
@@ -48,7 +54,7 @@ type program struct {
 	modules  []module // the independent state machines of the subsystem
 	moduleOf []int32  // by part: its module, or model.None
 
-	slack []int64 // of the redundant groups in a new system; see slack.go
+	slack []int64 // the redundancy that the groups have in a new system; see slack.go
 
 	// Importance sampling of failures in branches; see partners.go and initiating.go. A branch is a forced failure and
 	// the recovery from it. An initiator is a failure that can begin a branch.
@@ -61,8 +67,8 @@ type program struct {
 	byImpact         initiatorSampler // favors harmful and rare kinds of failure, whatever has failed already
 	impacts          [][]impact       // by target: the harm that trials of failures found; see impacts.go
 	trialsIncomplete bool             // impacts lacks some sequences of failures that may do harm
-	branching        branching
-	focus            *lossFocus // nil unless the branches are steered toward data loss
+	branching        branching        // the number and spacing of the branches in a run
+	focus            *lossFocus       // nil unless the branches are steered toward data loss
 
 	causes  *causeTable // nil unless causes of downtime are wanted
 	cost    float64     // the cost of an event, relative to an event in a small system
@@ -124,7 +130,9 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	p.planBranching(x)
 	p.branching.strata = p.chooseStrata(x)
 	if p.branching.strata.states != nil {
-		p.planBranching(x) // plan again, because the idle path must not simulate the sets that are now stratified
+		// Each choice of active members now gets branches of its own. Plan again, so that these standbys are not also
+		// simulated between branches.
+		p.planBranching(x)
 	}
 	x.planning = false
 	if x.err() == nil { // an error in a trial state must not fail runs that never reach that state
@@ -218,8 +226,8 @@ func (p *program) scope(t *model.Target) scope {
 	return s
 }
 
-// addParts fills p.parts. Identical components share one equilibrium. It returns an error for a component whose time to
-// failure can be 0.
+// addParts fills p.parts. Identical components share one calculation of their steady state. It returns an error for a
+// component whose time to failure can be 0.
 func (p *program) addParts() error {
 	alike := map[string]int32{} // by template: the latest part
 	for i := range p.sys.Parts {
@@ -263,9 +271,9 @@ func (p *program) eventRate() float64 {
 	return total
 }
 
-// horizon returns the length of a plain run of the steady state, in seconds. It uses the length asked, unless that is
-// 0. In that case the run is long enough that its setup and warm-up do not dominate its cost, or 1 second if nothing
-// ever happens. With a weekly schedule, the length is rounded up to whole weeks.
+// horizon returns the length of a plain run of the steady state, in seconds. asked is the requested length, or 0 to
+// choose one. A chosen length is long enough that setup and warm-up do not dominate the cost of the run. It is 1 second
+// if nothing ever happens. With a weekly schedule, any length is rounded up to whole weeks.
 func (p *program) horizon(asked float64) float64 {
 	minEvents := 1000.0
 	if slices.ContainsFunc(p.scopes, func(s scope) bool { return s.hasStatics }) {

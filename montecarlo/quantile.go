@@ -13,6 +13,9 @@ import (
 	"nines/model"
 )
 
+// This file estimates quantiles with confidence intervals. Simulation runs add their values, such as the lengths of
+// outages, to a histogram (quantileSketch). The histogram then becomes a curve, from which the quantiles are read.
+
 // A curve is an empirical distribution function.
 type curve []step
 
@@ -71,10 +74,10 @@ func (d *quantileSketch) effectiveTrials(sum *bin, factor float64) float64 {
 }
 
 // studentFactor returns (z/t)², the factor that reduces the effective number of trials if their variance is estimated
-// from few runs. z and t are the quantiles of the normal and Student's t distributions. It returns 1 if no run has more
-// than one value.
+// from few runs. z and t are the quantiles of the normal and Student's t distributions for the given confidence. It
+// returns 1 if no run has more than one value.
 func (d *quantileSketch) studentFactor(confidence float64) float64 {
-	// The sum of N² equals the sum of N only if every N is 0 or 1.
+	// Let N be the number of values in a run. The sum of N² equals the sum of N only if every N is 0 or 1.
 	if d.squares == d.count {
 		return 1
 	}
@@ -83,9 +86,9 @@ func (d *quantileSketch) studentFactor(confidence float64) float64 {
 	return ratio * ratio
 }
 
-// kaplanMeier estimates the distribution function of a lifetime from the lives that ended and those that were censored
-// (Kaplan and Meier 1958). The trials of each step follow from Greenwood's variance (Dorey and Korn 1987). Without
-// censoring, they equal the number of lives.
+// kaplanMeier estimates the distribution function of a lifetime (Kaplan and Meier 1958). ended holds the lengths of the
+// lives that ended, and cut holds the lengths of those that were censored. The trials of each step follow from
+// Greenwood's variance (Dorey and Korn 1987). Without censoring, they equal the number of lives.
 func kaplanMeier(ended, cut *quantileSketch) curve {
 	var c curve
 	all := float64(ended.count + cut.count)

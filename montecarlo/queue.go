@@ -4,7 +4,8 @@ import (
 	"math"
 )
 
-// An entry is the scheduled wear-out failure of a module.
+// An entry is the next wear-out failure of a module. A module is an independent state machine of the simulated system,
+// and a wear-out failure is one whose rate depends on age.
 type entry struct {
 	time   float64 // seconds since the start of the run
 	module int32
@@ -68,7 +69,7 @@ func (q *queue) pop() {
 	h.moveUp(gap, e)
 }
 
-// eventsPerCheck is the number of events between two checks of the context.
+// eventsPerCheck is the number of simulated events between two checks of whether the context has ended.
 const eventsPerCheck = 1 << 14
 
 // timeEpsilon is the relative difference up to which two times count as the same moment, to allow for rounding.

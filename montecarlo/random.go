@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// A stream is the source of random numbers for one run. It depends only on the seed, the study and the number of the
-// run, so it does not matter which worker does which run.
+// A stream is the source of random numbers for one simulation run. It depends only on the seed and on two numbers,
+// which identify the study (a series of runs) and the run. So it does not matter which worker does which run.
 type stream struct {
 	generator
 	rng *rand.Rand // draws from the same generator, for sampling distributions
@@ -73,18 +73,19 @@ func (s *stream) occurs(p model.Prob) bool {
 	return s.fineUniform() >= p.Q
 }
 
-// occursBiased returns true with the probability other if useOther is set, and with the probability own otherwise. In
-// both cases it multiplies *ratio by the probability of the result under other, divided by its probability under own.
-func (s *stream) occursBiased(own, other model.Prob, useOther bool, ratio *float64) bool {
-	p := own
-	if useOther {
-		p = other
+// occursBiased draws an event for importance sampling, and reports whether it occurs. truth is the event's true
+// probability, and biased is its biased probability. useBiased selects which of them to draw with. In both cases,
+// *ratio is multiplied by the biased probability of the result, divided by its true probability.
+func (s *stream) occursBiased(truth, biased model.Prob, useBiased bool, ratio *float64) bool {
+	p := truth
+	if useBiased {
+		p = biased
 	}
 	if s.occurs(p) {
-		*ratio *= other.P / own.P
+		*ratio *= biased.P / truth.P
 		return true
 	}
-	*ratio *= other.Q / own.Q
+	*ratio *= biased.Q / truth.Q
 	return false
 }
 
@@ -107,7 +108,7 @@ type alias []column
 
 // A column of an alias table yields either its own index or the index other.
 type column struct {
-	leave uint64 // the probability of other, times 2^64
+	leave uint64 // the probability of yielding the index other, times 2^64
 	other int32
 }
 
@@ -166,8 +167,8 @@ func (a alias) draw(s *stream) int32 {
 	return int32(i)
 }
 
-// drawAged draws the remaining time of a clock with the distribution law, given that it has already run for age
-// seconds.
+// drawAged draws the remaining time until an event, given that it has not occurred in the first age seconds. law is the
+// distribution of the whole time.
 func drawAged(law dist.Law, age float64, s *stream) float64 {
 	switch l := law.(type) {
 	case dist.Exponential:

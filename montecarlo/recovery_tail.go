@@ -14,6 +14,10 @@ import (
 // Here the timers hold decreasing shares. The first is the share that fails now, and the last is the dependency's
 // current share, which never expires. Each other timer expires one recovery time after the dependency last failed its
 // share. So a tail is under way exactly while there is more than one timer.
+//
+// A process is the state of one worker's simulation of a program, which is the compiled system. A module is one of its
+// independent state machines, and each buffer has a module that holds its timers. A branch is a piece of rare-event
+// simulation that is undone afterward.
 
 // extendTail records in the buffer b of a recovery tail that the dependency now fails the given share of requests.
 func (x *process) extendTail(b *buffer, share float64) {
@@ -50,17 +54,17 @@ func (x *process) isBusy() bool {
 }
 
 // tailLoad returns an upper bound on the mean number of recovery tails that are under way. It assumes that every
-// failure below a tail starts one.
+// failure among the node's hard dependencies starts one.
 func (p *program) tailLoad() float64 {
 	load := 0.0
 	for _, b := range p.buffers {
 		if !b.tail {
 			continue
 		}
-		below := p.graph.cone(int(b.node))
+		below := p.graph.cone(int(b.node)) // the node and its hard dependencies
 		rate := 0.0
 		for _, part := range below.parts {
-			for _, failure := range p.statesOf(part)[0].Clocks {
+			for _, failure := range p.statesOf(part)[0].Clocks { // the transitions out of the healthy state
 				rate += 1 / failure.Law.Mean()
 			}
 		}
@@ -73,8 +77,8 @@ func (p *program) tailLoad() float64 {
 }
 
 // tailsFollowMemory reports whether a recovery tail depends on a component that ages or interacts with others.
-// Rare-event simulation cannot handle that. It simulates such components between its branches, while it takes the
-// system to be idle, and would count the time in a tail as idle too.
+// Rare-event simulation cannot handle that. It simulates such components between its branches, and assumes that no
+// recovery is under way during that time. So it would overlook the time in a tail.
 func (p *program) tailsFollowMemory() bool {
 	remembers := func(part int) bool { return p.parts[part].coupled || p.sys.Parts[part].Ages() }
 	for _, b := range p.buffers {
@@ -85,7 +89,8 @@ func (p *program) tailsFollowMemory() bool {
 	return false
 }
 
-// passesTail returns the probability that the recovery tail n lets a request through that its dependency answers.
+// passesTail returns the probability that a request succeeds at node n, given that the node's dependency answers it. n
+// must have a recovery tail.
 func (ev *evaluator) passesTail(n int32) model.Prob {
 	return model.PassesTail(ev.passedShares[int(n)], ev.unansweredShare(n))
 }

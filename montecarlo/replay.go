@@ -11,6 +11,10 @@ import (
 
 // This file runs a system whose failures and recoveries follow a script. Everything that reacts to them follows the
 // same rules as in any other run: failovers, elections, start dependencies and tolerated outages.
+//
+// A part is a component, a failure domain or a link. The simulator divides the system into modules, which are
+// independent state machines. A clock is a pending transition of a module, and has a number. A set is a group of parts
+// that interact, and a part's local index is its position in its set.
 
 // A Step is one scripted change of a part, or of the bad deploys of a service.
 type Step struct {
@@ -18,8 +22,8 @@ type Step struct {
 	Part      int             // an index of System.Parts, or model.None for a bad deploy
 	Deploys   int             // for a bad deploy: an index of System.Deploys
 	Mode      int             // the part's failure mode
-	Condition model.Condition // Lost begins a failure, Down also detects it, and Up ends it
-	Active    bool            // the failure proves that the part was an active member of its standby
+	Condition model.Condition // Lost (failed but undetected) begins a failure, Down also detects it, and Up ends it
+	Active    bool            // the part is known to have been an active member of its standby when it failed
 }
 
 // A Span is an interval of a run in which a constant share of the requests fails.
@@ -29,20 +33,21 @@ type Span struct {
 	ByFaults   float64 // the same, without the calls that fail at random even when everything is up
 }
 
-// A Replayer runs scripts on a system, and reports the failed requests of its first target. It must not be used by
-// several goroutines at once.
+// A Replayer runs scripts on a system, and reports the failed requests of the first entry of System.Targets. It must
+// not be used by several goroutines at once.
 //
-// The caller must have prepared the system so that nothing fails or is repaired by itself: these clocks need an
-// exponential distribution with a mean that is too long to matter. The state of an undetected failure needs a second
-// such clock, which ends the failure. There must be no static parts, shocks or scheduled maintenance.
+// The caller must have prepared the system so that nothing fails or is repaired by itself. Each time to failure or
+// repair needs an exponential distribution with a mean that is too long to matter. The state of an undetected failure
+// needs a second such transition, which ends the failure. There must be no shocks, no scheduled maintenance, and no
+// parts that have only a probability of being up.
 type Replayer struct {
-	x       *process
-	all     pool
-	deploys []int32 // by index of System.Deploys: its module
-	blocked []Step  // the steps whose part is down for another reason, such as a failure to start
+	x       *process // the state of the simulation
+	all     pool     // all modules
+	deploys []int32  // by index of System.Deploys: its module
+	blocked []Step   // the steps whose part is down for another reason, such as a failure to start
 }
 
-// replayStudy is the study number that seeds replayed runs. No real study has this number.
+// replayStudy is mixed into the seed of replayed runs. It differs from the numbers that seed all other kinds of run.
 const replayStudy = storyStudy + 1
 
 // NewReplayer returns a Replayer for sys, which must have a target. It returns an error if a part cannot be simulated.
@@ -57,11 +62,12 @@ func NewReplayer(sys *model.System) (*Replayer, error) {
 			p.parts[i].coupled = true
 		}
 	}
-	p.counted = make([]*countedStandby, len(p.sets)) // a script names the members, so none can be merely counted
+	// A script names the members of a standby, so leave all entries nil: no standby merely counts its members.
+	p.counted = make([]*countedStandby, len(p.sets))
 	p.addModules()
 	p.addBuffers()
 	p.planWeek()
-	p.chooseForcings() // a replay has no branches, but the tables of states are built for them too
+	p.chooseForcings() // a replay forces no failures, but building the tables of states reads this plan
 
 	r := &Replayer{x: newProcess(p), deploys: make([]int32, len(sys.Deploys))}
 	var modules []int32
@@ -98,6 +104,7 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 		}
 		r.settle()
 
+		// answer says how well target 0 serves requests now. Two of its rates add up to the share that fails.
 		answer := x.answers.of(x.currentRow(), 0)
 		span := Span{Start: x.now, Failing: answer.rates[unserved] + answer.rates[transitLoss], ByFaults: answer.fails}
 		until := length
@@ -194,7 +201,7 @@ func (r *Replayer) take(step Step) {
 	}
 	r.blocked = slices.DeleteFunc(r.blocked, func(earlier Step) bool { return earlier.Part == step.Part })
 	if !r.movePart(step) {
-		step.Active = false // the proof holds only for the time of the step
+		step.Active = false // the part is known to be active only at the time of the step
 		r.blocked = append(r.blocked, step)
 	}
 }
@@ -204,17 +211,21 @@ func (r *Replayer) take(step Step) {
 func (r *Replayer) changeDeploys(step Step) {
 	module := r.deploys[step.Deploys]
 	if step.Condition != model.Up {
-		r.fireClock(module, 0)
+		r.fireClock(module, 0) // clock 0 is the next bad deploy
 		return
 	}
 	r.fireClock(module, 1) // the first live deploy is detected
 	r.fireClock(module, 1) // it is still the first, and is rolled back
 }
 
-// movePart fires the clocks that take a part to the condition of step. Up ends the failure in step.Mode, and does
-// nothing if the part is not in that mode. Lost begins that failure, and Down also detects it. If step.Active is set, a
-// failing part first becomes an active member of its standby. movePart reports false if the part cannot begin to fail,
-// because it is down for another reason.
+// movePart fires the clocks that take a part to step.Condition:
+//
+//   - model.Up ends the failure in step.Mode. Nothing happens if the part is not in that mode.
+//   - model.Lost begins that failure.
+//   - model.Down begins it and also detects it.
+//
+// If step.Active is set, a failing part first becomes an active member of its standby. movePart reports false if the
+// part cannot begin to fail, because it is down for another reason.
 func (r *Replayer) movePart(step Step) bool {
 	x := r.x
 	module := x.p.moduleOf[step.Part]
