@@ -1,5 +1,6 @@
 // Package network builds the decision diagram of "enough members of a group are connected by working nodes and links",
-// by a frontier sweep through the network.
+// by a frontier sweep through the network. A group is a set of members, such as a quorum, each of which runs on a
+// network node. The sweep visits the nodes one by one. Its frontier holds the visited nodes with links still to come.
 //
 // Order chooses the order in which to visit the nodes of a network. Steps turns that order into the steps of a sweep
 // for one group. The caller creates the diagram's variables in the order of the steps, and Joined builds the function.
@@ -35,9 +36,9 @@ type Step struct {
 	other int // the position in the frontier of a link's earlier end
 }
 
-// Steps returns the steps of a sweep for the group n over its network. The sweep enters each network node in order. It
-// then visits the group members on that node and the links to earlier nodes, and leaves every node whose links have all
-// been visited.
+// Steps returns the steps of a sweep for the group n of sys over its network. The argument order lists the network
+// nodes, as Order returns them. The sweep enters each network node in turn. It then visits the group members on that
+// node and the links to earlier nodes, and leaves every node whose links have all been visited.
 func Steps(sys *model.System, n *model.Node, order []int) []Step {
 	net := &sys.Networks[n.Over.Network]
 	place := make([]int, len(order)) // by node: its position in order
@@ -92,7 +93,7 @@ type sweep struct {
 	ctx           context.Context
 	m             *bdd.Manager
 	nodeWorks     func(part int) bdd.Ref // returns the function "this node or link works"
-	members       func(part int) Answer
+	members       func(part int) Answer  // returns the Answer of a member
 	steps         []Step
 	membersLeft   []int               // by step: the members still to come
 	membersNeeded int                 // members that one connected component must have
@@ -127,10 +128,13 @@ type frontier struct {
 // failedLabel is the label of a frontier node that has failed.
 const failedLabel = 0
 
-// Joined returns the conditions under which at least need members answer and are connected by working nodes and links.
-// The answer is wrong if one of those members answers wrongly. steps comes from Steps. works gives the function in m
-// that is true when a node or link works, and members gives the Answer of a member. The error is the error of ctx, or
-// bdd.ErrNodes for a network that is too wide.
+// Joined returns the Answer of a group whose members must be connected by working nodes and links. The argument need is
+// the least number of connected members that must answer. The answer is wrong if one of them answers wrongly.
+//
+// The steps come from Steps, and the functions are built in m. Both callbacks take a Step.Part. works(part) is the
+// function that is true when a node or link works, and members(part) is the Answer of a member.
+//
+// The error is the error of ctx, or bdd.ErrNodes for a network that is too wide.
 func Joined(
 	ctx context.Context, m *bdd.Manager, steps []Step, need int,
 	works func(part int) bdd.Ref, members func(part int) Answer,
@@ -311,19 +315,19 @@ func (f frontier) addNode(works bool) frontier {
 	return g
 }
 
-// addMember returns f with a member added to the connected component of the frontier node at index at. wrong is true if
-// the member answers wrongly. The member count is not raised above most.
-func (f frontier) addMember(at int, wrong bool, most int) frontier {
+// addMember returns f with a member added to the connected component of the frontier node f.labels[at]. The flag wrong
+// is set if the member answers wrongly. The member count is capped at maxCount.
+func (f frontier) addMember(at int, wrong bool, maxCount int) frontier {
 	components := slices.Clone(f.components)
 	c := &components[f.labels[at]-1]
-	c.members = min(c.members+1, most)
+	c.members = min(c.members+1, maxCount)
 	c.wrong = c.wrong || wrong
 	return frontier{labels: f.labels, components: components}
 }
 
-// join returns f with the connected components of the frontier nodes at indexes a and b merged. The member count is not
-// raised above most.
-func (f frontier) join(a, b, most int) frontier {
+// join returns f with the connected components of the frontier nodes at indexes a and b merged. The member count is
+// capped at maxCount.
+func (f frontier) join(a, b, maxCount int) frontier {
 	from, to := f.labels[a], f.labels[b]
 	g := frontier{labels: slices.Clone(f.labels), components: slices.Clone(f.components)}
 	for i := range g.labels {
@@ -332,7 +336,7 @@ func (f frontier) join(a, b, most int) frontier {
 		}
 	}
 	merged, absorbed := &g.components[to-1], g.components[from-1]
-	merged.members = min(merged.members+absorbed.members, most)
+	merged.members = min(merged.members+absorbed.members, maxCount)
 	merged.wrong = merged.wrong || absorbed.wrong
 	return g.canonical()
 }

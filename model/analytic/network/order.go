@@ -9,7 +9,8 @@ import (
 
 // Order returns an order of the nodes of net that keeps the frontier small. The frontier is the set of visited nodes
 // that have unvisited neighbors. Order tries greedyOrder from each start node, and takes the order with the least sum
-// of 3^width, where width is the size of the frontier at each node.
+// of 3^width, where width is the size of the frontier at each node. That sum is a rough measure of the work of a sweep,
+// whose number of states grows exponentially with the width.
 func Order(net *model.Network) []int {
 	neighbors := make([][]int, len(net.Nodes))
 	for _, l := range net.Links {

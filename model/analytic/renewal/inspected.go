@@ -12,6 +12,10 @@ import (
 	"nines/model/dist"
 )
 
+// A mesh divides a range of times into panels, on each of which a function is approximated by a polynomial. A table
+// holds one function on a mesh. A dist.Law is a probability distribution. Its kinks are the times at which its density
+// jumps or bends. Its breaks are the kinks and other times at which a quadrature should be split.
+
 // An Inspected solves a component whose failures are only found by periodic inspections, for any distributions. Every
 // repair begins at an inspection, so the starts of repairs are renewal points. Let R be the repair time, X the life
 // after it and T the inspection interval. The next repair begins at the first inspection after R + X.
@@ -45,15 +49,15 @@ const (
 	negligibleTail   = 1e-18 // the probability with which a life or a repair may outlast the mesh
 )
 
-// NewInspected solves a component with the given distributions of life and repair time. every is the inspection
-// interval in seconds. It returns nil if life is discrete, the mesh would need too many panels, or the solution misses
-// densityTolerance or minAvailability.
+// NewInspected solves a component with the given distributions of life and repair time. The last argument is the
+// inspection interval in seconds. It returns nil if the life has a discrete distribution, the mesh would need too many
+// panels, or the solution misses densityTolerance or minAvailability.
 func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	if isDiscrete(life) {
 		return nil
 	}
 	r := &Inspected{life: life, repair: repair, interval: every}
-	// The breaks are the times at which a density is not smooth. A mesh has its panel boundaries there.
+	// A mesh has its panel boundaries at the breaks.
 	breaks := breaksOfSum(life, repair)
 	longestCycle := life.SurvivalQuantile(negligibleTail) + repair.SurvivalQuantile(negligibleTail)
 	r.cycleMesh = newMesh(panels(longestCycle, maxPanelRatio, math.Inf(1), breaks))
@@ -122,9 +126,9 @@ func breaksOfDensity(l dist.Law) []float64 {
 	return breaks
 }
 
-// FromStart returns the transient solution for a component that is new at time 0 and first inspected at the time first.
-// The returned function gives the probabilities p of up, hidden failure and repair just before t. If rate is set, it
-// also gives the failure intensity, in its result fails.
+// FromStart returns the transient solution for a component that is new at time 0. The argument is the time of the first
+// inspection. The returned function gives the probabilities p of up, hidden failure and repair just before t. If rate
+// is set, it also gives the failure intensity as its second result.
 //
 // Let u(k) be the probability that a repair begins at the k-th inspection d(k). The component fails within (a, b],
 // between two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
@@ -188,8 +192,8 @@ func (r *inspectedFromStart) extend(n int) {
 	}
 }
 
-// at returns the probabilities p of up, hidden failure and repair just before t. If rate is set, fails is the failure
-// intensity.
+// at returns the probabilities p of up, hidden failure and repair just before t. If rate is set, the second result is
+// the failure intensity.
 func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float64) {
 	// The 1e-12 keeps rounding from counting an inspection at t itself.
 	inspections := max(0, int(math.Ceil((t-r.first)/r.interval-1e-12))) // strictly before t

@@ -41,10 +41,10 @@ func (p Process) rateOf(include func(Move) bool) float64 {
 	return total
 }
 
-// LongRun returns the steady state of the component a. It treats the automaton as a semi-Markov process that is renewed
-// whenever it returns to state 0. The probability of a state is its visits per cycle times its mean stay, divided by
-// the mean cycle (Ross, Stochastic Processes, 1996, sec. 4.8). If an absorbing state can be reached, all the
-// probability ends in such states, and there are no moves.
+// LongRun returns the steady state of a component, given its automaton (its state machine). It treats the automaton as
+// a semi-Markov process that is renewed whenever it returns to state 0. The probability of a state is its visits per
+// cycle times its mean stay, divided by the mean cycle (Ross, Stochastic Processes, 1996, sec. 4.8). If an absorbing
+// state can be reached, all the probability ends in such states, and there are no moves.
 //
 // Every result is a sum of positive terms, so small probabilities keep the relative accuracy of dist.Race.
 func LongRun(a *model.Automaton) Process {
@@ -55,6 +55,7 @@ func LongRun(a *model.Automaton) Process {
 	visits[0] = 1
 	var cycle, totalAbsorbed float64
 	var moves []Move
+	// Every transition leads to a later state or back to state 0, so one pass in order is enough.
 	for i := range a.States {
 		// A clock is a transition out of the state. race.Mean is the mean time until the first fires.
 		clocks := a.States[i].Clocks
@@ -85,7 +86,7 @@ func LongRun(a *model.Automaton) Process {
 	return Process{Pi: scaled(stays, 1/cycle), Moves: moves}
 }
 
-// appendMoves appends to moves the effects of a transition between two states of a that occurs with the given rate. If
+// appendMoves appends the moves that result from one transition of the automaton, which occurs with the given rate. If
 // the stay in the destination state can take zero time, that share of the rate passes through to the following states.
 // No move is appended for a rate of 0, or from a state to itself.
 func appendMoves(moves []Move, a *model.Automaton, from, to int, rate float64) []Move {

@@ -47,11 +47,11 @@ func newMesh(ends []float64) *mesh {
 // end returns the time at which the last panel ends.
 func (m *mesh) end() float64 { return m.panelEnds[len(m.panelEnds)-1] }
 
-// panels returns the boundaries of panels that divide [0, end] at breaks, which may be in any order. It ignores a break
-// that is beyond end, almost at 0, or almost at another boundary.
+// panels returns the boundaries of panels that divide [0, end]. The slice breaks lists times that should be boundaries,
+// in any order. A break is ignored if it is beyond end, almost at 0, or almost at another boundary.
 //
-// Each panel but the first is subdivided until it is at most widest long, and its end time is at most ratio times its
-// start time. Subdivision stops at maxPanels.
+// Each panel but the first is subdivided until it meets two limits. Its length must not exceed widest, and its end time
+// divided by its start time must not exceed ratio. Subdivision stops at maxPanels.
 func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	const distinct = 1 + 1e-9 // times closer than this ratio count as one
 	ends := []float64{0}
@@ -187,7 +187,7 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 func (m *mesh) convolution(f, g func(float64) float64) *table {
 	return m.tabulate(func(t float64) (sum float64) {
 		m.convolve(t, func(u, rest, weight float64) {
-			if late := g(rest); late != 0 { // f is not needed beyond the longest repair
+			if late := g(rest); late != 0 { // otherwise the term is 0, and f need not be evaluated
 				sum += weight * f(u) * late
 			}
 		})

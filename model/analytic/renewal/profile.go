@@ -18,16 +18,20 @@ type Profile struct {
 	Operational float64   // the steady-state probability of being fully operational
 }
 
-// NewProfile summarizes the component a up to age, in seconds: its highest hazard rates, its repair times, and the
-// probability that it is fully operational. ok is false if a hazard rate or a repair time is unbounded, which includes
-// a failure that is never repaired. A component that never fails has no hazards and is always operational.
+// NewProfile summarizes a component from new up to the given age in seconds. The component is given by its automaton
+// (its state machine), in which state 0 is fully operational. The profile has its highest hazard rates, its repair
+// times, and the probability that it is fully operational.
+//
+// ok is false if a hazard rate or a repair time is unbounded, which includes a failure that is never repaired. A
+// component that never fails has no hazards and is always operational.
 func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	states := a.States
 	p = Profile{Hazards: make([]float64, len(states)), Constant: true, Operational: 1}
 	if len(states[0].Clocks) == 0 {
 		return p, true
 	}
-	// Each clock of state 0 is one failure mode, and first.Win[j] is the probability that mode j occurs first.
+	// A clock is a transition out of a state. Each clock of state 0 is one failure mode. first.Win[j] is the
+	// probability that mode j occurs first, and first.Mean is the mean time to failure.
 	first := dist.Race(states[0].Laws())
 	p.Constant = !slices.ContainsFunc(states[0].Clocks, func(c model.Clock) bool { return !dist.Memoryless(c.Law) })
 	for j, c := range states[0].Clocks {

@@ -8,9 +8,9 @@ import (
 	"nines/model/dist"
 )
 
-// Recovering returns the state probabilities and transition frequencies of the component a at each of times, which must
-// increase. The component is in its steady state at time 0, and then recovers without failing again. a must have no
-// absorbing state. The error comes from Tails.
+// Recovering returns the state probabilities and transition frequencies of a component at each of times, which must
+// increase. The component is in its steady state at time 0, and then recovers without failing again. It is given by its
+// automaton (its state machine), in which state 0 is up. No state may be absorbing. The error comes from Tails.
 //
 // Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). Write x+ for max(0, x). For
 // outages older than t (Cox, Renewal Theory, 1962, sec. 5.2):
@@ -26,7 +26,8 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	race := dist.Race(a.States[0].Laws())
 	// The mean cycle is the mean time to failure divided by the probability of being up.
 	cycle := race.Mean / LongRun(a).Pi[0]
-	// Each clock of state 0 is one failure mode, and race.Win[i] is the probability that mode i occurs first.
+	// A clock is a transition out of a state. Each clock of state 0 is one failure mode, and race.Win[i] is the
+	// probability that mode i occurs first. Every other state has one clock, which leads to the next stage.
 	for i, c := range a.States[0].Clocks {
 		rate := race.Win[i] / cycle
 		var laws []dist.Law                // the stays of this outage so far

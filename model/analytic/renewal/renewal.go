@@ -1,5 +1,7 @@
 // Package renewal solves single components whose times to failure and repair have any distribution, by renewal theory.
-// The input is usually a model.Automaton, and the output is the probability of each of its states.
+// The input is usually a model.Automaton, and the output is the probability of each of its states. An automaton is the
+// state machine of a component, in which state 0 is new. The transitions out of a state are called clocks. Each has a
+// distribution (a dist.Law), and the first to fire decides the next state.
 //
 //   - LongRun gives the steady state, and Recovering the recovery from it.
 //   - Unrepaired gives the state at a given time without repair.
@@ -48,8 +50,9 @@ type Solution struct {
 	renewalDensity *table                      // h, the solution of the renewal equation
 }
 
-// Solve solves the renewal equation of the component a up to the time end, or over maxCycles mean cycles if that is
-// shorter. It returns nil if a time to failure is discrete or the mesh would need too many panels.
+// Solve solves the renewal equation of the component with the given automaton. It covers the times from 0 to end, or
+// maxCycles mean cycles if that is shorter. It returns nil if a time to failure is discrete or the mesh would need too
+// many panels.
 func Solve(a *model.Automaton, end float64) *Solution {
 	failures := a.States[0].Laws()
 	if slices.ContainsFunc(failures, isDiscrete) {
@@ -57,6 +60,8 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	}
 	// meanCycle starts as the mean time to the first failure. The mean stays in all other states are added below.
 	meanCycle := dist.Race(failures).Mean
+	// Breaks are the times at which a quadrature of a distribution should be split. Kinks are the times at which a
+	// density jumps or bends. Both become panel boundaries.
 	var breaks []float64
 	kinks := []float64{0}
 	for _, law := range failures {
@@ -84,12 +89,12 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	return r
 }
 
-// withPairSums returns the values in some together with every sum x+y < end, for x in some and y in others. The result
-// is sorted, has no duplicates and is cut to the maxKinks smallest values.
-func withPairSums(some, others []float64, end float64) []float64 {
-	all := slices.Clone(some)
-	for _, x := range some {
-		for _, y := range others {
+// withPairSums returns the values in xs together with every sum x+y < end, for x in xs and y in ys. The result is
+// sorted, has no duplicates and is cut to the maxKinks smallest values.
+func withPairSums(xs, ys []float64, end float64) []float64 {
+	all := slices.Clone(xs)
+	for _, x := range xs {
+		for _, y := range ys {
 			if x+y < end {
 				all = append(all, x+y)
 			}

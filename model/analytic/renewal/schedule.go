@@ -23,10 +23,11 @@ const (
 	OscillatingRatio = 3.0
 )
 
-// NewSchedule returns a quadrature over [0, end] for functions that, between breaks, are sums of exponentials with
-// rates from 0 to fastest. It is Gauss-Legendre quadrature in time up to 1/fastest, and in the logarithm of time from
-// there. ratio limits the ratio of a panel's end time to its start time. With SmoothRatio any such exponential is
-// integrated to within 2e-13.
+// NewSchedule returns a quadrature for the mean of a function over [0, end]. The slice breaks lists the times at which
+// the function may not be smooth. Between them it must be a sum of exponentials, and fastest is their highest rate.
+//
+// The rule is Gauss-Legendre quadrature in time up to 1/fastest, and in the logarithm of time from there. A panel's end
+// time divided by its start time is at most ratio. With SmoothRatio any such exponential is integrated to within 2e-13.
 func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	x, w := Gauss([]float64{0, 1}, panelPoints)
 	if fastest > 0 {

@@ -1,12 +1,15 @@
 // Package longrun computes the steady-state measures of a structure: availability, time up, and the frequency of
-// outages.
+// outages. A structure is a decision diagram of a system. Its targets are the services or systems that get results.
 //
 // The variables of a structure are blocks, such as a component or a group of interacting components. Blocks that share
 // failure domains or a calendar are not independent. So Solve divides the steady state into scenarios, in each of which
 // the blocks are independent, and averages every measure over them. A Situation is a set of targets with the same
-// scenarios. The methods in domains.go, calendar.go and stationary.go find the scenarios, estimate.go estimates the
-// error of submodels (cells), and report.go adds the results to the reports. The Solution keeps the scenarios for
-// packages that explain the results. METHODS.md in this folder has the formulas.
+// scenarios.
+//
+// The methods in domains.go, calendar.go and stationary.go find the scenarios. A calendar is the repeating schedule of
+// maintenance and inspections. A cell is a submodel that is solved separately, and estimate.go estimates the error that
+// cells cause. report.go adds the results to the reports. The Solution keeps the scenarios for packages that explain
+// the results. METHODS.md in this folder has the formulas.
 package longrun
 
 import (
@@ -96,7 +99,8 @@ func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	for _, situation := range l.Situations {
 		for i, t := range situation.Targets {
 			means := &situation.means[i]
-			// Division is set if the system is divided into submodels. Their surrogates (images) add errors.
+			// Division is set if the system is divided into cells. An image is a simple surrogate for an interaction
+			// that the division has cut, such as a shared repair crew. Images are approximate, so they add errors.
 			if s.Division != nil && !l.addImageErrors(t, means) {
 				return nil, fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
 			}
@@ -112,7 +116,7 @@ type Scenario struct {
 	Weight    float64                              // its steady-state probability
 	Processes map[*structure.Block]renewal.Process // the behavior of each block that depends on the scenario
 	States    map[*structure.Group][]float64       // the state distribution of the Markov chain of each such block
-	Leaving   map[*structure.Group][]float64       // set only with a calendar; see structure.Group.InspectedAt
+	Leaving   map[*structure.Group][]float64       // by state: its weight in frequencies; see Group.InspectedAt
 	Domains   []int                                // the states of the shared domains
 }
 
@@ -152,7 +156,7 @@ type Situation struct {
 	Targets   []*structure.Target
 	Blocks    []*structure.Block // the blocks that depend on the scenario; nil if there is only one scenario
 	Scenarios []Scenario
-	Dates     [][]Jump // for each date of the calendar, the jumps at that date
+	Dates     [][]Jump // for each date of the calendar, the state changes that it causes
 
 	means   []scenarioMeans // by target
 	weights []*bdd.Weights  // by scenario; nil until WeightsOf is called
@@ -214,8 +218,8 @@ func (l *Solution) Walk(situation *Situation) (*bdd.Weights, iter.Seq[*Scenario]
 	}
 }
 
-// Unless returns, for each of functions, the probability that it is false, as a weighted sum over the scenarios of
-// situation. For example, the result for a target's Up function is the share of time that the target is down.
+// Unless returns, for each of functions, the probability that it is false. The probability is a weighted sum over the
+// scenarios of situation. For example, the result for a target's Up function is the share of time that it is down.
 func (l *Solution) Unless(situation *Situation, functions ...bdd.Ref) []float64 {
 	means := make([]float64, len(functions))
 	w, scenarios := l.Walk(situation)
@@ -238,9 +242,10 @@ type Sums struct {
 }
 
 // Add adds the measures of t in one scenario to x. It counts only the states in which the function within is true.
+// Pass bdd.True to count all states. m is the decision diagram that holds the functions of t.
 //
 // w holds the probabilities in the scenario, and exits gives the frequency with which a function turns false. The last
-// two arguments are the scenario's weights: requests for shares of requests, and time for everything else.
+// two arguments weight the scenario. Shares of requests are multiplied by requests, and all other measures by time.
 func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.Weights, exits func(bdd.Ref) float64,
 	requests, time float64) {
 	in := func(f bdd.Ref) bdd.Ref {
@@ -267,13 +272,13 @@ func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.W
 // scenarioMeans holds the means of a target's measures over its scenarios, with their errors.
 type scenarioMeans struct {
 	Sums
-	withinTruncation Sums // the part of Sums that falls in the states that a truncation keeps
+	withinTruncation Sums // like Sums, without the states of many failures that a truncated Markov chain omits
 
 	error             float64 // the absolute error of the share of requests that fail
 	upError           float64 // the absolute error of the share of time down
 	rateError         float64 // the absolute error of frequencies
 	relativeRateError float64 // a further relative error of frequencies
-	olderEventsError  float64 // the part of error that is due to domain events before the last one
+	olderEventsError  float64 // the part of the field error that is due to domain events before the last one
 }
 
 // averageOverScenarios computes the measures of each of situation.Targets, such as its availability, as a weighted

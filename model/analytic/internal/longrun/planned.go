@@ -10,12 +10,17 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// LostToAnnouncedWork returns the share of requests to t that fail, but would succeed if all parts that announced
-// maintenance has taken out were in service. The structure must have been built with Plan.SameDraws, so that a request
-// draws the same random numbers in both cases.
+// A part is a component. A block is a variable of the decision diagram, and represents one part or a group of
+// interacting parts. A move is a change of a block's value. A scenario is a condition given which the blocks are
+// independent.
+
+// LostToAnnouncedWork returns the share of requests to t that fail only because of announced maintenance. These
+// requests would succeed if the parts under such maintenance were in service. The structure must have been built with
+// Plan.SameDraws, so that a request draws the same random numbers in both cases.
 //
-// It represents taking parts out as moves, whose rate is the probability of the state that they lead to. The rate at
-// which these moves make requests fail is then the wanted share.
+// The calculation reuses the formula for outage frequencies. It treats taking parts out of service as a move, and uses
+// the probability of the resulting state as the move's rate. The "frequency" with which these moves make a request fail
+// is then the wanted share.
 func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 	var moves structure.Moves
 	w, scenarios := l.Walk(l.SituationOf(t))
@@ -35,6 +40,7 @@ func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.M
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
 	if g := b.Group; g != nil && slices.ContainsFunc(g.Events(), isWork) {
 		for i, p := range s.StatesOf(g) {
+			// Chain.State(i) is the i-th state of the group's Markov chain, and Values[i] is the block's value in it.
 			// PutBack returns the state with the maintained parts back in service.
 			inService, known := g.ValueIn(g.PutBack(g.Chain.State(i)))
 			if known && inService != g.Values[i] {

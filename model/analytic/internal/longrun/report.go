@@ -11,17 +11,24 @@ import (
 	"nines/model/bdd"
 )
 
+// The measures of a target can be inexact for three reasons:
+//
+//   - The system is divided into submodels that are solved separately. Solution.Division is then set.
+//   - A Markov chain is truncated: it omits the states with many failures. Target.Truncation is then set.
+//   - A distribution is approximated by phases, which are exponential stages.
+
 // addToReport puts error bounds on x, the mean measures of t, and adds them to the report of t. It always adds the
 // shares of requests and of time. It adds degraded time, outages and failovers if they are wanted. The time up and the
-// outages are omitted if t.Vague is set. If t depends on interacting parts that age, it reports only the bounds from
-// boundByRepairShare.
+// outages are omitted if the error of the downtime is too large (t.Vague). If t depends on interacting components that
+// age, addToReport reports only the coarse bounds from boundByRepairShare.
 //
 // In x.Right and x.Up, P is the share that succeeds or is up, and Q is the rest.
 func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
-	if x.Right.Q == 0 { // to tell a target that never fails from an underflow
+	// A result of 0 may be an underflow. FindBlocks sets t.CanFail, which tells that from a target that never fails.
+	if x.Right.Q == 0 {
 		l.FindBlocks(t)
 	}
-	// phases names the distributions that exponential phases approximate. ageing is set if one of them is a lifetime.
+	// phases names the approximated distributions. If one is a lifetime, ageing lists the groups that have them.
 	phases, ageing := l.Phases(t)
 	// The note explains why a value has bounds. This one applies if neither submodels nor truncation are the reason.
 	t.Basis = value.Basis{
@@ -60,9 +67,9 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	case t.Vague: // the error of the downtime is too large
 		t.Remove(model.TimeUp)
 		t.Omit(model.TooManyStates, append(slices.Clip(result.OfOutages), model.TimeUp, model.CompleteOutages)...)
-		// A vital turn is maintenance on one part that takes t down by itself. Counted means that outages are wanted.
+		// Counted means that outages are wanted. A vital turn is maintenance on a component without which t is down.
 	case t.Counted && l.Division != nil && l.Division.CountVitalTurns(t.Target) > 1:
-		// Turns of maintenance that follow one another are one outage, but the surrogates count each of them.
+		// Consecutive turns form a single outage. The submodels do not know the dates, and would count each turn.
 		t.Omit(model.DependsOnDates, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
 	case t.Counted:
 		t.AddOutages(frequency(x.Outages, kept.Outages), frequency(x.Complete, kept.Complete), up)
@@ -82,9 +89,9 @@ func (l *Solution) withError(t *structure.Target, x, err float64) value.Interval
 	return value.Interval{Low: max(0, x-err), Best: x, High: x + err}
 }
 
-// boundChance returns bounds on p, a probability for t and its complement. The bounds allow for the absolute error err
-// and for the states that a truncation leaves out. kept is the part of p that falls in the states that are not left
-// out.
+// boundChance returns bounds on p, which holds a probability for t and its complement. The bounds allow for the
+// absolute error err and for the states that a truncated chain omits. The argument kept is the part of p that falls in
+// the remaining states.
 func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float64) value.Chance {
 	up := value.Exactly(p.P)
 	down := value.Exactly(p.Q)
@@ -112,6 +119,7 @@ func (l *Solution) addFailovers(t *structure.Target, node int, x *scenarioMeans)
 		// The chain merges all states with more than MaxFailed failures into one truncated state. Each member that
 		// failed on the way there may still cause a failover.
 		p := g.Block.Pi[g.Truncated]
+		// TruncatedTime is the mean duration of a stay in that state.
 		entryRate := p / (1 - p) / g.Chain.TruncatedTime
 		rate.High += entryRate * float64(g.Chain.MaxFailed)
 	}

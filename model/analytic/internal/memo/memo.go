@@ -1,5 +1,8 @@
 // Package memo caches the results of calculations by key. Func memoizes a function within one calculation. A Memo is a
 // cache of limited size that concurrent calculations can share.
+//
+// Effort is the work that a calculation has done. Package effort counts it in the calculation's context, and ends the
+// context at a limit.
 package memo
 
 import (
@@ -55,8 +58,8 @@ func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Conte
 	return m.GetMetered(counted, key, func() (V, error) { return find(counted) })
 }
 
-// GetMetered is like Get, for a function find that has a context already. ctx must be that context, and must come from
-// Metered. No other goroutine may spend effort on it.
+// GetMetered is like Get, but its callback find takes no context. The callback must spend its effort on ctx, which must
+// come from Metered. No other goroutine may spend effort on ctx.
 func (m *Memo[K, V]) GetMetered(ctx context.Context, key K, find func() (V, error)) (V, error) {
 	type entryID struct {
 		memo *Memo[K, V]

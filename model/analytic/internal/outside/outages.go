@@ -37,8 +37,11 @@ type Outages struct {
 	withoutBlackouts *Outages // the same subsystem if that domain never fails; nil if there is no such domain
 }
 
-// OutagesOf solves the given node of d in isolation and returns its outages. It returns markov.ErrSize if outages do
-// not describe the node fully, for example if it gives wrong answers, loses calls, or depends on dates.
+// OutagesOf solves one node in isolation and returns its outages. d is a system that has been divided into cells, and
+// node is an index into d.Nodes. limits bounds the size of the calculation.
+//
+// OutagesOf returns markov.ErrSize if outages do not describe the node fully, for example if it gives wrong answers,
+// loses calls, or depends on the dates of maintenance.
 func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structure.Limits) (*Outages, error) {
 	root := model.Target{Name: d.Nodes[node].Name, Node: node}
 	plan := structure.Plan{Limits: limits, Division: d, EveryMember: true}
@@ -71,7 +74,7 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 		solution: l,
 	}
 	switch {
-	case len(t.Basis.Phases) > 0:
+	case len(t.Basis.Phases) > 0: // some distributions were approximated
 		o.Error = phaseError
 	case lost.Bounded:
 		o.Error = (lost.High - lost.Low) / 2 / lost.Value // half the width of the bounds, relative to the value
@@ -79,9 +82,11 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	return o, cmp.Or(o.separateBlackouts(), s.Err())
 }
 
-// separateBlackouts looks for a shared domain whose failure takes the whole subsystem down. If it finds one, it sets
-// o.blackout and solves the subsystem without that domain's failures. It returns any error from doing so. All cells
-// start to recover from a blackout at the same moment, and the two-time function would capture that only roughly.
+// separateBlackouts looks for a shared domain whose failure takes the whole subsystem down. Such a failure is a
+// blackout. If there is such a domain, it sets o.blackout and solves the subsystem without the domain's failures.
+//
+// Blackouts are treated separately because all cells start to recover from one at the same moment. The two-time
+// function would capture that only roughly.
 func (o *Outages) separateBlackouts() (err error) {
 	l := o.solution
 	for k := range l.Domains {
@@ -93,7 +98,7 @@ func (o *Outages) separateBlackouts() (err error) {
 		d := *l.Division
 		d.System = structure.Clone(d.System)
 		structure.SetModes(&d.Parts[l.Domains[k]]) // removes the domain's failure modes
-		// Behaviour is a second list of the parts, with the conditions that crews and failovers react to.
+		// Behaviour is a second list of the components, set only for durability. It needs the same change.
 		if d.Behaviour != nil {
 			d.Behaviour = slices.Clone(d.Behaviour)
 			structure.SetModes(&d.Behaviour[l.Domains[k]])
@@ -109,6 +114,8 @@ func (o *Outages) separateBlackouts() (err error) {
 // servesWhileDown reports whether the subsystem can serve some requests while shared domain k is down.
 func (o *Outages) servesWhileDown(k int) bool {
 	l := o.solution
+	// The only target is the subsystem. Its results are a mean over scenarios, each of which fixes the states of the
+	// shared domains. State 0 is up. Keep only the scenarios in which domain k is down.
 	isUp := func(s longrun.Scenario) bool { return s.Domains[k] == 0 }
 	whileDown := *l.Situations[0]
 	whileDown.Scenarios = slices.DeleteFunc(slices.Clone(whileDown.Scenarios), isUp)
@@ -116,9 +123,11 @@ func (o *Outages) servesWhileDown(k int) bool {
 	return l.Unless(&whileDown, allRequestsFail)[0] > 0 // Unless gives the probability that its function is false
 }
 
-// shareOfOutagesOlderThan returns in older, for each of times, the share of time spent in a complete outage that has
-// already lasted that many seconds. rough is the part of older that is only approximate; see twoTimeFunction. The
-// result is accurate enough to tell how many outages end within span seconds.
+// shareOfOutagesOlderThan returns, for each of times, the share of time spent in a complete outage that has already
+// lasted that many seconds. These shares are the result older. The result rough holds the part of each share that is
+// only approximate; see twoTimeFunction.
+//
+// The argument span sets the accuracy. It is high enough to tell how many outages end within span seconds.
 func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older, rough []float64, err error) {
 	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
 		older, rough, err = rest.shareOfOutagesOlderThan(span, times...)
@@ -133,8 +142,8 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 	return older, rough, err
 }
 
-// addBlackouts adds the blackouts to older and rough in place. On entry, these are the results of
-// shareOfOutagesOlderThan at times for o.withoutBlackouts.
+// addBlackouts adds the blackouts to the slices older and rough in place. On entry, both must hold the results of
+// o.withoutBlackouts.shareOfOutagesOlderThan for the same times.
 //
 // A blackout lasts for the repair of the domain and then for a recovery. Both times are taken to be exponential.
 func (o *Outages) addBlackouts(times, older, rough []float64) {
@@ -211,9 +220,11 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	return left, nil
 }
 
-// ShortAndLong splits left into a short and a long spell with exponential durations. left is what remains of the
-// outages once they have lasted for after seconds. The long spell is fitted to the two-time function at three and six
-// times the mean duration. ShortAndLong returns left alone if no such split fits, and nil if left is empty.
+// ShortAndLong splits outages into a short and a long kind, each with exponential durations. The argument after is a
+// delay in seconds, and the argument left is what remains of the outages once they have lasted that long.
+//
+// The long kind is fitted to the two-time function at three and six times the mean duration. If no such split fits, the
+// result has left as its only element. The result is nil if left is empty.
 func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	if left.Share == 0 || left.Rate == 0 {
 		return nil, nil

@@ -18,10 +18,12 @@ import (
 // for the time t while nothing new fails. Whatever is still down then has been down all the time. So one pass over the
 // diagram gives L(t), the share of time spent in outages older than t. -L'(t) is how often an outage reaches that age.
 //
-// A block is an independent variable of the diagram: a part, a group of interacting parts, or the bad deploys of a
-// service. Its value 0 means that nothing in it has failed.
+// The diagram is the decision diagram that tells whether the subsystem is up. A part is a component. A block is an
+// independent variable of the diagram: a part, a group of interacting parts, or the bad deploys of a service. Its value
+// 0 means that nothing in it has failed. The process of a block holds the probability of each value (Pi) and the
+// frequency of each move between values. A Spell holds the share of time and the frequency of some outages.
 //
-// Unlike the two-time function, this is exact for one part with any distributions, and it also holds for partial
+// Unlike the method in twotime.go, this one is exact for one part with any distributions, and it also holds for partial
 // outages. For several parts it ignores that a new failure can prolong an outage. Let Q(t) be the expected number of
 // blocks that have not recovered. Then, for s from 0 to t, such failures add at most about
 //
@@ -46,9 +48,9 @@ type Recovery func(times []float64) ([]renewal.Process, error)
 // A Subsystem is one target whose blocks are independent and exact; see structure.BuildExact.
 type Subsystem struct {
 	*structure.Structure
-	Top      *structure.Target
-	StandIns map[int]Recovery // by part: the recovery of each part that replaces an inner subsystem
-	Ignored  map[int]bool     // parts that count as perfect, since the subsystem's user is down without them anyway
+	Top      *structure.Target // the target, with the Boolean functions that tell whether it is up
+	StandIns map[int]Recovery  // by part: the recovery of each part that replaces an inner subsystem
+	Ignored  map[int]bool      // parts that count as perfect, since the subsystem's user is down without them anyway
 }
 
 // Recovers reports whether the subsystem meets the conditions of After: every part is repaired, no recovery can cause
@@ -119,9 +121,11 @@ func (s *Subsystem) effects(block *structure.Block) []effect {
 	return all
 }
 
-// groupRecovering is the Recovery of a block that is a dependence group. No new outage may begin while it recovers, so
-// the group counts as recovered as soon as it does no harm, even if some members are still down. A further failure is
-// followed only if it leaves the group's effect unchanged.
+// groupRecovering is the Recovery of a block that is a group of interacting parts. A state of the group's Markov chain
+// is harmful if its effect differs from the effect of value 0.
+//
+// No new outage may begin during the recovery. So the group counts as recovered as soon as its state is not harmful,
+// even if some members are still down. A further failure is followed only if it leaves the effect unchanged.
 func (s *Subsystem) groupRecovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
 	g := b.Group
 	effects := s.effects(b)
@@ -191,6 +195,7 @@ func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal
 	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
 	all := make([]renewal.Process, len(tails))
 	for k, tail := range tails {
+		// On average d.Rate*tail.Excess bad deploys are still live, and d.Rate*tail.Survival end per second.
 		pi := process.Poisson(d.Rate*tail.Excess, values)
 		rollbacks := make([]renewal.Move, values-1)
 		for n := range rollbacks {
@@ -237,8 +242,9 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	return all, s.M.Err()
 }
 
-// remainderAt returns the outages of the subsystem at the k-th time of courses, which is a result of recoveryCurves.
-// The parts in perfect and the blocks without a course count as never failing.
+// remainderAt returns the outages of the subsystem at the k-th time. The map courses comes from recoveryCurves, and
+// holds the process of each block at each time. Blocks that are not in it count as never failing, and so do the parts
+// in the set perfect.
 func (s *Subsystem) remainderAt(courses map[*structure.Block][]renewal.Process, k int, perfect map[int]bool) Remainder {
 	return s.Given(func(b *structure.Block) renewal.Process {
 		if courses[b] == nil || perfect[b.Part] {
@@ -248,9 +254,10 @@ func (s *Subsystem) remainderAt(courses map[*structure.Block][]renewal.Process, 
 	})
 }
 
-// prolongationError estimates how much new failures add to the outages that are older than the last of times, by the
-// integrals at the top of this file. times must have equal steps from 0. At each time, down has L as its Share and -L'
-// as its Rate. Likewise, failed has Q and -Q'.
+// prolongationError estimates how much new failures add to the outages that are older than the last of times. It uses
+// the integrals at the top of this file. times must have equal steps from 0.
+//
+// At times[k], down[k].Share is L and down[k].Rate is -L'. Likewise, failed[k].Share is Q and failed[k].Rate is -Q'.
 func prolongationError(times []float64, down, failed []Spell) Spell {
 	last := len(times) - 1
 	var sum Spell

@@ -1,9 +1,10 @@
 // Package outside describes a subsystem as its users see it: how often it is down, and for how long. Results are Spell
 // values, which hold a share of time and a frequency.
 //
-// There are two methods. OutagesOf uses the two-time function (twotime.go), and tells package failover which outages a
-// standby of regions detects. Subsystem.After lets all blocks recover (recovery.go), and tells package tolerance which
-// outages last longer than a tolerated time. METHODS.md in this folder has the formulas.
+// There are two methods. OutagesOf uses the probability of being down at two different times (twotime.go). Package
+// failover calls it to find the outages that a standby of regions detects. Subsystem.After lets all components recover
+// without new failures (recovery.go). Package tolerance calls it to find the outages that last longer than a tolerated
+// time. METHODS.md in this folder has the formulas.
 package outside
 
 import (
@@ -28,7 +29,8 @@ func (s Spell) Plus(factor float64, t Spell) Spell {
 }
 
 // Mode returns a failure mode, with exponential times to failure and repair, that is down for the share s.Share of the
-// time and begins s.Rate times per second. up is the availability of the part that gets the mode.
+// time and begins s.Rate times per second. up is the availability of the component that gets the mode. pos is the
+// position in the model file that the mode is attributed to.
 func (s Spell) Mode(up float64, pos model.Pos) model.Mode {
 	return model.Mode{
 		Every:  dist.Exponential{MeanTime: up / s.Rate},
@@ -38,8 +40,8 @@ func (s Spell) Mode(up float64, pos model.Pos) model.Mode {
 	}
 }
 
-// StandIn returns a part with the given failure modes that replaces a subsystem. It is marked as bought, so that no
-// advice proposes to change it.
+// StandIn returns a component that replaces a subsystem. It has the given name, position in the model file and failure
+// modes. It is marked as a third-party service (Bought), so that no advice proposes to change it.
 func StandIn(name string, pos model.Pos, modes ...model.Mode) model.Part {
 	p := model.NewPart(name, modes...)
 	p.Template = name

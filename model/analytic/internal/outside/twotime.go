@@ -30,18 +30,22 @@ import (
 //	-C'(t)	is how often per second an outage reaches the age t.
 //
 // A dependence group is a set of parts that interact, and has one Markov chain. A cell is a group that lies in failure
-// domains that it shares with other cells. A scenario is a recent history of those shared domains.
+// domains that it shares with other cells. Cells of the same kind have the same chain. A scenario is a recent history
+// of the shared domains, and its Weight is its probability. A part is a component.
 
 // A jointMatrix is the joint distribution of the value of a block now (row) and at a later time (column). A block is a
 // variable of the decision diagram, such as a part or a group of interacting parts.
 type jointMatrix = [][]float64
 
-// twoTimeFunction returns in down, for each of times, the probability that f is false both now and that many seconds
-// later. Probabilities much smaller than scale are neglected.
+// twoTimeFunction returns, for each of times, the probability that f is false both now and that many seconds later.
+// These probabilities are the result down. f is a Boolean function in the decision diagram of l, the subsystem's
+// steady-state solution. Probabilities much smaller than scale are neglected.
 //
 // Cells are taken to be independent given the scenario now and the states of the shared domains later. That is only
-// approximate if a domain has changed in between, since it changed at the same moment for all cells. rough is the part
-// of down that comes from such cases. The error is markov.ErrWork if there are too many combinations of states.
+// approximate if a domain has changed in between, since it changed at the same moment for all cells. The result rough
+// holds the part of each probability that comes from such cases.
+//
+// The error is markov.ErrWork if there are too many combinations of states.
 func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
 	least := 1e-5 * scale // the smallest probability that is followed
 	blocks := l.Support(f)
@@ -153,9 +157,11 @@ func solveGroups(ctx context.Context, blocks []*structure.Block, scenarios []lon
 	return solved, nil
 }
 
-// eachLaterDomainState calls visit for each joint state that the domains may reach from the states now. changes has the
-// jointMatrix of each domain. visit gets weight times the probability of the state. States for which that product is at
-// most least are skipped. later is the prefix that the recursion has built, so the caller passes nil.
+// eachLaterDomainState calls visit for each combination of states that the domains may reach. changes[d] is the
+// jointMatrix of domain d, and now[d] is its current state. The callback gets the combination, and its probability
+// multiplied by weight. A combination is skipped unless that product exceeds least.
+//
+// The argument later holds the states that the recursion has chosen so far, so the caller passes nil.
 func eachLaterDomainState(changes []jointMatrix, now, later []int, weight, least float64,
 	visit func(later []int, weight float64)) {
 	d := len(later)
@@ -179,7 +185,7 @@ type matrixByDomainState map[string]jointMatrix
 const noSharedDomain = ""
 
 // groupJointProbs returns the joint distributions of the value of g now and later, indexed by scenario and then by
-// time. It follows only the states whose steady-state probability exceeds least.
+// time. It follows only the states whose steady-state probability exceeds the threshold least.
 func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64,
 	least float64) ([][]matrixByDomainState, error) {
 	var kept []int
@@ -204,6 +210,7 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 	all := make([][]matrixByDomainState, len(scenarios))
 	for n, s := range scenarios {
 		now := lists.Pick(s.StatesOf(g), kept)
+		// g.Values gives the value of the block in each state, and g.Visible has one element for each value.
 		weights := make([]float64, len(g.Visible)) // by value: its probability in the scenario
 		for i, p := range now {
 			weights[g.Values[kept[i]]] += p
@@ -328,17 +335,17 @@ func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatr
 	return joint
 }
 
-// residualRateFactor returns a factor for the rates out of s. With it, an exponential sojourn exceeds t seconds with
-// the same probability as the true residual sojourn time. For example, the residual time of a fixed repair is shorter
-// than that of an exponential repair with the same mean. The factor is 1 if t is 0, if s is up, or if all clocks of s
-// are exponential.
+// residualRateFactor returns a factor for the rates out of s, a state of a component. With this factor, an exponential
+// sojourn exceeds t seconds with the same probability as the true residual sojourn time. For example, the residual time
+// of a fixed repair is shorter than that of an exponential repair with the same mean. The factor is 1 if t is 0, if s
+// is up, or if all transitions out of s have exponential times.
 func residualRateFactor(s *model.State, t float64) float64 {
 	laws := s.Laws()
 	hasMemory := slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) })
 	if t == 0 || s.Condition == model.Up || !hasMemory {
 		return 1
 	}
-	mean := dist.Race(laws).Mean
+	mean := dist.Race(laws).Mean // the mean time until the first of the transitions occurs
 	// spent/mean is the probability that the residual time is at most t. The result is the solution of
 	// exp(-factor*t/mean) = 1 - spent/mean.
 	spent, _ := dist.Integrate(func(x float64) float64 { return dist.RaceSurvival(laws, x) }, 0, t, dist.Breaks(laws[0]))

@@ -14,7 +14,7 @@ import (
 // A Chain is the Markov chain of a process, with the meaning of its states. Processes that behave alike share one.
 //
 // A value is a class of states that the rest of the system cannot tell apart. Phases are the exponential stages that
-// represent a distribution that is not exponential.
+// represent a distribution that is not exponential. The level of a state counts its failures; see Levels.
 type Chain struct {
 	*markov.Chain
 	Values []int    // by state: the value of the process
@@ -42,8 +42,9 @@ type Dates struct {
 	Still  bool                        // the jumps leave the initial state unchanged, as inspections do
 }
 
-// newChain wraps a coupled chain, where value gives the value of the process in each state. The level of a state is the
-// number of its components that are not fully operational. A truncated state gets the level chain.MaxFailed+1.
+// newChain wraps the Markov chain of one or more interacting components. The callback value gives the value of the
+// process in each state. The level of a state is the number of its components that are not fully operational. A state
+// that represents all omitted states gets the level chain.MaxFailed+1.
 func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	c := &Chain{Chain: chain.Chain, Phased: chain.HasPhases()}
 	c.Phases, c.Ageing = chain.Approximated()
@@ -149,8 +150,9 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 	return r, nil
 }
 
-// Fails reports whether the transition between two states is a failure, which is one that raises the level. In the
-// chain of a single component, a step within level 0, to the next phase of a time to failure, counts too.
+// Fails reports whether the transition between two states is a failure. A transition that raises the level is a
+// failure. In the chain of a single component, a step within level 0 is a failure too, because it leads to the next
+// phase of a time to failure.
 func (c *Chain) Fails(from, to int) bool {
 	ages := c.Single && c.Levels[from] == 0 && c.Levels[to] == 0
 	return c.Levels[to] > c.Levels[from] || ages

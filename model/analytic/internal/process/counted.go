@@ -10,15 +10,18 @@ import (
 // Counted is the process of a set of identical components of which only the number that work matters. Its value is the
 // number of its thresholds that are missed. The thresholds are ordered from the hardest to the easiest. For example,
 // with the thresholds 3 of 3 and 2 of 3, the value is 1 while exactly two members work.
+//
+// A single member has a process too. Its value is 0 while the member works.
 type Counted struct {
 	member     *Part // the process of a single member
 	members    int
 	thresholds []Threshold
 	valueProbs func(member []float64) []float64 // see NewCounted
-	markovian
+	markovian                                   // holds the steady state, and builds the Markov chain on first use
 }
 
-// A Threshold requires that at least Least of Of members work.
+// A Threshold is a k-out-of-n condition, with Least as k and Of as n. Of is less than the number of all members if the
+// threshold applies while failure domains have taken the other members down.
 type Threshold struct{ Of, Least int }
 
 // NewCounted returns the process of n components that each behave like member, counted against thresholds. longRun is
@@ -47,6 +50,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	if err != nil {
 		return nil, err
 	}
+	// These fields summarize the chain. They are set even if the chain itself is too large to build.
 	c := &Chain{
 		Phased:   single.Phased,
 		Phases:   single.Phases,
@@ -78,6 +82,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 			if single.Values[state] == 0 {
 				working += h.in(state, n)
 			}
+			// The level of a state is its number of failed components.
 			failed += h.in(state, n) * single.Levels[state]
 		}
 		c.Values = append(c.Values, p.missedThresholds(working))
@@ -150,7 +155,8 @@ func (p *Counted) changes(single []renewal.Move) (all []renewal.Move) {
 func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.member.Kinks(end) }
 
 // Course returns the probability of each value of the process at each of times, starting from new. It derives them
-// from the solution of a single member, and never computes Course.Leaving.
+// from the solution of a single member. It ignores its last argument, which asks for failure frequencies, and leaves
+// Course.Leaving nil.
 func (p *Counted) Course(ctx context.Context, times []float64, _ bool) (*Course, error) {
 	single, err := p.member.Course(ctx, times, false)
 	if err != nil {

@@ -8,6 +8,9 @@ import (
 	"nines/model/analytic/renewal"
 )
 
+// A date is a fixed time, in seconds, at which scheduled maintenance or an inspection makes a Markov chain jump to
+// other states. The dates of a chain repeat with its period.
+
 // SameDate is the distance in seconds below which two dates count as one.
 const SameDate = 1e-6
 
@@ -17,9 +20,11 @@ const (
 	maxDatedStates      = 1200 // with more dates, the limit on the number of dates times the number of states
 )
 
-// AllDates returns the breakpoints for a quadrature from 0 to end: the dates of scheduled maintenance and inspections
-// of processes, and the times that WithRecoveries adds. It returns an empty slice if there are no dates. It returns nil
-// if there are too many dates, or if a chain takes too much work to solve (see TooStiff).
+// AllDates returns the breakpoints for a quadrature over the times from 0 to end. They are the dates of all the given
+// processes, and the times that WithRecoveries adds.
+//
+// AllDates returns an empty slice if there are no dates. It returns nil if there are too many dates, or if a chain
+// takes too much work to solve (see TooStiff).
 func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	all := []float64{} // not nil, since nil reports failure
 	highest := 0.0     // a bound on the exit rates of the chains taken together
@@ -45,9 +50,9 @@ func Distinct(dates []float64) []float64 {
 	return slices.CompactFunc(dates, func(a, b float64) bool { return math.Abs(b-a) < SameDate })
 }
 
-// WithRecoveries returns the dates before end, each followed by extra quadrature breakpoints for the transient that the
-// date causes. The first extra point is 1/fastest after the date. Each further point is ratio times as far from the
-// date, up to the next date.
+// WithRecoveries returns the dates before end, each followed by extra quadrature breakpoints. These resolve the quick
+// change of the probabilities after a jump. The argument fastest is the highest exit rate of any state, and the first
+// extra point is 1/fastest after the date. Each further point is ratio times as far from the date, up to the next date.
 func WithRecoveries(dates []float64, end, fastest, ratio float64) []float64 {
 	all := []float64{}
 	dates = Distinct(dates)

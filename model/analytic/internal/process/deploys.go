@@ -16,13 +16,13 @@ import (
 // Deploys is the process of the bad deploys of a service. Its value is the number of bad deploys that are live, that
 // is, not yet rolled back. The last value includes all higher numbers.
 type Deploys struct {
-	markovian
-	deploys *model.Deploys
+	markovian // holds the steady state, and builds the Markov chain on first use
+	deploys   *model.Deploys
 }
 
 // Limits on bad deploys that are live at once.
 const (
-	MostLive = 63  // the highest number of live bad deploys that has its own value
+	MostLive = 63  // the limit on the number of live bad deploys that are counted individually
 	MostMean = 8.0 // the highest mean number; a number above MostLive then has a probability below 1e-30
 )
 
@@ -77,7 +77,8 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// For a Poisson process of deploys the repair bounds have closed forms, so they are filled in here.
+	// Chain.repairs bounds the time until no bad deploy is live. These bounds have closed forms here, so they need not
+	// be solved for. Times[i] bounds the mean of that time from state i, if no new bad deploy arrives.
 	c := &Chain{Chain: s.Chain, repairs: &Repairs{Operational: []int{0}, Failing: d.Rate}, repairsKnown: true}
 	for _, n := range s.States {
 		c.Values = append(c.Values, min(n.undetected+n.detected, last))
@@ -85,8 +86,9 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 		timeToClear := float64(n.undetected)*(detect+rollback) + float64(n.detected)*rollback
 		c.repairs.Times = append(c.repairs.Times, timeToClear)
 	}
-	// No bad deploy is live after time t if all that were live at the start have ended, and none that arrived since is
-	// live. The second condition is at least as likely as in the steady state.
+	// After(t) is a lower bound on the probability that no bad deploy is live at time t. That needs two things. All
+	// that were live at the start must have ended, and none that arrived since may be live. The second condition is at
+	// least as likely as in the steady state.
 	c.repairs.After = func(t float64) float64 {
 		// A deploy that is live after t spent more than t/(detect+rollback) times the mean in one of its two stages.
 		// Adding the probabilities of both cases gives an upper bound.
@@ -147,11 +149,12 @@ func Poisson(mean float64, values int) []float64 {
 	return append(pi, mathext.GammaIncReg(float64(values-1), mean))
 }
 
-// PoissonTail describes the case that the number n of live bad deploys is at least from. n has a Poisson distribution
-// with the given mean. Each live bad deploy makes a request fail with the probability hits. spared is the probability
-// that the request survives exactly from of them. In each model.Prob, P is the probability and Q is 1 - P.
+// PoissonTail describes the case n >= from, where n is the number of live bad deploys. n has a Poisson distribution
+// with the given mean. The argument hits is the probability that one live bad deploy makes a request fail. The argument
+// spared is the probability that the request succeeds if n = from. In each model.Prob, P is the probability and Q is
+// 1 - P.
 //
-// The result tail is P(n >= from) / P(n = from). The result rest is the probability that the request survives, given
+// The result tail is P(n >= from) / P(n = from). The result rest is the probability that the request succeeds, given
 // that n >= from.
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
 	weight := 1.0

@@ -13,8 +13,11 @@ import (
 // share a repair crew, or those that scheduled maintenance takes out in turn.
 type Group struct{ markovian }
 
-// NewGroup returns the process of the components in chain. value maps each state of chain to a value of the process.
-// longRun is the steady-state solution. If chain has scheduled maintenance or inspections, the process gets Dates.
+// NewGroup returns the process of the components whose joint Markov chain is chain. The callback value maps each state
+// to a value of the process. A value is a class of states that the rest of the system cannot tell apart. longRun is the
+// steady-state solution.
+//
+// Scheduled maintenance and inspections make the chain jump at fixed times. These jumps are recorded in Chain.Dates.
 func NewGroup(chain *coupled.Chain, value func(state int) int, longRun renewal.Process) *Group {
 	c := newChain(chain, value)
 	if len(chain.Maintenances) > 0 {

@@ -9,16 +9,17 @@ import (
 	"nines/model/dist"
 )
 
-// An Inspected is the process of a single component whose failures are only found by inspections at fixed dates.
+// An Inspected is the process of a single component whose failures are only found by inspections at fixed dates. A
+// value of the process is a class of the component's states that the rest of the system cannot tell apart.
 type Inspected struct {
-	*Group
-	onePart
+	*Group                             // has the Markov chain, which jumps at each inspection
+	onePart                            // has the component's own distributions
 	renewalSolution *renewal.Inspected // nil if the Markov chain is used instead
 }
 
-// NewInspected returns the process of group g, whose only member is the inspected component part. valueOfState maps
-// each state of the component's automaton to a value. solution is the renewal solution for general distributions. If it
-// is nil, the Markov chain of g is used.
+// NewInspected returns the process of an inspected component. The argument part is the component, and g is a group with
+// no other member. valueOfState maps each state of the component's automaton (its state machine) to a value. The last
+// argument is the renewal solution for general distributions. If it is nil, the Markov chain of g is used.
 func NewInspected(g *Group, part *model.Part, valueOfState []int, solution *renewal.Inspected) *Inspected {
 	worstCase := worstCaseAutomaton(part.Modes)
 	return &Inspected{
@@ -41,7 +42,8 @@ func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 }
 
 // Course returns the probability of each value of the inspected component at each of times, starting from new (see
-// Process.Course). It uses the renewal solution if there is one, and the Markov chain otherwise.
+// Process.Course). If rates is set, it also computes the failure frequencies. It uses the renewal solution if there is
+// one, and the Markov chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	if p.renewalSolution == nil {
 		return p.Group.Course(ctx, times, rates)

@@ -13,6 +13,10 @@ import (
 
 // A Part is the process of a single component that interacts with no other. Its times to failure and repair may have
 // any distribution.
+//
+// The component's automaton is its state machine. A value of the process is a class of the automaton's states that the
+// rest of the system cannot tell apart. The Markov chain of the process approximates a distribution that is not
+// exponential by exponential stages, called phases.
 type Part struct{ *sharedProcess }
 
 // A sharedProcess is shared by all components that behave alike, so that they are solved once.
@@ -26,10 +30,10 @@ type sharedProcess struct {
 
 // Kinds lets the components and standbys of a system that behave alike share one solution.
 type Kinds struct {
-	behaviours     map[string]*sharedProcess
-	spareSolvers   map[string]func() *renewal.Spares
-	automata       map[*model.State]string // the text of each automaton, by its first state; replicas share their states
-	renewalsSolved int                     // calls of renewal.Solve so far
+	behaviours     map[string]*sharedProcess         // keyed by a description of the component; see NewPart
+	spareSolvers   map[string]func() *renewal.Spares // the same for standbys; see NewSpares
+	automata       map[*model.State]string           // the text of each automaton, by its first state; replicas share their states
+	renewalsSolved int                               // calls of renewal.Solve so far
 }
 
 // NewKinds returns an empty Kinds, a cache that lets components and standbys that behave alike share one solution.
@@ -41,8 +45,8 @@ func NewKinds() *Kinds {
 	}
 }
 
-// describe returns a in Go syntax, so that equal automata get equal texts. It returns "" if a has no states. The text
-// is cached by the address of the first state.
+// describe returns the automaton a in Go syntax, so that equal automata get equal texts. It returns "" for an automaton
+// without states. The text is cached by the address of the first state.
 func (k *Kinds) describe(a model.Automaton) string {
 	if len(a.States) == 0 {
 		return ""
@@ -86,9 +90,11 @@ func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRu
 }
 
 // Course returns the probability of each value of the component at each of times, starting from new (see
-// Process.Course). It solves the Markov chain if no distribution is approximated by phases. Otherwise it uses the
-// closed form for a component that is never repaired, or the renewal equation for one that is. If that fails, it falls
-// back on the approximate chain.
+// Process.Course). If rates is set, it also computes the failure frequencies.
+//
+// It solves the Markov chain if no distribution is approximated by phases. Otherwise it uses the closed form for a
+// component that is never repaired, or the renewal equation for one that is. If that fails, it falls back on the
+// approximate chain.
 func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c, err := p.Chain(ctx)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package process defines the independent stochastic processes whose states decide whether a target is up. Each kind
-// implements Process and has its own file:
+// Package process defines the independent stochastic processes whose states decide whether a service or system is up.
+// Each kind implements Process and has its own file:
 //
 //   - Part is a single component.
 //   - Deploys counts the live bad deploys of a service.
@@ -33,7 +33,7 @@ type Process interface {
 	Chain(ctx context.Context) (*Chain, error)
 
 	// Course returns the transient solution at times, starting from new. The times are in seconds and must not
-	// decrease. Course.Leaving is computed only if rates is set, and never for Counted.
+	// decrease. If rates is set, the result also has the failure frequencies (Course.Leaving), except for a Counted.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
 
 	// Kinks returns the times up to end at which the transient solution is not smooth, and false if they are unknown.
@@ -44,7 +44,7 @@ type Process interface {
 type Course struct {
 	Values  [][]float64 // Values[k][v] is the probability of value v at the k-th time
 	Leaving [][]float64 // Leaving[k][v] is the frequency per second of moves from value 0 to v at the k-th time
-	Exact   bool        // no distribution was approximated by phases
+	Exact   bool        // no distribution was approximated by phases (exponential stages)
 }
 
 // Limits on transient solutions.
@@ -134,7 +134,7 @@ func (p *markovian) Course(ctx context.Context, times []float64, rates bool) (*C
 		course.Leaving = append(course.Leaving, leaving)
 	}
 	opts := markov.Options{Context: ctx}
-	if c.Dates != nil {
+	if c.Dates != nil { // the chain also jumps at the fixed dates of maintenance or inspections
 		return course, c.Follow(nil, c.Dates.Period, c.Dates.Shifts, times, opts, add)
 	}
 	return course, Transient(c.Chain, nil, times, opts, add)

@@ -10,9 +10,12 @@ import (
 
 // A Single is the process of one component, whose distributions are known exactly and not approximated. Its methods are
 // documented on onePart.
+//
+// The component's automaton is its state machine, and state 0 is new. A value of the process is a class of these states
+// that the rest of the system cannot tell apart. Value 0 includes state 0.
 type Single interface {
 	Process
-	Behaviour() (a *model.Automaton, seen []int)
+	Behaviour() (a *model.Automaton, valueOfState []int)
 	Failures() []dist.Law
 	Returns() float64
 }
@@ -26,7 +29,9 @@ type onePart struct {
 
 // Behaviour returns the automaton of the component and the value of each of its states. For an inspected component it
 // is the worst case, in which every failure waits a whole interval for its inspection.
-func (p *onePart) Behaviour() (a *model.Automaton, seen []int) { return p.behaviour, p.valueOfState }
+func (p *onePart) Behaviour() (a *model.Automaton, valueOfState []int) {
+	return p.behaviour, p.valueOfState
+}
 
 // Failures returns the distributions of the competing times to failure by which the component leaves value 0. It
 // returns nil if the component can fail without changing its value.
@@ -56,8 +61,11 @@ func (p *onePart) Returns() float64 {
 	return first
 }
 
-// extend appends the solution at one more time to course. values is the number of values of the process. states has the
-// probability of each state of the component's automaton, and intensities has the failure intensity of each mode.
+// extend appends one more point in time to course, a transient solution. It adds the probability of each value, and the
+// frequency of the moves from value 0 to each value.
+//
+// The argument values is the number of values of the process. states[i] is the probability of state i of the automaton,
+// and intensities[m] is the failure intensity of mode m.
 func (p *onePart) extend(course *Course, values int, states, intensities []float64) {
 	pi := make([]float64, values)
 	leaving := make([]float64, values)

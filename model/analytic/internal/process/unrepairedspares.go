@@ -10,10 +10,10 @@ import (
 )
 
 // Spares is the process of a standby with instant failover whose members are never repaired. Their lifetimes may have
-// any distribution. Value 1 means that no member is left.
+// any distribution. The process has the value 0 while a member works, and 1 once no member is left.
 type Spares struct {
 	*Group
-	solve func() *renewal.Spares // returns nil if only the phases of the chain can be used
+	solve func() *renewal.Spares // returns the exact solution, or nil if the group's Markov chain must be used
 }
 
 // NewSpares returns the Spares process of the standby group g. lives holds the distributions of the times to failure
@@ -38,7 +38,7 @@ func (p *Spares) Kinks(float64) ([]float64, bool) {
 
 // Course returns the probability of each value of the standby at each of times, starting from new (see
 // Process.Course). It convolves the members' lifetimes. It falls back on the Markov chain of the group if that is not
-// possible, or if rates is set.
+// possible, or if rates is set, which asks for failure frequencies too.
 func (p *Spares) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	s := p.solve()
 	if s == nil || rates {

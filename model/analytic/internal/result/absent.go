@@ -10,6 +10,9 @@ import (
 	"nines/model/analytic/internal/value"
 )
 
+// A target is a service or system that gets results, and a Report holds them. A measure is one kind of result, such as
+// the MTTF. A measure is absent if it has no value, and the report then records the reason.
+
 // NoAnswer is the diagnostic code for a target that has no results because its evaluation reached a limit or was
 // stopped.
 const NoAnswer = model.NoAnswerCode
@@ -19,7 +22,7 @@ type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure
 	subject  string // the component that causes the absence, if the reason names one
-	remark   string // see Report.Remark
+	remark   string // a further explanation for the user; see Report.Remark
 }
 
 // Omit records that measures are absent from r for the given reason.

@@ -1,5 +1,5 @@
 // Package result collects the values that the solver computes for a target, with their bounds, and the reasons why
-// other measures are absent.
+// other measures are absent. A target is a service or system. A measure is one kind of result, such as the MTTF.
 //
 // A Request selects the measures. Each method of the solver adds what it computes to the target's Report. At the end,
 // Notes turns the absent measures into diagnostics, and the embedded model.Result goes to the caller.
@@ -46,9 +46,9 @@ type Request struct {
 	Deciding   []*model.Requirement // the requirements that the results must decide; nil asks for full precision
 }
 
-// IsDecidedBy reports whether the result r is precise enough to tell, for each requirement on one of measures, whether
-// it is met. The requirements are q.Deciding. If that is nil, the caller wants full precision, and IsDecidedBy returns
-// false.
+// IsDecidedBy reports whether the result r is precise enough to tell whether the requirements in q.Deciding are met. It
+// considers only the requirements on the given measures. If q.Deciding is nil, the caller wants full precision, and
+// IsDecidedBy returns false.
 //
 // A requirement counts even if it names another target, because identical targets share one result.
 func (q Request) IsDecidedBy(r *model.Result, measures ...model.Measure) bool {
@@ -56,7 +56,7 @@ func (q Request) IsDecidedBy(r *model.Result, measures ...model.Measure) bool {
 		return false
 	}
 	for _, req := range q.Deciding {
-		// Basis is the measure that the required one is derived from.
+		// Measure.Basis returns the measure that the required one is derived from. It is unrelated to value.Basis.
 		if slices.Contains(measures, req.Measure.Basis()) && req.Judge(r).Status == model.Undecided {
 			return false
 		}
@@ -96,9 +96,9 @@ type Report struct {
 // New returns an empty report on a target.
 func New(t model.Target) *Report { return &Report{Result: model.Result{Target: t}} }
 
-// Add adds x as the value of measure m. Unless x is exact, the value gets its bounds. basis describes the
-// approximations behind x. If basis shows a simplified model, the value is marked as approximate and may lose its
-// bounds; see markApproximate.
+// Add adds x as the value of measure m. Unless x is exact, the value gets the bounds of x. The argument basis describes
+// the approximations behind x. If x was computed for a simplified model, the value is marked as approximate and may
+// lose its bounds; see markApproximate.
 func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 	v := model.Value{Measure: m, Value: x.Best, Method: model.Exact}
 	if isProbability(m) {
@@ -113,8 +113,9 @@ func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 // isProbability reports whether m is a probability. Every measure without a unit is one, except the nines.
 func isProbability(m model.Measure) bool { return m.Unit() == "1" && m != model.Nines }
 
-// AddChance adds the measure m, a probability that is usually near 1, together with its complement. at is the time in
-// seconds that it refers to, or 0 for the steady state. Bounds and basis are treated as in Add.
+// AddChance adds x as the value of measure m, a probability that is usually near 1. x.Up is the probability and x.Down
+// is its complement. The argument at is the time in seconds that x refers to, or 0 for the steady state. Bounds and
+// basis are treated as in Add.
 func (r *Report) AddChance(m model.Measure, at float64, x value.Chance, basis value.Basis) {
 	v := model.Share(m, model.Prob{P: min(x.Up.Best, 1), Q: min(x.Down.Best, 1)})
 	v.At = at
@@ -142,8 +143,8 @@ const wideRelativeGap = 0.1
 // unchanged otherwise. The bounds of v hold only for the simplified model, so they are dropped. Wide bounds (see
 // wideRelativeGap) are kept, with a note about the simplification.
 func markApproximate(v model.Value, basis value.Basis) model.Value {
-	note := basis.Leaves // describes an effect that the calculation neglects, if any
-	if len(basis.Phases) > 0 {
+	note := basis.Leaves       // describes an effect that the calculation neglects, if any
+	if len(basis.Phases) > 0 { // these distributions were approximated by exponential stages
 		names := model.JoinNames(lists.Unique(basis.Phases))
 		note = "the solver had to simplify the probability distribution of " + names
 	}
@@ -229,8 +230,9 @@ func (r *Report) whyInfinite(x value.Interval, ifZero value.Reason) value.Reason
 	return ifZero
 }
 
-// Remark appends clause to the note of each known measure in of. For absent measures, it stores clause with the reason
-// for their absence, replacing any earlier remark.
+// Remark adds clause, an explanation for the user, to the measures listed in the argument of. For a measure with a
+// value, it appends clause to the note. For an absent measure, it stores clause with the reason for the absence, and
+// replaces any earlier remark.
 func (r *Report) Remark(clause string, of ...model.Measure) {
 	for i := range r.Values {
 		v := &r.Values[i]
@@ -265,8 +267,8 @@ func (r *Report) Remove(measures ...model.Measure) {
 	r.absent = slices.DeleteFunc(r.absent, func(g absentMeasures) bool { return len(g.measures) == 0 })
 }
 
-// Adopt replaces the given measures in r by their values in from, another report on the same target, or by the reasons
-// for their absence there. It then calls Conclude to recalculate the derived measures.
+// Adopt copies the given measures into r from another report on the same target. It copies either a measure's value or
+// the reason for its absence, and discards what r had. It then calls Conclude to recalculate the derived measures.
 func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 	r.Remove(measures...)
 	for _, m := range measures {

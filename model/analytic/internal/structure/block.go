@@ -15,6 +15,8 @@ import (
 // nothing has failed. In the decision diagram a block is a sequence of bits (see Encode).
 //
 // The other variables of the diagram are called coins. They are random variables that are drawn anew for each request.
+//
+// The automaton of a component is its state machine. Each of its states has a condition, such as Up or Down.
 type Block struct {
 	renewal.Process     // the steady-state probabilities of its values, and the moves between them
 	First           int // index of its first variable in the diagram
@@ -27,16 +29,16 @@ type Block struct {
 	Conditions []model.Condition // for a component: the condition that each value represents
 	ValueOf    []int             // for a component: the value of each state of its automaton
 
-	// Coin is the variable "no bad deploy hits the request", for deploys with two values (none live, some live).
-	// Otherwise it is 0.
+	// Coin is set only for a block of bad deploys with two values (none live, some live). It is the index of the
+	// variable "no bad deploy hits the request". For any other block it is 0.
 	Coin int
 
-	bits       []bdd.Ref
+	bits       []bdd.Ref   // its variables in the diagram
 	definition *model.Part // the component that Part refers to, or nil
 }
 
-// An Observable is the set of conditions of a component that the nodes above it distinguish, beyond the answer to a
-// single request.
+// An Observable is the set of a component's conditions that the nodes above it can tell from plain Up and Down. For
+// example, a quorum tells a stale member from one that is up.
 type Observable uint8
 
 // The flags of an Observable.
@@ -123,7 +125,7 @@ func Encode(weights []float64) []bdd.Prob {
 	return bits
 }
 
-// When returns the Boolean function that is true when block b has a value for which in returns true.
+// When returns the Boolean function "block b has a value v that satisfies in(v)".
 func (s *Structure) When(b *Block, in func(value int) bool) bdd.Ref {
 	// Start with the last value, for which all bits are false. Each earlier bit decides its own value if it is true.
 	f := Constant(in(len(b.bits)))
@@ -187,8 +189,8 @@ func LongRun(b *Block) []float64 { return b.Pi }
 // Perfect returns the distribution of the values of b if it never failed. It is meant as an argument for Weigh.
 func Perfect(b *Block) []float64 { return b.Always(0) }
 
-// Override returns a function that gives the distribution pi(b) for each b in blocks, and otherwise(b) for any other
-// block.
+// Override combines two ways to assign distributions to blocks. The result calls pi for the listed blocks, and calls
+// the function otherwise for all others.
 func Override(blocks []*Block, pi, otherwise func(*Block) []float64) func(*Block) []float64 {
 	return func(b *Block) []float64 {
 		if slices.Contains(blocks, b) {

@@ -11,16 +11,19 @@ import (
 
 // A bdd.Ref in this file is a Boolean function, often read as the set of system states in which it is true. A coin is a
 // variable of such a function that is drawn anew for each request.
+//
+// A node is an element of the system, such as a service, a pool or a standby. A fallback is a node that tries its first
+// side, and sends the unanswered requests to its second side. A node sheds the requests that exceed its capacity.
 
-// A loadCase is the load on a node, in requests per second, in the states in which when holds.
+// A loadCase is the load on a node, in requests per second, in a set of system states. The field when is that set.
 type loadCase struct {
 	load  float64
 	ahead float64 // the load of higher priorities, which the node serves first
 	when  bdd.Ref
 }
 
-// A servedShare gives the fractions of requests that succeed, get a wrong answer or get none, in the states in which
-// when holds.
+// A servedShare gives the fractions of requests that succeed, get a wrong answer or get none, in a set of system
+// states. The field when is that set.
 type servedShare struct {
 	shares model.Shares
 	when   bdd.Ref
@@ -128,7 +131,8 @@ func (s *Structure) passingCases(front model.Front) (all []loadCase) {
 // is a pool. The states in which too few of its members answer form a case in which no request gets an answer.
 func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	for _, d := range s.loadCases(n) {
-		// The first pass only collects the distinct fractions. The later passes build the function of each.
+		// countPoolMembers calls its callback with the shares that the pool serves for each count of working members.
+		// The first pass only collects the distinct shares. Each later pass finds the states with one of them.
 		var found []model.Shares
 		s.countPoolMembers(n, d, func(shares model.Shares, _ bool) answer {
 			if !slices.ContainsFunc(found, func(f model.Shares) bool { return f.OK == shares.OK }) {
@@ -149,7 +153,8 @@ func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	return levels
 }
 
-// A capacityCase is the capacity of a node, in requests per second, in the states in which when holds.
+// A capacityCase is the capacity of a node, in requests per second, in a set of system states. The field when is that
+// set.
 type capacityCase struct {
 	capacity float64
 	when     bdd.Ref
@@ -171,7 +176,7 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 		// n.K is the number of members that are active at once.
 		return s.firstMembersCapacity(n.Children, max(n.K, 1))
 	}
-	g, k := s.GroupOf(node)
+	g, k := s.GroupOf(node) // the group of interacting components with the standby, and the standby's index in it
 	// A simplified chain omits states, is a submodel (a cell), or has surrogates (Images) for crews or maintenance.
 	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0
 	if g.Truncated != model.None || g.IsCell || hasSurrogates {
@@ -232,9 +237,9 @@ func (g *Group) ActiveCapacity(state model.Joint, k int) float64 {
 	return g.System.ActiveCapacity(n, g.Active(state, k))
 }
 
-// withinCapacity returns the Boolean function "node answers the request" for a node that is not a pool. The cases in
-// unlimited give the fractions that it would answer without a capacity limit. The states in which it is overloaded are
-// added to s.Shedding[node].
+// withinCapacity returns the Boolean function "node answers the request" for a node that is not a pool. The argument
+// unlimited gives the fractions that the node would answer without a capacity limit. The states in which the node is
+// overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	var levels []servedShare
@@ -245,7 +250,8 @@ func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 			for _, l := range unlimited {
 				shares := l.shares
 				when := s.M.And(d.when, c.when, l.when)
-				// n.Loads is nil for a node without a capacity limit. ShedAfter rejects the requests beyond it.
+				// n.Loads is nil for a node without a capacity limit. ShedAfter first gives capacity to the load of
+				// higher priorities (d.ahead). It then rejects the part of d.load that does not fit in the rest.
 				if n.Loads != nil {
 					shares = shares.ShedAfter(c.capacity, d.ahead, d.load)
 				}
@@ -259,7 +265,8 @@ func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	}
 	// coin(p) is true for the share p.P of requests, and false for the share p.Q.
 	coin := s.coinsByChance()
-	// With SameDraws, a request compares one random number with the refused share in every state.
+	// SameDraws asks that a request draw the same random number in every state, so that states can be compared. The
+	// request is refused if that number is below the refused share.
 	if s.SameDraws {
 		below := s.newUniformDraw(refused)
 		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }

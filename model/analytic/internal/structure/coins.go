@@ -7,9 +7,10 @@ import (
 	"nines/model/bdd"
 )
 
-// newCoins creates a coin, a variable that is drawn anew for each request, for each of the probabilities in chances.
-// A probability of 0 or 1 gives a constant instead.
-// In a bdd.Prob, P is the probability that the coin is true, and Q is 1 - P.
+// A coin is a variable of the decision diagram s.M that is drawn anew for each request, such as whether it hits a
+// cache. In a bdd.Prob, P is the probability that the coin is true, and Q is 1 - P.
+
+// newCoins creates a coin for each of the probabilities in chances. A probability of 0 or 1 gives a constant instead.
 func (s *Structure) newCoins(chances ...bdd.Prob) []bdd.Ref {
 	coins := make([]bdd.Ref, len(chances))
 	for i, p := range chances {
@@ -67,7 +68,8 @@ func (s *Structure) coinVars() []int {
 	return vars
 }
 
-// A LossyCall is a call that may be lost in transit. Coin is the variable that is true if the call gets through.
+// A LossyCall is a call that may be lost in transit. Coin is the variable that is true if the call gets through. A call
+// may be tried several times, and each try may be lost.
 type LossyCall struct {
 	Coin   int
 	Shares map[int]float64 // fraction of the lost tries due to each cause, by index of Structure.Losses

@@ -11,12 +11,16 @@ import (
 	"nines/model/bdd"
 )
 
-// The answer of a node is a pair of Boolean functions: a request succeeds, and a request gets a wrong result.
-// Structure.faultTree is the part of the system that is a plain fault tree.
+// A node is an element of the system, such as a component, a pool or a service. The targets (Structure.Roots) are the
+// nodes that get results. The answer of a node is a pair of Boolean functions in the decision diagram Structure.M: a
+// request succeeds, and a request gets a wrong result. Structure.faultTree is the part of the system that is a plain
+// fault tree.
 
 // composeFunctions computes the answers of all nodes that the targets depend on, children first. It starts with the
-// nodes of s.faultTree, whose functions are taken from diagram unless that is nil. It may drop targets once the diagram
-// exceeds s.EnoughNodes. It returns an error if the diagram reaches a limit or a dependency cycle does not settle.
+// nodes of s.faultTree. If the argument diagram is not nil, it already holds their functions.
+//
+// composeFunctions may drop targets once s.M has more than s.EnoughNodes diagram nodes. It returns an error if s.M
+// reaches a limit or a dependency cycle does not settle.
 func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	// Keep and Protect save the functions that are still needed from Collect, which frees all others.
 	s.M.Keep()
@@ -58,7 +62,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 				return err
 			}
 		case s.isConjunction(node) && !slices.ContainsFunc(n.Children, s.canBeWrong):
-			// Record only a list of factors. OK builds their conjunction on demand.
+			// s.right stores the success function as a list of operands. The method OK builds their AND on demand.
 			// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
 			s.right.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
 			if isTarget[node] {
@@ -67,8 +71,9 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		default:
 			s.answers[node] = s.applyGate(node, s.answerOf)
 			if s.isPlainFallback(node) {
-				// Record its two sides, so that the conjunctions above it can simplify them.
-				covered := s.nodeCoins[node][0] // the second side covers the request
+				// A fallback tries its first child, and then its second. Record both, so that a conjunction above it
+				// can remove from them the operands that it needs anyway.
+				covered := s.nodeCoins[node][0] // true for the requests that the second child may serve
 				s.right.addFallback(node, n.Children[0], n.Children[1], covered)
 			}
 		}
@@ -96,8 +101,8 @@ func (s *Structure) dropTargetsFrom(component int) bool {
 	return true
 }
 
-// isConjunction reports whether node is a series or service, which needs all its children. It is false for a node that
-// counts the members of a Population.
+// isConjunction reports whether node is a series or service, which needs all its children. It is false for a node whose
+// children are a Population, which represents identical components by their number alone.
 func (s *Structure) isConjunction(node int) bool {
 	kind := s.Sys.Nodes[node].Kind
 	return (kind == model.Series || kind == model.Service) && s.countingGates[node] == nil
@@ -127,8 +132,8 @@ func (s *Structure) answerOf(node int) answer {
 // Without wrong answers the rules are monotone and any order leads to the same fixed point. Then a service sees the
 // changes that others made in the same round, which takes far fewer rounds.
 //
-// outside returns the answer of a child that is not on the cycle. canBeWrong reports whether a child can give a wrong
-// answer. store receives the answer of each node on the cycle.
+// The callback outside returns the answer of a child that is not on the cycle. The callback canBeWrong reports whether
+// a child can give a wrong answer. The callback store receives the answer of each node on the cycle.
 func (s *Structure) fixedPoint(
 	nodes []int, outside func(int) answer, canBeWrong func(int) bool, store func(int, answer),
 ) error {

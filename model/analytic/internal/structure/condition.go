@@ -5,6 +5,10 @@ import (
 	"nines/model/bdd"
 )
 
+// A part is a component or a failure domain, identified by its index in the system. The causes of a part are other
+// parts that take it down while they are down. A bdd.Ref is a Boolean function of the variables of a decision diagram,
+// and is read as the set of system states in which it is true.
+
 // A partCondition holds the states in which a component appears in each condition, taking the failure domains around it
 // into account. In all other states it is down. A stale component has outdated data, a wrong one gives wrong answers,
 // and a lost one has failed but is not yet detected.
@@ -24,11 +28,10 @@ func (s *Structure) addPartVariables(part int) {
 		return
 	}
 	s.hasVariables[part] = true
-	domain := s.outerDomain(part)
+	domain := s.outerDomain(part) // the nearest domain around it that its own Markov chain does not cover
 	spared := s.addDomainVariables(part, domain)
 	lost := s.lostWithDomains(part, domain)
-	// is(c) returns the states in which the component has condition c. It ignores the failure domain and the causes,
-	// which are other components that take this one down.
+	// is(c) returns the states in which the component has condition c. It ignores the failure domain and the causes.
 	var is func(model.Condition) bdd.Ref
 	// A component that interacts with others takes its condition from the Markov chain of its group.
 	if g := s.groupOf[part]; g != nil {
@@ -56,8 +59,8 @@ func (s *Structure) addPartVariables(part int) {
 	}
 }
 
-// addDomainVariables creates the variables of domain and of the causes of part, which are other components that take it
-// down while they are down. It returns the Boolean function "neither the domain nor a cause takes the component down".
+// addDomainVariables creates the variables of domain, a failure domain around part, and of the causes of part. It
+// returns the Boolean function "neither the domain nor a cause takes the component down". domain may be model.None.
 func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
 	s.addPartVariables(domain)
 	spared := s.responds(domain)

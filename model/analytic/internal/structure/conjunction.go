@@ -6,9 +6,12 @@ import (
 	"nines/model/bdd"
 )
 
-// conjunctions holds the functions of series and services as lists of factors, which are the operands of an AND. In a
-// deep chain of services, the diagram of each service is as large as all diagrams below it together, and most factors
-// are reached by many paths. So a diagram is built only on demand, with each factor once.
+// conjunctions holds the Boolean functions of the system's nodes, in the decision diagram m. A series or a service
+// needs all its children, so its function is a conjunction (an AND). It is stored as a list of its operands, called
+// factors.
+//
+// In a deep chain of services, the diagram of each service is as large as all diagrams below it together, and most
+// factors are reached by many paths. So a diagram is built only on demand, with each factor once.
 type conjunctions struct {
 	m       *bdd.Manager
 	factors map[int][]factor       // by node, in the order of the variables, from the bottom up
@@ -16,10 +19,11 @@ type conjunctions struct {
 	other   func(node int) bdd.Ref // returns the function of a node that is not a conjunction
 
 	seen      map[factor]bool     // all factors so far
-	fallbacks map[factor]fallback // the factors that addFallback has described
+	fallbacks map[factor]fallback // the factors of the form "a, or else b"; see addFallback
 }
 
-// newConjunctions returns an empty set of conjunctions in m. other supplies the functions of all other nodes.
+// newConjunctions returns an empty store for the functions of nodes, which it builds in m. The callback other supplies
+// the function of any node that is not added as a conjunction.
 func newConjunctions(m *bdd.Manager, other func(node int) bdd.Ref) *conjunctions {
 	return &conjunctions{
 		m:         m,
@@ -39,8 +43,8 @@ const maxFactors = 5000
 // complement of that function's last variable, so that factors sort from the bottom of the diagram up.
 type factor uint64
 
-// add records the function of node as the conjunction of the functions in own and the functions of the nodes in
-// children.
+// add records that node is a conjunction. Its operands are the Boolean functions in the slice own, and the functions of
+// the given child nodes.
 func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	var all []factor
 	for _, f := range own {

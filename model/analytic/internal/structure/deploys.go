@@ -14,12 +14,14 @@ import (
 var ErrDeploys = errors.New("too many bad deploys are live at the same time")
 
 // A block is a variable of the system's state. A coin is a variable that is drawn anew for each request. A bad deploy
-// is live until it is rolled back, and meanwhile hits (fails) a share of the requests.
+// is live until it is rolled back, and meanwhile hits (fails) a share of the requests. A request that no bad deploy
+// hits is spared. An `up at` threshold is the share of requests that must succeed for a service to count as up.
 
-// addDeployVariables creates the block that counts the live bad deploys of the service at node. It also creates the
-// coins that decide whether a bad deploy or an overload fails a request, and sets s.Admitted[node] and
-// s.badDeploy[node]. A service without bad deploys gets no block. If too many bad deploys are live at once, it sets
-// s.err to an error that matches ErrDeploys.
+// addDeployVariables creates the block that counts the live bad deploys of the service at node. A service without bad
+// deploys gets no block. It also creates the coins that decide whether a bad deploy or an overload fails a request.
+//
+// It sets s.Admitted[node] to "neither of them fails the request", and s.badDeploy[node] to "a bad deploy is live". If
+// too many bad deploys are live at once, it sets s.err to an error that matches ErrDeploys.
 func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	// MeanLive is the mean number of bad deploys that are live at once.
@@ -43,7 +45,7 @@ func (s *Structure) addDeployVariables(node int) {
 	}
 	s.addBlock(b)
 	levels := make([]servedShare, len(spared))
-	// Value live of the block means that this many bad deploys are live. P is the share not hit, and Q is the rest.
+	// The value of the block is the number of live bad deploys. P is the share of requests spared, and Q is the rest.
 	for live := range levels {
 		levels[live] = servedShare{
 			shares: model.Shares{OK: spared[live].P, None: spared[live].Q},
@@ -88,8 +90,9 @@ func (s *Structure) lowestRelevantShare(node int) float64 {
 // rollback (the M/G/∞ queue: Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 //
 // The last value includes all larger numbers, with their mean chance to spare a request, so the availability stays
-// exact. If lowest is 0 there are two values: none live, and at least one. Otherwise values are added until the share
-// of requests not hit is below lowest, and then until their probabilities are negligible.
+// exact. The argument lowest comes from lowestRelevantShare. If it is 0, there are two values: none live, and at least
+// one. Otherwise values are added until the spared share is below lowest, and then until their probabilities are
+// negligible.
 //
 // The error matches ErrDeploys if values must be added and the mean number exceeds process.MostMean.
 func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {

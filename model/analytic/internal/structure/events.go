@@ -7,6 +7,10 @@ import (
 	"nines/model/analytic/internal/result"
 )
 
+// An event (model.Event) names a cause of downtime in reports. A Group is a set of components that interact in time,
+// also called a dependence group. Its field Groups lists the nodes of its standbys and electing quorums. A shock is a
+// common cause that fails several components at once.
+
 // PartEvent returns the event that represents the failure of a component in reports. A service's own failures are named
 // after the service.
 func PartEvent(sys *model.System, part int) model.Event {
@@ -29,7 +33,7 @@ func ShockEvent(s *model.Shock) model.Event {
 }
 
 // WorkEvent returns the event for scheduled maintenance with the given name and source position. These come from a
-// model.Maintenance, or from a failure mode with a Round, which represents the maintenance in a submodel.
+// model.Maintenance, or from a failure mode that represents the maintenance in a submodel (see model.Mode.Round).
 func WorkEvent(name string, pos model.Pos) model.Event {
 	return model.MaintenanceEvent(name, pos)
 }
@@ -98,9 +102,12 @@ func (g *Group) name() string {
 	return result.Names(names, "and")
 }
 
-// Subject returns the event under which block b is reported. It names the block's component, or the service of its bad
-// deploys. A population is named after its array. A dependence group is named after its OnlyPart if it has one, and
-// otherwise after the things that couple its components.
+// Subject returns the event under which b is reported. A block is one variable of the system's state:
+//
+//   - The block of a component is named after the component.
+//   - A block of bad deploys is named after their service.
+//   - A population of identical components is named after the array that declares them.
+//   - A dependence group is named after its OnlyPart if it has one, and otherwise after its couplingCauses.
 func (s *Structure) Subject(b *Block) model.Event {
 	switch {
 	case b.Group != nil && b.Group.OnlyPart() != model.None:

@@ -6,12 +6,14 @@ import (
 	"nines/model/bdd"
 )
 
-// A service often needs the dependencies of its fallbacks in any case. For example, "a else b" cannot fail through a
-// database that the service also needs directly. The conjunction of all factors is then small. But the factors are
-// combined from the bottom of the diagram up, so the database comes last, and each fallback can double the intermediate
-// diagram. This file removes the needed factors from the fallbacks first. The resulting function is the same.
-
-// A factor is one operand of a conjunction. A conjunction is kept as a sorted list of factors until it is needed.
+// The Boolean function "a request to a service succeeds" is a conjunction. Its operands are called factors. It is kept
+// as a sorted list of factors until its decision diagram is needed. A fallback, "a else b", is a factor that tries its
+// first side a, and then its second side b.
+//
+// A service often needs the dependencies of its fallbacks in any case. For example, both sides may use a database that
+// the service also needs directly. The diagram of the whole conjunction is then small. But the factors are combined
+// from the bottom of the diagram up, so the database comes last, and each fallback can double the intermediate diagram.
+// This file removes the needed factors from the fallbacks first. The resulting function is the same.
 
 // minFallbacks is the number of fallbacks from which the factors of a conjunction are simplified. Fewer cannot enlarge
 // the intermediate diagram much.
@@ -23,8 +25,9 @@ type fallback struct {
 	covered       bdd.Ref
 }
 
-// addFallback records that node is a fallback from the node first to the node second. covered is true for the requests
-// that second may serve. c.other must know the function of node.
+// addFallback records that node is a fallback. The arguments first and second are the nodes of its two sides. The
+// function covered is true for the requests that the second side may serve. c.other must already return the function of
+// node.
 func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	sides := fallback{first: c.factorsOf(first), second: c.factorsOf(second), covered: covered}
 	seenBefore := len(c.seen)
@@ -36,9 +39,9 @@ func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	}
 }
 
-// withSimplerFallbacks returns sorted factors that have the same conjunction as needed, which must be sorted too. It
-// simplifies each fallback among them by assuming that all factors in needed are true. It returns needed itself if
-// that has fewer than minFallbacks fallbacks.
+// withSimplerFallbacks takes the sorted factors of a conjunction, and returns sorted factors with the same conjunction.
+// It simplifies each fallback among them by assuming that all the given factors are true. It returns its argument
+// unchanged if that has fewer than minFallbacks fallbacks.
 func (c *conjunctions) withSimplerFallbacks(needed []factor) []factor {
 	count := 0
 	for _, f := range needed {

@@ -9,19 +9,23 @@ import (
 	"nines/model/bdd"
 )
 
-// A faultTreePart is the part of a structure that is a plain fault tree over components that are never wrong. Only the
-// nodes that are targets, or are needed from outside of it, get a function.
+// A faultTreePart is the portion of a system that is a plain fault tree. Its components are either up or down, and
+// never give wrong answers.
+//
+// A node is an element of the system, such as a component or a service. Only two kinds of nodes in the tree get a
+// Boolean function in the decision diagram. These are the targets (Structure.Roots), for which results are reported,
+// and the nodes that something outside the tree depends on.
 type faultTreePart struct {
 	*faulttree.Tree
 	nodes         []int               // the nodes that get a function, children first
-	roots         []faulttree.Literal // the literal in Tree of each element of nodes
+	roots         []faulttree.Literal // by element of nodes: its gate or input in Tree, possibly negated
 	containsNode  []bool              // by node
 	hasAllTargets bool                // all targets are inside
 }
 
 // newFaultTreePart finds the nodes that form a plain fault tree, and simplifies the tree. Input i of the tree
 // represents component i. Input len(s.Sys.Parts)+n represents node n if that is a countingGate, which counts the
-// working members of a population.
+// working members of a population (a set of identical components).
 func (s *Structure) newFaultTreePart() *faultTreePart {
 	nodes := s.Sys.Nodes
 	p := &faultTreePart{Tree: faulttree.New(), containsNode: make([]bool, len(nodes)), hasAllTargets: true}
@@ -64,9 +68,10 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 	return p
 }
 
-// isBoolean reports whether node belongs to the faultTreePart. The slice inside, indexed by node, is true for those of
-// its children that do. A node with a capacity limit never belongs. A counting gate belongs if it has no children
-// besides its population. Any other node needs all its children inside, and must be one of these:
+// isBoolean reports whether node belongs to the faultTreePart. inside[child] must already tell that for each child.
+//
+// A node with a capacity limit never belongs. A counting gate belongs if it has no children besides its population. Any
+// other node needs all its children inside, and must be one of these:
 //
 //   - a component that never answers wrongly,
 //   - a service without soft dependencies and bad deploys, or
@@ -97,8 +102,8 @@ func answersWrongly(p *model.Part) bool {
 	return slices.ContainsFunc(p.Automaton.States, func(s model.State) bool { return s.Condition == model.Wrong })
 }
 
-// inputOf returns the counting gate that an input of s.faultTree represents. If gate is nil, the input represents the
-// component part.
+// inputOf returns what an input of s.faultTree represents. That is either a counting gate, or the component with the
+// index part. The result part is valid only if gate is nil.
 func (s *Structure) inputOf(input int) (part int, gate *countingGate) {
 	if node := input - len(s.Sys.Parts); node >= 0 {
 		return input, s.countingGates[node]

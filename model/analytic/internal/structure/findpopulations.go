@@ -17,18 +17,23 @@ import (
 // A population is a set of identical, independent components of which the gates only ask how many work. One variable
 // with several values then replaces the variables of all members. A section holds the members that are in the same
 // failure domain. A threshold is a condition "at least j of m members work".
+//
+// A gate is a node of the system that combines its children, such as a series or a pool. A leaf is the node of one
+// component. The system calls its components Parts.
 
-// Size limits for populations. The members of a small gate keep their own variables and form no population. Each then
-// appears in cut sets, and the time to failure can be computed even if the members are in several failure domains.
+// Size limits for populations. The members of a small gate keep their own variables in the decision diagram, and form
+// no population. Each then appears in cut sets, and the time to failure can be computed even if the members are in
+// several failure domains.
 const (
 	smallGateNodes       = 5_000     // nodes in the diagram of a gate with a variable for each member
 	smallSpreadGateNodes = 50_000    // the same limit if the members are in several sections
 	maxThresholds        = 5_000     // thresholds of one population
-	maxSectionCounts     = 1_000_000 // sections, times the different numbers of members that they may leave up
+	maxSectionCounts     = 1_000_000 // the number of sections times the number of possible totals; see findThresholds
 )
 
-// findPopulations finds the populations and fills in s.countingGates. It clears s.Reached for the leaves of their
-// members. It finds none if the system uses a field that the solver has not been reviewed for.
+// findPopulations finds the populations and records the gates that count them in s.countingGates. It clears s.Reached
+// for the leaves of their members, so that these get no variables. It finds none if the system sets a struct field that
+// package fields does not list as reviewed, since that field might make the members differ.
 //
 // The members of a population are at least two independent components from one declaration that behave alike. They must
 // be counted by the same gates, and nothing may depend on them individually. makePopulation has further conditions.
@@ -49,6 +54,7 @@ func (s *Structure) findPopulations() {
 		part := &s.Sys.Parts[p]
 		onlyCounted := set != noGates && set != singledOut
 		independent := s.groupOf[p] == nil // it does not interact with others in time
+		// Inside[p] lists the parts that go down with p.
 		if !onlyCounted || !independent || part.Kind != model.Component || len(s.nodeGraph.Inside[p]) > 0 {
 			continue
 		}
@@ -145,7 +151,7 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 		if !s.Reached[node] {
 			continue
 		}
-		singleOut(n.Uses...)
+		singleOut(n.Uses...) // the soft dependencies
 		// The members of n communicate over a network, in which each node and link matters individually.
 		if n.Over != nil {
 			singleOut(s.Sys.Networks[n.Over.Network].Leaves()...)
@@ -189,9 +195,12 @@ func dependsOnlyOnCount(n *model.Node) bool {
 	return n.Kind == model.Pool && n.Loads == nil
 }
 
-// makePopulation makes a population of the identical components in parts, and a counting gate for each of nodes. The
-// slice member, indexed by component, marks the members of all populations, including this one. It returns false and
-// makes nothing if a count cannot describe the members, or if the gates are too small to gain from it.
+// makePopulation makes a population of the identical components in parts. The argument nodes lists the gates that count
+// them, and each gets an entry in s.countingGates. member[p] tells whether component p is in this population or an
+// earlier one.
+//
+// It returns false and makes nothing if a count cannot describe the members, or if the gates are too small to gain from
+// it.
 func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 	p := &Population{Parts: parts}
 	gates := make([]*countingGate, len(nodes))
@@ -221,6 +230,7 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 		return false
 	}
 	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]])
+	// One is the variable of a single member, and Pi has the probability of each of its values.
 	canFail := len(p.One.Pi) > 1
 	if s.EveryMember && canFail { // the plan wants a variable for each such member
 		return false
@@ -272,7 +282,8 @@ func (s *Structure) sectionsOf(parts []int) []Section {
 	return sections
 }
 
-// onlyUpOrDown reports whether the members of a population never appear as model.Wrong, model.Stale or model.Lost.
+// onlyUpOrDown reports whether the members of a population appear only as up or down. They must never appear to give
+// wrong answers (model.Wrong), to have outdated data (model.Stale), or to have an undetected failure (model.Lost).
 func (s *Structure) onlyUpOrDown(p *Population) bool {
 	// If a pool can tell undetected failures from known ones, neither a member nor a domain around it may have any.
 	if s.observableConditions[p.Parts[0]]&ObservesLost != 0 {

@@ -9,15 +9,19 @@ import (
 	"nines/model/bdd"
 )
 
-// A gate is the rule by which a node combines the answers of its children. A coin is a variable that is drawn anew for
-// each request, such as whether it hits a cache. A stack is a member of a standby that is not a single component, but
-// has dependencies of its own.
+// A node is an element of the system, such as a component (a leaf), a pool or a service. A gate is the rule by which a
+// node combines the answers of its children. The answers are Boolean functions in the decision diagram s.M. Their
+// variables describe the system's state, or are coins. A coin is drawn anew for each request, such as whether it hits a
+// cache.
+//
+// A stack is a member of a standby that is not a single component, but has dependencies of its own. A population is a
+// set of identical components of which only the number that work is tracked.
 
 // An answer holds two Boolean functions: ok is true when a request to a node succeeds, and wrong when it gets a wrong
 // answer. The zero value means that the request never gets an answer.
 type answer struct{ ok, wrong bdd.Ref }
 
-// functionsOf returns the Boolean function of each of indexes, which are nodes or components, as given by of.
+// functionsOf returns of(i) for each i in indexes. The indexes identify nodes or components.
 func functionsOf(indexes []int, of func(int) bdd.Ref) []bdd.Ref {
 	functions := make([]bdd.Ref, len(indexes))
 	for i, index := range indexes {
@@ -26,7 +30,7 @@ func functionsOf(indexes []int, of func(int) bdd.Ref) []bdd.Ref {
 	return functions
 }
 
-// answersOf returns the answer of each of indexes, which are nodes or components, as given by of.
+// answersOf returns of(i) for each i in indexes. The indexes identify nodes or components.
 func answersOf(indexes []int, of func(int) answer) []answer {
 	answers := make([]answer, len(indexes))
 	for i, index := range indexes {
@@ -35,8 +39,8 @@ func answersOf(indexes []int, of func(int) answer) []answer {
 	return answers
 }
 
-// applyGate returns the answer of node, by applying the rule of its kind to the answers of its children, which it gets
-// from of. A request that a bad deploy or an overload of the node itself fails gets no answer.
+// applyGate returns the answer of node, by applying the rule of its kind to the answers of its children. of(child) must
+// return the answer of a child. A request gets no answer if a bad deploy or an overload of the node itself fails it.
 func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
 	// The node counts the members of a population, which have no answers of their own.
@@ -160,11 +164,12 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 	return answer{ok: s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), wrong: outvoted}
 }
 
-// activeMembersAnswer returns the answer of a standby whose members are stacks, given their answers in children. The
-// active members answer in series. During a split brain, in which the old and the new member both answer, the answer is
-// wrong.
+// activeMembersAnswer returns the answer of a standby whose members are stacks. children[i] is the answer of member i.
+// A request needs all active members. During a split brain, in which the old and the new member both answer, the answer
+// is wrong.
 func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) {
-	// g is the dependence group, whose Markov chain tracks the active members. The standby is its k-th.
+	// g is the group of interacting components whose Markov chain tracks the active members. k is the standby's index
+	// in g. g.Visible has one state for each class of states that look the same from outside g.
 	g, k := s.GroupOf(node)
 	var done [][]int // the sets of active members handled so far
 	for _, state := range g.Visible {
@@ -177,15 +182,16 @@ func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) 
 		a = s.ifThenElse(when, s.inSeries(lists.Pick(children, active)), a)
 		done = append(done, active)
 	}
-	doubled := s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) })
-	return s.ifThenElse(doubled, answer{wrong: bdd.True}, a)
+	splitBrain := s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) })
+	return s.ifThenElse(splitBrain, answer{wrong: bdd.True}, a)
 }
 
 // settledStandbyAnswer returns the answer of n, a standby of stacks, after all failovers are over (see
 // model.System.Settled). Any stack that answers well enough not to be replaced may be the active one, so the request
 // must succeed on every such stack. There must be at least n.K such stacks.
 func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answer {
-	// chance turns a function of states and coins into a set of states, by its probability in each state.
+	// chance.Likely(f, p) gives the states in which f holds for at least the share p of the requests.
+	// chance.Possible(f) gives the states in which it holds for some.
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	healthy := make([]bdd.Ref, len(children)) // by stack: it would not be replaced
 	ok := bdd.True
@@ -201,20 +207,21 @@ func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answe
 	return answer{ok: s.M.And(s.M.AtLeast(n.K, healthy), ok)}
 }
 
-// inSeries combines the answers of children, in all, for a gate that needs every child. A request succeeds if it
-// succeeds at every child. It gets a wrong answer if every child answers and at least one is wrong.
+// inSeries combines the given answers for a gate that needs every child. A request succeeds if it succeeds at every
+// child. It gets a wrong answer if every child answers and at least one is wrong.
 func (s *Structure) inSeries(all []answer) answer {
 	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.And(each...) })
 }
 
-// atLeast combines the answers of children, in all, for a gate that needs k children. A request succeeds if at least k
-// children succeed and none is wrong. Otherwise it gets a wrong answer if at least k children answer.
+// atLeast combines the given answers for a gate that needs k children. A request succeeds if at least k children
+// succeed and none is wrong. Otherwise it gets a wrong answer if at least k children answer.
 func (s *Structure) atLeast(k int, all []answer) answer {
 	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
 }
 
-// quorumAnswer combines the answers in all by the gate enough. The result is a success if enough of them succeed and
-// none is wrong. It is wrong if enough of them answer but the result is not a success.
+// quorumAnswer combines the given answers of a gate's children. The callback enough takes one Boolean function for each
+// child, and returns the function "enough of them are true". The result is a success if enough children succeed and
+// none is wrong. It is wrong if enough children answer but the result is not a success.
 func (s *Structure) quorumAnswer(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
 	oks := make([]bdd.Ref, len(all))
 	wrongs := make([]bdd.Ref, len(all))

@@ -23,19 +23,20 @@ import (
 // outside.
 //
 // A block is a variable of the decision diagram with several values. A local index is an index into Parts. The causes
-// of a component are other components that take it down while they are down.
+// of a component are other components that take it down while they are down. A shock is a common cause that fails
+// several components at once. The calendar is the repeating schedule of maintenance and inspections.
 type Group struct {
-	*model.Coupled
-	Block *Block
-	Chain *coupled.Chain
+	*model.Coupled // lists the components (Parts), and the nodes of the standbys and electing quorums (Groups)
+	Block          *Block
+	Chain          *coupled.Chain
 
 	SeenGroups []int         // indexes into Coupled.Groups of the standbys and quorums that the targets depend on
 	SeenParts  []int         // local indexes of the components whose own condition matters outside the group
 	Visible    []model.Joint // by value of the block: a representative state
 	Values     []int         // by state of the chain: the value of the block
 
-	// Truncated is the value for the states with more failures than the chain keeps. It looks like the initial state.
-	// It is model.None if the chain is complete.
+	// Truncated is the value of the block that represents the states with more failures than the chain keeps. From
+	// outside, this value looks like the initial state. Truncated is model.None if the chain is complete.
 	Truncated int
 
 	Steady      []float64          // by state: its steady-state probability
@@ -114,6 +115,7 @@ func (s *Structure) findGroups() {
 		roots[i] = t.Node
 	}
 	const includeSoft = true // soft dependencies count too
+	// The references of a component describe how the nodes use it. Only components with equal references are lumped.
 	s.partReferences = coupled.References(s.Sys, roots, includeSoft)
 	unsplit := couplings
 	if s.Division != nil {
@@ -132,8 +134,8 @@ func (s *Structure) findGroups() {
 	}
 }
 
-// addGroup creates the Group of c and enters it in s.groupOf for all its components except shared failure domains,
-// which go into the group's Around. It also fills in the group's SeenGroups and, for a cell, its SharedShocks.
+// addGroup creates the Group of c, and enters it in s.groupOf for its components. The shared failure domains among them
+// are listed in Group.Around instead. It also fills in Group.SeenGroups and, for a cell, Group.SharedShocks.
 func (s *Structure) addGroup(c *model.Coupled, isCell bool) {
 	g := &Group{Coupled: c, IsCell: isCell}
 	if isCell {
@@ -255,8 +257,8 @@ func (g *Group) ValueIn(state model.Joint) (int, bool) {
 	return v, known
 }
 
-// whenState returns the Boolean function "g is in a state for which in returns true". The predicate in must give the
-// same result for all states that share a value of the block.
+// whenState returns the Boolean function "g is in a state j that satisfies in(j)". The predicate must give the same
+// result for all states that share a value of the block.
 func (s *Structure) whenState(g *Group, in func(model.Joint) bool) bdd.Ref {
 	return s.When(g.Block, func(v int) bool { return in(g.Visible[v]) })
 }
@@ -295,8 +297,10 @@ func (g *Group) Restricted(p []float64, v int) []float64 {
 }
 
 // Processes returns a function that turns a distribution over the states of the chain into a process over the values
-// of the block. Its moves come from the transitions for which counts returns true, or from all if counts is nil.
-// Transitions to and from the truncated state are left out, because their effect is not known.
+// of the block. A process holds the probability of each value and the frequency of each move between values.
+//
+// A transition contributes to the moves only if counts(from, to) is true. If counts is nil, all do. Transitions to and
+// from the truncated state are left out, because their effect is not known.
 func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) renewal.Process {
 	var flows Flows[renewal.Move]
 	for t := range g.Chain.All() {
@@ -313,8 +317,8 @@ func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) rene
 	}
 }
 
-// Jumps converts passed, the jumps between states at calendar dates, into moves between values of the block. Jumps
-// within a value are dropped.
+// Jumps converts the given jumps between states, which occur at the dates of the calendar, into moves between values of
+// the block. Jumps within a value are dropped.
 func (g *Group) Jumps(passed []markov.Passed) []renewal.Move {
 	var rates value.Sums[renewal.Move]
 	for _, jump := range passed {
@@ -351,7 +355,8 @@ func TakesOver(c *model.Coupled, state model.Joint, k int) bool {
 // AverageLumped replaces a quantity of each component by its mean over the components that are lumped with it. The
 // function quantity returns a pointer to the quantity of the component with the given index in g.Parts.
 func (g *Group) AverageLumped(quantity func(local int) *float64) {
-	// units lists interchangeable sets of components. The k-th components of all these sets are lumped together.
+	// Each element of Symmetry lists interchangeable units, such as replicas. A unit is a list of local indexes. The
+	// k-th components of all these units are lumped together.
 	for _, units := range g.Chain.Symmetry {
 		for k := range units[0] {
 			mean := 0.0

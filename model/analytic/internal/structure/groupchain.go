@@ -14,7 +14,8 @@ import (
 
 // A group is a set of components that interact in time. Its block is its variable in the decision diagram, and the
 // values of the block are the classes of states that look the same from outside. A cell is a group that shares failure
-// domains or shocks with other groups. A stack is a member of a standby that has dependencies of its own.
+// domains or shocks (common causes) with other groups. A stack is a member of a standby that has dependencies of its
+// own. A calendar is a repeating schedule of maintenance or inspections.
 
 // addGroupVariables solves the Markov chain of g and creates g.Block with its variables. It does nothing if g.Block
 // exists or s.err is set. It sets s.err if the chain cannot be solved, or if s.exactOnly is set and the chain would not
@@ -36,7 +37,8 @@ func (s *Structure) addGroupVariables(g *Group) {
 	// context.
 	g.Chain.Within(s.Ctx)
 	cmp.Or(g.phaseTypeChain, g.Chain).Within(s.Ctx)
-	// SeenParts are the components whose own condition matters outside the group.
+	// SeenParts are the components whose own condition matters outside the group. Record which of their conditions the
+	// rest of the system tells apart.
 	for _, i := range g.SeenParts {
 		g.observable = append(g.observable, s.observableConditions[g.Parts[i]])
 	}
@@ -67,8 +69,9 @@ func refuseInexact(g *Group, t model.Target) error {
 	return nil
 }
 
-// classifyStates assigns a value of the block to each state of g.Chain, so that states with the same observedState
-// share a value. For a cell it also fills g.DomainStates from domains, the local indexes of the shared failure domains.
+// classifyStates assigns a value of the block to each state of g.Chain. States that look the same from outside g share
+// a value, and g.Visible gets the first state of each value. The argument domains lists the shared failure domains of a
+// cell, as indexes into g.Parts. Their states are recorded in g.DomainStates.
 func (g *Group) classifyStates(domains []int) {
 	g.valueOfObserved = map[string]int{}
 	g.Values = make([]int, g.Chain.Len())
@@ -104,6 +107,7 @@ func (g *Group) classifyStates(domains []int) {
 // large is recorded in s.Refused, and is not tried again.
 func (s *Structure) solveGroup(g *Group) (err error) {
 	const workShare = 1. / 3 // of the work that is left, so that a hard group leaves enough for the easy ones
+	// Attach puts the cache of chains into the context.
 	opts := markov.Options{MaxStates: s.maxStatesOf(g), Context: s.Cache.Chains.Attach(effort.Part(s.Ctx, workShare))}
 	// The key identifies the group and the options that affect the size of its chain.
 	key := fmt.Appendf(nil, "%d %t %p", opts.MaxStates, s.SmallChains, s.Division)
@@ -120,7 +124,8 @@ func (s *Structure) solveGroup(g *Group) (err error) {
 	case g.IsCell:
 		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
 	default:
-		// A standby of stacks is never truncated, because the active stack would be unknown afterward.
+		// Truncation omits the states with many failures. A standby of stacks is never truncated, because the active
+		// stack would be unknown afterward. Tests can switch truncation off too.
 		mayTruncate := !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]
 		// Lump merges the states that differ only in the order of interchangeable components.
 		g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, mayTruncate)
@@ -174,8 +179,8 @@ func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	// Give up early on a costly chain with only scheduled maintenance, since the caller can split it into cells.
-	// The cost is judged for three periods of the calendar.
+	// Give up early on a costly chain, since the caller can split it into cells. OnlyBegins is true if every date of
+	// the calendar starts maintenance, and none is an inspection. The cost is judged for three periods.
 	if s.SmallChains && g.Chain.OnlyBegins() && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
 		return markov.ErrWork
 	}

@@ -14,8 +14,12 @@ import (
 )
 
 // A component whose failures are found by inspections has an exact solution for any distributions, renewal.Inspected.
-// Its group still gets a Markov chain, with exponential times of the same means. That chain only supplies the states
-// and moves. The probabilities come from the renewal equations.
+// The component is modeled as a Group, which normally holds several interacting components. That group still gets a
+// Markov chain, with exponential times of the same means. The chain only supplies the states and transitions. The
+// probabilities come from the renewal equations.
+//
+// The period is the time between two inspections. A jump (markov.Shift) changes the state of the chain at a fixed time
+// of each period, called a date.
 
 // The states of an inspected component.
 const (
@@ -24,8 +28,8 @@ const (
 	inspectedInRepair
 )
 
-// isInspectedNonMarkov reports whether a component has one failure mode, which is inspected for and repaired, with
-// times that are not all exponential.
+// isInspectedNonMarkov reports whether p needs the renewal equations. Such a component has a single failure mode, which
+// is found by inspections and then repaired. Its time to failure (Every) or its repair time is not exponential.
 func isInspectedNonMarkov(p *model.Part) bool {
 	if len(p.Modes) != 1 || p.Modes[0].Inspection == nil || p.Modes[0].Repair == nil {
 		return false
@@ -33,9 +37,9 @@ func isInspectedNonMarkov(p *model.Part) bool {
 	return !dist.Memoryless(p.Modes[0].Every) || !dist.Memoryless(p.Modes[0].Repair)
 }
 
-// solveInspected computes the steady state of g by renewal equations, if g is a single component for which
-// isInspectedNonMarkov holds and its distributions allow it. Otherwise it leaves g.Inspected nil. It also does so for a
-// system that describes data loss (see model.System.Behaviour).
+// solveInspected computes the steady state of g by renewal equations, and sets g.Inspected. g must consist of a single
+// component that satisfies isInspectedNonMarkov, with distributions that the equations can handle. The system must not
+// be one for calculating data loss (see model.System.Behaviour). Otherwise g.Inspected stays nil.
 func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	part := g.OnlyPart()
 	if part == model.None || s.Sys.Behaviour != nil || !isInspectedNonMarkov(&s.Sys.Parts[part]) {
@@ -64,7 +68,8 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	fixed, isFixed := mode.Repair.(dist.Fixed)
 	repairedWithinPeriod := isFixed && fixed.Time <= g.Chain.Period
 	if repairedWithinPeriod && dist.Memoryless(mode.Every) {
-		// All repairs end at dates, so the chain is exact without its transitions for them.
+		// All repairs end at dates, so the chain is exact without its transitions for them. That exact chain replaces
+		// the approximation by phases.
 		inRepair := g.spreadOverStates([3]float64{inspectedInRepair: 1})
 		notRepair := func(from, _ int) bool { return inRepair[from] == 0 }
 		exact, err := g.Chain.Only(lists.Range(g.Chain.Len()), notRepair, opts)
@@ -127,9 +132,9 @@ func (g *Group) spreadOverStates(byPartState [3]float64) []float64 {
 	return byState
 }
 
-// InspectedAt returns in p the steady-state probabilities of the chain's states at time t of the period. The result
-// leaving has a weight for each state. Multiplied by the chain's exponential rates out of the state, it gives the true
-// frequencies of those transitions. g.Inspected must not be nil.
+// InspectedAt returns two numbers for each state of the chain, at time t of the period. p[i] is the steady-state
+// probability of state i. leaving[i] replaces p[i] when frequencies are calculated. Multiplied by the chain's
+// exponential rate of a transition out of state i, it gives the true frequency. g.Inspected must not be nil.
 func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 	mode := &g.System.Parts[g.OnlyPart()].Modes[0]
 	sinceInspection := math.Mod(t-mode.Inspection.First+g.Chain.Period, g.Chain.Period)

@@ -12,18 +12,22 @@ import (
 	"nines/model/bdd"
 )
 
-// With many fallbacks, a diagram of all variables repeats the instances of a service in every context in which the
-// service occurs. But given the state of the shared failure domains, the components that belong to one service alone
-// form an independent module. So the success functions are built in a second diagram, whose variables are the modules
-// (see package conditional). Being up and being degraded remain functions of all variables.
+// A success function is the Boolean function "a request to this node succeeds". It is normally built in s.M, the
+// decision diagram of all variables. These are blocks, which describe the system's state, and coins, which are drawn
+// anew for each request. A fallback is a node that tries its first side, and then its second.
+//
+// With many fallbacks, that diagram repeats the instances of a service in every context in which the service occurs.
+// But given the state of the shared failure domains, the components that belong to one service alone form an
+// independent module. So the success functions are built in a second diagram, whose variables are the modules (see
+// package conditional). Being up and being degraded remain functions of all variables.
 
 // ErrDependent means that the modules share too many variables for the two-level diagram to be worthwhile, or that the
 // system uses features that it cannot express.
 var ErrDependent = errors.New("no independent modules")
 
 // composeModules is the alternative to composeFunctions that builds the success functions over modules, in s.Modules.
-// In s.M, OK then means that a node serves all requests. It returns ErrDependent if modules do not apply or save
-// nothing.
+// Afterward, s.OK(node) has a different meaning: it gives the states in which node serves all requests. composeModules
+// returns ErrDependent if modules do not apply or save nothing.
 func (s *Structure) composeModules(limits bdd.Options) error {
 	hasGroups := slices.ContainsFunc(s.Blocks, func(b *Block) bool { return b.Group != nil || b.Population != nil })
 	// Modules cannot express `up at` thresholds, lost calls, load shedding, or blocks that cover several components.
@@ -89,6 +93,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		case s.nodeGraph.Cyclic(c):
 			return nil, ErrDependent
 		case n.Kind == model.Series || n.Kind == model.Service:
+			// s.right.add records s.OK(node) as the AND of the given functions and those of the children.
 			s.right.add(node, []bdd.Ref{forAllRequests(own[node])}, n.Children)
 			// A leaf or group that nothing else depends on joins the module of this node.
 			for _, child := range n.Children {
@@ -104,7 +109,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			first := s.OK(n.Children[0])
 			s.answers[node].ok = s.M.Or(first, s.M.And(forAllRequests(own[node]), s.OK(n.Children[1])))
 			// If the fallback adds no state in which all requests are served, the node's function equals that of the
-			// first side. Reuse the first side's list of factors.
+			// first side. Reuse the first side's list of AND operands, so that duplicates can be dropped above it.
 			if s.answers[node].ok == first {
 				s.right.add(node, nil, n.Children[:1])
 			}
@@ -177,8 +182,8 @@ func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
 	return functions
 }
 
-// RightProbs returns the probability that a request succeeds, indexed first like under and then like targets. Each
-// element of under assigns a probability to every variable.
+// RightProbs returns the probability that a request succeeds, for several cases. under[k] gives the probability of
+// every variable in case k. Element [k][i] of the result belongs to case k and targets[i].
 func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Prob {
 	if s.Modules != nil {
 		return s.Modules.Probs(s.successFunctions(targets), under)
@@ -187,9 +192,11 @@ func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Pr
 }
 
 // Birnbaum returns a function that gives the Birnbaum importances for targets[i]: the derivatives of its probability of
-// success. They are computed for each assignment of probabilities to the variables. The assignments are taken from
-// under if the structure has modules, and from weights otherwise. See bdd.Manager.Birnbaum for slopes and drops. With
-// modules, drops is nil, since only dependence groups need it.
+// success. See bdd.Manager.Birnbaum for the results slopes and drops.
+//
+// The importances are computed for several cases, each of which assigns a probability to every variable. With modules,
+// under[k] describes case k. Without them, weights[k] does. With modules, drops is nil, since only groups of
+// interacting components need it.
 func (s *Structure) Birnbaum(
 	targets []*Target, under [][]bdd.Prob, weights []*bdd.Weights,
 ) func(i int) (slopes, drops [][]float64) {
@@ -200,9 +207,9 @@ func (s *Structure) Birnbaum(
 	return func(i int) (slopes, drops [][]float64) { return s.M.Birnbaum([]bdd.Ref{targets[i].Right}, weights...) }
 }
 
-// CompleteOutages returns, for each of targets, how often per second it ceases to serve any request, or 0 if it is not
-// Counted. The structure must have modules. The frequency is the sum, over modules and shared failure domains, of
-// failure frequency times Birnbaum importance.
+// CompleteOutages returns, for each of targets, how often per second it ceases to serve any request. The result is 0
+// for a target whose outages are not wanted (Counted is false). The structure must have modules. The frequency is the
+// sum, over modules and shared failure domains, of failure frequency times Birnbaum importance.
 func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 	rates := make([]float64, len(targets))
 	if !slices.ContainsFunc(targets, func(t *Target) bool { return t.Counted }) {
@@ -218,7 +225,7 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 		moves[v] = nil
 	}
 
-	// In serving, a module is true when it serves any request at all.
+	// serving is a copy of the diagram in which a module is true when it serves any request at all.
 	serving := *s.Modules
 	successes := s.successFunctions(targets)
 	serving.Modules = make([]bdd.Ref, len(s.Modules.Modules))

@@ -9,14 +9,16 @@ import (
 	"nines/model/bdd"
 )
 
-// This file creates the variables, in an order that keeps the diagram small: depth first from the targets, a failure
-// domain before its members, and a coin right after the variables that decide whether it matters.
+// This file creates the variables of the decision diagram, in an order that keeps the diagram small. The order is depth
+// first from the targets, which are the nodes that get results. A failure domain comes before its members, and a coin
+// comes right after the variables that decide whether it matters.
 //
-// A coin is a variable that is drawn anew for each request. A cell is a group of interacting components that shares
-// failure domains or shocks with other groups.
+// A coin is a variable that is drawn anew for each request. A dependence group is a set of components that interact in
+// time, and has one Markov chain. A cell is such a group that shares failure domains or common causes with other
+// groups. The answer of a node is a pair of Boolean functions: a request succeeds, and a request gets a wrong result.
 
-// addAllVariables creates the variables of the given inputs of the fault tree, in that order, and then all other
-// variables that the targets depend on.
+// addAllVariables creates all variables that the targets depend on. It begins with the given inputs of s.faultTree, in
+// that order. An input is a component, or a gate that counts a population of identical components.
 func (s *Structure) addAllVariables(inputs []int) {
 	for _, input := range inputs {
 		if part, gate := s.inputOf(input); gate != nil {
@@ -43,7 +45,7 @@ func (s *Structure) addAllVariables(inputs []int) {
 	for _, t := range targets {
 		s.addVariablesBelow(done, t.Node)
 	}
-	if s.EveryDomain {
+	if s.EveryDomain { // the caller wants a variable for each shared domain, even if nothing has needed one
 		s.addVariablesOfParts(s.Domains)
 	}
 }
@@ -84,8 +86,8 @@ func (s *Structure) cellsInSeries() bool {
 	return true
 }
 
-// addVariablesBelow creates the variables of each of nodes and of everything below it. It skips the nodes that are not
-// reached or are marked in done, and marks the nodes that it visits.
+// addVariablesBelow creates the variables of each of nodes and of everything below it. It skips the nodes that no
+// target depends on. done[node] records that a node has been visited, so that it is visited only once.
 func (s *Structure) addVariablesBelow(done []bool, nodes ...int) {
 	for _, node := range nodes {
 		if !done[node] && s.Reached[node] && s.err == nil {
@@ -143,6 +145,7 @@ func (s *Structure) addNodeVariables(node int, done []bool) {
 	// The failure domains of all members come before the first member.
 	for _, child := range n.Children {
 		if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf && s.Reached[child] {
+			// Place is the failure domain directly around the component.
 			s.addPartVariables(s.Sys.Parts[c.Part].Place)
 		}
 	}

@@ -7,9 +7,14 @@ import (
 	"nines/model/bdd"
 )
 
-// overflowCases partitions the system states by the share of requests that first, the first side of a fallback, does
-// not answer. The variables of first must exist. It sets s.err if there are more than maxLoadCases different shares,
-// and returns no cases if s.err is already set.
+// A fallback tries its first side, and sends the unanswered requests to its second side. These requests are the
+// overflow, and add to the load of the second side. The answer of a node is a pair of Boolean functions in the decision
+// diagram: a request succeeds, and a request gets a wrong result.
+
+// overflowCases partitions the system states by the share of requests that overflow. The argument is the node of a
+// fallback's first side, whose variables must exist. Each case holds the share in its field load.
+//
+// It sets s.err if there are more than maxLoadCases different shares, and returns no cases if s.err is already set.
 func (s *Structure) overflowCases(first int) (all []loadCase) {
 	early := earlyAnswers{Structure: s, known: map[int]answer{}}
 	if s.err != nil {
@@ -41,9 +46,9 @@ func (e earlyAnswers) of(node int) answer {
 	if a, found := e.known[node]; found || e.err != nil {
 		return a
 	}
-	c := e.nodeGraph.Component[node]
+	c := e.nodeGraph.Component[node] // its strongly connected component in the dependency graph
 	switch {
-	case e.answeredByChainAlone(node): // its members may have no variables
+	case e.answeredByChainAlone(node): // a Markov chain gives its answer, so its members may have no variables
 		e.known[node] = e.applyGate(node, func(int) answer { return answer{} })
 	case e.nodeGraph.Cyclic(c):
 		// A child on the cycle has no answer yet, so it counts as never wrong.

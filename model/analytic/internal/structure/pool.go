@@ -8,6 +8,9 @@ import (
 	"nines/model/bdd"
 )
 
+// An answer is a pair of Boolean functions in the decision diagram: a request succeeds (ok), and a request gets a wrong
+// result (wrong). A loadCase is the load on a node in one set of system states, which its field when holds.
+
 // poolAnswer returns the answer of the pool at node, which sends a request to random members. The function right[i] is
 // true when member i works. The pool needs at least K members that answer. Even then, a share of the requests can fail
 // through overload, or because of members that are wrong or have failed undetected. The states in which the pool is
@@ -24,10 +27,10 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	}
 	loads := s.loadCases(n)
 	draw := s.independentDraws()
-	if s.SameDraws {
+	if s.SameDraws { // a request must draw the same random number in every state
 		draw = s.commonDraw(n, loads)
 	}
-	// Counting with this outcome gives, as ok, the states in which the pool is overloaded.
+	// whenShedding uses the field ok to mean "the pool is overloaded". countPoolMembers then finds these states.
 	whenShedding := func(_ model.Shares, shed bool) answer { return answer{ok: Constant(shed)} }
 	for _, c := range loads {
 		a = s.ifThenElse(c.when, s.countPoolMembers(n, c, draw), a)
@@ -59,8 +62,8 @@ func (s *Structure) independentDraws() poolOutcome {
 	}
 }
 
-// commonDraw returns a poolOutcome for pool n under loads that compares one uniform random number with the shares. A
-// request then draws the same number in every state, as Plan.SameDraws requires.
+// commonDraw returns a poolOutcome that compares one uniform random number with the shares. A request then draws the
+// same number in every state, as Plan.SameDraws requires. The argument loads lists all possible loads on the pool n.
 func (s *Structure) commonDraw(n *model.Node, loads []loadCase) poolOutcome {
 	var thresholds []float64
 	for _, c := range loads {
@@ -85,9 +88,9 @@ func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolO
 		model.Tally
 		capacity float64 // the total capacity of the members that answer
 	}
-	// from returns the answer as a function of the remaining members, given the count of the members before them.
-	var from func(c count) answer
-	from = memo.Func(func(c count) (a answer) {
+	// answerAfter returns the answer as a function of the remaining members, given the count of the earlier members.
+	var answerAfter func(c count) answer
+	answerAfter = memo.Func(func(c count) (a answer) {
 		counted := c.Members()
 		mostAnswering := c.Answering() + len(n.Children) - counted // if all the remaining members answer
 		switch {
@@ -98,6 +101,7 @@ func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolO
 			if n.Loads == nil {
 				return outcome(unlimited, false)
 			}
+			// The load of higher priorities (ahead) gets capacity first. Requests that do not fit in the rest are shed.
 			shares := unlimited.ShedAfter(c.capacity, load.ahead, load.load)
 			return outcome(shares, shares != unlimited)
 		}
@@ -119,11 +123,12 @@ func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolO
 			next := c
 			next.Add(branch.condition, 1)
 			if n.Loads != nil && branch.condition.Answers() {
+				// Carries is the capacity of the member.
 				next.capacity += s.Sys.Parts[part].Carries()
 			}
-			a = s.ifThenElse(branch.when, from(next), a)
+			a = s.ifThenElse(branch.when, answerAfter(next), a)
 		}
 		return a
 	})
-	return from(count{})
+	return answerAfter(count{})
 }

@@ -10,14 +10,14 @@ import (
 	"nines/model/bdd"
 )
 
-// A Population is a set of independent, identical components of which gates only ask how many work. One block (a
-// variable of the diagram with several values) represents all of them.
+// A Population is a set of independent, identical components of which gates, such as pools, only ask how many work. One
+// block (a variable of the decision diagram with several values) represents all of them.
 //
 // The gates test a sequence of thresholds, "at least j of m", each of which implies the next. Which threshold applies
 // can depend on the rest of the state, such as the failure domains that are up. Value v of the block means that the
 // first v thresholds are missed and all others are met.
 type Population struct {
-	Parts      []int
+	Parts      []int // the members, as indexes into the system's components
 	Sections   []Section
 	Thresholds []process.Threshold
 	One        *Block // the block of a single member; it has no variables
@@ -39,8 +39,8 @@ type countingGate struct {
 	otherChildren []int
 }
 
-// FromMember returns the distribution of the values of b if b counts identical components that each have the
-// distribution member. For any other block it returns member itself.
+// FromMember returns the distribution of the values of b, given the distribution of the values of a single member. If b
+// is not a population, it returns its argument unchanged.
 func (b *Block) FromMember(member []float64) []float64 {
 	if b.Population != nil {
 		return b.Population.ValuesGiven(0, 0, member)
@@ -48,8 +48,9 @@ func (b *Block) FromMember(member []float64) []float64 {
 	return member
 }
 
-// ValuesGiven returns the distribution of the values of the population's block. The state of some members is given:
-// known is their number, and working is how many of them are up. Each remaining member has the distribution member.
+// ValuesGiven returns the distribution of the values of the population's block, given the state of some members. The
+// argument known is the number of these members, and working is how many of them are up. The last argument is the
+// distribution of the values of each remaining member.
 //
 // In a bdd.Prob, P is a probability and Q is 1 - P.
 func (p *Population) ValuesGiven(known, working int, member []float64) []float64 {
@@ -78,7 +79,7 @@ func (p *Population) FailuresFor(value int) int {
 }
 
 // criticalProbs returns, for each threshold, the probability that a given member is critical: it decides whether the
-// threshold is met. Each member has the distribution member.
+// threshold is met. The argument is the distribution of the values of each member.
 func (p *Population) criticalProbs(member []float64) []float64 {
 	probs := make([]float64, len(p.Thresholds))
 	for i, t := range p.Thresholds {
@@ -88,17 +89,20 @@ func (p *Population) criticalProbs(member []float64) []float64 {
 	return probs
 }
 
-// Swings returns the probabilities, under w, that the failure of a given member of population b turns f from true to
-// false (loses) and from false to true (gains). Each member has the distribution member.
+// Swings returns the probabilities that the failure of one member of population b changes the Boolean function f. The
+// first result is for a change from true to false, and the second for the reverse. w holds the probabilities of all
+// variables. The last argument is the distribution of the values of each member.
 func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, member []float64) (loses, gains float64) {
 	pivotal := b.Population.criticalProbs(member)
 	var given []bdd.Ref
-	// Visit each place x where the diagram of f enters a block. x.Reach is the probability of getting there.
+	// Visit each diagram node x at which a path through f first tests a block. x.Group is the block's first variable,
+	// x.Func is the function at that node, and x.Reach is the probability of getting there.
 	w.Entries(f, func(x bdd.Entry) {
 		if s.BlockOf[x.Group] != b {
 			return
 		}
-		// given[v] is the rest of f if b has value v. w.Diff(f, g) is the probability that f holds and g does not.
+		// given[v] is x.Func with b fixed at value v. w.Diff(f, g) is the probability that f holds and g does not.
+		// The failure of a member that is critical for threshold v moves b from value v to v+1.
 		given = s.Cases(x.Func, b, given)
 		for v, p := range pivotal {
 			loses += x.Reach * p * w.Diff(given[v], given[v+1])

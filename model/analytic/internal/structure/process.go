@@ -10,6 +10,11 @@ import (
 	"nines/model/dist"
 )
 
+// A block is an independent variable of the system's state, and its process describes how its value changes over time.
+// A block represents one of four things: a component, the live bad deploys of a service, a population of identical
+// components, or a dependence group. A dependence group is a set of components that interact in time. Its field Groups
+// lists the nodes of its standbys and electing quorums.
+
 // newProcess creates the stochastic process of block b, according to whether b represents a dependence group, bad
 // deploys, a population or a single component. Use s.ProcessOf, which memoizes it.
 func (s *Structure) newProcess(b *Block) process.Process {
@@ -33,8 +38,8 @@ func (s *Structure) ChainOf(b *Block) *process.Chain {
 	return nil
 }
 
-// Curves transposes byTime, indexed by time and then by function, into one curve per function. Each curve has times
-// points. If byTime has fewer rows, its last row is repeated.
+// Curves transposes byTime, indexed by time and then by function, into one curve per function. The argument times is
+// the number of points on each curve. If byTime has fewer rows, its last row is repeated.
 func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
 	curves := make([][]model.Prob, len(byTime[0]))
 	for i := range curves {
@@ -96,7 +101,7 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 	if w.Detect.Mean()+w.Switch.Mean() > 0 || w.Succeeds.Q > 0 {
 		return nil, 0 // a failover takes time or can fail
 	}
-	// notFinal is true for a failed state that is not simply "down for good".
+	// notFinal is true for a failed state that is not simply "down for good". Clocks are the transitions out of it.
 	notFinal := func(s model.State) bool { return s.Condition != model.Down || len(s.Clocks) > 0 }
 	for _, child := range n.Children {
 		if g.System.Nodes[child].Kind != model.Leaf {
@@ -117,7 +122,7 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 // SinglePart returns the index of the component that b represents, if b is a single component, with or without
 // inspections. Otherwise it returns model.None.
 func (b *Block) SinglePart() int {
-	// The calendar has only inspections: no date takes a working component out of service.
+	// The group has fixed dates, but all are inspections: none takes a working component out of service.
 	if b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, process.LeavesInitialState) {
 		return b.Group.OnlyPart()
 	}

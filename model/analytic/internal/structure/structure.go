@@ -5,6 +5,9 @@
 //     form a Group, which is one Markov chain and one block. Many identical components can form a Population.
 //   - A coin is a random variable that is drawn anew for each request, such as whether it hits a cache.
 //
+// The system is a graph of nodes, such as components, pools and services. A target is a node for which results are
+// reported. A node's gate is the rule by which it combines its children. A Group is also called a dependence group.
+//
 // Build finds the groups and populations, creates the variables in an order that keeps the diagram small (order.go),
 // and composes the function of each node from the functions of its children (compose.go, gates.go). The result is a
 // Structure, and Structure.NewTarget collects the functions of one target. The packages longrun, attime, firstoutage
@@ -40,8 +43,8 @@ type Plan struct {
 	LastFirst   bool // put the variables of the last target first
 	ByModules   bool // express success as a function of independent modules; see modules.go
 
-	// Division is the division into cells (submodels that are solved separately) that produced the system, or nil if
-	// the system is the user's own.
+	// Division is set if the system is the result of dividing the user's system into cells, which are submodels that
+	// are solved separately. It is nil if the system is the user's own.
 	Division *cells.Division
 
 	SmallChains bool // refuse large Markov chains, since the caller can split them into cells
@@ -51,7 +54,7 @@ type Plan struct {
 	Refused map[string]error
 
 	// exactOnly refuses a dependence group before its chain is built, if the chain would approximate a distribution or
-	// follow a calendar. See BuildExact.
+	// depend on the dates of maintenance or inspections. See BuildExact.
 	exactOnly bool
 
 	EveryMember bool // do not merge components that can fail into a Population
@@ -60,8 +63,8 @@ type Plan struct {
 
 	Spare *bdd.Manager // a diagram to reuse, or nil to create a new one
 
-	// Instead is called if the targets are a fault tree whose diagram is hard to build. It reports whether the caller
-	// can do without the diagram. If so, Build returns ErrReplaced. Instead may be nil.
+	// The callback Instead is called if the targets are a fault tree whose diagram is hard to build. It reports whether
+	// the caller can do without the diagram. If so, Build returns ErrReplaced. The callback may be nil.
 	Instead func() bool
 }
 
@@ -83,14 +86,14 @@ type Structure struct {
 	Lossy    []LossyCall             // the calls that may be lost in transit
 	Losses   value.Sums[model.Event] // its Keys are the causes of these losses
 	Domains  []int                   // the failure domains that several cells share, as indexes into Sys.Parts
-	HasCells bool                    // some groups share failure domains or shocks
+	HasCells bool                    // some groups share failure domains or shocks (common causes)
 	Reached  []bool                  // by node: whether the targets depend on it
 	Admitted []bdd.Ref               // by node: neither a bad deploy nor an overload of the node itself fails the request
 	Shedding []bdd.Ref               // by node: the states in which it is overloaded and sheds requests
 
 	Average []bdd.Prob   // by variable: its steady-state probability
 	Weights *bdd.Weights // evaluates functions under Average
-	Chance  *bdd.Chance  // quantifies over all coins
+	Chance  *bdd.Chance  // finds the states in which a function holds for enough of the requests
 
 	// ProcessOf returns the stochastic process that describes how a block behaves over time.
 	ProcessOf func(*Block) process.Process
@@ -99,9 +102,9 @@ type Structure struct {
 	rightByModules func(node int) bdd.Ref // returns the success function of a node in Modules
 
 	nodeGraph  *model.Structure
-	err        error   // the first error in creating variables
-	lowestUpAt float64 // the smallest `up at` below 100 %, or 0 if there is none
-	faultTree  *faultTreePart
+	err        error          // the first error in creating variables
+	lowestUpAt float64        // the smallest `up at` below 100 %, or 0 if there is none; see trackLowestUpAt
+	faultTree  *faultTreePart // the nodes that form a plain fault tree
 
 	// Dependence groups and populations.
 	partReferences    map[int][]string      // by component: how the nodes refer to it; see coupled.References
@@ -126,12 +129,13 @@ type Structure struct {
 	up           func(upKey) bdd.Ref        // memoizes findUp
 
 	// Lossy calls.
-	callChance *bdd.Chance // quantifies over the coins of lossy calls
+	callChance *bdd.Chance // like Chance, but removes only the coins of lossy calls from a function
 	noCallLost bdd.Ref     // every call gets through
 }
 
-// Build returns the structure of the given targets of sys. The error is one for which IsLimit holds (such as ErrTimed),
-// the error of ctx, model.ErrUnsettled, ErrReplaced or ErrDependent.
+// Build returns the decision diagram of sys, with the Boolean functions of the given targets. plan holds the limits and
+// options. The error is one for which IsLimit holds (such as ErrTimed), the error of ctx, model.ErrUnsettled,
+// ErrReplaced or ErrDependent.
 func Build(ctx context.Context, sys *model.System, targets []model.Target, plan Plan) (*Structure, error) {
 	// A diagram cannot express a dependence on the length of outages or on the time of the week.
 	if !sys.Timeless() {
@@ -186,7 +190,7 @@ func (s *Structure) buildFunctions() (err error) {
 	var diagram *faulttree.Diagram
 	var order []int
 	if s.faultTree.hasAllTargets {
-		if s.ByModules {
+		if s.ByModules { // modules are not used for a plain fault tree
 			return ErrDependent
 		}
 		instead := func() bool { return s.Instead != nil && s.Instead() }
@@ -216,7 +220,7 @@ func (s *Structure) buildFunctions() (err error) {
 }
 
 // setLongRunWeights gives the variables their steady-state probabilities. It also sets the other fields that need all
-// variables to exist: s.BlockOf and the quantifiers over coins.
+// variables to exist, such as s.BlockOf, s.Chance and s.callChance.
 func (s *Structure) setLongRunWeights() {
 	s.Average = s.Vars(s.Coins, LongRun)
 	s.Weights = s.M.Weigh(s.Average)
@@ -240,7 +244,8 @@ func (s *Structure) setLongRunWeights() {
 // Err returns the error of the diagram if it has reached a limit, or else the error of the context, if any.
 func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
 
-// trackLowestUpAt lowers s.lowestUpAt to share, an `up at` threshold, if that is smaller and strictly between 0 and 1.
+// trackLowestUpAt lowers s.lowestUpAt to share, if that is smaller and strictly between 0 and 1. The argument is an
+// `up at` threshold: the share of requests that must succeed for a node to count as up.
 func (s *Structure) trackLowestUpAt(share float64) {
 	isPartial := share > 0 && share < 1
 	if isPartial && (s.lowestUpAt == 0 || share < s.lowestUpAt) {
@@ -286,6 +291,8 @@ func (s *Structure) markReached(node int) {
 // answeredByChainAlone reports whether the answer of a node comes from a Markov chain alone, and not from the functions
 // of its children. That is so for a standby of components and for a quorum that elects a leader.
 func (s *Structure) answeredByChainAlone(node int) bool {
+	// Timed is true for a standby or an electing quorum. Selects is true if a member of the standby may answer only
+	// some requests.
 	return s.Sys.Timed(node) && !s.Sys.Selects(node)
 }
 

@@ -12,7 +12,8 @@ import (
 )
 
 // A block is a variable of the system's state, such as the condition of a component. A dependence group is a set of
-// components that interact in time and share one block.
+// components that interact in time and share one block and one Markov chain. A truncated chain omits the states with
+// many failures. A module is an independent subsystem that is a single variable of a second diagram; see modules.go.
 
 // A Target holds the Boolean functions of a system, service or store, and the report that is computed from them.
 type Target struct {
@@ -28,7 +29,7 @@ type Target struct {
 	Counted    bool        // its outage frequencies are to be computed
 	Deciding   []*Block    // the blocks that Up depends on; see FindBlocks
 	Affecting  []*Block    // the blocks that Right depends on; see FindBlocks
-	Truncation *Truncation // nil if no states are left out
+	Truncation *Truncation // bounds the error from truncated chains; nil if there are none
 }
 
 // NewTarget returns the Target of root, which must be one of s.Roots. It holds the Boolean functions that say when
@@ -89,8 +90,8 @@ func (t *Target) IsStatic() bool {
 	return t.Drawn && !slices.ContainsFunc(t.Affecting, func(b *Block) bool { return !b.IsStatic() })
 }
 
-// HasDynamics reports whether t changes over time, that is, IsStatic is false. For a static target it also marks
-// measures as absent from the report.
+// HasDynamics reports whether t changes over time, that is, IsStatic is false. If t does not, the given measures are
+// marked as absent from its report, with the reason that repair times are missing.
 func (t *Target) HasDynamics(measures []model.Measure) bool {
 	if !t.IsStatic() {
 		return true
@@ -113,11 +114,11 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 	return slices.ContainsFunc(relevant, func(p int) bool { return answersWrongly(&s.Sys.Parts[p]) })
 }
 
-// Phases returns in laws the names of the distributions that the dependence groups of t approximate by phase-type
+// Phases returns the names of the distributions that the dependence groups of t approximate by phase-type
 // distributions.
 //
-// ageing is nil unless one of these distributions is a time to failure. It then lists all groups with an approximation,
-// because their results are unusable (see package longrun).
+// The second result is nil unless one of these distributions is a time to failure. It then lists all groups with an
+// approximation, because their results are unusable (see package longrun).
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	if s.partReferences == nil { // the structure has no dependence groups
 		return nil, nil
@@ -157,9 +158,10 @@ func (s *Structure) Neglected(t *Target) string {
 	return ""
 }
 
-// BuildExact builds the structure and Target of root alone. Every component must have its own block, or be in a
-// dependence group whose Markov chain is exact and has no calendar dates. Otherwise it returns an error. If full is
-// true, it also calls FindFull.
+// BuildExact builds the structure and Target of root alone, without any approximation. Every component must have its
+// own block, or be in a dependence group whose Markov chain is exact and independent of the dates of maintenance and
+// inspections. Otherwise it returns an error. If the argument full is true, it also finds the states in which root is
+// up and not degraded (Target.Full).
 func BuildExact(
 	ctx context.Context, sys *model.System, root model.Target, limits Limits, full bool,
 ) (*Structure, *Target, error) {

@@ -9,7 +9,8 @@ import (
 )
 
 // Moves holds the moves of each block between its values, indexed by the block's first variable. A block is a part of
-// the system's state, such as the condition of a component, and takes up several variables of the diagram.
+// the system's state, such as the condition of a component, and takes up several variables of the decision diagram. A
+// move is a change of the block's value, and its Rate is its frequency per second.
 type Moves [][]renewal.Move
 
 // MovesOf returns of(b), the transitions between the values of b, for each block b of s. The result is indexed by the
@@ -23,11 +24,14 @@ func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
 }
 
 // ExitRates returns a function that computes how often per second f turns from true to false. That is the sum, over all
-// moves of blocks, of their frequency times the probability that f holds before the move and not after it. The caller
-// may replace *moves whenever the weights change.
+// moves of blocks, of their frequency times the probability that f holds before the move and not after it.
+//
+// w holds the probabilities of the variables. The returned function reads *moves at each call, so the caller may
+// replace the moves whenever it changes w.
 func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) float64 {
 	var given []bdd.Ref // by value of the current block: f with the block fixed at that value
-	// Sum calls this function wherever a path through the diagram enters a block, and weights it by that path.
+	// Sum calls this function at each node where a path through the diagram first tests a block. It passes the block's
+	// first variable and the function at that node, and multiplies the result by the probability of the path.
 	return w.Sum(func(first int, f bdd.Ref) float64 {
 		rate := 0.0
 		if len((*moves)[first]) > 0 {
@@ -115,14 +119,16 @@ func (s *Structure) ByBlocks(f bdd.Ref, blocks []*Block) *mdd.Diagram {
 	})
 }
 
-// MostPairs is the recommended initial value for the counter that ThenNot decrements.
+// MostPairs is a limit on work: the recommended number of pairs of functions that ThenNot may visit.
 const MostPairs = 1 << 20
 
-// ThenNot returns the probability that the function now is true at one time and the function then is false at a later
-// time. For a block b that may change in between, joint[b][i][j] is the probability of value i at first and j later.
-// Any other block keeps its value, with the distribution pi(b).
+// ThenNot returns the probability that one Boolean function is true at one time and another is false at a later time.
+// The argument now is the first function, and the argument then is the second.
 //
-// Each pair of functions visited decrements *left. The result is invalid if *left reaches 0.
+// For a block b that may change in between, joint[b][i][j] is the probability of value i at first and j later. Any
+// other block keeps its value, with the distribution pi(b).
+//
+// *left is the remaining work. Each pair of functions visited decrements it. The result is invalid if it reaches 0.
 func (s *Structure) ThenNot(
 	now, then bdd.Ref, joint map[*Block][][]float64, pi func(*Block) []float64, left *int,
 ) float64 {

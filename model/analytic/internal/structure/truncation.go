@@ -8,6 +8,10 @@ import (
 	"nines/model/bdd"
 )
 
+// A target is a service or system that gets results. A dependence group is a set of components that interact in time,
+// and has one Markov chain. A block is a variable of the system's state, such as a component or a dependence group. A
+// move is a change of a block's value.
+
 // TruncationNote is the note on values whose bounds come from a Truncation.
 const TruncationNote = "the solver skipped unlikely combinations of many failures, " +
 	"and assumed the best and the worst for them"
@@ -71,24 +75,24 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	return t
 }
 
-// Bound returns bounds on the steady-state fraction x that allow for the omitted states. The argument least is the part
-// of x that falls in the kept states. The error that x has already is added on both sides.
-func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
+// Bound returns bounds on the steady-state fraction x that allow for the omitted states. inKept is the part of x that
+// falls in the kept states. The error that x has already is added on both sides.
+func (t *Truncation) Bound(x value.Interval, inKept float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	// At best the omitted states add nothing to least, and at worst all of their time.
+	// At best the omitted states add nothing to inKept, and at worst all of their time.
 	errorBelow, errorAbove := x.Best-x.Low, x.High-x.Best
-	return value.Bracket(max(0, least-errorBelow), x.Best, min(1, least+t.Share+errorAbove))
+	return value.Bracket(max(0, inKept-errorBelow), x.Best, min(1, inKept+t.Share+errorAbove))
 }
 
 // BoundRate is like Bound for a frequency x. The truncated chain underestimates the time in the kept states by at most
 // the fraction t.Share.
-func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
+func (t *Truncation) BoundRate(x value.Interval, inKept float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	return value.Bracket(max(0, least-(x.Best-x.Low)), x.Best, x.High/(1-t.Share)+t.missedOutageRate)
+	return value.Bracket(max(0, inKept-(x.Best-x.Low)), x.Best, x.High/(1-t.Share)+t.missedOutageRate)
 }
 
 // BoundAt returns bounds on x, a probability at a given time after the start. x.P is the probability and x.Q is its

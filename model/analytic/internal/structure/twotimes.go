@@ -2,9 +2,12 @@ package structure
 
 import "nines/model/bdd"
 
-// TwoTimes calculates the probability that one function is true now and another is false at a later time, for many
-// different distributions of the blocks. It builds the graph of the pairs of subfunctions once, as far as it is needed.
-// After a change to some blocks, it recalculates only the pairs that depend on them.
+// TwoTimes calculates the probability that one Boolean function is true now and another is false at a later time. The
+// functions are in a decision diagram and depend on blocks. A block is an independent part of the system's state, such
+// as a component. It has several values, which consecutive variables of the diagram encode.
+//
+// TwoTimes is meant for many different distributions of the blocks. It builds the graph of the pairs of subfunctions
+// once, as far as it is needed. After a change to some blocks, it recalculates only the pairs that depend on them.
 type TwoTimes struct {
 	s       *Structure
 	changes func(*Block) bool      // whether a block may have another value at the later time
@@ -23,10 +26,10 @@ type TwoTimes struct {
 	// since[rank] or later.
 	round   int   // counts the calls of Probability
 	since   []int // by rank: the first round after the latest Set of a block with that rank or a higher one
-	lastSet int   // the highest rank that has been set since the last round
+	lastSet int   // the highest rank of any block that was passed to Set since the last round
 }
 
-// A functionPair is a subfunction of now together with a subfunction of then, the two arguments of NewTwoTimes.
+// A functionPair holds what remains of the two functions once the values of some leading blocks are fixed.
 type functionPair struct {
 	block         *Block          // the first block that either depends on; nil if the probability is constant
 	rank          int             // of that block's first variable in use
@@ -36,9 +39,11 @@ type functionPair struct {
 	round         int // the round in which probability was calculated
 }
 
-// NewTwoTimes prepares the probability that now is true at one time and then is false at a later time. changes reports
-// whether a block may change in between, and such a block must get its distribution from Set. Any other block keeps its
-// value, with the distribution pi(b).
+// NewTwoTimes returns a calculator for the probability that one Boolean function is true at one time and another is
+// false at a later time. The argument now is the first function, and the argument then is the second.
+//
+// changes(b) reports whether block b may change in between. Such a block must get its distribution from Set. Any other
+// block keeps its value, with the distribution pi(b).
 func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi func(*Block) []float64) *TwoTimes {
 	support := s.M.Support(now, then)
 	t := &TwoTimes{
@@ -70,8 +75,9 @@ func (t *TwoTimes) Set(b *Block, joint [][]float64) {
 	}
 }
 
-// Probability returns the probability under the distributions that were last set. Each pair of functions that it
-// calculates decrements *left. This result and all later ones are invalid if *left reaches 0.
+// Probability returns the probability that the first function is true now and the second is false later, under the
+// distributions that were last set. *left is the remaining work, and each pair of functions that is calculated
+// decrements it. This result and all later ones are invalid if it reaches 0.
 func (t *TwoTimes) Probability(left *int) float64 {
 	t.round++
 	// A pair depends only on blocks of its own rank or higher, so the pairs beyond lastSet stay valid.
@@ -82,8 +88,8 @@ func (t *TwoTimes) Probability(left *int) float64 {
 	return t.probabilityOf(t.root, left)
 }
 
-// pairOf returns the pair of two functions, and creates it if it is new. It returns &t.never if now cannot be true
-// while then is false, and &t.always if that is certain.
+// pairOf returns the pair of two functions, and creates it if it is new. It returns &t.never if the first cannot be
+// true while the second is false, and &t.always if that is certain.
 func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
 	if now == bdd.False || then == bdd.True {
 		return &t.never

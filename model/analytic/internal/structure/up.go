@@ -7,6 +7,10 @@ import (
 	"nines/model/bdd"
 )
 
+// A node is an element of the system, such as a component or a service. A bdd.Ref is a Boolean function of the system's
+// state and of coins, which are variables that are drawn anew for each request. A function without coins is read as a
+// set of states. An `up at` threshold is the share of requests that must succeed for a node to count as up.
+
 // Delivered returns the Boolean function "a request to node succeeds, provided that no call is lost in transit".
 func (s *Structure) Delivered(node int) bdd.Ref {
 	if s.noCallLost == bdd.True {
@@ -50,11 +54,13 @@ func (s *Structure) findUp(key upKey) bdd.Ref {
 func (s *Structure) FindFull() error {
 	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes)) // by node, except for conjunctions
 	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
+	// The nodes of s.faultTree are either up or down, and are never degraded.
 	for _, node := range s.faultTree.nodes {
 		full[node] = s.OK(node)
 	}
 	// Without `up at` thresholds and lost calls, a node that is up serves all requests.
 	upMeansAll := s.lowestUpAt == 0 && len(s.Lossy) == 0
+	// Visit the strongly connected components of the dependency graph, children first.
 	for c, nodes := range s.nodeGraph.Components {
 		node := nodes[0]
 		if !s.Reached[node] || s.faultTree.containsNode[node] || s.M.Err() != nil {
@@ -62,11 +68,12 @@ func (s *Structure) FindFull() error {
 		}
 		if upMeansAll && s.isConjunction(node) && !s.nodeGraph.Cyclic(c) {
 			n := &s.Sys.Nodes[node]
-			var own []bdd.Ref // the factors of the node besides its dependencies
+			var own []bdd.Ref // what the node needs to be full, besides full dependencies
 			if n.Kind == model.Service {
 				rejectsSome := s.Chance.Possible(s.Admitted[node].Not()) // a bad deploy or overload can fail a request
 				own = []bdd.Ref{rejectsSome.Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
 			}
+			// Record the AND of these and of the hard (Children) and soft (Uses) dependencies. It is built on demand.
 			s.full.add(node, own, slices.Concat(n.Children, n.Uses))
 			continue
 		}

@@ -16,7 +16,8 @@ func Clone(sys *model.System) *model.System {
 	return &c
 }
 
-// SetModes replaces the failure modes of p and rebuilds its automaton. With no modes, p never fails.
+// SetModes replaces the failure modes of the component p, and rebuilds its automaton (its state machine). With no
+// modes, p never fails.
 func SetModes(p *model.Part, modes ...model.Mode) {
 	p.Static = nil
 	p.Modes = modes
@@ -48,9 +49,9 @@ func AddPart(sys *model.System, p model.Part) (part, leaf int) {
 	return n.Part, AddNode(sys, n)
 }
 
-// Timeless returns a version of whole without dependence on outage durations or the time of the week: no outage is
-// tolerated, repair crews are always on duty, and loads are at their peak. It returns whole itself if whole has no such
-// dependence.
+// Timeless returns a version of the given system that depends neither on outage durations nor on the time of the week.
+// No outage is tolerated, repair crews are always on duty, and loads are at their peak. A system without such a
+// dependence is returned unchanged.
 func Timeless(whole *model.System) *model.System {
 	if whole.Timeless() {
 		return whole
@@ -80,9 +81,9 @@ func Timeless(whole *model.System) *model.System {
 	return sys
 }
 
-// BuildSettled builds the structure of targets for a variant of whole in which only the given components can be down,
-// every failure is detected, and all failovers and elections are over. So a standby is up while any member is, and a
-// quorum while it has enough members.
+// BuildSettled builds the decision diagram of targets for a simplified variant of the given system. Only the components
+// in parts can be down, every failure is detected, and all failovers and elections are over. So a standby is up while
+// any member is, and a quorum while it has enough members.
 func BuildSettled(
 	ctx context.Context, whole *model.System, parts []int, targets []model.Target, limits Limits,
 ) (*Structure, error) {

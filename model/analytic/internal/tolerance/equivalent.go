@@ -13,12 +13,17 @@ import (
 	"nines/model/internal/fields"
 )
 
+// A caller may tolerate short outages of a dependency. A target, which is a service or system that gets results, may
+// count only the outages that last longer than its field Over. In both cases, a Rewriting replaces the subsystem by new
+// parts (components) that have only the outages that matter. All requests fail in a complete outage, and only some fail
+// in a partial outage.
+
 // An equivalentPart replaces a subsystem. It consists of one part for the subsystem's complete outages and, if needed,
 // a second part for its partial outages. An outside.Spell holds the share of time and the frequency of such outages.
 type equivalentPart struct {
 	name           string       // of the subsystem
 	node           int          // the node whose children are replaced
-	isTail         bool         // the node is a recovery tail; see replaceTail
+	isTail         bool         // the node adds a recovery time to each outage; see replaceTail
 	refused        error        // why the subsystem could not be solved; if nil, the fields below are set
 	failureSources map[any]bool // what can make the subsystem fail; see Rewriting.failureSources
 
@@ -30,8 +35,9 @@ type equivalentPart struct {
 	clusteringError float64          // relative error of the time to the first outage, since outages come in clusters
 }
 
-// replace replaces the children of node by an equivalent part for the subsystem t. The part has the outages of t
-// without their first tolerated seconds. If t.Over is set, an outage that lasts longer than t.Over counts in full.
+// replace replaces the children of node by an equivalent part for the subsystem t. The argument tolerated is a time in
+// seconds, and the part has the outages of t with that much cut off their start. If t.Over is set, an outage that lasts
+// longer than t.Over counts in full.
 //
 // replace does nothing if t.Over is 0 and t never changes over time. If t cannot be solved, the reason is recorded in
 // the refused field of w.equivalentByNode[node].
@@ -40,7 +46,8 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 		return
 	}
 	x := &equivalentPart{node: node, name: t.Name}
-	// left is what remains of the outages after their first tolerated seconds.
+	// left is what remains of the outages after the tolerated time. It has one Spell for all outages (Any), one for
+	// complete outages, one weighted by the share of failed requests (Lost), and one for the error.
 	s, left, err := w.solve(x, t, tolerated)
 	w.equivalentByNode[node] = x
 	if err != nil {
@@ -97,12 +104,15 @@ func (w *Rewriting) changesOverTime(t model.Target) bool {
 	return false
 }
 
-// solve builds the subsystem for t, and returns it with what is left of its outages after their first tolerated
-// seconds. It also sets the failure sources, settling time and clustering error of x, the equivalent part of t. It
-// returns an error if t reaches a limit or the method does not apply, for example because t has failures that are never
-// repaired or is down for most of the time.
+// solve builds the subsystem for t. It returns the subsystem, and what remains of its outages after the tolerated time,
+// which is in seconds. It also sets the failure sources, settling time and clustering error of x, the equivalent part
+// of t.
+//
+// It returns an error if t reaches a limit or the method does not apply, for example because t has failures that are
+// never repaired or is down for most of the time.
 func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 	tolerated float64) (s *outside.Subsystem, left outside.Remainder, err error) {
+	// inner lists the equivalent parts inside t. Those in overlapping share a failure source with the rest of t.
 	inner, overlapping, err := w.equivalentsOf(t)
 	switch {
 	case err != nil:
@@ -111,7 +121,7 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 		return nil, left, structure.Refusef("how long the outages of %s last depends on `recovers in`", t.Name)
 	case overlapping != nil:
 		return nil, left, errOverlap(overlapping[0], t)
-	case fields.Unknown(w.original) != "":
+	case fields.Unknown(w.original) != "": // the system sets a field that the solver has not been reviewed for
 		return nil, left, structure.Refusef("%s uses an option that the solver does not support here", t.Name)
 		// Hours are the target's opening hours, and Traffic is its weekly traffic pattern.
 	case t.Hours != nil || t.Traffic != nil || w.dependsOnWeek(t):
@@ -228,9 +238,9 @@ func splitCompleteAndPartial(r outside.Remainder) (spells [2]outside.Spell, hits
 	return spells, hits
 }
 
-// recovery implements outside.Recovery for the part that represents the complete (k = 0) or partial (k = 1) outages of
-// s. For each of times, it returns a two-state process that is down while an outage of s is older than tolerated plus
-// that time.
+// recovery implements outside.Recovery, which describes how a part recovers if nothing new fails. The part represents
+// the complete (k = 0) or partial (k = 1) outages of s. For each t in times, the result has a two-state process that is
+// down while an outage of s is older than tolerated+t seconds.
 func recovery(s *outside.Subsystem, k int, tolerated float64, times []float64) (all []renewal.Process, err error) {
 	times = slices.Clone(times)
 	floats.AddConst(tolerated, times)

@@ -10,8 +10,10 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// An equivalent part replaces a subsystem whose short outages are tolerated. An outside.Spell holds the share of time
-// (Share) and the frequency (Rate) of some outages.
+// An equivalent part is a single component that replaces a subsystem whose short outages are tolerated. An
+// outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. An equivalent part has Spells
+// for its complete and partial outages (spells), for their possible underestimate (error), and for the outages that may
+// be counted twice (overlap). A target is a service or system that gets results.
 
 const (
 	errorMargin       = 1.25 // the safety factor on the estimated errors of the equivalent parts
@@ -19,8 +21,8 @@ const (
 )
 
 // Worst returns a copy of the rewritten system in which the equivalent parts are as bad as their estimated errors
-// allow, times the safety factor errorMargin. It also returns the targets that are not refused and depend on an
-// equivalent part with a nonzero error. An equivalent part is a single component that replaces a subsystem.
+// allow, times the safety factor errorMargin. It also returns the targets whose results may differ in that copy. These
+// can be evaluated (Refused is nil) and depend on an equivalent part with a nonzero error.
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {
@@ -39,8 +41,8 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	return sys, uncertain
 }
 
-// AddErrors widens the bounds of the values in r, the report on t, by the errors of the equivalent parts. worst is the
-// result of t in the system that Worst returns, or empty if there is none.
+// AddErrors widens the bounds of the values in r, the report on t, by the errors of the equivalent parts. The last
+// argument is the result of t in the system that Rewriting.Worst returns, or is empty if there is none.
 //
 // It drops the measures that are not defined for the target. It drops a transient measure, which starts from a new
 // system, if its relative error exceeds maxTransientError. It drops the causes of downtime if only long outages count,
@@ -69,7 +71,7 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 		// by is the absolute error by which the bounds of v are widened.
 		by, _ := errorOf(v.Measure)
 		note := outside.Prolonged
-		table, _ := v.Measure.Column()
+		section, _ := v.Measure.Column() // the table of the report that shows the measure
 		switch {
 		// Basis is the measure that this one is derived from, or the measure itself.
 		case v.Measure.Basis() != v.Measure || !r.Target.Defines(v.Measure):
@@ -79,7 +81,7 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 			_, ofTime := errorOf(model.TimeUp)
 			_, ofRate := errorOf(model.Outages)
 			by = v.Value * (ofTime + ofRate)
-		case table == model.FromNew: // a transient measure
+		case section == model.FromNew: // a transient measure
 			note = "outages that outlast `tolerates` are assumed to occur at their long-run rate from the start"
 			if t.HasTail() {
 				note = "outages with their recovery tails are assumed to have exponential lengths"

@@ -12,11 +12,15 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// An equivalent part replaces a subsystem whose short outages are tolerated. It is treated as independent of the rest
-// of the system. This file finds the cases in which it is not, and bounds the resulting error.
+// A part is a component. An equivalent part replaces a subsystem whose short outages are tolerated. It is treated as
+// independent of the rest of the system. This file finds the cases in which it is not, and bounds the resulting error.
+//
+// An outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. A recovery tail
+// (`recovers in`) keeps a caller down for a fixed time after each outage of its dependency.
 
-// failureSources returns the set of random causes of failure of node and of the equivalent parts inner. Its keys are of
-// three types: the index of a part that can fail, a *model.Shock that strikes such a part, and a *model.Deploys.
+// failureSources returns the set of things that can make node or any of the given equivalent parts fail. Its keys are
+// of three types: the index of a part that can fail, a *model.Shock (a common cause) that strikes such a part, and a
+// *model.Deploys (the bad deploys of a service).
 func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]bool {
 	sources := map[any]bool{}
 	for _, part := range w.Sys.Relevant([]model.Target{{Node: node}}) {
@@ -42,8 +46,8 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 	return sources
 }
 
-// equivalentsOf returns all equivalent parts that t depends on. overlapping are those among them that share a failure
-// source with the rest of t. It returns an error in three cases:
+// equivalentsOf returns all equivalent parts that t depends on. Its second result lists the overlapping ones, which
+// share a failure source with the rest of t. It returns an error in three cases:
 //
 //   - An equivalent part could not be solved.
 //   - An equivalent part has partial outages, and t depends on an `up at` threshold or on the overflow to a fallback.
@@ -95,7 +99,7 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 
 // boundOverlaps bounds the downtime that is counted twice when the equivalent parts in overlapping are treated as
 // independent of the rest of t. It stores each bound in the part's overlap field. It returns an error if the bound does
-// not apply to t, or if evaluate gives no bounds.
+// not apply to t. The callback evaluate solves variants of the system, and it is an error if it gives no bounds.
 //
 // The bound is the time in which the subsystem A and the rest B are both down when nothing is tolerated:
 // P(A and B) = P(A) + P(B) - P(A or B). The same formula bounds the frequency.
@@ -105,7 +109,7 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 	if t.UpAt > 0 || len(overlapping) > maxOverlapping || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
-	// down returns the downBounds of node if the node perfect never fails. It keeps the first error in err.
+	// down returns the downBounds of node in the system of withoutTolerance. It keeps the first error in err.
 	down := func(node, perfect int) (low, high outside.Spell) {
 		r, failed := evaluate(w.withoutTolerance(t.Name, node, perfect))
 		low, high, known := downBounds(r)
@@ -124,13 +128,13 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 		// The overlap cannot exceed all outages of x. both.Rate is per year, and the other rates are per second.
 		x.overlap.Share = max(x.overlap.Share, min(both.Share, all.Share))
 		x.overlap.Rate = max(x.overlap.Rate, min(both.Rate/model.Year, all.Rate))
-		x.settlingTime = math.Inf(1)
+		x.settlingTime = math.Inf(1) // the time to reach the steady state is unknown
 	}
 	return err
 }
 
 // withoutTolerance returns a copy of the original system in which no outage is tolerated. Its only target is node,
-// under the given name. The node perfect never fails in it. perfect may be model.None.
+// under the given name. The argument perfect is a node that never fails in the copy, or model.None.
 func (w *Rewriting) withoutTolerance(name string, node, perfect int) *model.System {
 	sys := structure.Clone(structure.Timeless(w.original))
 	sys.Targets = []model.Target{{Name: name, Node: node}}

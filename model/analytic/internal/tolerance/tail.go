@@ -19,8 +19,9 @@ import (
 // time down would lose too many digits.
 const minTailAvailability = 1e-6
 
-// replaceTail replaces the child of node, a recovery tail of length T, by an equivalent part. It does nothing if the
-// child never changes over time. If there is no exact equivalent, it records why in w.equivalentByNode[node].
+// replaceTail replaces the child of node by an equivalent part. The node is a recovery tail, and T is its length. It
+// does nothing if the child never changes over time. If there is no exact equivalent, it records why in
+// w.equivalentByNode[node].
 //
 // The child must be a series of independent components that fail at constant rates. Let A be its availability and λ the
 // sum of these rates. The node is up if the child was up T ago and has not failed since, which has the probability
@@ -41,6 +42,7 @@ func (w *Rewriting) replaceTail(node int) {
 	}
 	var rate, logUp float64 // λ, and the logarithm of the probability of being up
 	for _, part := range parts {
+		// The automaton is the component's state machine. Each clock of state 0 is one failure mode.
 		a := &w.original.Parts[part].Automaton
 		for _, failure := range a.States[0].Clocks {
 			rate += 1 / failure.Law.Mean()
@@ -65,10 +67,11 @@ func (w *Rewriting) replaceTail(node int) {
 	x.setFailures(w.Sys, 0) // 0 adds no error margin
 }
 
-// seriesParts returns the components and failure domains that t depends on and that can fail. simple reports whether
-// they are independent, t is up exactly while all of them are, and each satisfies failsAtConstantRate.
+// seriesParts returns the components and failure domains that t depends on and that can fail. The result simple is true
+// if they are independent, t is up exactly while all of them are, and each satisfies failsAtConstantRate.
 func seriesParts(sys *model.System, t model.Target) (parts []int, simple bool) {
-	hard := sys.Hard()
+	hard := sys.Hard() // the system without its soft dependencies
+	// A field that the solver has not been reviewed for might break the formula.
 	if fields.Unknown(sys) != "" {
 		return nil, false
 	}
@@ -80,7 +83,7 @@ func seriesParts(sys *model.System, t model.Target) (parts []int, simple bool) {
 		}
 	}
 	targets := []model.Target{t}
-	sets := model.Couplings(hard, targets)
+	sets := model.Couplings(hard, targets) // the sets of components that interact in time
 	for _, part := range hard.Relevant(targets) {
 		p := &hard.Parts[part]
 		interacts := slices.ContainsFunc(sets, func(c *model.Coupled) bool { return c.Local(part) != model.None })
@@ -110,7 +113,7 @@ func isLeafOrSeries(n *model.Node) bool {
 // failsAtConstantRate reports whether p never fails, or fails after an exponential time and then gives no answer until
 // it is as good as new.
 func failsAtConstantRate(p *model.Part) bool {
-	if p.Static != nil {
+	if p.Static != nil { // the component has only a failure probability, Q
 		return p.Static.Q == 0
 	}
 	for _, m := range p.Modes {

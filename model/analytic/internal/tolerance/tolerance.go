@@ -1,9 +1,12 @@
 // Package tolerance rewrites a system in which the length of outages matters into one in which it does not.
 //
-// Rewrite replaces each dependency whose short outages are tolerated by an equivalent part. That part is down as long
-// and as often as the dependency is down beyond the tolerated time. A target for which only long outages count is
-// replaced in the same way. If some outages fail only a share of the requests, a second part represents those outages.
-// A dependency with a recovery tail is replaced only in the simple case that tail.go describes.
+// Rewrite replaces each dependency whose short outages are tolerated by an equivalent part, a single component. That
+// part is down as long and as often as the dependency is down beyond the tolerated time. If some outages fail only a
+// share of the requests, a second part represents those outages.
+//
+// A target is a service or system that gets results. If only its long outages count, it is replaced in the same way.
+// A recovery tail keeps a caller down for a fixed time after each outage of its dependency. Such a dependency is
+// replaced only in the simple case that tail.go describes.
 //
 // The caller then evaluates Rewriting.Sys with the ordinary methods, evaluates the pessimistic system from
 // Rewriting.Worst, and passes both results to Target.AddErrors.
@@ -50,10 +53,12 @@ type Target struct {
 // HasEquivalents reports whether the target depends on an equivalent part, which replaces one of its subsystems.
 func (t *Target) HasEquivalents() bool { return t.equivalents != nil }
 
-// Rewrite returns a copy of whole with equivalent parts. They replace, innermost first, the tolerated dependencies of
-// targets and the targets that count only long outages. Rewrite calls evaluate to bound the error where a replaced
-// subsystem shares parts with the rest. A target that reaches a limit gets the error in its Refused field. Any other
-// error is returned.
+// Rewrite returns a copy of the given system in which the length of outages does not matter to targets. Equivalent
+// parts replace the tolerated dependencies, innermost first, and then the targets that count only long outages.
+//
+// limits bounds the work on each subsystem. Rewrite calls evaluate to bound the error where a replaced subsystem shares
+// components with the rest. A target that reaches a limit gets the error in its Refused field. Any other error is
+// returned.
 func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, limits structure.Limits,
 	evaluate Evaluator) (*Rewriting, error) {
 	w := &Rewriting{
@@ -94,7 +99,7 @@ func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, l
 		w.Targets = append(w.Targets, &Target{Target: t})
 	}
 	for _, t := range w.Targets {
-		var overlapping []*equivalentPart
+		var overlapping []*equivalentPart // those that share a cause of failure with the rest of t
 		t.Weekly = !t.Timeless() || w.dependsOnWeek(t.Target)
 		t.equivalents, overlapping, t.Refused = w.equivalentsOf(t.Target)
 		if overlapping != nil {

@@ -10,13 +10,17 @@ import (
 	"nines/model/markov"
 )
 
-// A partRepairedInShifts is a part that is repaired only during certain hours. If its times are exponential, it is a
-// Markov chain whose rates change with the hours. Each of the automaton's n states appears twice in the chain: as state
-// i, and as state i+n, in which the part waits for an on-call repairer.
+// A partRepairedInShifts is a part (a component) that is repaired only during certain hours. If its times are
+// exponential, it is a Markov chain whose rates change with the hours. The automaton is the part's state machine. Each
+// of its n states appears twice in the chain: as state i, and as state i+n, in which the part waits for an on-call
+// repairer.
+//
+// A span is a stretch of the week in which no hours begin or end. The target is the service whose results are
+// calculated. It may have opening hours, and is closed outside them.
 type partRepairedInShifts struct {
 	*model.Automaton
 	distribution []float64 // the state probabilities at the start of the current span of the week
-	sinceClosing []float64 // what distribution would be if nothing new had failed since the target last closed
+	sinceClosing []float64 // the same probabilities if nothing new had failed since the target last closed
 }
 
 // Values for the parameter onlyRecovers.
@@ -70,16 +74,16 @@ func (p *partRepairedInShifts) transitions(t, length float64, onlyRecovers bool)
 	return &after
 }
 
-// advance returns the state distribution at time t+length, given the distribution from just before t. No hours may
-// begin or end inside that interval. If onlyRecovers is set, the part does not fail from the up state.
+// advance returns the state distribution at time t+length. Its first argument is the distribution just before t. No
+// hours may begin or end in between. If onlyRecovers is set, the part does not fail from the up state.
 func (p *partRepairedInShifts) advance(from []float64, t, length float64, onlyRecovers bool) []float64 {
 	var v mat.VecDense
 	v.MulVec(p.transitions(t, length, onlyRecovers).T(), mat.NewVecDense(len(from), from))
 	return v.RawVector().Data
 }
 
-// startWeek sets p.distribution to the steady-state distribution at the start of a week. changes lists the times at
-// which hours begin or end, from 0 to the end of the week.
+// startWeek sets p.distribution to the steady-state distribution at the start of a week. The slice changes lists the
+// times at which hours begin or end, from 0 to the end of the week.
 func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64) error {
 	week := p.transitions(0, changes[1], withFailures)
 	for k := 1; k < len(changes)-1; k++ {

@@ -1,5 +1,5 @@
-// Package weekly computes the steady-state measures of a target with a weekly cycle. Such a target has opening hours or
-// varying traffic, or has parts that are repaired only during certain hours.
+// Package weekly computes the steady-state measures of a target (a service or system) with a weekly cycle. Such a
+// target has opening hours or varying traffic, or has parts (components) that are repaired only during certain hours.
 //
 // At any given time of the week the parts are independent, even if their repairs wait for the same morning. So Solve
 // cuts the week into spans in which no hours begin or end, advances each part's Markov chain through the spans
@@ -35,12 +35,12 @@ type week struct {
 	target          model.Target
 	hourBoundaries  []float64            // the times at which hours begin or end, from 0 to the end of the week
 	fastestRate     float64              // upper bound on the rate at which any of parts leaves a state
-	subsystemByLoad []*outside.Subsystem // the target under each of the different loads
+	subsystemByLoad []*outside.Subsystem // the decision diagram of the target under each of the different loads
 
-	// parts is keyed by the automaton's first state, so that replicas of a part share one entry.
+	// parts is keyed by the first state of a part's automaton (its state machine), so that replicas share one entry.
 	parts map[*model.State]*partRepairedInShifts
 
-	longrun.Sums
+	longrun.Sums                 // the weighted totals of the measures so far
 	requestWeight  float64       // the traffic-weighted open time, by which shares of requests are divided
 	openTime       float64       // the open time in seconds, by which shares of time and outages are divided
 	rateError      float64       // estimated error of the number of outages per week
@@ -49,7 +49,8 @@ type week struct {
 }
 
 // Solve returns the steady-state report on t, with the causes of downtime if wantsBudget is set. sys must have no
-// tolerance for short outages. If the method does not apply to t, the error comes from structure.Refusef.
+// tolerance for short outages. limits bounds the size of the calculation. If the method does not apply to t, the error
+// comes from structure.Refusef.
 func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool,
 	limits structure.Limits) (*result.Report, error) {
 	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
@@ -122,7 +123,7 @@ func longestMaintenance(sys *model.System) (longest float64, ok bool) {
 		}
 		// A slot is a part that represents the work, and its repair time is the duration.
 		duration := sys.Parts[m.Slots[0]].Modes[0].Repair
-		longestPerPart := duration.SurvivalQuantile(0)
+		longestPerPart := duration.SurvivalQuantile(0) // the time that is exceeded with probability 0
 		longest += longestPerPart * float64(len(m.Takes))
 	}
 	return longest, true
@@ -139,7 +140,7 @@ func (w *week) findParts() error {
 		}
 		for _, s := range p.Automaton.States {
 			hasMemory := slices.ContainsFunc(s.Laws(), func(l dist.Law) bool { return !dist.Memoryless(l) })
-			// A state without clocks is never left: its failure is never repaired.
+			// A clock is a transition out of the state. Without one, the failure is never repaired.
 			if len(s.Clocks) == 0 || hasMemory {
 				return structure.Refusef("%s is repaired only during certain hours, "+
 					"and some of its times are not exponentially distributed", p.Name)
@@ -190,7 +191,7 @@ func (w *week) integrate() error {
 				}
 			}
 			for _, p := range w.parts {
-				// The target was open until now, so a closing can be no earlier than this moment.
+				// The target was open until now. In case it closes now, restart the distribution without new failures.
 				if closedFor == 0 {
 					p.sinceClosing = p.distribution
 				}
@@ -254,14 +255,16 @@ func sameLoads(a, b *model.System, t model.Target) bool {
 	return true
 }
 
-// scenario returns the processes of the blocks (the independent variables) of s at time t of the week. distribution
-// gives the state probabilities of each part that is repaired in shifts. Only the blocks of those parts get an entry.
+// scenario returns the probabilities and transition frequencies of the blocks of s at time t of the week. A block is an
+// independent variable of the decision diagram. Only the blocks of parts that are repaired in shifts get an entry, and
+// all others keep their steady state. distribution(p) gives the state probabilities of such a part.
 func (w *week) scenario(s *outside.Subsystem, t float64,
 	distribution func(*partRepairedInShifts) []float64) *longrun.Scenario {
 	now := &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
 	processOf := memo.Func(func(p *partRepairedInShifts) renewal.Process { return p.process(t, distribution(p)) })
 	for _, b := range s.Blocks {
 		if p := w.partOf(b.Part); p != nil {
+			// Lump merges the states of the part into the values of its block.
 			now.Processes[b] = b.Lump(processOf(p))
 		}
 	}
@@ -271,7 +274,7 @@ func (w *week) scenario(s *outside.Subsystem, t float64,
 // addSpan integrates the measures of s over the span of the week from time from to from+length, and adds them to the
 // totals in w. No opening or repair hours may begin or end inside the span.
 func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
-	// If no part is repaired in shifts, nothing changes within the span, and one point is enough.
+	// The schedule is a quadrature. If no part is repaired in shifts, nothing changes, and one point is enough.
 	schedule := renewal.Schedule{Times: []float64{length}, Weights: []float64{1}}
 	if len(w.parts) > 0 {
 		schedule = renewal.NewSchedule(length, w.fastestRate, renewal.SmoothRatio, nil)
@@ -297,11 +300,11 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	}
 }
 
-// addOpening adds to w the outages that began while the target was closed and are still in progress when it opens at
-// time at of the week. closedFor is how long it was closed, in seconds. If these outages cannot be calculated, it sets
-// w.outagesUnknown.
+// addOpening adds to w the outages that began while the target was closed and are still in progress when it opens. The
+// argument at is the time of the week at which it opens. closedFor is how long it was closed, in seconds. If these
+// outages cannot be calculated, it sets w.outagesUnknown.
 func (w *week) addOpening(s *outside.Subsystem, at, closedFor float64) {
-	if w.outagesUnknown || !s.Recovers() {
+	if w.outagesUnknown || !s.Recovers() { // Recovers requires, for example, that every part is repaired
 		w.outagesUnknown = true
 		return
 	}
