@@ -23,8 +23,8 @@ import (
 	"nines/model/markov"
 )
 
-// A Cache holds solutions of Markov chains and other intermediate results. It is safe for concurrent use by several
-// evaluations.
+// A Cache holds solutions of Markov chains and other intermediate results. Most of its fields are memos, which compute
+// the value for a key on demand and remember it. A Cache is safe for concurrent use by several evaluations.
 type Cache struct {
 	Stationary memo.Memo[markov.Digest, []float64]       // stationary distributions of chains
 	Courses    memo.Memo[string, *process.Course]        // transient solutions of processes
@@ -33,7 +33,7 @@ type Cache struct {
 	Chains     *coupled.Cache                            // the states and transitions of chains
 	Decays     memo.Memo[memo.Key, *markov.Decay]        // the tails of first-passage times
 	Summaries  memo.Memo[memo.Key, any]                  // small results, whose types belong to the packages that compute them
-	Spare      atomic.Pointer[bdd.Manager]               // a diagram that is no longer in use and can be reused
+	Spare      atomic.Pointer[bdd.Manager]               // an idle binary decision diagram, which can be reused
 
 	periodicSolutions     memo.Memo[markov.Digest, periodicSolution]
 	distributionsInPeriod memo.Memo[markov.Digest, [][]float64]
@@ -109,8 +109,8 @@ func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Per
 	return found.Periodic, cmp.Or(err, found.refused)
 }
 
-// InPeriod returns the state distribution of the periodic chain at each of times, which may be in any order and are
-// taken modulo the period. start is the distribution at the start of a period.
+// InPeriod returns the state distribution of the periodic chain at each of the given times. The times may be in any
+// order, and are taken modulo the period. start is the distribution at the start of a period.
 func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times []float64) ([][]float64, error) {
 	key := digest(chain, slices.Concat(start, times))
 	return c.distributionsInPeriod.Get(ctx, key, func(ctx context.Context) ([][]float64, error) {
@@ -139,7 +139,8 @@ func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times
 	})
 }
 
-// digest returns a cache key that covers chain, its period, its shifts (the jumps at fixed dates), and numbers.
+// digest returns a cache key for chain and the given numbers. The key also covers the chain's period and its shifts,
+// which are the jumps at fixed dates.
 func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
 	key := fmt.Append(nil, chain.Digest(), chain.Period)
 	// The rows of a shift are its transition probabilities. Most dates of a long calendar share their rows, so the

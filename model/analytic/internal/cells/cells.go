@@ -1,5 +1,8 @@
 // Package cells divides a system into submodels when its interacting parts have too many states for one Markov chain.
 //
+// A part is a component or a failure domain, such as an availability zone. A shock is an event that fails several parts
+// at once. A target is a service or system whose results are wanted.
+//
 // A submodel is called a cell. It is a set of parts that interact strongly: either the members of a standby or an
 // electing quorum together with the dependencies of its failover, or redundant parts that share a repair crew or
 // scheduled maintenance.
@@ -80,8 +83,9 @@ func Divide(sys *model.System, targets []model.Target) *Division {
 	return d
 }
 
-// Split divides c into cells that interact only through domains and d.SharedShocks. It returns the part indexes of
-// the shared domains, and the cells. If c has scheduled maintenance or cannot be divided, it is the only cell.
+// Split divides c, a set of interacting parts, into cells that interact only through domains and d.SharedShocks. It
+// returns the part indexes of the shared domains, and the cells. If c has scheduled maintenance or cannot be divided,
+// it is the only cell.
 func (d *Division) Split(c *model.Coupled) (domains []int, cells []*model.Coupled) {
 	if len(c.Maintenances) == 0 {
 		domains, cells = c.DivideAtDomains(nil, d.SharedShocks...)
@@ -95,15 +99,20 @@ func (d *Division) Split(c *model.Coupled) (domains []int, cells []*model.Couple
 // partitionIntoCells returns the cells of d.Given as disjoint sets of part indexes. getsSurrogate reports whether a
 // maintenance will be replaced by a surrogate.
 //
-// Parts share a cell if they interact even without crews and replaced maintenance. Parts below one redundant node also
-// share a cell if they have the same replaced maintenance or the same crew, unless the crew would join more than
-// maxStandbysInCell standbys. Failure domains and the parts that represent maintenance work are never joined.
+// Two parts share a cell in any of these cases:
+//
+//   - They interact even without crews and replaced maintenance.
+//   - They are below one redundant node and have the same replaced maintenance.
+//   - They are below one redundant node and have the same crew, unless the crew would join more than maxStandbysInCell
+//     standbys.
+//
+// Failure domains and the parts that represent maintenance work are never joined.
 func (d *Division) partitionIntoCells(targets []model.Target,
 	getsSurrogate func(*model.Maintenance) bool) model.DisjointSets {
 	sys := d.Given
 	cell := model.NewDisjointSets(len(sys.Parts))
 
-	// Parts that interact even without crews and maintenance must stay in one cell.
+	// Parts that interact even without crews and maintenance must stay in one cell. Couplings lists such sets of parts.
 	for _, c := range model.Couplings(withoutSharing(sys, getsSurrogate), targets) {
 		_, sets := d.Split(c)
 		for _, s := range sets {
@@ -164,11 +173,11 @@ func withoutSharing(sys *model.System, getsSurrogate func(*model.Maintenance) bo
 	bare.Crews = nil
 	bare.Nodes = slices.Clone(sys.Nodes)
 	for node := range bare.Nodes {
-		if sys.Stacked(node) {
+		if sys.Stacked(node) { // a standby of whole services
 			n := &bare.Nodes[node]
 			n.Kind = model.Series
 			n.Children = sys.Dependencies(node)
-			n.Waiting = nil
+			n.Waiting = nil // drop the failover settings
 		}
 	}
 	return &bare

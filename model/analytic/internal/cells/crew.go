@@ -14,6 +14,9 @@ import (
 
 // A cell is a submodel that is solved separately. The surrogate for a shared crew is a copy of the crew for one cell.
 // Its virtual customers are extra parts that do nothing but keep the copy busy.
+//
+// A part is a component or a failure domain. The load of a set of parts is the mean number of repairers that they keep
+// busy. Their residual work is the mean time that their repairs in progress still take.
 
 const (
 	maxVirtualCustomers    = 3    // beyond the number of repairers
@@ -35,8 +38,9 @@ const (
 // The crew stays unchanged if it serves only one cell, has a load per repairer above maxCrewLoad, repairs a failure
 // domain, gets work in bursts, or repairs failures on demand. A cell that hardly ever waits gets no virtual customers.
 func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
-	queue := sys.Queue(k)
+	queue := sys.Queue(k) // the parts that may have to wait for this crew
 	crew := sys.Crews[k]
+	// An Image describes the surrogate and its estimated errors.
 	surrogate := Image{Cells: lists.Group(queue, cell.Find), Together: sharedRepairerFactor}
 	speed := meanAgingSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
@@ -55,6 +59,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	for _, parts := range surrogate.Cells {
 		// While the longest repair keeps the crew busy, even a failure with the shortest repair lasts that long.
 		// This stretches the downtime of each part of the cell. The estimate counts up to three parts.
+		// Queued is the relative error of outages in which several cells wait for the same repairer.
 		stretch := slices.Max(repairs) / slices.Min(repairs)
 		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, float64(min(len(parts), 3))))
 
@@ -62,8 +67,8 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		c.Parts = slices.Clone(parts)
 		ownLoad, ownResidual := repairLoad(sys, parts, speed)
 		otherLoad := load - ownLoad
-		// Other cells can keep this many repairers busy before any part of this cell has to wait.
-		// The number of repairers that they keep busy is taken to be Poisson.
+		// A part of this cell may have to wait once the other cells occupy this many repairers.
+		// The number of repairers that they occupy is taken to be Poisson.
 		free := max(0, c.Size-len(parts)+1)
 		// Survival(free-1) is the probability that at least free repairers are busy.
 		waitProb := distuv.Poisson{Lambda: otherLoad}.Survival(float64(free - 1))
@@ -82,7 +87,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		}
 		d.Crews = append(d.Crews, c)
 	}
-	surrogate.RateError = 2 * surrogate.Error
+	surrogate.RateError = 2 * surrogate.Error // Error applies to probabilities, and RateError to frequencies
 	d.Images = append(d.Images, surrogate)
 }
 
@@ -129,8 +134,8 @@ func repairLoad(sys *model.System, parts []int, speed map[int]float64) (busy, re
 		for i := range sys.Parts[p].Modes {
 			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
 				mean := m.Repair.Mean()
-				// The failure frequency is one per cycle of up time and repair. A part without an entry in speed has
-				// speed 1.
+				// The part fails once per cycle of up time and repair. m.Every is its time to failure. A part without
+				// an entry in speed has speed 1.
 				rate := 1 / (m.Every.Mean()/cmp.Or(speed[p], 1) + mean)
 				busy += rate * mean
 				// The mean residual work is the rate times half the second moment of the repair time.
@@ -146,10 +151,10 @@ func repairLoad(sys *model.System, parts []int, speed map[int]float64) (busy, re
 func meanAgingSpeeds(sys *model.System) map[int]float64 {
 	speed := map[int]float64{}
 	for _, n := range sys.Nodes {
-		if n.Waiting == nil {
+		if n.Waiting == nil { // not a standby
 			continue
 		}
-		active := float64(max(n.K, 1))
+		active := float64(max(n.K, 1)) // K is the number of active members
 		all := float64(len(n.Children))
 		for _, child := range n.Children {
 			if sys.Nodes[child].Kind == model.Leaf {

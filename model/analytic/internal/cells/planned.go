@@ -9,8 +9,11 @@ import (
 	"nines/model/dist"
 )
 
-// A cell is a submodel that is solved separately. A round is one run of a scheduled maintenance through all its parts,
-// and a turn is the work on one part.
+// A cell is a submodel that is solved separately. A surrogate replaces the maintenance that several cells share, and an
+// Image describes that surrogate and its estimated errors.
+//
+// A round is one run of a scheduled maintenance through all its parts, and a turn is the work on one part. The period
+// (Maintenance.Every) is the time between two rounds. A shock is an event that fails several parts at once.
 
 // These relative errors of a surrogate for maintenance were fitted to the designs of TestCells, not derived.
 const (
@@ -34,10 +37,12 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		}
 		return cell.Find(p)
 	}
+	// Together is the relative error of outages in which several cells are down at once.
 	surrogate := Image{Period: m.Every, Together: 1, Cells: lists.Group(taken, cellOf)}
 	// A slot is a part that represents the work, and its repair time is the duration of a turn.
 	duration := sys.Parts[m.Slots[0]].Modes[0].Repair
 	for _, parts := range surrogate.Cells {
+		// A Round marks a failure mode as maintenance, and holds the settings of that maintenance.
 		round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
 		waiting := len(parts) // turns in which a part is out or has to wait
 		if sys.Parts[parts[0]].Kind == model.Domain {
@@ -46,12 +51,12 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		}
 		work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
 		// The work must come once per period, but its clock stops while the part is out or waiting. So subtract those
-		// turns from the mean time between works. Subtract at most half the period.
+		// turns from the mean time until the next work. Subtract at most half the period.
 		work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*duration.Mean(), m.Every/2)}
 		for _, part := range parts {
 			p := &d.Parts[part]
 			p.Modes = append(slices.Clone(p.Modes), work)
-			p.Automaton = model.NewAutomaton(p.Modes)
+			p.Automaton = model.NewAutomaton(p.Modes) // rebuild the part's state machine
 		}
 		// The estimated error is a quarter of the share of the period that the cell's turns take.
 		surrogate.Error = max(surrogate.Error, float64(len(parts))*duration.Mean()/m.Every/4)
@@ -65,7 +70,8 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		surrogate.Error += sharedLeaderError * leaderChanges
 	}
 
-	// A real round reveals hidden failures. It also waits for all of its parts, not only for those of one cell.
+	// The surrogate misses two effects of a real round. A real round reveals hidden failures. It also waits for all of
+	// its parts, not only for those of one cell.
 	modes := modesOf(sys, taken)
 	longestHidden := 0.0
 	for _, mode := range modes {
@@ -96,6 +102,7 @@ func takenParts(m *model.Maintenance) []int {
 // failoverEventRate returns the highest rate, per second, of any domain failure or shared shock in sys. It returns 0 if
 // sys has no standby or electing quorum, since such an event then causes no failover.
 func (d *Division) failoverEventRate(sys *model.System) float64 {
+	// Only a standby has Waiting (its failover settings), and only an electing quorum has Elect (its election time).
 	if !slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil }) {
 		return 0
 	}
@@ -129,6 +136,7 @@ func countStandbys(sys *model.System, parts []int) int {
 	isListed := func(p int) bool { return slices.Contains(parts, p) }
 	count := 0
 	for node := range sys.Nodes {
+		// Timed is true for a standby or an electing quorum. Stacked is true for a standby of whole services.
 		if sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), isListed) {
 			count++
 		}
@@ -207,13 +215,13 @@ func mixesSchedules(parts []int, schedules []string) bool {
 }
 
 // CountVitalTurns counts the maintenance turns that take t down even if everything else is up. A turn is the work on
-// one part. Only maintenance that a surrogate replaces counts. On the real calendar such turns may follow one another
-// and be one outage, but the surrogates make each of them an outage.
+// one part. It counts only maintenance that d models as work at random times. On the real calendar such turns may
+// follow one another and be one outage. At random times, each of them is an outage of its own.
 func (d *Division) CountVitalTurns(t model.Target) int {
 	relevant := lists.Set(d.Relevant([]model.Target{t}))
 	var maintained []int
 	for _, surrogate := range d.Images {
-		if surrogate.Period > 0 {
+		if surrogate.Period > 0 { // it replaces maintenance, and not a crew
 			maintained = append(maintained, partsIn(slices.Concat(surrogate.Cells...), relevant)...)
 		}
 	}

@@ -10,9 +10,10 @@ import (
 // (submodel). A shock is an event that can fail several parts at once. An outcome is the set of parts that it fails.
 const manyOutcomes = 256
 
-// sharedShocks returns the indexes of the shocks that would make a single submodel (cell) too large, and that several
-// cells can share instead. Such a shock must leave the cells independent given the times of its strikes (canBeShared).
-// It must also strike several standbys or electing quorums, or have many outcomes (hasManyOutcomes).
+// sharedShocks returns the indexes of the shocks that several cells (submodels) should share, because a single cell for
+// all the struck parts would be too large. Such a shock must leave the cells independent given the times of its
+// strikes (canBeShared). It must also strike several standbys or electing quorums, or have many outcomes
+// (hasManyOutcomes).
 func sharedShocks(sys *model.System) []int {
 	var shared []int
 	for k := range sys.Shocks {
@@ -25,8 +26,10 @@ func sharedShocks(sys *model.System) []int {
 }
 
 // canBeShared reports whether the cells that shock strikes are independent given the times of its strikes. The time
-// between strikes must be exponential, and the shock must strike no domain. Its parts must not wait for a crew either,
-// because the surrogate for a crew cannot represent customers that arrive together.
+// between strikes must be exponential, and the shock must strike no failure domain.
+//
+// The struck parts must not wait for a repair crew either. A cell sees the repairs of other cells as jobs that arrive
+// one at a time, but a shock would send them together.
 func canBeShared(sys *model.System, shock *model.Shock) bool {
 	queued := map[int]bool{}
 	for k := range sys.Crews {

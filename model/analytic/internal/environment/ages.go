@@ -11,17 +11,19 @@ const (
 	maxMeanStays = 45 // an exponential time is taken to end within this many means
 )
 
-// ageQuadrature returns the nodes and weights of a quadrature for the mean over an exponentially distributed age with
-// the given rate. The times are in seconds, and the weights add up to 1.
+// ageQuadrature returns the nodes and weights of a quadrature for the mean over an age, which is the time since the
+// last event. The age is exponentially distributed with the given rate. The times are in seconds, and the weights add
+// up to 1.
 //
-// The first panel ends no later than first, and within four mean ages. All panels end at powers of 4. So the transition
-// matrices of one panel follow from those of the previous panel by squaring, and other environments can reuse them.
-func ageQuadrature(rate, first float64) (times, weights []float64) {
-	var x, w [panelPoints]float64
+// The quadrature divides time into intervals, called panels. The first panel ends no later than firstPanelLimit, and
+// within four mean ages. All panels end at powers of 4. So the caller can get the transition matrices of one panel from
+// those of the previous panel by squaring, and can reuse them for other rates.
+func ageQuadrature(rate, firstPanelLimit float64) (times, weights []float64) {
+	var x, w [panelPoints]float64 // the Gauss-Legendre nodes and weights on [0, 1]
 	quad.Legendre{}.FixedLocations(x[:], w[:], 0, 1)
 	from := 0.0
 	// Round down to a power of 4.
-	to := math.Pow(4, math.Floor(math.Log2(min(first, 4/rate))/2))
+	to := math.Pow(4, math.Floor(math.Log2(min(firstPanelLimit, 4/rate))/2))
 	for from*rate <= maxMeanStays {
 		for i := range panelPoints {
 			t := from + x[i]*(to-from)

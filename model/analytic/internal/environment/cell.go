@@ -19,6 +19,9 @@ import (
 // of those domains, such as "zone a is down and zone b is up". A Kind groups the states of the cell's chain by their
 // surroundings.
 //
+// A shock is an event that fails several components at once. A transition is the cell's own if neither a domain nor a
+// shock causes it.
+//
 // A Kind caches its transition matrices, and is safe for concurrent use.
 type Kind struct {
 	Cell
@@ -55,6 +58,7 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 	}
 	c.statesIn = make([][]int, count)
 	c.steady = make([][]float64, count)
+	// cell.States[i] holds the state of each domain around the cell, in state i of the chain.
 	for i, states := range cell.States {
 		at := c.index(func(k int) int { return states[k] })
 		c.surroundingsOf = append(c.surroundingsOf, at)
@@ -77,7 +81,6 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 // index encodes the states of the failure domains around the cell as one number, the index of its surroundings.
 // state(k) is the state of the k-th of those domains, and is the k-th digit of a mixed-radix number.
 func (c *Kind) index(state func(k int) int) int {
-	// The index is a mixed-radix number with one digit for each domain.
 	at := 0
 	for k, size := range c.sizes {
 		at = at*size + state(k)
@@ -85,8 +88,8 @@ func (c *Kind) index(state func(k int) int) int {
 	return at
 }
 
-// surroundingsIn returns the index of the cell's surroundings, given the states of all domains. The surroundings are
-// the joint state of the failure domains around the cell.
+// surroundingsIn returns the index of the cell's surroundings, which are the joint state of the failure domains around
+// the cell. domains[d] is the state of domain d, for every domain of the environment.
 func (c *Kind) surroundingsIn(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
@@ -146,7 +149,8 @@ func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
 	return next
 }
 
-// advance sets each next[i] to the product of the row vector p[i], a distribution, and the transition matrix m[i].
+// advance moves distributions forward in time. It sets each next[i] to the row vector p[i] times the transition matrix
+// m[i].
 func advance(next, p [][]float64, m []blas64.General) {
 	for i := range next {
 		blas64.Gemv(blas.Trans, 1, m[i], vector(p[i]), 0, vector(next[i]))

@@ -43,7 +43,8 @@ type Move struct {
 	Rate     float64
 }
 
-// A Cell is a submodel: a group of interacting parts, solved together with the domains around it.
+// A Cell is a submodel: a group of interacting parts, solved together with the domains around it. The domains around a
+// cell are the failure domains that its parts are in.
 type Cell struct {
 	Chain  *markov.Chain // the joint chain of the parts and those domains
 	Steady []float64     // by state of the chain: its steady-state probability
@@ -72,10 +73,10 @@ func (c *Cell) Shock(from, to int) int {
 
 // An Environment is a set of domains with the cells in them. It is not safe for concurrent use.
 type Environment struct {
-	Detail
+	Detail           // how finely the histories of the domains are distinguished
 	work         int // the effort of advancing all kinds of cells once
 	domains      []Domain
-	cells        []*Kind
+	cells        []*Kind                     // one Kind for each set of identical cells
 	cellsOfKind  []int                       // the number of cells of each kind
 	firstChange  float64                     // roughly the time until any cell first changes its state, in seconds
 	histories    map[string][]history        // the cached results of mergedHistories
@@ -84,8 +85,11 @@ type Environment struct {
 	ctx          context.Context
 }
 
-// New returns an Environment with counts[i] cells of kinds[i] in domains. It uses Fine instead of detail if that costs
-// little. Once ctx ends, the lists of scenarios are incomplete.
+// New returns an Environment, which lists the scenarios of cells in shared failure domains. It has counts[i] identical
+// cells of the kind kinds[i].
+//
+// detail says how finely the histories of the domains are distinguished. New uses the finest setting, Fine, instead if
+// that costs little. Once ctx ends, the lists of scenarios are incomplete.
 func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
 	e := &Environment{
 		Detail:       detail,
@@ -102,13 +106,14 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 		fastest = max(fastest, c.maxRate)
 		count += counts[i]
 		e.values = append(e.values, make([]float64, c.Values))
-		// Advancing a cell multiplies a vector by a square matrix.
+		// Advancing a cell in time multiplies a vector by a square matrix. c.statesIn groups the cell's states by the
+		// joint state of its domains, and the first group gives the size of that matrix.
 		e.work += len(c.statesIn[0]) * len(c.statesIn[0]) / 2
 	}
 	if e.work < negligibleWork {
 		e.Detail = Fine
 	}
-	// The fastest rate of all cells together is at most fastest*count.
+	// The fastest rate of all cells together is at most fastest*count. Take twice the mean time at that rate.
 	e.firstChange = 2 / (fastest * float64(count))
 	return e
 }
@@ -144,8 +149,8 @@ func (e *Environment) domainStates() []domainState {
 	return slices.DeleteFunc(all, func(p domainState) bool { return !e.isCovered(p.states) })
 }
 
-// isCovered reports whether the chain of every cell has states for domains, a joint state of the domains.
-// A truncated chain has no states in which many domains are down at once.
+// isCovered reports whether the chain of every cell includes the given joint state of the domains. That can be false
+// because a truncated chain has no states in which many domains are down at once.
 func (e *Environment) isCovered(domains []int) bool {
 	for _, c := range e.cells {
 		if len(c.statesIn[c.surroundingsIn(domains)]) == 0 {
@@ -162,8 +167,9 @@ type lastEvent struct {
 	rate        float64 // in the time-reversed process, per second
 }
 
-// lastEvents lists the events that can lead to the joint state at of the domains. total is the sum of their
-// time-reversed rates. It leaves out an event that has the rate 0, or starts from a state that isCovered rejects.
+// lastEvents lists the events by which the domains can reach a joint state. at holds the state of each domain. total is
+// the sum of the events' time-reversed rates. An event is left out if it has the rate 0, or starts from a state that
+// isCovered rejects.
 func (e *Environment) lastEvents(at []int) (all []lastEvent, total float64) {
 	for d, domain := range e.domains {
 		for _, m := range domain.Moves {

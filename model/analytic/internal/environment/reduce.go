@@ -8,6 +8,10 @@ import (
 	"nines/model/analytic/internal/lists"
 )
 
+// A cell is a submodel of interacting components. Its Markov chain also includes the failure domains that the
+// components are in. For each state of that chain, Cell.States holds the states of the domains, and Cell.Steady holds
+// the steady-state probability. The joint state of the domains is called the surroundings.
+
 // The range of the total probability of the states that Reduce leaves out.
 const (
 	minDroppedProbability = 1e-13
@@ -38,7 +42,8 @@ func KeyOfStates(states []int) string {
 }
 
 // Work estimates the cost of evaluating the cell. It groups the cell's states by the joint state of the failure domains
-// around the cell, and adds up the cubes of the group sizes.
+// around the cell. Each group has its own transition matrix, and multiplying such matrices takes cubic time. So Work
+// adds up the cubes of the group sizes.
 func (c *Cell) Work() int {
 	work := 0
 	for _, states := range lists.Group(c.States, KeyOfStates) {
@@ -52,8 +57,8 @@ func (c *Cell) Work() int {
 // the state that replaces it. A kept state replaces itself. Reduce returns nil if the cell is small enough already.
 //
 // The states left out have a total probability of at most maxDroppedProbability. The likeliest state for each joint
-// state of the domains is always kept. A state is replaced by the first kept state along the fastest transitions that
-// change no domain.
+// state of the domains is always kept. To find the replacement for a state, Reduce follows the fastest transitions that
+// change no domain until it reaches a kept state.
 func (c *Cell) Reduce(maxWork int) []int {
 	if c.Work() <= maxWork {
 		return nil

@@ -11,9 +11,15 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A cell is a submodel of interacting components, and identical cells share a Kind. A domain is a failure domain or a
-// shock that several cells share. An event is a move of one domain. Each state of a cell has a value, which is what the
-// rest of the system sees of it. See the package comment for the method.
+// A cell is a submodel of interacting components, and identical cells share a Kind. Each state of a cell has a value,
+// which is what the rest of the system sees of it.
+//
+// A domain is a failure domain or a shock that several cells share. An event is a move (transition) of one domain, and
+// its age is the time since it happened. A joint state of the domains holds the state of each domain, and is named "at"
+// in this file. A cell's surroundings are the states of only those domains that it is in. Kind.statesIn lists the
+// cell's states for each of its surroundings.
+//
+// See the package comment for the method.
 
 // minHistoryProbability is the probability of a joint state of the domains below which its history is ignored.
 const minHistoryProbability = 1e-7
@@ -62,7 +68,8 @@ func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 }
 
 // AfterMoves returns the scenarios right after each domain move for which wanted returns true. Their weights are
-// frequencies per second. events is the number of earlier events whose time is distinguished.
+// frequencies per second. The scenarios also differ in the events before that move. events is the number of those
+// earlier events whose time is distinguished.
 func (e *Environment) AfterMoves(events int, wanted func(domain int, m Move) bool) []Scenario {
 	var all []Scenario
 	for _, before := range e.domainStates() {
@@ -94,10 +101,11 @@ type history struct {
 	cells  [][]float64 // by kind of cell: its state distribution, given the present states of the domains around it
 }
 
-// eachHistory calls visit for each history of the given number of events that leads to the joint state at of the
-// domains. All but the oldest e.eventsWithoutAge events are also distinguished by how long ago they happened. If no
-// event is to be followed, or at is very unlikely, it visits a single history with each cell in its steady state.
-// The cells of a history are valid only until visit returns.
+// eachHistory calls visit for each history that ends in at, a joint state of the domains. A history consists of the
+// given number of events. All but the oldest e.eventsWithoutAge events are also distinguished by their age.
+//
+// If no event is to be followed, or the joint state is very unlikely, eachHistory visits a single history with each
+// cell in its steady state. The cells of a history are valid only until visit returns.
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	// total is the rate at which events occur going back in time, so the time since the last one is exponential.
 	arrivals, total := e.lastEvents(at)
@@ -114,6 +122,8 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 		visit(history{weight: 1, cells: cells})
 		return
 	}
+	// ages and weights are a quadrature over the time since the last event. The cells need a transition matrix for that
+	// time: either one averaged over all ages (means), or one for each age (byAge).
 	ages, weights := ageQuadrature(total, e.firstChange)
 	var means []blas64.General   // by kind of cell
 	var byAge [][]blas64.General // by age, and then by kind of cell
@@ -134,7 +144,7 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 			prob := a.rate / total * older.weight
 			// For an older event, average over the time since it happened.
 			if ignoreAge {
-				effort.Spend(e.ctx, e.work)
+				effort.Spend(e.ctx, e.work) // count the step against the work budget
 				advance(scratch, start, means)
 				visit(history{weight: prob, cells: scratch})
 				continue
@@ -149,7 +159,8 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	}
 }
 
-// newDistributions returns, for each kind of cell, a zero for each of its states in the joint state at of the domains.
+// newDistributions returns an all-zero distribution for each kind of cell. Each covers only the cell's states that
+// match at, a joint state of the domains.
 func (e *Environment) newDistributions(at []int) [][]float64 {
 	cells := make([][]float64, len(e.cells))
 	for i, c := range e.cells {
@@ -167,7 +178,7 @@ func cloneAll(distributions [][]float64) [][]float64 {
 	return copies
 }
 
-// matricesIn returns the transition matrix for each of ages and each kind of cell, in the joint state at of the domains.
+// matricesIn returns the transition matrices by age and then by kind of cell. The domains stay in the joint state at.
 func (e *Environment) matricesIn(at []int, ages []float64) [][]blas64.General {
 	byAge := make([][]blas64.General, len(ages))
 	for k, age := range ages {
@@ -178,8 +189,9 @@ func (e *Environment) matricesIn(at []int, ages []float64) [][]blas64.General {
 	return byAge
 }
 
-// meanMatricesIn returns, for each kind of cell, its transition matrix averaged over the time since the last event, in
-// the joint state at of the domains. ages and weights are the quadrature for that time. The result is cached by at.
+// meanMatricesIn returns the transition matrix of each kind of cell, averaged over the time since the last event. ages
+// and weights are the quadrature for that time. at is the joint state of the domains, and is also the key under which
+// the result is cached.
 func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64.General {
 	key := fmt.Sprint(at)
 	if e.meanMatrices[key] == nil {
@@ -296,8 +308,9 @@ func nearestOf[T any](all []T, errorOf func(*T) float64) (nearest *T, least floa
 	return nearest, least
 }
 
-// mergeError bounds the error of replacing two scenarios of weights a and b by their weighted mean, where distance is
-// summed over all cells. Every function is linear in each cell, so only second-order terms are lost.
+// mergeError bounds the error of replacing two scenarios of weights a and b by their weighted mean. distance is the
+// total variation distance between their distributions, summed over all cells. Every probability is linear in the
+// distribution of each cell, so only second-order terms are lost.
 func mergeError(a, b, distance float64) float64 {
 	return a * b / (a + b) * min(1, distance*distance)
 }

@@ -18,9 +18,16 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A candidate is something that a fix may change, such as a component or the deploys of a service. A block is a
-// variable of the target's decision diagram (BDD), and its values are the classes of states that the target can tell
-// apart. A stack is a member of a standby that is a whole service.
+// This file evaluates fixes, which are changes to a system that reduce the downtime of a target (a service or system).
+// It uses these terms:
+//
+//   - A candidate is something that a fix may change, such as a component or the deploys of a service.
+//   - A block is a variable of the target's decision diagram (BDD). Its values are the classes of states that the
+//     target can tell apart.
+//   - A scenario is a condition under which the blocks are independent, such as a recent history of shared failure
+//     domains. Probabilities are averaged over the scenarios.
+//   - A stack is a member of a standby that is a whole service.
+//   - The text (Options.Text) is the source of the model. Most fixes are edits of it.
 
 const (
 	maxCandidates         = 24   // limit on the candidates tried, and on the redundancy groups tried per candidate
@@ -31,12 +38,12 @@ const (
 
 // An adviser evaluates the possible fixes for one target.
 type adviser struct {
-	*failureAnalysis
-	proposer
-	opts         Options
-	ctx          context.Context     // limited to the work that the fixes may take
-	improvements []model.Improvement // the fixes evaluated so far
-	open         []model.Improvement // the fixes for which the solver has only wide bounds, or reaches a limit
+	*failureAnalysis // the unchanged target, with its BDD and its system Sys
+	proposer         // describes the fixes; its field sys is the system that they change
+	opts             Options
+	ctx              context.Context     // limited to the work that the fixes may take
+	improvements     []model.Improvement // the fixes evaluated so far
+	open             []model.Improvement // the fixes for which the solver has only wide bounds, or reaches a limit
 
 	doneSteps, allSteps int // for Options.FixProgress; see countSteps
 
@@ -45,8 +52,12 @@ type adviser struct {
 	coarseError          float64
 }
 
-// addFixes evaluates the possible fixes for the target, and records them in its explanation x. It sets x.Improvements,
-// x.Softenings, x.Open and x.Untried. It uses at most half of the work budget that is left.
+// addFixes evaluates the possible fixes for the target, and records them in its explanation x. It uses at most half of
+// the work budget that is left.
+//
+// x.Improvements gets the evaluated fixes, and x.Softenings those that turn a hard dependency into a soft one. x.Open
+// gets the fixes whose effect is unknown. x.Untried gets the summed criticality of the candidates that were not tried
+// in full.
 //
 // If independent components fail less or are repaired sooner, the same BDD is evaluated with new probabilities. Any
 // other fix needs a new system, which is loaded from the edited text.
@@ -133,8 +144,8 @@ func sortedByEffect(fixes []model.Improvement) []model.Improvement {
 }
 
 // tryAll evaluates and records every change that applies to c: making it perfect, the timingChanges, fewer bad
-// deploys, and one or two more replicas in each of its redundancy groups. It reports whether none was left out, which
-// is false if c has more than maxCandidates groups or the work ran out.
+// deploys, and one or two more replicas in each of its redundancy groups. It reports whether it tried them all. The
+// result is false if c has more than maxCandidates groups or the work ran out.
 func (a *adviser) tryAll(c *candidate) bool {
 	a.tryPerfect(c)
 	for _, how := range timingChanges {
@@ -159,8 +170,8 @@ func (a *adviser) tryAll(c *candidate) bool {
 	return len(groups) <= maxCandidates && a.ctx.Err() == nil
 }
 
-// mostCriticalGroups returns at most maxCandidates of groups: those that would save the most downtime if their members
-// never failed.
+// mostCriticalGroups selects at most maxCandidates of the given redundancy groups. It prefers the groups that would
+// save the most downtime if their members never failed.
 func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	if len(groups) <= maxCandidates {
 		return groups
@@ -191,9 +202,12 @@ func (a *adviser) tryPerfect(c *candidate) {
 	}
 }
 
-// tryTiming evaluates and records how, one of the timingChanges, for c, if it applies. It reuses the BDD with new
-// probabilities if the change affects only independent components of c and is rated by availability. Otherwise it
-// evaluates a new system, which comes from the edited text or, without edits, from candidate.applyTo.
+// tryTiming evaluates and records a change to c, if it applies. The change, how, is one of the timingChanges, such as
+// halving the repair time.
+//
+// It reuses the BDD with new probabilities if the change affects only independent components of c, and is rated by
+// availability. Otherwise it evaluates a new system. That system comes from the edited text, or from candidate.applyTo
+// if the fix has no edits.
 func (a *adviser) tryTiming(c *candidate, how model.Change) {
 	fix, affectsOthers, ok := a.timingFix(c, how)
 	if !ok {
@@ -230,9 +244,9 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	return a.evaluateChange(fix, changed)
 }
 
-// withHalvedTime returns the probability of each value of b, the block of a component, when its repair time or its
-// detection time is halved. The component visits its states in the same ratio as before, but spends half the time in
-// the affected ones.
+// withHalvedTime returns the probability of each value of b, the block of a component, after one of its times is
+// halved. how is model.HalfRepair for the repair time, or model.HalfDetect for the detection time. The component visits
+// its states in the same ratio as before, but spends half the time in the affected ones.
 func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []float64 {
 	p := &sys.Parts[b.Part]
 	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
@@ -274,8 +288,8 @@ func (a *adviser) tryRetriesAndCapacity() {
 	}
 }
 
-// ForRequirement returns the system to explain for the requirement asked, which may be nil. That is sys without its
-// announced maintenance, or sys itself if asked is about model.Planned.
+// ForRequirement returns the system to explain for the given requirement, which may be nil. Normally that is sys
+// without its announced maintenance. If the requirement is about model.Planned, it is sys itself.
 func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	if asked != nil && asked.Measure == model.Planned {
 		return sys
@@ -283,9 +297,9 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// evaluateChange evaluates changed, the system with the fix i applied. It adds i to a.improvements if its effect is
-// known well enough, or to a.open if only a simulation could tell. It skips a nil system, and a fix that Options.Only
-// rejects.
+// evaluateChange evaluates the fix i. The argument changed is the system with that fix applied. The fix goes to
+// a.improvements if its effect is known well enough, or to a.open if only a simulation could tell. It is skipped if the
+// system is nil, or if Options.Only rejects it.
 //
 // The effect is measured by the requirement Options.Asked if that is set, and otherwise by availability.
 // evaluateChange returns true only if it found the effect on availability.
@@ -366,16 +380,19 @@ func setEffect(i *model.Improvement, before, after float64) {
 	i.Nines = math.Log10(before / after)
 }
 
-// unavailabilityWith returns the target's unavailability when the values of each of blocks have the probabilities that
-// pi returns for it.
+// unavailabilityWith returns the target's unavailability if the given blocks have other distributions. pi(b) returns
+// the new probability of each value of the block b.
 func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
 	// For a single block, reuse the probabilities of being down given each of its values.
+	// b.First, the index of the block's first Boolean variable, identifies the block.
 	if len(blocks) == 1 {
 		for v, p := range pi(blocks[0]) {
 			down += p * f.downGivenValue[blocks[0].First][v]
 		}
 		return down
 	}
+	// Build the probabilities of all Boolean variables in each scenario, unless an earlier call has done so. f.Coins
+	// has one entry for each variable. f.trial evaluates the BDD with a given set of such probabilities.
 	if f.trial == nil || len(f.varsByScenario[0]) != len(f.Coins) { // the diagram may have gained variables
 		f.varsByScenario = nil
 		for _, s := range f.scenarios {
@@ -383,6 +400,7 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 		}
 		f.trial = f.M.Weigh(f.varsByScenario[0])
 	}
+	// Encode converts the distribution of a block to the probabilities of its Boolean variables.
 	changed := make([][]bdd.Prob, len(blocks))
 	for k, b := range blocks {
 		changed[k] = structure.Encode(pi(b))
@@ -400,7 +418,7 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 	return down
 }
 
-// unavailability returns the target's unavailability in the system changed, and how well it is known.
+// unavailability returns the target's unavailability in a changed system, and how well it is known.
 //
 // If the target's Markov chains are truncated, and the system is not divided into submodels, it uses coarseEstimate.
 func (a *adviser) unavailability(changed *model.System) (down float64, how rating) {
@@ -411,8 +429,8 @@ func (a *adviser) unavailability(changed *model.System) (down float64, how ratin
 		request := result.Request{
 			Measures: []model.Measure{model.Unavailability},
 			LongRun:  true,
-			ByCells:  a.Division != nil,
-			Rough:    a.RoughWillDo(a.target),
+			ByCells:  a.Division != nil,       // solve it in submodels, like the original
+			Rough:    a.RoughWillDo(a.target), // use the faster method if that is accurate enough
 		}
 		r, err := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, request, limits)
 		if structure.IsLimit(err) && a.ctx.Err() == nil { // the changed system is too large, but it can be simulated
@@ -431,7 +449,7 @@ func (a *adviser) unavailability(changed *model.System) (down float64, how ratin
 	return a.coarseEstimate(changed, limits)
 }
 
-// coarseEstimate estimates the target's unavailability in the system changed from evaluations with small Markov chains.
+// coarseEstimate estimates the target's unavailability in a changed system from evaluations with small Markov chains.
 // It scales the original unavailability by the ratio of the coarse results for the changed and the original system.
 // The estimate is unrated if those two results are too close to tell apart.
 func (a *adviser) coarseEstimate(changed *model.System, limits structure.Limits) (down float64, how rating) {

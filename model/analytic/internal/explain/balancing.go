@@ -9,19 +9,22 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
+// A pool is a group of replicas behind a load balancer. A member with an undetected failure still gets requests, which
+// then fail. A part is a component of the system.
+
 // maxPools limits the pools for which balancingFixes proposes fixes, because each fix takes a full evaluation.
 const maxPools = 4
 
-// A balancedPool is a pool that sends requests to members with undetected failures. It covers all copies of one
-// declaration.
+// A balancedPool is a pool that sends requests to members with undetected failures. One declaration in the model file
+// may create several copies of a pool, such as one in each region. A balancedPool covers all of those copies.
 type balancedPool struct {
 	node    *model.Node // the first copy
 	members []int       // the parts in all copies
 	lost    float64     // a rough share of the requests that go to members with undetected failures
 }
 
-// balancingFixes proposes a shorter check interval and one more retry for the pools below t that lose the most requests
-// to undetected failures.
+// balancingFixes proposes a shorter health check interval and one more retry for pools that t depends on. It picks the
+// pools that lose the most requests to undetected failures.
 func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 	var fixes []model.Improvement
 	pools := balancedPools(p.sys, t)
@@ -35,7 +38,7 @@ func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 			changes = append(changes, model.Retry)
 		}
 		first := &p.sys.Parts[pool.members[0]]
-		name := model.Unindexed(cmp.Or(n.Name, first.Group, first.Name))
+		name := model.Unindexed(cmp.Or(n.Name, first.Group, first.Name)) // without indexes such as [2]
 		for _, how := range changes {
 			fix := model.Improvement{
 				Subject: model.Event{Name: name, Cause: model.Component.Cause(), Pos: n.Pos},
@@ -52,8 +55,8 @@ func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 	return fixes
 }
 
-// balancedPools returns the pools below t that have a health check, ejection or timeout, or whose members have `hangs`.
-// The pool that loses the most requests comes first.
+// balancedPools returns the pools among the hard dependencies of t that have a health check, ejection or timeout, or
+// whose members can hang. The pool that loses the most requests comes first.
 func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 	var pools []*balancedPool
 	byPosition := map[model.Pos]*balancedPool{}
@@ -93,8 +96,9 @@ func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 // isHang reports whether a failure in mode m is undetected at first and ends by itself.
 func isHang(m model.Mode) bool { return m.Kind == model.FailHang }
 
-// hasDerivedTimes reports whether some part of c hangs, or has modes that were translated from the settings of its
-// group. Halving a time in the model file then does not simply halve the time in one state.
+// hasDerivedTimes reports whether halving a time of c in the model file does more than halve the time in one state.
+// c is something that a fix may change, such as a set of replicas. The result is true if some part of c can hang, or if
+// the health settings of its group have rewritten its failure modes. Part.Declared then holds the original modes.
 func (c *candidate) hasDerivedTimes(sys *model.System) bool {
 	return slices.ContainsFunc(c.parts, func(part int) bool {
 		p := &sys.Parts[part]

@@ -18,6 +18,10 @@ import (
 //
 // A block is a variable of the target's decision diagram (BDD), such as one component or a set of interacting
 // components.
+//
+// A part is a component or a failure domain. A shock is an event that fails several parts at once. An event
+// (model.Event) names a cause of downtime, such as the failure of a part. The argument "how" is the kind of change that
+// a fix makes, such as model.HalfRepair.
 type candidate struct {
 	// At most one of the next four fields is set. If none is, the candidate represents the deploys of its blocks.
 	parts        []int // indexes of System.Parts
@@ -26,7 +30,7 @@ type candidate struct {
 	maintenances []int // indexes of System.Maintenances
 
 	events          []model.Event      // one per element of the field set above, or one per block for deploys
-	partsByCopy     [][]int            // set by splitByGroup: the parts in each copy of the domain around their group
+	partsByCopy     [][]int            // the members of each copy of a redundancy group; set by splitByGroup
 	blocks          []*structure.Block // the blocks that the candidate belongs to
 	needsNewDiagram bool               // a change needs a new BDD, not just new probabilities for blocks
 	weight          float64            // the sum of its criticalities, including those of domains
@@ -54,7 +58,8 @@ type declaration struct {
 	pos         model.Pos
 }
 
-// A candidateList collects the candidates of a system, one per declaration.
+// A candidateList collects the candidates of a system, one per declaration. Its field declarations serves only to
+// number them.
 type candidateList struct {
 	sys            *model.System
 	outsideDiagram bool // the blocks are placeholders that belong to no BDD
@@ -62,9 +67,12 @@ type candidateList struct {
 	all            []*candidate // in the order of declarations
 }
 
-// add adds the event e, its block b and its weight to the candidate that is declared at pos or else has the given
-// name. It returns that candidate, which it creates if necessary. A candidate is something that a fix may change, such
-// as a component, a failover or a maintenance. Candidates are ranked by their total weight.
+// add records the event e in a candidate, and returns that candidate. A candidate is something that a fix may change,
+// such as a component, a failover or a maintenance. b is the block that the event belongs to. weight is added to the
+// candidate's total, by which candidates are ranked.
+//
+// The candidate is identified by the cause of e and by pos, the position of its declaration. If pos is unknown, name
+// takes its place. add creates the candidate if necessary.
 func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos model.Pos, weight float64) *candidate {
 	key := declaration{cause: e.Cause, name: model.Unindexed(name), pos: pos}
 	// A known position identifies the declaration by itself.
@@ -120,8 +128,9 @@ func (l *candidateList) sorted() []*candidate {
 	return l.all
 }
 
-// candidatesInStacks lists the candidates below standbys, the standby nodes whose members are stacks (whole services).
-// The BDD sees a stack only from outside, so these candidates are sorted by failure rate instead of criticality.
+// candidatesInStacks lists the candidates inside the members of the given standby nodes. Those members must be stacks
+// (whole services). The BDD sees a stack only from outside, so these candidates are sorted by failure rate instead of
+// criticality.
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidateList{sys: sys, outsideDiagram: true}
 	for _, standby := range standbys {
@@ -205,11 +214,12 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 			c.maintenances = append(c.maintenances, k)
 		}
 	}
-	list.addWaits(shares)
+	list.addWaits(shares) // also count the time in which other parts wait for a candidate before they can start
 	return list.sorted()
 }
 
-// affected returns the causes of downtime that the change how acts on when it is applied to c. They always include:
+// affected returns the causes of downtime that a change to c acts on. how is the kind of change. A start dependency is
+// something that a component needs only to start. The causes always include:
 //
 //   - the events of c
 //   - the work of its maintenance
@@ -278,8 +288,9 @@ func failureRate(sys *model.System, part int) float64 {
 }
 
 // candidates lists everything in the BDD of the target that can be changed: components, failure domains, deploys,
-// failovers, shocks and maintenance. They are sorted by their criticality in importance, the highest first. That of a
-// component includes the criticality of its failure domains. Parts that the solver has added are left out.
+// failovers, shocks and maintenance. They are sorted by criticality, the highest first. The argument importance holds
+// the criticality of each event. A component also counts the criticality of its failure domains. Parts that the solver
+// has added are left out.
 func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate {
 	criticality := map[string]float64{} // by the identifier of an event
 	for _, i := range importance {
@@ -311,18 +322,21 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 			list.addGroupEvents(b, f.Subject(b), criticality)
 		}
 	}
+	// Parts that others need in order to start are candidates too. Budget holds the causes of downtime.
 	list.addSharedStartParts(f.Domains)
 	list.addWaits(sharesOf(f.target.Budget))
 	return list.sorted()
 }
 
-// addGroupEvents adds the failovers, shocks and maintenance of b, a block of interacting components that is reported as
-// the event whole. criticality is indexed by the identifiers of events. A failover is weighted by the criticality of
-// whole, and a shock or maintenance by its own. Inspections are left out.
+// addGroupEvents adds the failovers, shocks and maintenance of b, a block of interacting components. The argument whole
+// is the event that represents the entire block. criticality is indexed by the identifiers of events.
+//
+// A failover gets the criticality of the entire block as its weight. A shock or maintenance gets its own criticality.
+// Inspections are left out.
 func (l *candidateList) addGroupEvents(b *structure.Block, whole model.Event, criticality map[string]float64) {
 	g := b.Group
-	events := g.Events() // the failovers, then the shocks, then the maintenance
-	for k, node := range g.Groups {
+	events := g.Events()            // the failovers, then the shocks, then the maintenance
+	for k, node := range g.Groups { // the standbys and electing quorums
 		e := events[k]
 		c := l.add(b, e, e.Name, e.Pos, criticality[whole.String()])
 		c.standbys = append(c.standbys, node)
@@ -356,7 +370,8 @@ func repairedByOthers(sys *model.System, part int) bool {
 }
 
 // splitByGroup splits c into one candidate for each declared redundancy group, which is the unit that a replica can be
-// added to. Each holds the group's members in all copies of the domain that the group is declared in.
+// added to. A group that is declared inside a replicated failure domain has one copy in each domain. Its candidate
+// holds the members of all those copies.
 func (c *candidate) splitByGroup(sys *model.System) []*candidate {
 	declared := func(part int) declaration {
 		return declaration{name: model.Unindexed(sys.Parts[part].Group), pos: sys.Parts[part].Pos}
@@ -385,14 +400,15 @@ func (c *candidate) splitByGroup(sys *model.System) []*candidate {
 // isDeploys reports whether c represents bad deploys.
 func (c *candidate) isDeploys() bool { return c.blocks[0].Deploys != model.None }
 
-// allows reports whether how, one of the timingChanges, applies to c. That depends on what c represents:
+// allows reports whether a change applies to c. The change, how, must be one of the timingChanges. The answer depends
+// on what c represents:
 //
 //   - Maintenance allows HalfRepair and HalfOften. It allows Singly if it takes out several components at a time, and
 //     Careful if it does not wait for other components to be up.
 //   - Failovers allow HalfRepair, and HalfFailed if some of them fail.
 //   - Deploys allow HalfRepair if a rollback takes time, and HalfDetect if the detection does.
 //   - A repairable component allows HalfRepair, and HalfDetect if a failure other than a hang has a detection time.
-//   - A shock, a bought component and a failure domain without a repair crew allow nothing.
+//   - A shock, a third-party component and a failure domain without a repair crew allow nothing.
 func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	switch {
 	case c.maintenances != nil:
@@ -438,9 +454,9 @@ func failoverAllows(n *model.Node, how model.Change) bool {
 	return how == model.HalfRepair // this halves the failover time
 }
 
-// partAllows reports whether the fix how, which is HalfRepair or HalfDetect, applies to a component or a failure
-// domain. The part must be repairable, and must be neither bought nor a domain without a repair crew. HalfDetect also
-// needs a failure mode, other than a hang, that has a detection time.
+// partAllows reports whether a change applies to a component or a failure domain. how is HalfRepair or HalfDetect. The
+// part must be repairable. It must be neither a third-party service (Bought) nor a domain without a repair crew.
+// HalfDetect also needs a failure mode, other than a hang, that has a detection time.
 func partAllows(sys *model.System, part int, how model.Change) bool {
 	p := &sys.Parts[part]
 	hasCrew := slices.ContainsFunc(sys.Crews, func(crew model.Crew) bool { return slices.Contains(crew.Parts, part) })
@@ -454,8 +470,9 @@ func partAllows(sys *model.System, part int, how model.Change) bool {
 	return slices.ContainsFunc(p.DeclaredModes(), func(m model.Mode) bool { return m.Detect != nil && !isHang(m) })
 }
 
-// sourcePositions returns the sorted positions in the file that the change how must edit. For the repair or detection
-// time of components, these are the positions of their failure modes. Otherwise they are those of the declarations.
+// sourcePositions returns the sorted positions in the model file that a change to c must edit. how is the kind of
+// change. For the repair or detection time of components, these are the positions of their failure modes. Otherwise
+// they are the positions of the declarations.
 func (c *candidate) sourcePositions(sys *model.System, how model.Change) []model.Pos {
 	var positions []model.Pos
 	if c.parts != nil && (how == model.HalfRepair || how == model.HalfDetect) {
@@ -477,9 +494,11 @@ func (c *candidate) sourcePositions(sys *model.System, how model.Change) []model
 	return slices.Compact(positions)
 }
 
-// newImprovement returns the fix that makes the change how to c with the given edits. Its subject is the first event
-// of c. If the events differ in more than an array index, the subject gets a name that covers them all, such as the
-// declared name or "3 services". Its Affects come from candidate.affected. The effect is left unset.
+// newImprovement returns a fix for c, with its effect left unset. how is the kind of change, and edits make that change
+// in the model file.
+//
+// The subject of the fix is the first event of c. If the events differ in more than an array index, the subject gets a
+// name that covers them all, such as the declared name or "3 services".
 func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []model.Edit) model.Improvement {
 	fix := model.Improvement{
 		Subject: c.events[0],
@@ -489,6 +508,7 @@ func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []
 		Affects: c.affected(sys, how),
 	}
 	if c.shocks == nil { // a shock keeps its name
+		// Unindexed removes all indexes from a name such as region[1].web[2]. Array removes only the last index.
 		switch {
 		case c.namesDiffer(model.Unindexed) && c.parts != nil: // several groups have replicas of one component
 			fix.Subject.Name = model.Unindexed(sys.Parts[c.parts[0]].Template)

@@ -10,9 +10,15 @@ import (
 
 // This file applies changes to a system directly. That is needed where there is no source text, as for a fault tree or
 // a system that a program has built. It is also needed for model.Perfect, which a model file cannot express.
+//
+// A part is a component or a failure domain. A shock is an event that fails several parts at once. The argument "how"
+// is the kind of change, such as model.HalfRepair. The change model.Perfect means that something never fails.
 
-// applyTo returns a copy of given with the change how applied to c. It returns nil if that means halving a time whose
-// distribution is neither exponential nor fixed, or a time that the settings of a group have changed.
+// applyTo returns a copy of the given system in which c is changed. c is a candidate for a fix: a set of replicas, or
+// some deploys, failovers, shocks or maintenance. how is the kind of change.
+//
+// It returns nil if it would have to halve a time whose distribution is neither exponential nor fixed. It also returns
+// nil for a time that the health settings of a group have changed.
 func (c *candidate) applyTo(given *model.System, how model.Change) *model.System {
 	sys := structure.Clone(given)
 	sys.Deploys = slices.Clone(sys.Deploys)
@@ -35,7 +41,7 @@ func (c *candidate) applyTo(given *model.System, how model.Change) *model.System
 	if how == model.Perfect {
 		shorten = func(law *dist.Law) { *law = dist.Fixed{} }
 	}
-	for _, b := range c.blocks {
+	for _, b := range c.blocks { // the variables of the decision diagram that c belongs to
 		// For bad deploys, halve the rollback time or else the detection time.
 		if b.Deploys != model.None { // only the mean time counts
 			law := &sys.Deploys[b.Deploys].Detect
@@ -55,7 +61,8 @@ func (c *candidate) applyTo(given *model.System, how model.Change) *model.System
 		sys.Shocks[k].Each = model.Prob{Q: 1} // it strikes no component
 	}
 	for _, part := range c.parts {
-		// The times of translated modes are not those of the model file.
+		// Declared is set if health settings have rewritten the part's failure modes. The times in those modes are not
+		// the times in the model file, so they cannot be halved here.
 		possible = possible && (how == model.Perfect || sys.Parts[part].Declared == nil)
 		changePart(sys, part, how, shorten)
 	}
@@ -65,8 +72,9 @@ func (c *candidate) applyTo(given *model.System, how model.Change) *model.System
 	return sys
 }
 
-// changeFailover applies shorten to the failover or election times of the group n. With model.Perfect, every failover
-// also succeeds. With model.HalfFailed, only the share of failed failovers changes.
+// changeFailover changes the failovers of n, a standby or an electing quorum. It calls shorten on each failover or
+// election time. With model.Perfect, every failover also succeeds. With model.HalfFailed, only the share of failed
+// failovers changes.
 func changeFailover(n *model.Node, how model.Change, shorten func(*dist.Law)) {
 	if n.Kind == model.Quorum {
 		shorten(&n.Elect)
@@ -89,9 +97,13 @@ func changeFailover(n *model.Node, how model.Change, shorten func(*dist.Law)) {
 	}
 }
 
-// changeMaintenance applies the change how to sys.Maintenances[k]. model.Perfect deletes the maintenance, HalfRepair
-// applies shorten to its duration, and HalfOften doubles its period. Singly makes it take out one component at a time,
-// and Careful makes it wait until the other components are up.
+// changeMaintenance changes sys.Maintenances[k]. The effect depends on how:
+//
+//   - model.Perfect deletes the maintenance.
+//   - model.HalfRepair calls shorten on its duration.
+//   - model.HalfOften doubles its period.
+//   - model.Singly makes it take out one component at a time.
+//   - model.Careful makes it wait until the other components are up.
 func changeMaintenance(sys *model.System, k int, how model.Change, shorten func(*dist.Law)) {
 	m := &sys.Maintenances[k]
 	// A slot is a part that represents the work on one component. Its repair time is the duration of the work.
@@ -119,10 +131,10 @@ func changeMaintenance(sys *model.System, k int, how model.Change, shorten func(
 	}
 }
 
-// changePart applies the change how to sys.Parts[part].
+// changePart changes sys.Parts[part]. how is the kind of change, and shorten reduces a time in place.
 //
 // model.Perfect removes all of the part's modes, including those that represent maintenance, and takes the part out of
-// all shocks. For a cold start, Perfect acts like HalfRepair instead.
+// all shocks. For a part that represents a cold start, Perfect acts like HalfRepair instead.
 //
 // The other changes leave maintenance modes alone. HalfRepair applies shorten to the length of each hang, and to the
 // repair time of every other mode. Any remaining change skips hangs. It doubles the inspections of a mode that has
@@ -161,11 +173,13 @@ func changePart(sys *model.System, part int, how model.Change, shorten func(*dis
 	structure.SetModes(&sys.Parts[part], modes...)
 }
 
-// withRetry returns a copy of given with one more retry on every call that can fail because of cause. It also returns
-// the source positions of those calls.
+// withRetry returns a copy of the given system with one more retry on every call that can fail from the given cause. It
+// also returns the source positions of those calls.
 func withRetry(given *model.System, cause model.Event) (sys *model.System, at []model.Pos) {
 	sys = structure.Clone(given)
 	isCause := func(l model.TryLoss) bool { return l.Event == cause }
+	// A Called node wraps a dependency with the settings of its calls. TryLosses lists the ways in which one try can
+	// fail.
 	for i := range sys.Nodes {
 		if n := &sys.Nodes[i]; n.Kind == model.Called && slices.ContainsFunc(sys.TryLosses(i), isCause) {
 			call := *n.Call
@@ -177,8 +191,8 @@ func withRetry(given *model.System, cause model.Event) (sys *model.System, at []
 	return sys, at
 }
 
-// withoutLimits returns a copy of given in which nodes have unlimited capacity. It also returns the source positions
-// that state their capacities.
+// withoutLimits returns a copy of the given system in which the listed nodes have unlimited capacity. It also returns
+// the source positions that state their capacities.
 func withoutLimits(given *model.System, nodes []int) (sys *model.System, at []model.Pos) {
 	sys = structure.Clone(given)
 	for _, node := range nodes {
@@ -197,8 +211,9 @@ func withoutLimits(given *model.System, nodes []int) (sys *model.System, at []mo
 	return sys, at
 }
 
-// withOneMore returns a copy of given with another replica of the last of parts. The replica joins their redundancy
-// group, or is put in parallel with a single part. The result is nil if a replica cannot be added like that.
+// withOneMore returns a copy of the given system with one more replica. parts lists the existing replicas, and the new
+// one is a copy of the last. It joins their redundancy group, or is put in parallel with a single part. The result is
+// nil if a replica cannot be added like that.
 func withOneMore(given *model.System, parts []int) *model.System {
 	sys := structure.Clone(given)
 	leaf := addReplica(sys, parts)
@@ -241,9 +256,11 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	return sys
 }
 
-// addReplica adds to sys a replica of the last of parts, with the same shocks, crew and maintenance, and returns its
-// leaf node. The replica goes into the next failure domain of the array. It stays in the same domain if it is declared
-// inside that domain, or if there are several parts and all are in one domain.
+// addReplica adds a replica to sys, and returns its leaf node. It copies the last element of parts, with the same
+// shocks, crew and maintenance.
+//
+// The replica goes into the next failure domain of the same array, such as zone[2] after zone[1]. It stays in the same
+// domain if it is declared inside that domain, or if there are several parts and all are in one domain.
 func addReplica(sys *model.System, parts []int) int {
 	last := parts[len(parts)-1]
 	p := sys.Parts[last]
@@ -272,8 +289,9 @@ func addReplica(sys *model.System, parts []int) int {
 		if k < 0 {
 			continue
 		}
-		// Takes lists the maintained parts. Slots has, for each, a part that represents the work and is among its
-		// Causes. The replica needs a slot of its own.
+		// Takes lists the maintained parts. Each has a slot in Slots, which is a part that represents the work on it.
+		// The slot is among the maintained part's Causes, so it takes that part down. The replica needs a slot of its
+		// own.
 		work := sys.Parts[m.Slots[k]]
 		work.Name = m.Name + " of " + p.Name
 		slot := len(sys.Parts)

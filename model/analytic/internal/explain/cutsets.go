@@ -16,6 +16,10 @@ import (
 // The top event is the condition to explain, usually that some requests fail. A cut set is a set of basic events
 // (failures) that together cause it. A block is a variable of the decision diagram, such as a component. Its value 0
 // means no failure. In a model.Prob, P is a probability and Q is 1 - P.
+//
+// The receiver e holds the top event (e.topEvent) and its basic events (e.list). For each block, e.choices lists the
+// value 0 and one value for each basic event. e.M builds and examines Boolean functions. A bdd.Family is a set of sets,
+// and a bdd.Families is the store that holds such families. The order of a cut set is its number of events.
 
 const (
 	maxPrimeNodes = 5_000_000 // prime implicants can take many times the nodes of the function
@@ -24,9 +28,11 @@ const (
 )
 
 // cuts finds the minimal cut sets of up to opts.Order events, lists the likeliest, and adds up the probabilities of
-// all. For a structure that is not coherent, it also counts the prime implicants if each block has at most one event.
-// If there are too many cut sets, it lowers the order, or else leaves Count nil. Sum and Bound are NaN if they cannot
-// be calculated.
+// all. If there are too many cut sets, it lowers the order, or else leaves Count nil. For a structure that is not
+// coherent, it also counts the prime implicants if each block has at most one event.
+//
+// In the result, Sum is the total probability of the cut sets. Bound is the probability that any of them occurs, as if
+// they were independent. Each is NaN if it cannot be calculated.
 func (e *events) cuts(opts Options) model.Cuts {
 	c := model.Cuts{Coherent: e.isCoherent(), Bound: math.NaN(), Sum: math.NaN()}
 	if !c.Coherent && e.independent() {
@@ -45,7 +51,7 @@ func (e *events) cuts(opts Options) model.Cuts {
 		c.Joint = e.describeCuts(sets.Best(sets.Minus(all, e.singleCuts(sets)), weights, opts.Joint))
 	}
 
-	if e.chains != nil { // some components interact
+	if e.chains != nil { // some components interact, so Markov chains give their joint probabilities
 		c.Sum = e.sumDependentCuts(sets, all, weights)
 		return c
 	}
@@ -60,8 +66,9 @@ func (e *events) cuts(opts Options) model.Cuts {
 	return c
 }
 
-// sumDependentCuts adds up the joint probabilities of the cut sets in all, one by one. It returns NaN if there are more
-// than maxSummedCuts. weights holds the probability of each event.
+// sumDependentCuts adds up the joint probabilities of a family of cut sets, one by one. The family is all, and sets is
+// its store. weights holds the probability of each event. The result is NaN if there are more than maxSummedCuts cut
+// sets.
 func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []float64) float64 {
 	listed := sets.Best(all, weights, maxSummedCuts+1)
 	if len(listed) > maxSummedCuts {
@@ -77,7 +84,8 @@ func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []
 // isCoherent reports whether the structure is coherent, which means that no further failure ever ends the top event.
 // The top event is the condition whose cut sets e describes, such as that some requests fail.
 func (e *events) isCoherent() bool {
-	// A failure can help only through a `not`, or by turning a wrong answer into no answer.
+	// A failure can help only through a `not`, or by turning a wrong answer into no answer. Skip the full test if
+	// neither can happen. b.Group is set for a block of interacting components, which is assumed to have wrong answers.
 	mayAnswerWrongly := func(b *structure.Block) bool { return b.Group != nil || slices.Contains(b.Conditions, model.Wrong) }
 	doubtful := e.HasNot() || slices.ContainsFunc(e.blocks, mayAnswerWrongly)
 	return !doubtful || e.M.Coherent(e.topEvent, e.choices)
@@ -104,6 +112,7 @@ func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 	order := opts.Order
 	for {
 		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
+		// e.possible excludes the states that cannot occur.
 		all := sets.Minimal(e.M, e.M.And(e.topEvent, e.possible), e.choices, cmp.Or(order, -1)) // -1 means any number
 		if sets.Err() == nil {
 			return sets, all, order
@@ -138,12 +147,15 @@ func (e *events) describeCuts(sets [][]int) []model.Cut {
 // failedShare returns the share of the requests that fail when exactly the events in set have happened and no message
 // is lost.
 func (e *events) failedShare(set ...basicEvent) float64 {
+	// On the first call, set up e.working, the probabilities of the Boolean variables while nothing has failed and no
+	// message is lost. e.given evaluates the diagram with such probabilities.
 	if e.given == nil {
 		e.working = e.Vars(e.CoinsLosing(0), structure.Perfect)
 		e.given = e.M.Weigh(e.working)
 	}
 	vars := slices.Clone(e.working)
 	last := 0
+	// Overwrite the variables of each failed block. They begin at the index First.
 	for _, x := range set {
 		copy(vars[x.block.First:], structure.Encode(e.piGiven(x)))
 		last = max(last, x.block.First)
@@ -155,7 +167,7 @@ func (e *events) failedShare(set ...basicEvent) float64 {
 }
 
 // piGiven returns the probability of each value of the block of x, given that x has happened. If x has probability 0,
-// its first value is certain.
+// the result gives probability 1 to the first value of x.
 func (e *events) piGiven(x basicEvent) []float64 {
 	pi := make([]float64, len(x.block.Pi))
 	for _, v := range x.values {
@@ -168,8 +180,10 @@ func (e *events) piGiven(x basicEvent) []float64 {
 }
 
 // singlePointsOfFailure lists the cut sets of one event, the likeliest first. If one failure among identical components
-// is a cut set, it lists each of them. outages is the target's outage frequency. Each event gets the share of it that
-// importance states, or NaN if importance lacks the event.
+// is a cut set, it lists each of them.
+//
+// The argument outages is the target's outage frequency, and importance states the share of it that each event begins.
+// Each entry gets the product of the two, or NaN if its event is not in importance.
 func (e *events) singlePointsOfFailure(importance []model.Importance, outages float64) []model.Single {
 	outagesBegun := map[[2]string]float64{} // by the name and the cause of an event
 	for _, i := range importance {
@@ -220,8 +234,8 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 	return sets.Minimal(e.M, e.topEvent, choices, 1)
 }
 
-// addPaths counts the minimal path sets and lists the opts.Paths likeliest in c. It does nothing if they take too many
-// nodes.
+// addPaths counts the minimal path sets, and lists the likeliest of them in c. opts.Paths is the number to list. It
+// does nothing if the path sets take too many nodes.
 func (e *events) addPaths(c *model.Cuts, opts Options) {
 	sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
 	all := sets.Paths(e.M, e.topEvent.Not(), e.choices)

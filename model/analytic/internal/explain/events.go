@@ -12,17 +12,24 @@ import (
 	"nines/model/bdd"
 )
 
-// events holds the basic events of a top event, the condition whose cut sets are wanted. The top event is a function of
-// blocks, which are variables such as the condition of a component. Value 0 of a block means no failure.
+// An events value holds the basic events of a top event, the condition whose cut sets are wanted.
+//
+// The top event is a Boolean function of blocks, which are variables such as the condition of a component. Value 0 of a
+// block means no failure. A block represents one of these:
+//
+//   - a single component,
+//   - a population of identical components (Population),
+//   - a set of interacting components (Group), or
+//   - the number of bad deploys of a service that are live in production (Deploys).
 type events struct {
-	*staticModel
-	analysis *failureAnalysis   // of the target, in the original structure
-	topEvent bdd.Ref            // the states in which some requests fail
-	success  bdd.Ref            // a request succeeds
-	possible bdd.Ref            // the states that can occur; cut sets outside them are left out
-	blocks   []*structure.Block // all that topEvent depends on
-	choices  []bdd.Choice       // for each of blocks: the value 0, followed by the first value of each of its events
-	list     []basicEvent       // the events of all blocks, in the order of choices
+	*staticModel                    // the system, with failovers and shocks as components of their own
+	analysis     *failureAnalysis   // of the target, in the original structure
+	topEvent     bdd.Ref            // the states in which some requests fail
+	success      bdd.Ref            // a request succeeds
+	possible     bdd.Ref            // the states that can occur; cut sets outside them are left out
+	blocks       []*structure.Block // all that topEvent depends on
+	choices      []bdd.Choice       // by block: the value 0, then the first value of each of its events
+	list         []basicEvent       // the events of all blocks, in the order of choices
 
 	// failedShare keeps these between calls, to avoid recalculating the whole diagram.
 	working  []bdd.Prob   // by variable: its probability if nothing has failed and no message is lost
@@ -38,9 +45,11 @@ type basicEvent struct {
 	values []int
 }
 
-// eventsOf returns the basic events of top, a function of the given blocks of m. The failed values of a block that
-// have the same effect on top form one event. Values without an effect form none, and neither does a failover that
-// cannot happen. success is the function that is true when a request succeeds.
+// eventsOf returns the basic events of a top event. top is the Boolean function for that event, and depends on the
+// given blocks of m. success is the function that is true when a request succeeds.
+//
+// The failed values of a block that have the same effect on the top event form one basic event. Values without an
+// effect form none, and neither does a failover that cannot happen.
 func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks []*structure.Block) *events {
 	e := &events{staticModel: m, analysis: f, topEvent: top, success: success, possible: bdd.True, blocks: blocks}
 	firstAlike := m.M.Alike(top) // by block and value: the first value that has the same effect
@@ -61,7 +70,7 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 			event.Probability = process.Sum(lists.Pick(e.pi(b), event.values))
 			// Leave out a failover that cannot happen. For example, a group never fails over if its members only fail
 			// together.
-			failoverNeverSeen := event.Cause == "takeover" && event.Probability == 0
+			failoverNeverSeen := event.Cause == "takeover" && event.Probability == 0 // "takeover" marks a failover
 			if failoverNeverSeen && m.chains != nil && !m.everHappens(b) {
 				continue
 			}
@@ -79,10 +88,12 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 // the model, such as the condition of a component. Value 0 means no failure.
 func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
-// identify returns the identifier of the event that b has one of values. It is empty if values covers every failure of
-// b, unless b is a population of identical components. It appears in stored results, so it must not be reworded.
-// Examples are "(2 or more down)" for a population, and "(1 to 3 live)" for the number of bad deploys in production.
-// For any other block, it joins the conditions that the values represent with "or".
+// identify returns the identifier of the event that b has one of the given values. The identifier appears in stored
+// results, so it must not be reworded.
+//
+// Examples are "(2 or more down)" for a population of identical components, and "(1 to 3 live)" for the number of bad
+// deploys in production. For any other block, it joins the conditions that the values represent with "or". The result
+// is empty if the values cover every failure of b, unless b is a population.
 func identify(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
@@ -163,7 +174,8 @@ func stateInWords(state fmt.Stringer) string {
 // quorum and component that is not working, such as "db down". wordFor supplies the word after the name.
 // It also lists a working standby whose capacity has changed, such as "db running on replica".
 func failuresIn(g *structure.Group, state model.Joint, wordFor func(fmt.Stringer) string) (all []string) {
-	// SeenGroups and SeenParts list the standbys, quorums and components that are visible from outside.
+	// SeenGroups and SeenParts list the standbys, quorums and components that are visible from outside. g.Groups[k] is
+	// the node of standby or quorum k, and g.Start() is the initial state.
 	for _, k := range g.SeenGroups {
 		if o := g.Outcome(state, k); o != model.OK {
 			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+wordFor(o))

@@ -1,11 +1,15 @@
 // Package explain finds out why a service or system (a target) goes down, and what would help.
 //
-// Targets starts from a solved decision diagram. For each target it builds a failureAnalysis, which gives the
-// importance measures. The cut sets come from the events of a staticModel, in which interacting components are told
-// apart. A proposer then turns the most critical candidates into fixes, and an adviser evaluates them.
+// The function Targets starts from a solved decision diagram (BDD), and takes these steps:
 //
-// Outline gives the cut sets and unevaluated fixes of a system that cannot be solved. Survives decides requirements to
-// survive failures, and AddRemedies finds the fix for a missed requirement.
+//  1. It builds a failureAnalysis of each target, which gives the importance measures.
+//  2. It finds the cut sets in a staticModel, a version of the system in which interacting components are told apart.
+//  3. It lists the candidates, which are the things that a fix may change, such as a component or a failover.
+//  4. A proposer turns the most critical candidates into fixes, and an adviser evaluates them.
+//
+// The package has three other entry points. [Outline] gives the cut sets and unevaluated fixes of a system that cannot
+// be solved. [Survives] checks a requirement that a target stays up after certain failures. [AddRemedies] finds the fix
+// for a missed requirement.
 //
 // METHODS.md in this folder has the formulas and their sources.
 package explain
@@ -34,14 +38,14 @@ type Options struct {
 	Advise   bool                         // also find fixes
 	Soften   bool                         // also propose to soften hard dependencies
 	Only     func(model.Improvement) bool // if not nil, selects the fixes to consider
-	Text     Text
-	Asked    *model.Requirement // the requirement that fixes must help; nil means the availability
+	Text     Text                         // the source of the model; nil if there is none
+	Asked    *model.Requirement           // the requirement that fixes must help; nil means the availability
 
 	Evaluate    Evaluator
 	FixProgress func(target string, done, all int) // may be nil
 }
 
-// An Evaluator calculates the measures in q for one target of a changed system.
+// An Evaluator calculates the measures that q asks for, for the named target of a changed system.
 type Evaluator func(ctx context.Context, sys *model.System, target string, q result.Request,
 	limits structure.Limits) (model.Result, error)
 
@@ -54,9 +58,12 @@ type Text interface {
 	Load(edits []model.Edit) *model.System
 }
 
-// Targets returns an explanation of each target of l, and notes that say which values are missing from them and why. It
-// returns an error if the analysis reaches a limit or its context ends before the search for fixes begins.
+// Targets returns an explanation of each target in the steady-state solution l. The notes say which values are missing
+// from the explanations and why. It returns an error if the analysis reaches a limit or its context ends before the
+// search for fixes begins.
 func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes []model.Diagnostic, err error) {
+	// domains is a version of the system in which only failure domains fail. It shows what the loss of each domain
+	// does.
 	domains, err := onlyDomainsFail(l.Ctx, l.Sys, l.Roots, l.Limits)
 	if err != nil {
 		return nil, nil, err
@@ -90,8 +97,12 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 	return all, notes, nil
 }
 
-// notesOn returns a note for each thing that is missing from x: probabilities that aging prevents, a finite risk
-// reduction worth, cut sets beyond the node limit, and the prime implicants of a structure that is not coherent.
+// notesOn returns a note for each of these gaps in x:
+//
+//   - Probabilities are missing because interacting components age.
+//   - A risk reduction worth is infinite.
+//   - Cut sets are missing because they exceed the node limit.
+//   - The structure is not coherent, and its prime implicants were not counted.
 func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	name := x.Target.Name
 	note := func(code, help, format string, args ...any) {
@@ -138,13 +149,17 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 // A failureAnalysis holds the probability that one target is down, overall and given the value of each block. These are
 // steady-state probabilities, unless unrepaired is set. A block is a variable of the decision diagram, such as a
 // component or a set of interacting components. Its value 0 means no failure.
+//
+// A scenario is a condition under which the blocks are independent. It is either a recent history of the shared failure
+// domains, or a time in the maintenance calendar. A bdd.Weights gives the probability of any Boolean function of the
+// blocks.
 type failureAnalysis struct {
 	*longrun.Solution
 	target          *structure.Target
 	unrepaired      bool               // nothing is ever repaired, so the probabilities are those at the mission's end
-	average         longrun.Scenario   // the blocks on average
-	weights         *bdd.Weights       // of average
-	scenarios       []weightedScenario // of shared domains or the calendar; otherwise only average
+	average         longrun.Scenario   // the distribution of each block, averaged over the scenarios
+	weights         *bdd.Weights       // the probabilities under average
+	scenarios       []weightedScenario // holds only average if the blocks are independent
 	blocks          []*structure.Block // all that affect the target
 	downProbability float64            // the share of the requests that fail
 
@@ -154,7 +169,7 @@ type failureAnalysis struct {
 
 	// unavailabilityWith keeps these between calls.
 	varsByScenario [][]bdd.Prob // the probabilities of the variables without any change
-	trial          *bdd.Weights // of the latest change
+	trial          *bdd.Weights // the probabilities after the latest change
 }
 
 // A weightedScenario is a scenario together with the weights that give the probability of any BDD function in it.
@@ -183,7 +198,8 @@ func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalys
 	}
 	f.weights = l.Weigh(f.average.Pi)
 	f.scenarios = []weightedScenario{{Scenario: &f.average, Weights: f.weights}}
-	// A situation has Blocks if shared failure domains or a calendar make the blocks depend on each other.
+	// A situation holds the scenarios of a target. It has Blocks if shared failure domains or a calendar make the
+	// blocks depend on each other.
 	if situation := l.SituationOf(t); situation.Blocks != nil && !f.unrepaired {
 		f.useScenarios(situation)
 	}
@@ -245,8 +261,10 @@ func (f *failureAnalysis) probability(of bdd.Ref) float64 {
 
 // explain returns the explanation of the target, without fixes: its single points of failure, cut sets, losses of
 // failure domains and overloads. It adds the importance measures unless opts.CutsOnly is set, and the path sets if
-// opts.Paths is positive. Probabilities that depend on interacting components that age are NaN. domains is the result
-// of onlyDomainsFail.
+// opts.Paths is positive. A probability is NaN if it depends on components that both interact and age.
+//
+// The argument domains is the system in which only failure domains fail (see onlyDomainsFail). The argument static is
+// the model in which the cut sets are found.
 func (f *failureAnalysis) explain(domains *structure.Structure, static *staticModel, opts Options) model.Explanation {
 	t := f.target
 	x := model.Explanation{Result: t.Result, Down: f.downProbability}
@@ -260,7 +278,8 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	}
 	unaffected := static.Up(t.Target.Node, 0) // the states in which all requests succeed
 	blocks := f.blocks
-	// With interacting components, the static model has blocks of its own.
+	// If components interact, the static model has Markov chains and blocks of its own. Support lists the blocks that a
+	// function depends on.
 	if static.chains != nil {
 		blocks = static.Support(unaffected)
 	}
@@ -270,6 +289,7 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	x.Cuts = events.cuts(opts)
 	x.Losses = lossesOf(domains, t.Target, events, x.Singles)
 	for _, node := range f.Overloadable(t.Target) {
+		// Shedding holds, by node, the states in which the node is overloaded and drops requests.
 		x.Overloads = append(x.Overloads, model.Overload{
 			Name:        f.CapacityName(node),
 			Probability: f.probability(f.Shedding[node]),
@@ -283,6 +303,7 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	if opts.Paths > 0 {
 		events.addPaths(&x.Cuts, opts)
 	}
+	// Phases lists the interacting components whose changing failure rates are only approximated.
 	if _, aging := f.Phases(t); aging != nil {
 		forgetProbabilities(&x, aging)
 	}
@@ -292,6 +313,7 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 // causesAtEndOfMission divides the probability that the target is down at the end of the mission among its causes, and
 // returns them. They have shares, but no yearly downtime.
 func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
+	// Package budget divides the downtime among its causes. The tally collects the shares, and writes them to r.Budget.
 	tally := budget.NewTally(f.Sys, f.target.Target)
 	budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: f.target, Down: f.downProbability, Tally: tally}}, &f.average)
 	r := result.New(f.target.Target)
@@ -311,8 +333,8 @@ func (f *failureAnalysis) eventsThatOverload(static *staticModel, node int) []mo
 	return events
 }
 
-// forgetProbabilities clears, or sets to NaN, every number in x that depends on the groups in aging. The failure rates of
-// their components change with age, which their Markov chains only approximate.
+// forgetProbabilities clears, or sets to NaN, every number in x that depends on the given groups of interacting
+// components. The failure rates of those components change with age, which their Markov chains only approximate.
 func forgetProbabilities(x *model.Explanation, aging []*structure.Group) {
 	inside := map[string]bool{}
 	for _, g := range aging {

@@ -16,6 +16,10 @@ import (
 // A block is a variable of the decision diagram: a component, the bad deploys of a service, a population of identical
 // components, or a set of interacting components. Its value 0 means no failure. A section holds the members of a
 // population that are in the same failure domain.
+//
+// A scenario is a condition under which the blocks are independent, such as a recent history of the shared failure
+// domains. A slope is how much one value of a block raises the probability that the target is down, compared with
+// value 0. Pi holds the probability of each value of a block. In a bdd.Prob, P is a probability and Q is 1 - P.
 
 // conditionOnBlocks sets f.downGivenValue to the probability that the target is down given each value of each block.
 // It sets f.riseOverFirstValue to the same probabilities minus the one for value 0, which means no failure. A block is
@@ -104,9 +108,10 @@ func (f *failureAnalysis) importance() []model.Importance {
 // down. total is the target's number of outages per second, or 0 if that is unknown.
 func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (all [][]model.Importance) {
 	p := b.Population
-	member := f.average.Pi(b.Member())
+	member := f.average.Pi(b.Member()) // the distribution of one member's values
 	succeeds := f.target.Right
-	// weightsGiven conditions on one member, which works if working is 1 and has failed if it is 0.
+	// weightsGiven returns the probabilities given the state of one member. That member works if the argument is 1, and
+	// has failed if it is 0.
 	weightsGiven := func(working int) *bdd.Weights {
 		values := func(*structure.Block) []float64 { return p.ValuesGiven(1, working, member) }
 		return f.Weigh(structure.Override([]*structure.Block{b}, values, f.average.Pi))
@@ -114,9 +119,11 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	ifWorking := weightsGiven(1)
 	ifFailed := weightsGiven(0)
 	for _, s := range p.Sections {
-		// The member matters only while nothing else takes its section down.
+		// The member matters only while nothing else takes its section down. s.Spared is true in those states.
 		downWhileSpared := f.M.And(succeeds.Not(), s.Spared)
 		downAnyway := f.weights.Prob(f.M.And(succeeds.Not(), s.Spared.Not())).P
+		// loses is the probability that the member's failure makes a request fail. gains is the probability that it
+		// makes a request succeed.
 		loses, gains := f.Swings(f.weights, f.M.And(succeeds, s.Spared), b, member)
 		// down and slopes are indexed by the member's value. All failed values have the same effect.
 		down := slices.Repeat([]float64{downAnyway + ifFailed.Prob(downWhileSpared).P}, len(member))
@@ -136,15 +143,18 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	return all
 }
 
-// importanceOf returns the importance measures of the event "b has failed in any way", followed by those of the
-// subevents of b. given[v] is the probability that the target is down when b has the value v, and slopes[v] is
-// given[v] - given[0]. frequency counts the outages per second that b causes. total counts all outages of the target per
-// second, and is 0 if that is unknown.
+// importanceOf returns the importance measures of the event "b has failed in any way". The measures of each subevent of
+// b follow. A subevent is one way to fail, such as a failure mode.
+//
+// given[v] is the probability that the target is down when b has the value v, and slopes[v] is given[v] - given[0].
+// frequency counts the outages per second that b causes. total counts all outages of the target per second, and is 0 if
+// that is unknown.
 func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float64, frequency outageFrequency,
 	total float64) []model.Importance {
 	pi := f.average.Pi(b)
-	// conditionOn takes the joint probability of an event with each value. It returns the probability of the event and
-	// the conditional means of given and slopes. If the event never occurs, it returns their entries for a default value.
+	// conditionOn takes the joint probability of an event with each value of b. It returns three numbers: the
+	// probability of the event, the probability that the target is down given the event, and the mean slope given the
+	// event. If the event never occurs, it assumes that b has defaultValue.
 	conditionOn := func(joint []float64, defaultValue int) (p, down, slope float64) {
 		p = process.Sum(joint)
 		if p == 0 {
@@ -168,12 +178,12 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		// For an impossible event, assume the block's last value. For a certain one, assume value 0 for its absence.
 		p, downWith, slopeWith := conditionOn(e.jointProbs, len(pi)-1)
 		notP, downWithout, slopeWithout := conditionOn(complement(e.jointProbs, pi), 0)
-		// With scenarios, take the conditional probabilities from their average. Only the difference of the slopes
-		// matters below.
+		// With scenarios, use the conditional probabilities that were averaged over them. These can also serve as the
+		// slopes, because only the difference of the two slopes matters below.
 		if k > 0 && downIf != nil {
 			downWith, downWithout = downIf[k-1], downUnless[k-1]
 			slopeWith, slopeWithout = downWith, downWithout
-			notP = 0
+			notP = 0 // so the effect counts as known only if the event can occur
 		}
 		// RAW and RRW are ratios, so 1 means no effect.
 		m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
@@ -194,7 +204,7 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		}
 		list = append(list, m)
 	}
-	withoutFailovers := b.Group != nil && len(b.Group.Groups) == 0
+	withoutFailovers := b.Group != nil && len(b.Group.Groups) == 0 // Groups lists standbys and electing quorums
 	if withoutFailovers && len(list) > 1 && list[1].Name == list[0].Name {
 		return list[1:] // the block is a single component, which would be listed twice
 	}
@@ -211,8 +221,9 @@ func complement(joint, pi []float64) []float64 {
 	return without
 }
 
-// downGivenSubevents returns two probabilities for each of the count subevents of b, a block of interacting components:
-// that the target is down given the subevent, and given its absence. Both are averaged over the scenarios.
+// downGivenSubevents returns the probability that the target is down given each subevent of b, and given its absence.
+// b is a block of interacting components, and count is its number of subevents. Both results are averaged over the
+// scenarios.
 func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) (with, without []float64) {
 	const present, absent = 0, 1
 	down := make([][2]float64, count)
@@ -282,7 +293,8 @@ func (f *failureAnalysis) subevents(b *structure.Block) []subevent {
 }
 
 // modeEvents returns a subevent for each failure mode of part, or nil if it has fewer than two. local is the index of
-// the part among those that it interacts with, or model.None. Each jointProbs has the length values, and is all zero.
+// the part among those that it interacts with, or model.None. values is the number of values of the part's block. The
+// joint probabilities of the subevents are left at zero.
 func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 	modes := sys.Parts[part].Modes
 	if len(modes) < 2 {
@@ -308,8 +320,9 @@ func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 	return list
 }
 
-// groupEvents returns the subevents of g, given the probability of each state of its chain: each part followed by its
-// modes, and then the failovers and shocks. It leaves out the failure domains in shared, which have blocks of their own.
+// groupEvents returns the subevents of g, a set of interacting components. Each part comes first with its failure
+// modes, and then come the failovers and shocks. states holds the probability of each state of the Markov chain of g.
+// shared lists the failure domains to leave out, because they have blocks of their own.
 func groupEvents(g *structure.Group, states []float64, shared []int) []subevent {
 	// The number of values of the block.
 	values := len(g.Visible)
@@ -334,7 +347,8 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 		}
 	}
 
-	// Add the probability of each state to the subevents that have happened in it.
+	// Add the probability of each state to the subevents that have happened in it. g.Values[i] is the block's value in
+	// state i.
 	for i, v := range g.Values {
 		if states[i] == 0 { // true of most states in a scenario, which fixes the states of the domains
 			continue

@@ -10,17 +10,22 @@ import (
 	"nines/model/dist"
 )
 
+// A part is a component or a failure domain. A shock is an event that fails several parts at once, and each occurrence
+// of it is a strike. In a model.Prob, P is a probability and Q is 1 - P.
+
 // maxRoughProbability caps the rough probability of a failover or a shock, which is a rate times a duration.
 const maxRoughProbability = 0.5
 
-// independentSystem returns a version of given whose components fail and recover independently, so that no joint Markov
-// chain is needed. It has the same cut sets as given, but only roughly the same probabilities.
+// independentSystem returns a version of the given system whose components fail and recover independently, so that no
+// joint Markov chain is needed. It has the same cut sets as the original, but only roughly the same probabilities.
 //
 // Nobody waits for a repair crew, and scheduled maintenance happens at random times. Each failover, election and shock
 // becomes an added component, as in a staticModel. The map describes these components by their indexes. Existing
-// components and nodes keep their indexes. given must not depend on the length of outages or on the time of the week.
+// components and nodes keep their indexes.
+//
+// The given system must not depend on the length of outages or on the time of the week.
 func independentSystem(given *model.System) (*model.System, map[int]*addedPart) {
-	sys := structure.Clone(given.Settled())
+	sys := structure.Clone(given.Settled()) // Settled makes failovers instant
 	sys.Crews = nil
 	sys.Shocks = nil
 	sys.Maintenances = nil
@@ -50,9 +55,11 @@ func independentSystem(given *model.System) (*model.System, map[int]*addedPart) 
 		if len(shock.Parts) == 0 {
 			continue
 		}
-		cause, _ := add(structure.ShockEvent(shock), model.CommonCause, roughShockProbability(given, shock), addedPart{shock: shock})
+		shockPart, _ := add(structure.ShockEvent(shock), model.CommonCause, roughShockProbability(given, shock),
+			addedPart{shock: shock})
+		// A part is down while any of its Causes is down.
 		for _, part := range shock.Parts {
-			sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), cause)
+			sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), shockPart)
 		}
 	}
 	for node := range given.Nodes {
@@ -113,9 +120,9 @@ func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
 // failure. The result is the mean over the members, times the number of active members.
 func roughFailoverProbability(sys *model.System, node int) float64 {
 	group := &sys.Nodes[node]
-	duration := meanOf(group.Elect)
+	duration := meanOf(group.Elect) // the election time of a quorum
 	active := 1
-	if w := group.Waiting; w != nil {
+	if w := group.Waiting; w != nil { // the failover settings of a standby
 		// With the probability Succeeds.Q, the failover fails and a manual one (Else) follows.
 		duration = meanOf(w.Detect) + meanOf(w.Switch) + w.Succeeds.Q*meanOf(w.Else)
 		active = max(group.K, 1)
@@ -242,8 +249,9 @@ func longestOutage(sys *model.System, part int) float64 {
 // longMaintenance is the quantile of the duration of maintenance that mayOverlapHours allows for.
 const longMaintenance = 0.999
 
-// mayOverlapHours reports whether a round of maintenance can be under way during some weekly hours. It is false only for
-// rounds at fixed times of the week that end before the hours begin, even if they take unusually long.
+// mayOverlapHours reports whether a round (one run) of the maintenance m can be under way during the given weekly
+// hours. It is false only for rounds at fixed times of the week that end before the hours begin, even if they take
+// unusually long.
 func mayOverlapHours(sys *model.System, m *model.Maintenance, hours *model.Hours) bool {
 	// Unless the period divides a week or is a whole number of weeks, the rounds drift through the week.
 	if math.Mod(m.Every, model.Week) != 0 && math.Mod(model.Week, m.Every) != 0 {
@@ -266,8 +274,8 @@ func mayOverlapHours(sys *model.System, m *model.Maintenance, hours *model.Hours
 	return false
 }
 
-// toleratedTimes returns, for each component and each group that t depends on, the time in seconds for which t is sure
-// to ride out an outage of it, because of `tolerates`. The keys are indexes of sys.Parts and sys.Nodes.
+// toleratedTimes returns how long an outage of each dependency can last without taking t down. A model allows such
+// outages with the option `tolerates`. The times are in seconds, by index of sys.Parts and by index of sys.Nodes.
 //
 // Along a path of hard dependencies, the `tolerates` times add up and the recovery times are subtracted. The path with
 // the shortest time decides.

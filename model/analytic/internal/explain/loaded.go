@@ -9,12 +9,12 @@ import (
 // maxKeptParts limits the components of all systems that a keptText holds, to about 100 MB.
 const maxKeptParts = 150_000
 
-// A keptText is a Text that keeps the systems that it has loaded. Several targets often get the same fix, and loading
-// the edited model takes longer than evaluating it.
+// A keptText wraps a Text, the source of a model that can be edited and loaded again. It keeps the systems that it has
+// loaded. Several services often get the same fix, and loading the edited model takes longer than evaluating it.
 type keptText struct {
 	Text
-	systems map[string]*model.System // by the edits; nil if they give no valid model
-	parts   int                      // in all of systems
+	systems map[string]*model.System // by the edits; an entry is nil if they give no valid model
+	parts   int                      // the total number of components in the kept systems
 }
 
 // Load returns the edited system, or nil if the edited text is not a valid model. It caches the result until the cache
@@ -39,7 +39,8 @@ func (t *keptText) Load(edits []model.Edit) *model.System {
 	return &own
 }
 
-// KeepingSystems returns a Text that loads the model only once for the same edits. It is not safe for concurrent use.
+// KeepingSystems wraps text, the source of a model, so that the same edits are loaded only once. The result is not safe
+// for concurrent use.
 func KeepingSystems(text Text) Text {
 	return &keptText{Text: text, systems: map[string]*model.System{}}
 }

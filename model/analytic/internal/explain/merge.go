@@ -13,6 +13,9 @@ import (
 
 // This file completes an explanation from the outline of the same target, where the Markov chains hide the structure.
 // An outline is an explanation that follows from the structure alone, without probabilities (see Outline).
+//
+// The argument x is always the explanation to complete. Its Singles are its single points of failure. Its Cuts.Listed
+// are its likeliest cut sets, and its Cuts.Joint are the likeliest with more than one event.
 
 // HasModuleEvents reports whether a single point of failure in x has the cause "module", which treats a whole set of
 // interacting components as one event. That happens if the set has too many states to tell its components apart.
@@ -63,9 +66,10 @@ func cutKey(cut model.Cut) string {
 // maxToleratedFixes limits the fixes that RateFixes evaluates.
 const maxToleratedFixes = 8
 
-// ToleratedFixes returns the fixes of outline that concern a dependency with `tolerates` and that x lacks, the most
-// promising first. The solver sees such a dependency as a single event, so it finds no fixes inside it. The result is
-// nil if the unavailability in x is unknown.
+// ToleratedFixes returns the fixes that the outline has and x lacks, the most promising first. It considers only fixes
+// inside a dependency whose short outages a service rides out (`tolerates` in the model). The solver sees such a
+// dependency as a single event, so it finds no fixes inside it. The result is nil if the unavailability in x is
+// unknown.
 func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Improvement {
 	if math.IsNaN(x.Down) {
 		return nil
@@ -95,9 +99,11 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 	return fixes
 }
 
-// RateFixes evaluates the first maxToleratedFixes of fixes, which must have edits, and adds them to x with their
-// effect on the unavailability. A fix for which the solver has no useful result goes to x.Open, unless it softens a
-// dependency. A fix whose edited model is not valid is dropped.
+// RateFixes evaluates the given fixes, and adds them to x with their effect on the unavailability. It takes only the
+// first maxToleratedFixes of them. Each must have edits of the model's source, opts.Text.
+//
+// A fix for which the solver has no useful result goes to x.Open, unless it softens a dependency. A fix whose edited
+// model is not valid is dropped.
 func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvement, opts Options) {
 	request := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true}
 	for _, fix := range fixes[:min(len(fixes), maxToleratedFixes)] {
@@ -108,7 +114,7 @@ func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvem
 		r, _ := opts.Evaluate(ctx, changed, x.Target.Name, request, opts.Limits) // an error leaves r empty
 		after, known := r.Find(model.Unavailability)
 		switch {
-		case known && rate(after, x.Down) == rated:
+		case known && rate(after, x.Down) == rated: // precise enough to compare with x.Down, the old unavailability
 			setEffect(&fix, x.Down, after.Value)
 			x.AddFix(fix)
 		case !fix.Change.Softens():

@@ -14,6 +14,13 @@ import (
 	"nines/model/bdd"
 )
 
+// An outline is the part of an explanation that follows from the structure of a system alone, such as its cut sets. It
+// is for systems that cannot be solved, so it has no probabilities, and its fixes are not evaluated.
+//
+// A target is a service or system to explain. A block is a variable of its decision diagram, such as a component. A
+// candidate is something that a fix may change. A round is one run of a scheduled maintenance. Each maintained
+// component has a slot, which is a part that represents the work on it.
+
 // maxGroupsInOutline limits the groups of one component for which an outline proposes more replicas. The model is
 // loaded again for each of them.
 const maxGroupsInOutline = 8
@@ -22,9 +29,9 @@ const maxGroupsInOutline = 8
 // affects the order of unevaluated fixes.
 const waitingShare = 0.25
 
-// Outline returns what follows from the structure alone for each of targets, see analytic.Outline. at is the length of
-// the mission in seconds. A target whose decision diagram is too large gets only fixes. Outline returns an error only
-// if ctx ends or the system is not valid.
+// Outline returns what follows from the structure of the system alone for each of the targets, see analytic.Outline.
+// The argument at is the length of the mission in seconds. A target whose decision diagram is too large gets only
+// fixes. Outline returns an error only if ctx ends or the system is not valid.
 func Outline(ctx context.Context, whole *model.System, targets []model.Target, at float64, opts Options) ([]model.Explanation, error) {
 	o := &outliner{ctx: ctx, opts: opts, at: at, whole: ForRequirement(whole, opts.Asked)}
 	// Timeless removes all dependence on the length of outages and the time of the week. Hard removes soft
@@ -59,7 +66,7 @@ type outliner struct {
 	at          float64            // the length of the mission in seconds
 	whole       *model.System      // the system as it is
 	independent *model.System      // see independentSystem
-	added       map[int]*addedPart // the components that independent has and whole lacks
+	added       map[int]*addedPart // the components that represent failovers and shocks in the independent system
 }
 
 // inOneDiagram returns the outline of each of targets: the part of its explanation that follows from the structure
@@ -81,13 +88,16 @@ func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, er
 	if err != nil {
 		return nil, err
 	}
+	// domains is a version of the system in which only failure domains fail. It shows what the loss of each domain
+	// does.
 	domains, err := onlyDomainsFail(o.ctx, o.whole, roots, o.opts.Limits)
 	if err != nil {
 		return nil, err
 	}
 	// Shedding says for each node when it is overloaded, and Lossy lists the calls that can be lost in transit.
 	dropsRequests := slices.ContainsFunc(s.Shedding, func(f bdd.Ref) bool { return f != bdd.False })
-	if o.opts.Advise && (len(s.Lossy) > 0 || dropsRequests) { // retries and capacity are proposed from the causes
+	// Retries and capacity are proposed from the causes of downtime, which budget.Add calculates.
+	if o.opts.Advise && (len(s.Lossy) > 0 || dropsRequests) {
 		budget.Add(solution)
 	}
 	outlines := make([]model.Explanation, len(targets))
@@ -116,6 +126,7 @@ func (o *outliner) outline(t model.Target, f *failureAnalysis, domains *structur
 	// affected is true in the states in which some requests fail.
 	affected := o.withoutTolerated(t, f, f.Up(t.Node, 0).Not())
 	affected = o.withoutMaintenanceAfterHours(t, f, affected)
+	// OK is the function "a request succeeds".
 	events := f.eventsOf(static, affected, f.OK(t.Node), f.blocks)
 	events.possible = o.possibleMaintenance(f.Structure, f.blocks)
 	x.Singles = events.singlePointsOfFailure(nil, 0)
@@ -130,7 +141,7 @@ func (o *outliner) outline(t model.Target, f *failureAnalysis, domains *structur
 	forgetRoughProbabilities(&x)
 
 	if o.opts.Advise && o.opts.Text != nil {
-		x.Open = o.unevaluatedFixes(t, o.roughCauses(f), f)
+		x.Open = o.unevaluatedFixes(t, o.roughCauses(f), f) // Open holds the fixes whose effect is unknown
 	}
 	return x
 }
@@ -151,10 +162,11 @@ func (o *outliner) withoutDiagram(t model.Target) model.Explanation {
 	return x
 }
 
-// withoutTolerated removes from affected the failures that are always so short that t tolerates them. affected is the
-// Boolean function that is true when some requests fail. The result treats those components and failovers as working.
+// withoutTolerated hides the failures that are always so short that t tolerates them. The argument affected is the
+// Boolean function that is true when some requests fail. The result is the same function with those components and
+// failovers fixed as working.
 func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
-	if o.whole.Timeless() {
+	if o.whole.Timeless() { // nothing depends on the length of an outage
 		return affected
 	}
 	ofPart, ofNode := toleratedTimes(o.whole, t)
@@ -176,8 +188,9 @@ func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected
 	return f.M.Restrict(affected, working)
 }
 
-// withoutMaintenanceAfterHours removes from the function affected the maintenance that takes place only outside the
-// hours of t. The result treats such maintenance as never under way.
+// withoutMaintenanceAfterHours hides the maintenance that takes place only outside the service hours of t. The argument
+// affected is the Boolean function that is true when some requests fail. The result is the same function with such
+// maintenance fixed as not under way.
 func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
 	if t.Hours == nil {
 		return affected
@@ -249,9 +262,11 @@ func (o *outliner) roughCauses(f *failureAnalysis) []model.Cost {
 	return causes
 }
 
-// candidateFixes proposes the fixes for the maxCandidates candidates below t that have the largest share of causes,
-// and those for shocks. For each candidate, these are the timingChanges, fewer bad deploys, and more replicas in up to
-// maxGroupsInOutline of its groups. A majority quorum of an odd size gets only two more members, never one.
+// candidateFixes proposes fixes for the candidates that t depends on, and for shocks. It takes at most maxCandidates
+// candidates, those with the largest share in the given causes of downtime.
+//
+// For each candidate, the fixes are the timingChanges, fewer bad deploys, and more replicas in up to maxGroupsInOutline
+// of its groups. A majority quorum of an odd size gets only two more members, never one.
 func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.Improvement {
 	shares := sharesOf(causes)
 	candidates := candidatesBelow(p.sys, t, shares)
@@ -281,7 +296,7 @@ func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.I
 			if !ok {
 				continue
 			}
-			// loadOneMore also completes fix.
+			// loadOneMore checks that the edited model is valid. It also adds the new replica's details to the fix.
 			if changed := p.loadOneMore(g, &fix); changed != nil {
 				fixes = append(fixes, fix)
 			}
@@ -336,7 +351,7 @@ func (o *outliner) unevaluatedFixes(t model.Target, causes []model.Cost, f *fail
 	if o.opts.Soften {
 		fixes = append(fixes, p.softenings(t, causes)...)
 	}
-	fixes = p.withTailFixes(fixes, t)
+	fixes = p.withTailFixes(fixes, t) // add fixes that shorten a service's recovery after an outage of a dependency
 	fixes = slices.DeleteFunc(fixes, func(fix model.Improvement) bool { return !o.opts.allows(fix) })
 	for i := range fixes {
 		setEffect(&fixes[i], math.NaN(), math.NaN())

@@ -10,6 +10,10 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
+// An array of failure domains is a set of domains from one declaration, such as zone[1] to zone[3]. A part is a
+// component or a failure domain, and its Place is the domain that it is in. A fix (model.Improvement) is a change to
+// the model. Its Edits make the change in the source text, and its Affects list the causes of downtime that it acts on.
+
 // maxCrews limits the repair crews for which another repairer is proposed.
 const maxCrews = 4
 
@@ -34,7 +38,8 @@ func (p *proposer) layoutFixes(t model.Target) []model.Improvement {
 	return fixes
 }
 
-// moreRepairers proposes another repairer for each crew that one of parts may have to wait for, up to maxCrews crews.
+// moreRepairers proposes another repairer for each crew that one of the given parts may have to wait for. It stops
+// after maxCrews crews.
 func (p *proposer) moreRepairers(parts []int) []model.Improvement {
 	needed := lists.Set(parts)
 	var fixes []model.Improvement
@@ -125,10 +130,10 @@ func arrayAround(sys *model.System, domain int) []int {
 	return members
 }
 
-// gainsAgainstDomains reports whether adding replicas to the candidate c, a set of replicas, may let their group
-// survive the loss of a failure domain that takes it down now. It adds two replicas if how is model.TwoMore, and
-// otherwise one. It assumes that the replicas are spread evenly over the array of domains. It is false if they are in
-// no domain.
+// gainsAgainstDomains reports whether more replicas may let a group survive the loss of a failure domain that takes it
+// down now. c holds the present replicas. The group gets two more if how is model.TwoMore, and otherwise one more.
+//
+// It assumes that the replicas are spread evenly over the array of domains. It is false if they are in no domain.
 func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) bool {
 	members := c.partsByCopy[0] // the replicas of one copy of the group
 	place := sys.Parts[members[0]].Place
@@ -145,7 +150,8 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 			break
 		}
 	}
-	// survives reports whether enough of size evenly spread replicas are left after the fullest domain is lost.
+	// survives reports whether the needed number of replicas is left after the fullest domain is lost. size is the
+	// number of replicas, which are spread evenly.
 	survives := func(size, needed int) bool { return size-mostPerDomain(size, domains) >= needed }
 	if how == model.TwoMore { // two more voters raise the majority by one
 		return !survives(size, needed) && survives(size+2, needed+1)
@@ -156,9 +162,9 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 // mostPerDomain returns the number of replicas in the fullest domain if they are spread evenly over the domains.
 func mostPerDomain(replicas, domains int) int { return (replicas + domains - 1) / domains }
 
-// spreadOut proposes to spread out each of sets that could occupy more failure domains than it does. It is one fix for
-// all of them, because a service survives the loss of a domain only if all of its groups do. ok is false if no set can
-// be spread further, or if the fix has no new text edits.
+// spreadOut proposes to spread out each replica set that could occupy more failure domains than it does. It is one fix
+// for all of them, because a service survives the loss of a domain only if all of its groups do. ok is false if no set
+// can be spread further, or if the fix has no new text edits.
 func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool) {
 	var names []string
 	var at []model.Pos
@@ -182,8 +188,9 @@ func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool)
 	return fix, fix.Edits != nil
 }
 
-// oneMoreDomain proposes another member for the array of failure domains of sets, if that lets one of them survive the
-// loss of a domain. The usual case is a quorum of three in two zones.
+// oneMoreDomain proposes to add a failure domain to the array that the given replica sets share. ok is true only if
+// that lets one of the sets survive the loss of a domain, and the fix has new text edits. The usual case is a quorum of
+// three in two zones.
 func (p *proposer) oneMoreDomain(sets []replicaSet) (fix model.Improvement, ok bool) {
 	domains := sets[0].domains
 	wouldSurvive := func(set replicaSet) bool {
@@ -202,7 +209,7 @@ func (p *proposer) oneMoreDomain(sets []replicaSet) (fix model.Improvement, ok b
 	return fix, fix.Edits != nil
 }
 
-// domainEvents returns the failures of the domains of sets, each once.
+// domainEvents returns the failure event of each domain in the arrays of the given replica sets, without repeats.
 func domainEvents(sys *model.System, sets []replicaSet) []model.Event {
 	var domains []int
 	for _, set := range sets {

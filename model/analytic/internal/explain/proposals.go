@@ -13,6 +13,10 @@ import (
 
 // A proposer describes possible fixes and finds their edits of the source text. It does not calculate their effect.
 // Its methods report false for a fix that does not apply, that the text cannot express, or that it has proposed before.
+//
+// A candidate is something that a fix may change, such as a set of replicas. A fix is a model.Improvement. Its Subject
+// names what is changed, and Parts is the number of components changed. Its Affects list the causes of downtime that it
+// acts on.
 type proposer struct {
 	sys      *model.System      // the system that the candidates belong to
 	text     Text               // the source of sys; nil if there is none, and the fixes then have no edits
@@ -31,12 +35,13 @@ var timingChanges = []model.Change{
 	model.HalfRepair, model.HalfDetect, model.HalfFailed, model.Careful, model.Singly, model.HalfOften,
 }
 
-// timingFix proposes the change how for c, a candidate for improvement such as a set of replicas. how changes a repair
-// time, a detection time, a failover or a maintenance schedule (see timingChanges). ok is false if c does not allow
-// the change, or if there is source text but the fix has no new edits.
+// timingFix proposes a change to c, a candidate for improvement such as a set of replicas. The argument how is one of
+// the timingChanges. It changes a repair time, a detection time, a failover or a maintenance schedule. ok is false if c
+// does not allow the change, or if there is source text but the fix has no new edits.
 //
-// affectsOthers reports that the fix changes more than one time of c. Either other components share the edited
-// declaration, and the fix then names them all, or other times are derived from the halved one (see hasDerivedTimes).
+// affectsOthers reports that the fix does more than change one time of c. That happens if other components share the
+// edited declaration, and the fix then names them all. It also happens if other times are derived from the halved one
+// (see hasDerivedTimes).
 func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvement, affectsOthers, ok bool) {
 	if !c.allows(p.sys, how) {
 		return fix, false, false
@@ -61,8 +66,9 @@ func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvem
 	return fix, true, true
 }
 
-// partsDeclaredTogether finds the components outside c that share its `fails` clause, as with `component a, b` or
-// `like`. It returns the declared names of c and of these components, and the indexes of these components.
+// partsDeclaredTogether finds the components outside c that share its `fails` clause, which states how they fail. That
+// happens if the model declares them as `component a, b` or with `like`. names holds the declared names of c and of
+// these components. others holds the indexes of these components.
 func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others []int) {
 	if c.parts == nil {
 		return nil, nil
@@ -123,19 +129,19 @@ type proposal struct {
 }
 
 // retriesAndCapacity proposes one more retry for calls that fail, and more capacity for nodes that drop requests even
-// when all components are up. It considers only those causes of the target's downtime (its Budget) that have at least
-// the share minSavedShare. s is the structure that the target belongs to.
+// when all components are up. It skips a cause of the target's downtime whose share is below minSavedShare. s is the
+// decision diagram that the target belongs to.
 func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.Target) []proposal {
 	var all []proposal
 	capacityProposed := false
-	for _, cost := range target.Budget {
+	for _, cost := range target.Budget { // the causes of downtime
 		if cost.Share < minSavedShare {
 			continue
 		}
 		cause := model.Event{Name: cost.Name, Cause: cost.Cause, Pos: cost.Pos}
 		fix := model.Improvement{Subject: cause, Parts: 1, Affects: []model.Event{cause}}
 		var changed *model.System
-		var at []model.Pos
+		var at []model.Pos // the source positions to edit
 		switch {
 		// These causes are calls that are lost, time out or return an error.
 		case cost.Cause == "messages" || cost.Cause == "timeout" || cost.Cause == "errors":
@@ -155,6 +161,7 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 		if at == nil {
 			continue
 		}
+		// With source text, use the edited model instead of the system that was changed directly.
 		if p.text != nil {
 			fix.Edits = p.newEdits(fix.Change, at)
 			changed = p.loadEdited(fix.Edits)
@@ -164,8 +171,8 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 	return all
 }
 
-// newEdits returns the text edits that make the change how at the positions at, and remembers them. It returns nil if
-// there are none, or if they were proposed before.
+// newEdits returns the text edits that make a change at the given source positions, and remembers them. how is the kind
+// of change. It returns nil if there are no such edits, or if they were proposed before.
 func (p *proposer) newEdits(how model.Change, at []model.Pos) []model.Edit {
 	edits := p.text.Edits(how, at)
 	key := fmt.Sprint(edits)

@@ -10,8 +10,11 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// oneMore proposes adding a component like the ones that the candidate c wants to improve. It becomes a further member
-// of their group, or a spare for a single component. loadOneMore completes the fix.
+// A candidate is something that a fix may change. In this file it is a single component or the members of one
+// redundancy group. The proposer's text is the source of the model, and is nil if there is none.
+
+// oneMore proposes adding a component like those in c. The new component becomes a further member of their group, or a
+// spare for a single component. The caller must pass the fix to loadOneMore, which fills in its remaining fields.
 //
 // ok is false if the parts of c are not ordinary components. With source text, it is also false if they are in series,
 // or if the fix has no new edits.
@@ -46,12 +49,14 @@ func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.Syst
 	if changed == nil {
 		return nil
 	}
+	// Takeover is the failover time, and Where names the failure domain of the new replica.
 	fix.Takeover = addedSwitchTime(p.sys, changed, &p.sys.Parts[c.parts[0]])
 	if fix.Change != model.OneMore {
 		return changed
 	}
 	fix.Where = domainsOfAddedParts(p.sys, changed, &p.sys.Parts[c.partsByCopy[0][0]])
-	// The group is repeated in several copies of a domain, so name only the innermost domain.
+	// If the group has a copy in each of several outer domains, name only the innermost domain. For example,
+	// "region[1].zone[2]" becomes "zone[2] of each copy".
 	if len(c.partsByCopy) > 1 {
 		innermost := fix.Where[strings.LastIndexByte(fix.Where, '.')+1:]
 		fix.Where = "each copy"
@@ -62,8 +67,8 @@ func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.Syst
 	return changed
 }
 
-// redundancyChange returns the change that adds redundancy to count parts like p: model.Fallback for a single
-// third-party component, and otherwise model.OneMore.
+// redundancyChange returns the change that adds redundancy to the component p, which has count replicas. That is
+// model.Fallback for a single third-party (Bought) component, and otherwise model.OneMore.
 func redundancyChange(p *model.Part, count int) model.Change {
 	if p.Bought && p.Group == "" && count == 1 {
 		return model.Fallback
@@ -95,7 +100,8 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 func (p *proposer) twoMoreVoters(c *candidate) (fix model.Improvement, ok bool) {
 	members := c.partsByCopy[0]
 	needsMajority := func(n model.Node) bool {
-		// Quorums and votes qualify, and so does any other declared group that needs a majority.
+		// Quorums and votes qualify, and so does any other declared group that needs a majority. K is the number of
+		// members that must work.
 		isGroup := n.Kind == model.Quorum || n.Kind == model.Vote || p.sys.Parts[members[0]].Group != ""
 		isMajority := len(n.Children) == len(members) && n.K == len(members)/2+1
 		return isGroup && isMajority && leavesOf(p.sys, &n, members[:1]) != nil
@@ -132,9 +138,9 @@ func areInSeries(sys *model.System, parts []int) bool {
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, needsSeveral)
 }
 
-// addedSwitchTime looks for a standby that a fix has built around the single component part. sys is the system before
-// the fix, and changed the system after it. It returns the standby's mean switchover time in seconds, or 0 if there is
-// no such standby.
+// addedSwitchTime looks for a standby that a fix has built around part, a single component. The arguments sys and
+// changed are the system before and after the fix. It returns the standby's mean switchover time in seconds, or 0 if
+// there is no such standby.
 func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	if part.Group != "" {
 		return 0
@@ -153,8 +159,9 @@ func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	return 0
 }
 
-// domainsOfAddedParts lists, as text, the failure domains that have gained replicas between sys and changed. The
-// argument like is one of these replicas. Parts that are declared inside their domain do not count.
+// domainsOfAddedParts lists, as text, the failure domains that a fix has added replicas to. The arguments sys and
+// changed are the system before and after the fix. The argument like is one of the replicas. Parts that are declared
+// inside their domain do not count.
 func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
 	added := map[string]int{} // by the name of the domain
 	count := func(s *model.System, sign int) {

@@ -11,6 +11,10 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
+// A verdict says whether a target (a service or system) meets a requirement. The remedy of a failed verdict is the fix
+// that helps most. Verdict.Enough is true if the remedy meets the requirement. Verdict.OpenFixes lists the fixes whose
+// effect is unknown. A softening is a fix that turns a hard dependency into a soft one.
+
 const (
 	// minRemedyShare is the least relative improvement in the required measure for which a fix counts as a remedy.
 	minRemedyShare = 0.001
@@ -22,21 +26,22 @@ const (
 // availabilityMeasures are the measures that follow from the steady-state unavailability.
 var availabilityMeasures = []model.Measure{model.Availability, model.Unavailability, model.Nines, model.Downtime}
 
-// An Explainer explains the named targets, with fixes that are rated for the requirement asked, or for availability if
-// asked is nil. It leaves out a target for which it reaches a limit.
+// An Explainer explains the named targets, and rates their fixes by how much they help the given requirement. If that
+// is nil, it rates them by availability. It leaves out a target for which it reaches a limit.
 type Explainer func(asked *model.Requirement, targets ...string) []model.Explanation
 
-// AddRemedies gives each failed verdict the fix that helps most, see analytic.Advise. A requirement with a confidence
-// gets no remedy. Without opts.Text, only requirements on availability or downtime get one.
+// AddRemedies gives each failed verdict on sys the fix that helps most, see analytic.Advise. It calls explain to get
+// the fixes. A requirement with a confidence gets no remedy. Without the model's source text (opts.Text), only
+// requirements on availability or downtime get one.
 func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict, opts Options, explain Explainer) {
 	// The verdicts on availability share one explanation of each target.
 	byTarget := map[string][]*model.Verdict{}
 	var names []string
-	loaded := map[string]*model.System{}
+	loaded := map[string]*model.System{} // the changed systems, by their edits
 	for _, v := range failed {
 		q := v.Requirement
 		name := sys.Targets[q.Target].Name
-		if q.Survives != nil { // a `survives` requirement
+		if q.Survives != nil { // a `survives` requirement: the target must stay up after certain failures
 			if opts.Text != nil {
 				remedySurvival(ctx, sys, v, opts, loaded)
 			}
@@ -64,14 +69,15 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	}
 }
 
-// remedyAvailability sets the remedy of v, a verdict on availability or downtime, from x, the explanation of its
-// target. The remedy is the best fix other than model.Perfect, if it saves at least minRemedyShare of the downtime. If
-// that does not meet the requirement, the least effective softening that meets it takes its place. It also sets
-// v.Enough and v.OpenFixes.
+// remedyAvailability sets the remedy of v, a verdict on availability or downtime. It picks the remedy from x, the
+// explanation of the verdict's target. It also sets v.Enough and v.OpenFixes.
+//
+// The remedy is the best fix other than model.Perfect, if it saves at least minRemedyShare of the downtime. If that fix
+// does not meet the requirement, the remedy is the least effective softening that does.
 func remedyAvailability(v *model.Verdict, x *model.Explanation) {
 	v.OpenFixes = x.Open // the fixes whose effect is unknown
-	// Take the first fix that saves enough of the yearly downtime. model.Perfect, a component that never fails, is
-	// only a hypothetical change.
+	// The fixes are sorted with the best first. Take the first that saves enough of the yearly downtime. x.Down is the
+	// present unavailability. model.Perfect, a component that never fails, is only a hypothetical change.
 	best := slices.IndexFunc(x.Improvements, func(i model.Improvement) bool {
 		return i.Change != model.Perfect && i.Saved >= minRemedyShare*x.Down*model.Year
 	})
@@ -110,6 +116,8 @@ func meetsRequirement(q *model.Requirement, unavailability float64) bool {
 func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Options, explain Explainer) {
 	q := v.Requirement
 	slow := q.Measure == model.PointAvailability || q.Measure == model.IntervalAvailability
+	// For a slow measure, let explain rate the fixes by steady-state availability. The best of them are rated again
+	// below.
 	asked := q
 	if slow {
 		asked = nil
@@ -155,9 +163,11 @@ func badness(q *model.Requirement, v *model.Value) float64 {
 	return 1 / v.Value
 }
 
-// addRequiredValue evaluates the measure of q for target in the system changed. It returns rated if it found the
-// value, onlyBounded if the value is too uncertain, and unrated otherwise. For a rated fix, it sets fix.Value and
-// updates the effect of fix on availability.
+// addRequiredValue evaluates the measure that q requires of the named target. The argument changed is the system with
+// the fix applied.
+//
+// The result is the constant rated if the value was found, onlyBounded if it is too uncertain, and unrated otherwise.
+// If the value was found, addRequiredValue stores it in fix.Value and updates the fix's effect on availability.
 func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requirement, target string,
 	changed *model.System, opts Options) rating {
 	if changed == nil {
@@ -191,8 +201,8 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 }
 
 // remedySurvival sets v.Remedy for a missed `survives` requirement. The remedy is the first of survivalFixes that meets
-// the requirement, or else the one that leaves the fewest failing combinations. There is none if no fix lowers their
-// number. loaded caches the changed systems by their edits.
+// the requirement. Failing that, it is the fix that leaves the fewest combinations of failures that take the target
+// down. There is no remedy if no fix lowers their number. The map loaded caches the changed systems by their edits.
 func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, loaded map[string]*model.System) {
 	target := sys.Targets[v.Requirement.Target]
 	requirementIndex := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
@@ -284,7 +294,8 @@ func quickUnavailability(ctx context.Context, sys *model.System, target string, 
 	return math.NaN()
 }
 
-// replicasOf returns the parts in the same group that come from the same declaration as p, including p.
+// replicasOf returns the parts in the same group that come from the same declaration as p, including p. Template is the
+// name in that declaration.
 func replicasOf(sys *model.System, p *model.Part) []int {
 	var replicas []int
 	for i := range sys.Parts {

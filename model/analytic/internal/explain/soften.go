@@ -13,9 +13,11 @@ const (
 	minSoftenedShare = 0.05 // the least share of the downtime that such a dependency must cause
 )
 
-// softenings proposes to soften the hard dependencies that cause most of the downtime of t: up to maxSoftened of them,
-// each with at least minSoftenedShare of causes. There are two fixes: make the dependency optional, or add a buffer
-// that tolerates its short outages. It returns nil if there is no source text.
+// softenings proposes to soften the hard dependencies that cause most of the downtime of t. causes lists the causes of
+// that downtime with their shares. It picks up to maxSoftened dependencies, each with a share of at least
+// minSoftenedShare. It returns nil if there is no source text to edit.
+//
+// There are two fixes: make the dependency optional, or add a buffer that tolerates its short outages.
 //
 // A standby or quorum usually holds data that the service cannot do without, so it gets only a buffer. A service that
 // needs other services is too large a piece of the product to do without, so it gets neither fix.
@@ -64,11 +66,13 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 	return fixes
 }
 
-// softenableDependencies returns the nodes that the services below t need directly and that are components, named
-// groups, or services that need no other service. It leaves out a component that represents a service's own failures.
-// It also leaves out the only child of a service, because the service would be nothing without it.
+// softenableDependencies returns the nodes that could become soft dependencies. It looks at the direct hard
+// dependencies of t's services, and keeps components, named groups, and services that need no other service.
+//
+// It leaves out a component that represents a service's own failures. It also leaves out the only child of a service,
+// because the service would be nothing without it.
 func softenableDependencies(sys *model.System, t model.Target) []int {
-	hard := sys.Hard()
+	hard := sys.Hard() // the system without its soft dependencies
 	isService := func(node int) bool { return sys.Nodes[node].Kind == model.Service }
 	var found []int
 	for _, service := range structure.Below(hard, t.Node, nil) {
@@ -76,6 +80,8 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 			continue
 		}
 		for _, node := range sys.Nodes[service].Children {
+			// A node may be a copy that represents the requests of one priority. Original returns the node that it
+			// copies.
 			node = sys.Original(withoutOptions(sys, sys.Original(node)))
 			if node == sys.Original(service) { // the bad deploys that the copies of the service share
 				continue
@@ -100,7 +106,8 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 	return found
 }
 
-// withoutOptions returns the dependency that node wraps because of `calls`, `tolerates`, `hits` or `via`, or else node.
+// withoutOptions unwraps a dependency. The options `calls`, `tolerates`, `hits` and `via` each wrap a dependency in an
+// unnamed node. withoutOptions returns the node inside all such wrappers, or the given node if it is not a wrapper.
 func withoutOptions(sys *model.System, node int) int {
 	n := &sys.Nodes[node]
 	if n.Name != "" { // a named node is a dependency in its own right

@@ -8,11 +8,15 @@ import (
 )
 
 // A start dependency is something that a component needs only to start, such as an image registry. Its failure takes
-// nothing down by itself, so the decision diagram shows no gain from improving it. This file makes the parts behind
-// start dependencies candidates for fixes, and weights them by the time that other parts spend waiting for them.
+// nothing down by itself, so the usual importance measures show no gain from improving it. The parts behind a start
+// dependency are the components and failure domains that decide whether it answers.
+//
+// This file makes those parts candidates, which are the things that a fix may change. A candidate's weight ranks it,
+// and includes the time that other parts spend waiting for it.
 
-// withStartParts returns parts together with the timers of their cold starts and the parts behind their start
-// dependencies, in ascending order. It follows the start dependencies of the added parts too.
+// withStartParts returns the given parts and everything that they need to start, in ascending order. It adds the parts
+// behind their start dependencies, and does the same for the added parts. It also adds the parts that represent their
+// cold starts, by which they can start without those dependencies.
 func withStartParts(sys *model.System, parts []int) []int {
 	if !sys.HasStartNeeds() {
 		return parts
@@ -41,8 +45,10 @@ func withStartParts(sys *model.System, parts []int) []int {
 func (l *candidateList) addSharedStartParts(shared []int) {
 	for _, part := range shared {
 		isListed := slices.ContainsFunc(l.all, func(c *candidate) bool { return slices.Contains(c.parts, part) })
+		// WaitingEventsBehind lists the waits for start dependencies that depend on this part.
 		if !isListed && l.sys.WaitingEventsBehind([]int{part}) != nil {
 			c := l.addPart(&structure.Block{Part: part, Deploys: model.None}, part, 0)
+			// The placeholder block above is not in the decision diagram, so a change must be solved from scratch.
 			c.needsNewDiagram = true
 		}
 	}
@@ -59,8 +65,8 @@ func (l *candidateList) addWaits(shares causeShares) {
 	}
 }
 
-// waitsShortenedBy returns the events of waiting for a start dependency that become shorter if the change how is made
-// to c. These are the waits of other parts for c and, if the change adds a replica, the waits of c itself.
+// waitsShortenedBy returns the waits for start dependencies that a change to c shortens. how is the kind of change. The
+// result holds the waits of other parts for c. If the change adds a replica, it also holds the waits of c itself.
 func waitsShortenedBy(sys *model.System, c *candidate, how model.Change) []model.Event {
 	if c.parts == nil || !sys.HasStartNeeds() {
 		return nil

@@ -25,6 +25,9 @@ const maxUnlumpedStates = 50_000
 //
 // A block is a variable of the structure's decision diagram, such as the condition of a part. If there are no chains,
 // the blocks are independent.
+//
+// A large system may be divided into cells, which are submodels that share only failure domains and shocks. A scenario
+// is a condition under which the chains are independent, such as a recent history of those domains.
 type staticModel struct {
 	*structure.Structure
 	domains    []int              // the failure domains that submodels (cells) share
@@ -36,29 +39,31 @@ type staticModel struct {
 type addedPart struct {
 	cause string         // as in model.Event
 	chain *unlumpedChain // nil if the targets do not depend on it, or if it is a shock to several submodels
-	node  int            // the group, unless shock is set
+	node  int            // the standby or electing quorum, unless shock is set
 	shock *model.Shock
 }
 
 // An unlumpedChain is the Markov chain of a set of interacting components in which identical components are told apart.
 type unlumpedChain struct {
 	*coupled.Chain
-	group  *structure.Group
+	group  *structure.Group // the same components in the solver's model, whose chain may be lumped
 	states []model.Joint
 	steady []float64 // the steady-state probability of each of states
 
 	values map[*structure.Block][]int // the results of staticModel.valuesOf
 }
 
-// newStaticModel returns the static model of l: a structure in which failovers and shocks are parts of their own, next
-// to the components. The model is the structure of l itself if no components interact, or if some have too many states
-// once identical components are told apart. It returns an error if the context ends or the static structure cannot be
-// built.
+// newStaticModel returns the model in which the cut sets of the solved system l are found. In that model, failovers and
+// shocks are parts of their own, next to the components. It returns an error if the context ends or the static
+// structure cannot be built.
+//
+// The model is the unchanged structure of l in two cases: if no components interact, or if some have too many states
+// once identical components are told apart.
 func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	s := l.Structure
 	m = &staticModel{Structure: s, domains: s.Domains, addedParts: map[int]*addedPart{}}
 	for _, b := range s.Blocks {
-		if b.Group == nil {
+		if b.Group == nil { // not a set of interacting components
 			continue
 		}
 		chain, err := unlump(s, b.Group)
@@ -98,14 +103,15 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 		} else {
 			u.Chain, err = coupled.New(g.Coupled, nil, opts)
 		}
-		// If the lumped chain already leaves out states, the new one may do so too.
+		// If the lumped chain already leaves out states (it has a Truncated value), the new one may do so too.
 		if errors.Is(err, markov.ErrSize) && g.Truncated != model.None {
 			u.Chain, err = coupled.Truncate(g.Coupled, nil, opts)
 		}
 		if err != nil {
 			return nil, err
 		}
-		// Spread the probabilities of the lumped states if possible, and solve the new chain otherwise.
+		// If possible, divide the probability of each lumped state among the states that it represents. Otherwise solve
+		// the new chain.
 		u.steady = g.Chain.Distribute(g.Steady, u.Chain)
 		if u.steady == nil {
 			u.steady, err = s.Cache.Steady(u.Chain.Chain, opts)
@@ -145,8 +151,9 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 	return sys
 }
 
-// addPart adds to sys a static part that represents the event e, and records added for it in m.addedParts. It returns
-// the indexes of the part and of its leaf. The part's probability of 0.5 is a placeholder.
+// addPart adds to sys a static part, which has only a probability, to represent the event e. The argument added
+// describes the part, and is stored in m.addedParts. addPart returns the indexes of the part and of its leaf node. The
+// part's probability of 0.5 is a placeholder.
 func (m *staticModel) addPart(sys *model.System, e model.Event, kind model.PartKind, added addedPart) (part, leaf int) {
 	p := model.NewStaticPart(e.Name, model.ProbOf(0.5))
 	p.Title = e.Title
@@ -171,15 +178,16 @@ func (m *staticModel) addShock(sys *model.System, l *longrun.Solution, k int) {
 		return
 	}
 	shock := &l.Sys.Shocks[k]
-	cause, _ := m.addPart(sys, structure.ShockEvent(shock), model.CommonCause, addedPart{chain: struck[0], shock: shock})
+	shockPart, _ := m.addPart(sys, structure.ShockEvent(shock), model.CommonCause,
+		addedPart{chain: struck[0], shock: shock})
 	// A part is down while any of its Causes is down.
 	for _, part := range shock.Parts {
-		sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), cause)
+		sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), shockPart)
 	}
 	if len(struck) > 1 { // these are submodels, and no single chain knows about the others
 		all := allStruckTogether(l.Situations[0], struck, shock)
-		m.addedParts[cause].chain = nil
-		sys.Parts[cause].Static = &model.Prob{P: 1 - all, Q: all} // P is the probability that the added part is up
+		m.addedParts[shockPart].chain = nil
+		sys.Parts[shockPart].Static = &model.Prob{P: 1 - all, Q: all} // P is the probability that the added part is up
 	}
 }
 
@@ -336,9 +344,10 @@ func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 
 // jointProbability returns the probability that all events of set happen together.
 //
-// The events of one chain get their joint probability from that chain. If they are more than the simultaneous failures
-// that the chain allows, they count as independent. So do events in different chains or in none.
-// The result is NaN if the events belong to different submodels, since those share failure domains or shocks.
+// The events of one chain get their joint probability from that chain. They count as independent if their number
+// exceeds the chain's limit on simultaneous failures. Events in different chains, or in none, also count as
+// independent. The result is NaN if the events belong to different submodels, since those share failure domains or
+// shocks.
 func (e *events) jointProbability(set []basicEvent) model.Prob {
 	byChain, known := e.sortByChain(set)
 	if !known {
@@ -387,8 +396,9 @@ func (m *staticModel) allHappen(set []basicEvent, chain *unlumpedChain) func(sta
 	}
 }
 
-// sortByChain groups events by the chain of their blocks, under the key nil if they have none. A shared failure domain
-// goes with the chain of the submodel inside it. The second result is false if the events belong to several submodels.
+// sortByChain groups events by the Markov chain of their blocks. Events without a chain go under the key nil. A shared
+// failure domain goes with the chain of the submodel inside it. The second result is false if the events belong to
+// several submodels.
 func (m *staticModel) sortByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
 	var cell *unlumpedChain // the one submodel that has an event other than a shared domain's
 	for _, x := range set {

@@ -11,16 +11,23 @@ import (
 	"nines/model/bdd"
 )
 
+// A part is a component or a failure domain. A block is the variable that represents a part in a decision diagram. Its
+// value is 0 while the part is up, and 1 while it is down. A structure.Structure s holds such a diagram, and s.M builds
+// Boolean functions (bdd.Ref) in it. A way is a combination of failures that takes the target down.
+
 // MostWays is the most combinations of failures that a verdict on a `survives` requirement lists.
 const MostWays = 6
 
-// Survives judges the `survives` requirement r; see analytic.Survives. It passes if the target stays up whichever
-// r.Survives.Count of the listed parts fail, while nothing else fails and all failovers are over. A failing verdict
-// lists up to MostWays failing combinations, and the share of requests that still succeed. Survives returns an error if
-// the decision diagram reaches a limit or ctx ends.
+// Survives judges the `survives` requirement r; see analytic.Survives. The requirement lists some parts, and a number
+// of them that fail. It is met if the target stays up for every choice of the failed parts. Nothing else fails, and all
+// failovers are taken to be over.
+//
+// A failing verdict lists up to MostWays failing combinations, and the share of requests that still succeed. Survives
+// returns an error if the decision diagram reaches a limit or ctx ends.
 func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limits structure.Limits) (model.Verdict, error) {
 	t := sys.Targets[r.Target]
 	loss := r.Survives
+	// Build a diagram in which only these parts can fail, and all failovers are over.
 	s, err := structure.BuildSettled(ctx, sys, loss.Parts, []model.Target{t}, limits)
 	if err != nil {
 		return model.Verdict{}, err
@@ -29,7 +36,7 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 	// diagram. The other parts are irrelevant, but they may be among the failed ones.
 	irrelevant := len(loss.Parts) - len(s.Blocks)
 	failures := areDown(s, s.Blocks)
-	notTooMany := s.M.AtLeast(loss.Count+1, failures).Not() // s.M builds Boolean functions
+	notTooMany := s.M.AtLeast(loss.Count+1, failures).Not()
 	enough := s.M.AtLeast(loss.Count-irrelevant, failures)
 	combinations := s.M.And(notTooMany, enough)
 	down := s.Up(t.Node, t.UpAt).Not() // UpAt is the share of requests that must succeed
@@ -78,15 +85,18 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 	return failures
 }
 
-// failingCombinations lists up to MostWays combinations of failed parts that make the function down true, and counts
-// all of them. The method depends on whether down is coherent, which means that no failure brings the target up.
+// failingCombinations lists up to MostWays combinations of failed parts that take the target down, and counts all of
+// them. The function down is true while the target is down. The function combinations is true in the states that the
+// requirement covers, and order is the number of parts that fail in it.
 //
-// If it is, the combinations are the minimal cut sets of at most order parts. Otherwise they come from the states in
-// which both down and combinations hold, and count is nil if there are more than MostWays.
+// If no failure can bring the target up (it is coherent), the result holds the minimal cut sets up to that order.
+// Otherwise it comes from the states in which both functions are true, and count is nil if there are more than
+// MostWays.
 func failingCombinations(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
 	choices := make([]bdd.Choice, len(blocks))
 	for i, b := range blocks {
+		// A Choice lists the values of a block. Group is the block's first variable in the diagram.
 		choices[i] = bdd.Choice{Group: b.First, Values: []int{0, 1}}
 	}
 	if s.M.Coherent(down, choices) {
@@ -111,7 +121,8 @@ func failingCombinations(s *structure.Structure, down, combinations bdd.Ref, ord
 	return ways, big.NewInt(int64(len(ways)))
 }
 
-// oneCombination returns the parts that are down in one state in which f holds. It prefers parts that are up.
+// oneCombination picks one state in which f is true, and returns the parts that are down in it. Wherever it has a
+// choice, it leaves a part up.
 func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block) {
 	for f != bdd.True {
 		b := s.BlockOf[s.M.Top(f)]  // the first block that f depends on
@@ -125,10 +136,12 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 	return down
 }
 
-// successShareWithout returns the share of successful requests to node while exactly the blocks in down have failed.
+// successShareWithout returns the share of successful requests to node while the given blocks are down and all others
+// are up.
 func successShareWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
 	failed := func(b *structure.Block) []float64 { return b.Always(1) } // value 1 means down
-	// Give the blocks in down certain failure and all others none. Delivered ignores calls that are lost in transit.
+	// The given blocks are down with probability 1, and all others with probability 0. Delivered is true if a request
+	// succeeds, ignoring calls that are lost in transit.
 	return s.Weigh(structure.Override(down, failed, structure.Perfect)).Prob(s.Delivered(node)).P
 }
 

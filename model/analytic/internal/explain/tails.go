@@ -8,24 +8,25 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// withTailFixes adds to fixes one proposal for each recovery tail that t depends on, and returns them. A recovery tail
-// (`recovers in`) is the time that a service stays down after an outage of a dependency. The proposal halves it.
+// withTailFixes appends a fix for each recovery tail that t depends on, and returns the extended list. A recovery tail
+// (`recovers in`) is the time that a service stays down after an outage of a dependency. The new fix halves it.
 //
-// Fewer outages of the dependency also mean fewer tails. So withTailFixes adds the tail to the Affects of each existing
-// fix that makes those outages rarer.
+// Fewer outages of the dependency also mean fewer tails. So if an existing fix makes those outages rarer, withTailFixes
+// adds the tail to its Affects, the causes of downtime that the fix acts on.
 func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []model.Improvement {
-	var tails []int
+	var tails []int // the nodes that have a tail, among the hard dependencies of t
 	for _, node := range structure.Below(p.sys.Hard(), t.Node, nil) {
 		if p.sys.Nodes[node].HasTail() {
 			tails = append(tails, node)
 		}
 	}
-	// Each group holds the tails of one dependency.
+	// RecoveryEvent names a tail as a cause of downtime. Each group holds the tails of one dependency.
 	for _, nodes := range lists.Group(tails, p.sys.RecoveryEvent) {
 		recovery := p.sys.RecoveryEvent(nodes[0])
-		inside := lists.Set(causesInside(p.sys, nodes[0]))
+		inside := lists.Set(causesInside(p.sys, nodes[0])) // the causes of the dependency's outages
 		for i := range fixes {
 			fix := &fixes[i]
+			// These changes add a replica, soften a dependency, halve the bad deploys, or spread replicas over domains.
 			avoidsOutages := fix.Change.Adds() || fix.Change.Softens() ||
 				fix.Change == model.HalfBad || fix.Change == model.SpreadOut
 			if avoidsOutages && slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return inside[e] }) {
@@ -36,6 +37,7 @@ func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []mo
 		for _, node := range nodes {
 			at = append(at, p.sys.Nodes[node].Pos)
 		}
+		// newEdits returns the edits of the source text at these positions, or nil if there are no new ones.
 		if edits := p.newEdits(model.HalfRepair, at); edits != nil {
 			fixes = append(fixes, model.Improvement{
 				Subject: recovery,

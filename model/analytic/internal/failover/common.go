@@ -10,6 +10,10 @@ import (
 
 // A stack is a member of a standby that is a whole service, such as a region, and not a single component. A common part
 // is one that all stacks depend on. All other parts of a stack are its own parts.
+//
+// The receiver f replaces one standby of stacks. f.node is that standby, and f.before is the system that contains its
+// stacks. The stacks are tied if they fail together more often than by chance, even without their common parts. A shock
+// is an event that fails several parts at once.
 
 // A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
@@ -34,7 +38,9 @@ func (s subset) makePerfect(sys *model.System) {
 	sys.Shocks = shocks
 }
 
-// findCommon sorts the parts and nodes of the stacks into f.commonToStacks, which all stacks have, and f.ownOfStacks.
+// findCommon sorts the parts and nodes of the stacks into two sets. Those that all stacks have go to f.commonToStacks,
+// and the rest go to f.ownOfStacks.
+//
 // It sets f.tied if the stacks share something that cannot be put in series with the standby: zones, a shock, or parts
 // that the stacks depend on in different ways. It returns an error if a shock hits both a stack and a part outside the
 // stacks, or if checkCommonParts fails.
@@ -68,10 +74,11 @@ func (f *failover) findCommon() error {
 			return f.refuse("a shock hits both one of its members and other components")
 		}
 		f.tied = true
-		f.neverCommon = append(f.neverCommon, shock.Parts...)
+		f.neverCommon = append(f.neverCommon, shock.Parts...) // checkCommonParts will count these as own parts
 	}
-	// Each image is a surrogate for a repair crew or for maintenance that several submodels (Cells) share. Together is
-	// its relative error for outages in which several of them are down at once.
+	// The solver may have replaced a shared repair crew or maintenance by an approximation in each submodel. An image
+	// describes one such approximation. Cells holds the parts of each submodel. Together is the relative error for
+	// outages in which several submodels are down at once.
 	for _, image := range f.before.Images {
 		if crossesStackBoundary(slices.Concat(image.Cells...), stacksOfPart) {
 			f.sharedImageError += image.Together
@@ -96,8 +103,8 @@ func (f *failover) findCommon() error {
 	return f.checkCommonParts(toCheck)
 }
 
-// crossesStackBoundary reports whether some of parts are in a stack, but not all of them are in that stack alone.
-// stacksOfPart lists the stacks that depend on each part.
+// crossesStackBoundary reports whether the given parts link a stack to anything outside it. That is so if one of them
+// is in a stack, but not all of them are in that stack alone. stacksOfPart lists the stacks that depend on each part.
 func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
 	i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
 	if i < 0 {
@@ -112,7 +119,7 @@ func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
 	return false
 }
 
-// isMaintained reports whether p has a failure mode that is a surrogate for scheduled maintenance.
+// isMaintained reports whether p has a failure mode that represents scheduled maintenance. Such a mode has a Round.
 func isMaintained(p *model.Part) bool {
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil })
 }
@@ -126,7 +133,8 @@ func isMaintained(p *model.Part) bool {
 // If the stacks are tied, a part stays common only if it takes down each stack by itself and causes no failover inside
 // a stack. The other parts move to f.ownOfStacks.
 //
-// It returns an error if maintenance takes down a single stack, since another stack would become active in time.
+// It returns an error if maintenance takes down a whole stack but is not common to all stacks. Another stack would
+// become active in time, so the maintenance cannot be treated as a failure.
 func (f *failover) checkCommonParts(parts []int) error {
 	// Build a decision diagram in which only these parts can fail, and all failovers are over.
 	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
@@ -135,15 +143,16 @@ func (f *failover) checkCommonParts(parts []int) error {
 	}
 	stacks := f.node.Children
 
-	// With their own parts up, all stacks must be the same function of the common parts.
+	// With their own parts up, all stacks must be the same function of the common parts. Each part that can fail has a
+	// block b in the diagram, and b.First is the variable that is true while the part is up.
 	ownUp := map[int]bool{} // by variable of the diagram
 	for _, b := range s.Blocks {
 		if f.ownOfStacks.parts[b.Part] {
 			ownUp[b.First] = true
 		}
 	}
-	stacksDown := map[int]int{} // by part: the number of stacks that it takes down by itself
-	perfect := s.Weigh(structure.Perfect)
+	stacksDown := map[int]int{}           // by part: the number of stacks that it takes down by itself
+	perfect := s.Weigh(structure.Perfect) // the probabilities if no part fails
 	for _, node := range stacks {
 		// OK is the function "a request succeeds", and Restrict fixes the variables in ownUp.
 		f.tied = f.tied || s.M.Restrict(s.OK(node), ownUp) != s.M.Restrict(s.OK(stacks[0]), ownUp)
@@ -195,6 +204,7 @@ func (f *failover) checkCommonParts(parts []int) error {
 func (f *failover) domainsOfOwnParts() map[int]bool {
 	domains := map[int]bool{}
 	for p := range f.ownOfStacks.parts {
+		// A part is inside its Place, and inside each failure domain among its Causes.
 		domains[f.before.Parts[p].Place] = true
 		for _, cause := range f.before.Parts[p].Causes {
 			if f.before.Parts[cause].Kind == model.Domain {

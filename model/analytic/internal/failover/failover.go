@@ -11,8 +11,9 @@
 //
 // tied.go corrects for stacks that fail together more often than by chance.
 //
-// The result is a cells.Division that the ordinary methods can solve. METHODS.md in this folder has the formulas and
-// the error estimate.
+// The result is a cells.Division that the ordinary methods can solve. A Division is a system in which approximations
+// (surrogates) replace what its submodels share. Its field Given holds the user's original system. METHODS.md in this
+// folder has the formulas and the error estimate.
 package failover
 
 import (
@@ -70,8 +71,8 @@ func WithoutIdleThresholds(sys *model.System) *model.System {
 	return sys
 }
 
-// seriesElements returns, in ascending order, the nodes of which root is a plain series. It looks through series and
-// services that have no deploys, loads, soft dependencies or `up at` of their own.
+// seriesElements flattens the series at root, and returns its elements in ascending order. It expands each series or
+// service that has no deploys, loads, soft dependencies or `up at` threshold of its own.
 func seriesElements(sys *model.System, root int) []int {
 	isPlainSeries := func(node int) bool {
 		n := &sys.Nodes[node]
@@ -83,7 +84,7 @@ func seriesElements(sys *model.System, root int) []int {
 }
 
 // Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes
-// into d.Targets, and must all have the same Standbys.
+// into d.Targets. The function Standbys must return the same nodes for all of them.
 //
 // Replace also filters targets, in place, to those for which the copy is valid: those that depend on the stacks only
 // through the standbys. It returns markov.ErrSize if the method does not apply.
@@ -125,15 +126,19 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 	return next, slices.DeleteFunc(targets, usesStackDirectly), nil
 }
 
-// UntilTakeover returns a copy of the user's system in which each replaced standby consists of its first stack alone.
-// The copy has the same time to the first outage of t, provided that every failover takes t down. If a failover is
-// instant, or t can be up while all requests to a standby fail, UntilTakeover returns nil.
+// UntilTakeover returns a simpler system with the same time to the first outage of the target t. s is the structure
+// that was built from the result of Replace. The simpler system is a copy of the user's system in which each replaced
+// standby consists of its first stack alone.
+//
+// That is valid only if every failover takes t down. So UntilTakeover returns nil if a failover is instant, or if t can
+// be up while all requests to a standby fail.
 func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	sys := structure.Clone(s.Division.Given)
 	for node := range s.Division.Standbys {
 		n := &sys.Nodes[node]
 		instant := n.Waiting.Detect.Mean()+n.Waiting.Switch.Mean() == 0
-		// The implication says that whenever t is up, some request to the standby can succeed.
+		// t.Up is true while t is up, and OK while a request succeeds. The implication says that whenever t is up, some
+		// request to the standby can succeed.
 		if instant || s.M.Implies(t.Up, s.Chance.Possible(s.OK(node))) != bdd.True {
 			return nil
 		}
@@ -146,8 +151,8 @@ func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	return sys
 }
 
-// withoutStandbys returns a copy of d in which each standby in nodes is reduced to the dependencies of its failover.
-// The standby then no longer couples its stacks.
+// withoutStandbys returns a copy of d in which the given standby nodes no longer couple their stacks. Each becomes a
+// series of only the nodes that must be up for it to fail over (Waiting.Needs).
 func withoutStandbys(d *cells.Division, nodes ...int) *cells.Division {
 	apart := *d
 	apart.System = structure.Clone(d.System)
@@ -168,7 +173,7 @@ type failover struct {
 	commonToStacks subset // what all stacks share, and is put in series with the standby
 	ownOfStacks    subset // everything else in the stacks
 	tied           bool   // the stacks fail together more often than by chance, even without commonToStacks
-	neverCommon    []int  // parts hit by a shock that spans stacks, and domains around a group in a stack
+	neverCommon    []int  // parts that never count as common; see findCommon and checkCommonParts
 
 	// A cells.Image describes a surrogate, which is an approximation in the model, and its errors.
 	sharedImageError float64     // the sum of Image.Together over the surrogates that span several stacks
@@ -183,10 +188,10 @@ func (f *failover) refuse(why string) error {
 // A stack describes the outages of one member of the standby, without the failures that all members have in common. An
 // outside.Spell holds the share of time and the frequency of one kind of outage.
 type stack struct {
-	*outside.Outages
-	afterDetection  outside.Spell   // what is left of its outages once the standby has detected them
-	shortAndLong    []outside.Spell // afterDetection, divided into short and long outages
-	undetectedShare float64         // the share of time in which it is down because of failures that the standby cannot see
+	*outside.Outages                 // its complete outages, any outages, and the share of requests lost
+	afterDetection   outside.Spell   // what is left of its outages once the standby has detected them
+	shortAndLong     []outside.Spell // afterDetection, divided into short and long outages
+	undetectedShare  float64         // the share of time down from failures that the standby cannot see
 }
 
 // replace solves the stacks of the standby, which has the index node, and puts their equivalent in its place in
@@ -207,6 +212,8 @@ func (f *failover) replace(node int) error {
 	if err != nil {
 		return err
 	}
+	// untie returns a correction for stacks that fail together more often than by chance. Its field wait describes the
+	// outages in which the standby waits for any stack to come up.
 	tie, err := f.untie(stacks)
 	if err != nil {
 		return err
@@ -293,9 +300,10 @@ func (f *failover) addSmallStandby(stacks []stack) int {
 	return structure.AddNode(f.after.System, standby)
 }
 
-// addSeries adds to f.after the parts for the losses that no failover prevents. It returns the node that replaces the
-// original standby: a series of those parts, the node smallStandby, and what all stacks have in common. It returns an
-// error if the stacks have partial outages whose size matters (see sharesMatter).
+// addSeries returns the node that replaces the original standby. It is a series of smallStandby, parts for the losses
+// that no failover prevents, and what all stacks have in common. addSeries adds those parts to f.after. tie is the
+// correction for stacks that fail together. It returns an error if the stacks have partial outages whose size matters
+// (see sharesMatter).
 func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (model.Node, error) {
 	name, pos := f.node.Name, f.node.Pos
 	// The outages that end without a failover get their own part below, so do not count their frequency twice.
@@ -335,6 +343,7 @@ func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (mod
 // the terms.
 func (f *failover) estimateError(stacks []stack, losses stackLosses, tie tie) {
 	e := &f.errorEstimate
+	// A stack's term is the error of the quadrature, plus the error of its own solution, plus its share of time down.
 	for _, s := range stacks {
 		e.Error = max(e.Error, quadratureError+s.Error+s.Any.Share)
 	}
@@ -374,8 +383,8 @@ func (f *failover) dependsOnRole(member int) bool {
 	})
 }
 
-// views returns two versions of the system in which the parts common to all stacks never fail. actual has all other
-// failures. known has only the failures that the standby can detect.
+// views returns two versions of the system in which the parts common to all stacks never fail. The first, actual, has
+// all other failures. The second, known, has only the failures that the standby can detect.
 func (f *failover) views() (actual, known cells.Division) {
 	actual = *f.before
 	known = *f.before
@@ -452,7 +461,8 @@ func (f *failover) solveStacks() ([]stack, error) {
 // cachedStack returns the result of solveStack, from the cache if the same stack has been solved before. For example,
 // all points of a curve over time share their stacks, and so do fixes that change only the failover.
 func (f *failover) cachedStack(node int, actual, known *cells.Division) (stack, error) {
-	// These fields have no effect on the outages. Of the original system (Given), only the size is used.
+	// Leave these fields out of the cache key, because they have no effect on the outages. Of the original system
+	// (Given), only the size is used. method.Off below lists the methods that a test has switched off.
 	ignored := func(_ reflect.Type, field string) bool {
 		return slices.Contains([]string{"Pos", "Params", "Requirements", "Mission", "Given"}, field)
 	}
@@ -467,9 +477,9 @@ func (f *failover) cachedStack(node int, actual, known *cells.Division) (stack, 
 	return found.(stack), err
 }
 
-// solveStack computes the outages of the stack with the index node. actual and known are the results of views. The
-// totals come from actual. The outages that outlast the standby's detection time come from known, and are also split
-// into short and long ones.
+// solveStack computes the outages of the stack with the index node. It takes the two systems that views returns. The
+// totals come from the first, which has all failures. The outages that outlast the standby's detection time come from
+// the second, which has only detectable failures. These outages are also split into short and long ones.
 func (f *failover) solveStack(ctx context.Context, node int, actual, known *cells.Division) (stack, error) {
 	outages, err := outside.OutagesOf(ctx, actual, node, f.limits)
 	if err != nil {
@@ -524,8 +534,8 @@ func (f *failover) hidesInGroup() bool {
 	return false
 }
 
-// withoutHiddenFailures returns sys as the standby sees it: a copy in which bad deploys and the hidden failures of
-// parts do no harm. It returns sys itself if there are neither.
+// withoutHiddenFailures returns sys as the standby sees it. In that copy, bad deploys do no harm, and neither do the
+// hidden failures of the given parts. It returns sys itself if there are neither.
 func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System {
 	differs := len(sys.Deploys) > 0
 	known := structure.Clone(sys)
@@ -549,8 +559,9 @@ func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System 
 	return known
 }
 
-// activeShares returns the share of time in which each stack is active. With `returns`, the first stack is active
-// whenever it can be. Otherwise the stacks take turns, and each stays active until an outage of it is detected.
+// activeShares returns the share of time in which each stack is active. If the standby fails back (`returns`), the
+// first stack is active whenever it can be. Otherwise the stacks take turns, and each stays active until an outage of
+// it is detected.
 func (f *failover) activeShares(stacks []stack) []float64 {
 	shares := make([]float64, len(stacks))
 	first := stacks[0].afterDetection

@@ -11,6 +11,10 @@ import (
 
 // A tie is the correction for a standby whose stacks (members that are whole services) are all down at once more often
 // than by chance.
+//
+// An outside.Spell describes one kind of outage by its share of time (Share) and its frequency per second (Rate). Each
+// stack has several spells. Complete covers the outages in which all requests fail, and Any those in which at least
+// some fail. afterDetection is what is left of its outages once the standby has detected them.
 type tie struct {
 	// wait holds the share of time in which the standby waits for any stack to come up, and how often such a wait ends
 	// without a failover.
@@ -26,17 +30,18 @@ type tie struct {
 const minWait = 1e-3
 
 // untie returns the correction for stacks that fail together, or the zero tie if f.tied is false. It computes the
-// outages in which all stacks are down by treating the stacks as one subsystem. If the stacks differ, it supports only
-// two of them, and neither may have partial outages. Otherwise it returns an error.
+// outages in which all stacks are down by treating the stacks as one subsystem. It returns an error if the stacks
+// differ and either there are more than two, or one of them has partial outages.
 //
-// If the active stack is the first to come up from such an outage, there is no failover. untie removes these cases from
-// the detected outages in stacks. It assumes that each stack is equally likely to come up first. The error covers the
-// extremes, in which the active stack is always first or never first.
+// If the active stack is the first to come up from a joint outage, there is no failover. untie changes the elements of
+// stacks to remove these cases from their detected outages. It assumes that each stack is equally likely to come up
+// first. The error covers the extremes, in which the active stack is always first or never first.
 func (f *failover) untie(stacks []stack) (tie, error) {
 	if !f.tied {
 		return tie{}, nil
 	}
 	near := func(a, b float64) bool { return math.Abs(a-b) <= 0.01*a } // within 1 %
+	// The stacks are alike if they have about the same rate of detected outages and share of failed requests (Lost).
 	alike := true
 	for _, s := range stacks {
 		alike = alike && near(s.afterDetection.Rate, stacks[0].afterDetection.Rate) && near(s.Lost, stacks[0].Lost)
@@ -48,7 +53,7 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 	}
 
 	// Solve a gate that is up while any stack is up, counting only failures that the standby can detect.
-	_, known := f.views()
+	_, known := f.views() // the system with only those failures
 	known.System = structure.Clone(known.System)
 	anyStack := model.NewNode(model.AtLeast, f.node.Children...)
 	anyStack.K = 1
@@ -82,7 +87,8 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		wait:      outside.Spell{Share: max(excess.Share, withoutFailover*minWait), Rate: withoutFailover},
 		rateError: excess.Rate * (1 - 1/n), // the gap to the extreme in which the active stack is always first
 	}
-	if !alike && !f.node.Waiting.Returns { // the more reliable stack stays active until it fails by itself
+	// Without failback (Returns), the more reliable stack stays active until it fails by itself.
+	if !alike && !f.node.Waiting.Returns {
 		t.turnError = t.rateError / min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
 	}
 	for i := range stacks {
@@ -90,7 +96,8 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		// The share of the detected outages that end in a failover.
 		left := max(0, 1-withoutFailover/s.afterDetection.Rate)
 		s.afterDetection.Rate *= left
-		s.shortAndLong = slices.Clone(s.shortAndLong) // identical stacks share the slice
+		// shortAndLong is afterDetection divided by duration. Identical stacks share the slice, so copy it.
+		s.shortAndLong = slices.Clone(s.shortAndLong)
 		for k, spell := range s.shortAndLong {
 			s.shortAndLong[k] = outside.Spell{}.Plus(left, spell) // scales the spell by left
 		}

@@ -12,13 +12,18 @@ import (
 // This file computes the reliability of an explored productChain at the end of the mission. It uses the chain's slowest
 // exponential decay (its dominant eigenvalue) if that is accurate enough. Otherwise it uses a transient solution,
 // within the limits of package process.
+//
+// A productChain p is the joint Markov chain of the components until the first outage. p.space holds its states. To
+// stay small, the chain follows only a limited number of simultaneous failures. p.absorbed says where its paths end
+// after an infinite time. p.failureIsRare is set if the probability of an outage is wanted to relative accuracy,
+// however small it is. p.singlePointRate is the total failure rate of the single points of failure.
 
 const (
 	tinyChain       = 20                     // a chain with at most this many states always gets a transient solution
-	maxRareSteps    = 10 * process.MostSteps // the limit on a transient solution if a rare outage is wanted
+	maxRareSteps    = 10 * process.MostSteps // the step limit of a transient solution if p.failureIsRare is set
 	asymptoticError = 1e-12                  // an error of the slowest decay that counts as exact
 	maxUsefulError  = 0.5                    // the largest relative error that is still worth reporting
-	oscillation     = 10                     // a safety factor for all decays but the slowest
+	oscillation     = 10                     // a safety factor on the error from all decays but the slowest
 	rareChance      = 3e-7                   // above this probability of an outage, 1 - reliability has enough digits
 )
 
@@ -36,8 +41,9 @@ type absorption struct {
 	relError    float64 // a further relative error of down, truncated and regenerated
 }
 
-// absorbedBy summarizes p, the first passage of the chain in space to its absorbing states. The result has the
-// probability of ending in each absorbing state, the mean time until then, and whether the passage may never end.
+// absorbedBy summarizes p, the first passage of a chain to its absorbing states. space holds the states of that chain.
+// The result has the probability of ending in each absorbing state, the mean time until then, and whether the passage
+// may never end.
 func absorbedBy(space *markov.Space[string], p *markov.Passage) absorption {
 	a := absorbedIn(space, p.Hit)
 	a.mean = p.Mean
@@ -67,9 +73,11 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
 // absorbedAtEnd returns the probabilities that the chain is still up, or in each absorbing state, at the end of the
-// mission. It reports whether it could compute them. A chain with more than tinyChain states uses the result of
-// asymptotic if that is practically exact. Otherwise the chain gets a transient solution. If that is too much work,
-// the result of asymptotic is accepted up to the error maxUsefulError.
+// mission. It reports whether it could compute them.
+//
+// A chain with more than tinyChain states is approximated by its slowest decay, if that is practically exact. Otherwise
+// the chain gets a transient solution. If that is too much work, the slowest decay is accepted up to the error
+// maxUsefulError.
 func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 	if p.space.Len() > tinyChain {
 		a, ok = p.asymptotic()
@@ -80,14 +88,15 @@ func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 		downIsAccurate := !p.failureIsRare || a.absError+a.relError*a.down <= tolerance*a.down
 		return ok && a.absError <= tolerance*a.up && downIsAccurate
 	}
-	// The error of down must be so small that down counts as exact. OneNumber is the relative limit for that.
+	// The error in the probability of an outage must be so small that the result counts as exact. value.OneNumber is
+	// the relative limit for that.
 	downIsInexact := a.absError > value.OneNumber*a.down
 	if accurateTo(asymptoticError) && !downIsInexact {
 		return a, true
 	}
 
 	work := process.Steps(p.space.Chain, p.missionEnd)
-	isSmall := p.space.Len() <= process.MostFollowed
+	isSmall := p.space.Len() <= process.MostFollowed // such a chain can be solved up to any time
 	takesFewSteps := work <= process.MostSteps || (p.failureIsRare && work <= maxRareSteps)
 	if !isSmall && !takesFewSteps {
 		return a, accurateTo(maxUsefulError)
@@ -131,8 +140,8 @@ func (p *productChain) survival() (value.Chance, bool) {
 	}
 	upLow := max(a.up*(1-value.Rounding)-a.absError, 1-downHigh-value.Rounding, 0)
 	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, math.Exp(-p.singlePointRate*p.missionEnd))
-	// For the best estimate, remove from the failure rate the share of paths that end at the limit on failures.
-	// The reliability is about exp(-rate*t), so a factor on the rate becomes a power.
+	// a.up treats the paths that end at the limit on failures as lost. The best estimate removes their share from the
+	// failure rate. The reliability is about exp(-rate*t), so a factor on the rate becomes a power.
 	upBest := math.Pow(a.up, 1-p.absorbed.unresolved())
 	up := value.Bracket(upLow, upBest, upHigh)
 	return value.Chance{Up: up, Down: value.Bracket(downLow, 1-up.Best, downHigh)}, true
@@ -145,6 +154,8 @@ func (p *productChain) survival() (value.Chance, bool) {
 // for the weight w and rate r of the decay. Later absorptions are divided among the absorbing states as if the chain
 // started in its quasi-stationary distribution.
 func (p *productChain) asymptotic() (absorption, bool) {
+	// d has the weight and rate of the slowest decay, the rate of the next decay (Next), and the quasi-stationary
+	// distribution (Settled).
 	d, err := p.passage.decay()
 	if err != nil {
 		return absorption{}, false
@@ -200,8 +211,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 	return a, a.down > 0
 }
 
-// rareLogWeight returns the logarithm of the weight w of the slowest decay, for a chain in which outages are so rare
-// that 1 - w would be lost in rounding. rate is the rate r of that decay, and settled is the quasi-stationary
+// rareLogWeight returns the logarithm of the weight w of the slowest decay. It is for a chain in which outages are so
+// rare that 1 - w would be lost in rounding. The arguments are the rate r of that decay and the quasi-stationary
 // distribution. It returns false if the result would not be accurate.
 //
 // Let T be the time until the chain is back in its initial state. The eigenvector of r has the mean 1 over the
@@ -218,7 +229,7 @@ func (p *productChain) rareLogWeight(rate float64, settled []float64) (float64, 
 	if err != nil || passage.Miss != 0 {
 		return 0, false
 	}
-	absorbed, _ := p.absorbing.Split(passage.Hit)
+	absorbed, _ := p.absorbing.Split(passage.Hit) // the probability of an absorption before T
 	// first and second are the terms r E(T) and r² E(T²)/2. The result is accurate if T is short compared with the
 	// mission.
 	first := rate * passage.Mean

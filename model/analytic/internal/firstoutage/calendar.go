@@ -14,15 +14,22 @@ import (
 	"nines/model/markov"
 )
 
+// This file finds the first outage of a target with scheduled maintenance or inspections. A target is a function of
+// independent processes, each of which is a component or a set of interacting components. A date is a fixed time of
+// maintenance or inspection, and the dates repeat after a period. A shift is the jump that a process makes at a date.
+//
+// s.At is the end of the mission. In an Outage or Lifetime, End is the reliability at that time, and Basis records the
+// approximations behind it. The reason value.Present means that nothing is missing.
+
 // lifetimeByDates returns the reliability of t at the end of the mission, from the joint Markov chain of all its
 // processes. It is for targets in which maintenance or inspections change the state of a process at fixed times.
 // If there is no result, it returns nil and the reason.
 func (s *Solver) lifetimeByDates(t *Target, _ int) (*Lifetime, value.Reason) {
-	b := s.passageByDates(t, 0) // no single points of failure are in series with t
-	if !b.Known {
-		return nil, b.Why
+	o := s.passageByDates(t, 0) // no single points of failure are in series with t
+	if !o.Known {
+		return nil, o.Why
 	}
-	return &Lifetime{End: b.End, Basis: b.Basis}, value.Present
+	return &Lifetime{End: o.End, Basis: o.Basis}, value.Present
 }
 
 const (
@@ -30,22 +37,23 @@ const (
 	maxPeriods     = 4    // common periods within which independent subsystems must settle
 )
 
-// firstByDates finds the first outage of a target with scheduled maintenance or inspections. rest is the target without
-// its single points of failure. singleRate is the total rate of those that fail at a constant rate, and aging has the
-// lifetime distributions of those that age.
+// firstByDates finds the first outage of a target with scheduled maintenance or inspections. The argument rest is the
+// target without its single points of failure. singleRate is the total rate of the single points that fail at a
+// constant rate. The argument aging has the lifetime distributions of the single points that age.
 //
-// It solves the joint chain of rest if that chain is small enough and nothing is in aging. Otherwise it solves each
-// independent subsystem separately, and divides the work allowance among them.
+// It solves the joint chain of the rest if that chain is small enough and no single point ages. Otherwise it solves
+// each independent subsystem separately, and divides the work allowance among them.
 func (s *Solver) firstByDates(rest *Target, singleRate float64, aging [][]dist.Law, allowance int) Outage {
 	factors := rest.seriesSubsystems()
 	// Why explains the missing upper bound of the mean, unless meanByDates finds one.
-	b := Outage{
+	o := Outage{
 		Known:  true,
 		Why:    model.DependsOnDates,
 		HasEnd: true,
 		End:    value.Exponential(singleRate, s.At),
 		Mean:   value.Interval{High: math.Inf(1)},
 	}
+	// method.Off holds the methods that a test has switched off.
 	if len(aging) == 0 && !method.Off(s.Context)["dates"] {
 		joint := s.passageByDates(rest, singleRate)
 		// Solving the subsystems separately can help only if there are several, or if aging ruled out the joint chain.
@@ -53,24 +61,24 @@ func (s *Solver) firstByDates(rest *Target, singleRate float64, aging [][]dist.L
 		if joint.Known || nothingElseToTry {
 			return joint
 		}
-		b.Mean = s.meanByDates(factors, singleRate)
+		o.Mean = s.meanByDates(factors, singleRate)
 	}
 	for _, failures := range aging {
-		b.End = b.End.And(s.agingLifetime(failures).End)
+		o.End = o.End.And(s.agingLifetime(failures).End)
 	}
 	for _, f := range factors {
 		l, why := s.lifetimeOf(f, allowance/len(factors))
 		if l == nil {
 			return Outage{Why: why}
 		}
-		b.End = b.End.And(l.End)
-		b.Basis = b.Basis.And(l.Basis)
+		o.End = o.End.And(l.End)
+		o.Basis = o.Basis.And(l.Basis)
 	}
-	return b
+	return o
 }
 
-// meanByDates returns the mean time to the first outage, in seconds, of the independent subsystems in factors. They are
-// in series with each other and with a component whose constant failure rate is rate. It returns [0, +Inf] if a
+// meanByDates returns the mean time to the first outage, in seconds, of a series system. Its elements are the
+// independent subsystems in factors, and a component that fails at the given constant rate. It returns [0, +Inf] if a
 // subsystem has no exact chain, or if the transients do not die out within maxPeriods common periods.
 //
 // The mean is the integral of the product of the reliabilities. Once the transients have died out, the product falls by
@@ -143,7 +151,7 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 		}
 		// The relative error of the geometric tail follows from how much the ratio still changes.
 		tailError := (math.Abs(ratio-previousRatio) + value.Rounding) / (1 - ratio)
-		// Two ratios take three periods. OneNumber is the gap below which bounds count as exact.
+		// It takes three periods to get two ratios. Bounds that are closer than value.OneNumber count as exact.
 		if k > 1 && tailError < value.OneNumber/4 {
 			tail := last * ratio / (1 - ratio)
 			return value.Bracket(mean+tail*(1-tailError), mean+tail, mean+tail*(1+tailError))
@@ -160,12 +168,13 @@ type datedChain struct {
 	shifts []markov.Shift      // the jumps
 	period float64             // seconds
 	works  []model.Maintenance // the maintenance and inspections that cause the jumps
-	phases []string            // the names of the distributions that phases approximate
+	phases []string            // the names of the distributions that are approximated by exponential phases
 	opts   markov.Options
 }
 
 // passageByDates finds the first outage of subsystem t from its joint chain. The subsystem is in series with a
-// component that fails at the constant rate. If the chain cannot be built or solved, the result has only the reason.
+// component that fails at the given constant rate. If the chain cannot be built or solved, the result has only the
+// reason.
 func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 	c, why := s.chainByDates(t)
 	if c == nil {
@@ -193,13 +202,14 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	if err != nil {
 		return nil, model.DependsOnDates
 	}
-	stateCost := float64(len(t.Processes) * len(t.Processes)) // a sort after the move of each process
+	// Exploring a state moves each process once, and sorts the processes after each move.
+	stateCost := float64(len(t.Processes) * len(t.Processes))
 	// Limit the states so that exploring them takes at most a tenth of process.MostDated, the limit on the work.
 	p.opts.MaxStates = int(min(maxDatedStates, process.MostDated/10/stateCost+1))
 	p.workAllowed = math.MaxInt
 	chain := &datedChain{opts: p.opts}
 	for _, c := range p.components {
-		if c.Ageing { // phases misjudge how rarely a young part fails
+		if c.Ageing { // exponential phases would misjudge how rarely a young part fails
 			return nil, model.Aging
 		}
 		chain.phases = append(chain.phases, c.Phases...)
@@ -261,8 +271,8 @@ func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 	return jumps
 }
 
-// applyShifts calls emit for each state that the current state can jump to when all of shifts are applied. emit gets
-// weight times the probability of that state. The current state is left unchanged.
+// applyShifts applies all the given shifts to p.currentState, and calls emit for each joint state that can result. emit
+// gets the name of the state, and its probability multiplied by weight. The current state is left unchanged.
 func (p *productChain) applyShifts(shifts []componentShift, weight float64, emit func(string, float64)) {
 	if len(shifts) == 0 {
 		emit(p.stateName(), weight)

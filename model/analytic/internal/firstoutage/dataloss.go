@@ -11,13 +11,15 @@ import (
 	"nines/model/markov"
 )
 
-// DataMeasures are the measures that only stores and systems of stores have.
+// DataMeasures are the measures of data loss. Only data stores, and systems that contain them, have these measures.
 var DataMeasures = []model.Measure{model.Durability, model.DataLoss, model.MTTDL}
 
 // AddDataLoss adds the DataMeasures of target to report, or records why they are omitted. It does nothing for a target
-// without stores. period is in seconds, and 0 means a year. Data loss is computed as the first outage of the system
-// that model.System.DataViewOf returns. It returns an error if building or evaluating that system fails for any reason
-// but too many states.
+// without stores. period is the time in seconds over which data may be lost, and 0 means a year.
+//
+// Data loss is computed as the first outage of another system, which is down once data is lost (see
+// model.System.DataViewOf). AddDataLoss returns an error if building or evaluating that system fails for any reason but
+// too many states.
 func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, period float64) error {
 	sys := r.Sys.DataViewOf(target)
 	if sys == nil {
@@ -37,7 +39,8 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 	t := s.NewTarget(sys.Targets[0])
 	s.FindBlocks(t) // lists the components that t depends on
 	o := Outage{Why: model.CannotLoseData}
-	// Data can be lost if some state loses it, or if the states that were left out might.
+	// t.Up is true while no data is lost. Data can be lost if some state loses it, or if states were left out
+	// (Truncation) that might.
 	if t.Up != bdd.True || t.Truncation != nil {
 		o = data.outage(t, t.Up)
 	}
@@ -47,6 +50,7 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 		return s.M.Err()
 	}
 	o.addTo(report, model.MTTDL, model.Durability, period)
+	// End holds the probabilities that the data survives the period (Up), and that it is lost (Down).
 	if o.HasEnd {
 		// report.Add has no argument for the period, so set it afterward.
 		report.Add(model.DataLoss, o.End.Down, o.Basis)

@@ -13,7 +13,7 @@ import (
 	"nines/model/bdd"
 )
 
-// meanOverStaticParts returns the first outage of t, averaged over the states of its static parts.
+// meanOverStaticParts returns the time to the first outage of t, averaged over the states of its static parts.
 //
 // A static part has only a failure probability. It is drawn as up or down once, at the start. So the reliability is the
 // mean of the conditional reliabilities, weighted by the probabilities of the outcomes. The mean time to the outage is
@@ -24,9 +24,10 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	if !ok {
 		return Outage{Why: model.TooManyStates}
 	}
-	// Each function is solved like a target of its own, and gets a share of the work budget.
+	// Each function is solved like a target of its own. Waiting counts the targets that share the work budget.
 	r.solver.Waiting += len(functions.Keys) - 1
-	// The mean time stays unknown, and Why gives the reason.
+	// End, the reliability at the end of the mission, is summed below. The mean time stays unknown, and Why gives the
+	// reason.
 	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: value.Interval{High: math.Inf(1)}}
 	for k, up := range functions.Keys {
 		o, done := r.outageByFunction[up]
@@ -46,8 +47,9 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	return mean
 }
 
-// conditionOnStaticParts returns the distinct functions that t.Up can become once its static parts are drawn, each with
-// its probability. It returns false if there are more than 64 such functions.
+// conditionOnStaticParts fixes the static parts of t in every possible way. t.Up is the structure function, which is
+// true while t is up. The result holds the distinct functions that remain (Keys), each with its probability (Totals).
+// It returns false if there are more than 64 such functions.
 func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.Sums[bdd.Ref], ok bool) {
 	const maxFunctions = 64
 	functions.Add(t.Up, 1)
@@ -58,7 +60,7 @@ func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.
 		}
 		var next value.Sums[bdd.Ref]
 		for k, up := range functions.Keys {
-			for v, p := range b.Pi {
+			for v, p := range b.Pi { // each value of the block, with its probability
 				bits := map[int]bool{} // the variables of b when it has the value v
 				// Variable i is true for value i. For the last value, all variables are false.
 				for i := range len(b.Pi) - 1 {
@@ -78,9 +80,9 @@ func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.
 }
 
 // drawnOnceWarning returns a warning if t depends both on parts that are drawn once at the start and on repairable
-// parts, and "" otherwise. Such a model is rarely intended: a valve that fails on 1 % of demands should be drawn at
-// each failover of a standby. If a standby can replace a parallel gate, the warning suggests the source for that
-// standby.
+// parts. Otherwise it returns "". Such a model is rarely intended. For example, a valve that fails on 1 % of demands
+// should be drawn at each failover of a standby. If a standby can replace a parallel gate, the warning shows how to
+// declare that standby.
 func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	var drawn []string
 	hasRepairs := false

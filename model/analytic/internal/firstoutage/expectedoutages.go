@@ -21,19 +21,22 @@ import (
 // If lifetimes are exponential, the system regenerates whenever everything is fully operational. Bounds for longer
 // times follow from these regeneration cycles.
 //
-// The value of a process is the class of its state that the target sees. Value 0 means that it works.
+// A target is a function of independent processes. Each process is a part or a set of interacting parts. The value of a
+// process is the class of its state that the target sees. Value 0 means that it works. A move is a transition between
+// two values. s.At is the end of the mission, in seconds.
 
 // noteByOutages is the note on results whose bounds come from this method.
 const noteByOutages = "the solver derived bounds from the expected number of outages"
 
 // hasOtherLaws reports whether t has a process that a plain Markov chain does not describe exactly. That is a single
-// part whose distributions are not exponential, or a process with maintenance or inspections.
+// part whose distributions (laws) are not exponential, or a process with maintenance or inspections.
 func (s *Solver) hasOtherLaws(t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
 		c := s.chain(p)
 		if c == nil {
 			return false
 		}
+		// Phases names the distributions that the chain only approximates. Dates is set for maintenance or inspections.
 		nonExponentialPart := c.Single && len(c.Phases) > 0
 		return nonExponentialPart || c.Dates != nil
 	})
@@ -47,7 +50,7 @@ func (s *Solver) lifetimeByOutages(t *Target, _ int) (*Lifetime, value.Reason) {
 
 // partProfiles holds bounds on the failures and repairs of the parts of a subsystem during the mission.
 type partProfiles struct {
-	parts      []renewal.Profile // by process, with Hazards indexed by the value of the process
+	parts      []renewal.Profile // by process; Hazards holds the highest failure rate into each value
 	recoveries [][]renewal.Move  // by process: all moves out of its failed states
 
 	constant    bool    // all failure rates are constant, and there are no inspections
@@ -73,11 +76,12 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 		if part == nil {
 			return nil
 		}
-		automaton, values := part.Behaviour()
+		automaton, values := part.Behaviour() // the part's state machine, and the value of each state
 		profile, ok := renewal.NewProfile(automaton, s.At)
 		if !ok {
 			return nil
 		}
+		// NewProfile gives the failure rates by state. Add them up by value.
 		hazards := make([]float64, len(p.LongRun().Pi))
 		for state, rate := range profile.Hazards {
 			hazards[values[state]] += rate
@@ -94,7 +98,7 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 		all.variance += rate * profile.Square
 		all.operational *= profile.Operational
 		for from := 1; from < len(automaton.States); from++ { // state 0 is fully operational
-			for _, c := range automaton.States[from].Clocks {
+			for _, c := range automaton.States[from].Clocks { // the transitions out of this state
 				all.recoveries[i] = append(all.recoveries[i], renewal.Move{From: values[from], To: values[c.To]})
 			}
 		}
@@ -102,8 +106,8 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 	return all
 }
 
-// overlapping returns a bound on the expected number of failures of other parts before the parts that are failed at an
-// outage have recovered.
+// overlapping returns a bound on the expected number of further failures during one recovery. The recovery begins at an
+// outage, and ends when the parts that were failed at that moment are back.
 func (p *partProfiles) overlapping() float64 {
 	// Each part's repair overlaps with the failures of all parts but itself.
 	return p.failureRate*p.residual - p.ownResidual
@@ -124,10 +128,15 @@ func (p *partProfiles) worstDistribution(i int) []float64 {
 	return values
 }
 
-// countOutages bounds the lifetime of t by its expected number of outages. It returns nil if a process of t is not a
-// single part, if a repair can take t down, if the relative gap between the bounds would exceed maxGap, or if the
-// bounds cannot be computed. The result has a reliability curve only if all failure rates are constant and there are no
-// inspections. Otherwise it describes just the end of the mission.
+// countOutages bounds the lifetime of t by its expected number of outages. It returns nil in any of these cases:
+//
+//   - A process of t is not a single part.
+//   - A repair can take t down.
+//   - The relative gap between the bounds would exceed maxGap.
+//   - The bounds cannot be computed.
+//
+// The result has a reliability curve only if all failure rates are constant and there are no inspections. Otherwise it
+// describes just the end of the mission.
 func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	parts := s.profileParts(t)
 	if parts == nil || parts.overlapping() > maxGap {
@@ -137,7 +146,7 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	if !t.Preserved(func(i int) []renewal.Move { return parts.recoveries[i] }) {
 		return nil
 	}
-	count, least, countKnown := s.expectedOutages(t)
+	count, peakUnavailability, countKnown := s.expectedOutages(t)
 	if !countKnown && !parts.constant {
 		return nil
 	}
@@ -146,7 +155,7 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	laterRate := t.Losses(parts.worstDistribution, parts.hazards) + parts.failureRate*t.Prob(parts.worstDistribution).Q
 	further := min(1, parts.overlapping()+laterRate*s.At) // q in the formula above
 	// These are the bounds from the top of the file. Bracket's middle argument is the best estimate.
-	down := value.Bracket(max(least, count*(1-further)), count*(1-further/2), min(1, count))
+	down := value.Bracket(max(peakUnavailability, count*(1-further)), count*(1-further/2), min(1, count))
 	if !countKnown {
 		down = value.Bracket(0, 0, 1)
 	}
@@ -156,19 +165,20 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	return s.lifetimeByCycles(t, parts, down)
 }
 
-// lifetimeByCycles bounds the time to the first outage of t by its regeneration cycles, the periods between two
-// returns to the state in which all parts are fully operational. All parts must have constant failure rates. down
-// holds the known bounds on the probability of an outage during the mission, which the result narrows.
+// lifetimeByCycles bounds the time to the first outage of t by its regeneration cycles. A cycle is the period between
+// two returns to the state in which all parts are fully operational. All parts must have constant failure rates. The
+// argument down holds the known bounds on the probability of an outage during the mission, which the result narrows.
 func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Interval) *Lifetime {
-	// Further failures prolong a repair. As for the busy period of a queue, that divides residual and overlapping by
-	// 1-load.
+	// Further failures prolong a repair. As with the busy period of a queue, this divides both the residual repair time
+	// and the number of overlapping failures by 1-load.
 	residual := math.Inf(1)
 	overlapping := math.Inf(1)
 	if parts.load < 1 {
 		residual = parts.residual / (1 - parts.load)
 		overlapping = parts.overlapping() / (1 - parts.load)
 	}
-	// high and low bound the rate of cycles with an outage. high assumes that no cycle has a second outage.
+	// high and low bound the rate of cycles with an outage, per second of being fully operational. The upper bound
+	// assumes that no cycle has a second outage.
 	high := t.steadyOutageRate() / parts.operational
 	low := high * max(0, 1-overlapping)
 	cycles := &regenerationCycles{
@@ -177,9 +187,9 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		residual:    residual,
 	}
 	reliability := func(at float64) value.Interval {
-		// The upper bound uses the time spent fully operational, which is at minus the time in repair. By Cantelli's
-		// inequality, the time in repair exceeds its mean by x with a probability of at most variance/(variance+x²).
-		// Every x gives a bound, so try several.
+		// The upper bound uses the time spent fully operational, which is the elapsed time minus the time in repair. By
+		// Cantelli's inequality, the time in repair exceeds its mean by x with a probability of at most
+		// variance/(variance+x²). Every x gives a bound, so try several.
 		variance := parts.variance * at
 		most := 1.0 // the best upper bound on the reliability so far
 		for x := math.Sqrt(variance); x < at && parts.variance > 0; x *= 1.5 {
@@ -243,9 +253,9 @@ func (c *regenerationCycles) meanTimeToOutage(singleRate float64) value.Interval
 	return value.Bracket(shortest, (shortest+longest)/2, longest)
 }
 
-// expectedOutages returns count, the expected number of outages of t during the mission, and down, its highest point
-// unavailability. down is a lower bound on the probability of an outage. known is false if the transient solutions are
-// not available.
+// expectedOutages returns the expected number of outages of t during the mission (count), and its highest point
+// unavailability (down). The latter is a lower bound on the probability of an outage. known is false if the transient
+// solutions are not available.
 func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	// Kinks are the times at which the solution is not smooth. AllDates returns nil if the dates are too much work.
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
@@ -258,6 +268,8 @@ func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 		fastest += s.chain(p).Fastest
 		kinks = append(kinks, more...)
 	}
+	// Integrate the outage frequency over the mission. The schedule holds the times and weights of a quadrature. A
+	// course is the transient solution of one process at those times, with its failure frequencies in Leaving.
 	schedule := renewal.NewSchedule(s.At, fastest, renewal.OscillatingRatio, kinks)
 	courses := s.courses(t, schedule.Times, true)
 	if courses == nil {

@@ -1,11 +1,17 @@
 // Package firstoutage computes how long a new system stays up: the mean time to the first outage (mttf), and the
 // probability of no outage during a mission (reliability). It computes the time to data loss in the same way.
 //
-// A Reporter converts each target of a structure.Structure into a Target, which is a function of independent processes.
-// A Solver then divides the Target into a series of its single points of failure and the independent subsystems of the
-// rest. Each subsystem goes to the methods in method.go in turn, until one returns a Lifetime. The target's reliability
-// is the product of these lifetimes. If its bounds are wide, methods for the whole target narrow them. The result is an
-// Outage, which the Reporter adds to the target's report. METHODS.md has the formulas.
+// A target is a service or system whose results are wanted. A process is a component, or a set of interacting
+// components, that changes independently of all others. The package takes these steps:
+//
+//  1. A [Reporter] converts each target of a structure.Structure into a [Target], which is a function of processes.
+//  2. A [Solver] divides the Target into a series of its single points of failure and independent subsystems.
+//  3. Each subsystem goes to the methods in method.go in turn, until one returns its [Lifetime].
+//  4. The target's reliability is the product of the reliabilities of these elements. If its bounds are wide, methods
+//     for the whole target narrow them.
+//  5. The result is an [Outage], which the Reporter adds to the target's report.
+//
+// METHODS.md has the formulas.
 package firstoutage
 
 import (
@@ -29,7 +35,7 @@ type Target struct {
 	*mdd.Diagram
 	Processes []process.Process // the variables of the diagram
 
-	// Alike returns the classes of the given processes that are interchangeable in the target.
+	// Alike sorts the given processes into classes. The processes of one class are interchangeable in the target.
 	Alike func([]process.Process) coupled.Symmetry
 
 	// Domain reports whether a process is a failure domain that contains other parts. Domains come first in Processes.
@@ -47,7 +53,8 @@ type Outage struct {
 	HasEnd bool           // End is known
 }
 
-// Work is counted in transitions visited. Two million take about a second.
+// Work is counted in transitions visited. Two million take about a second. A large Markov chain is solved in steps,
+// each with a higher limit on simultaneous failures.
 const (
 	workForAllTargets = 1.5     // the budget of all targets together, as a multiple of the limit on states
 	workPerTarget     = 0.5     // the budget of one target, as a multiple of the limit on states
@@ -79,55 +86,57 @@ type Solver struct {
 // First returns bounds on the mean time to the first outage of t, and on its reliability at time s.At. t must not be a
 // constant function. allowance is the most work that First may spend.
 //
-// It splits t into a series of single points of failure and independent subsystems, and solves each of them. If t has
-// maintenance or inspections, firstByDates does that. Otherwise, unless a single point of failure ages, First narrows
-// wide bounds by solving all subsystems together.
+// It splits t into a series of single points of failure and independent subsystems, and solves each of them. If the
+// bounds are wide, it then solves all subsystems together, unless a single point of failure ages. A target with
+// maintenance or inspections goes to firstByDates instead.
 func (s *Solver) First(t *Target, allowance int) Outage {
 	rest, singleRate, aging := s.withoutSinglePoints(t)
 	if s.hasDates(rest) {
 		return s.firstByDates(rest, singleRate, aging, allowance)
 	}
-	b := s.inSeries(rest.seriesSubsystems(), singleRate, aging, allowance)
-	if !b.Known || len(aging) > 0 {
-		return b
+	o := s.inSeries(rest.seriesSubsystems(), singleRate, aging, allowance)
+	if !o.Known || len(aging) > 0 {
+		return o
 	}
 
-	// Narrow wide bounds by the regeneration cycles of all subsystems together.
-	// method.Off holds the methods that a test has switched off.
-	if len(rest.Processes) > 0 && !s.isNarrow(b) && !method.Off(s.Context)["outages"] {
-		presentGap := b.Mean.High/b.Mean.Low - 1
+	// Narrow wide bounds by the regeneration cycles of all subsystems together. A cycle ends whenever everything is
+	// fully operational again. method.Off holds the methods that a test has switched off.
+	if len(rest.Processes) > 0 && !s.isNarrow(o) && !method.Off(s.Context)["outages"] {
+		presentGap := o.Mean.High/o.Mean.Low - 1
 		whole := s.countOutages(rest, presentGap)
 		if whole != nil && whole.cycles != nil {
-			b.Mean = b.Mean.Intersect(whole.cycles.meanTimeToOutage(singleRate))
-			b.End = b.End.Intersect(whole.End.And(value.Exponential(singleRate, s.At)))
-			b.Basis.Note = noteByOutages
+			o.Mean = o.Mean.Intersect(whole.cycles.meanTimeToOutage(singleRate))
+			o.End = o.End.Intersect(whole.End.And(value.Exponential(singleRate, s.At)))
+			o.Basis.Note = noteByOutages
 		}
 	}
 
 	// If the mean still has no upper bound, try the joint chain of all subsystems.
-	if !math.IsInf(b.Mean.Low, 1) && math.IsInf(b.Mean.High, 1) {
+	if !math.IsInf(o.Mean.Low, 1) && math.IsInf(o.Mean.High, 1) {
 		// boundByStates is the method that solves a Markov chain.
 		_, joint := s.boundByStates(rest, singleRate, allowance)
-		if joint.Known && joint.Basis.Sound() {
-			b.Mean = b.Mean.Intersect(joint.Mean)
-			b.Why = joint.Why
+		if joint.Known && joint.Basis.Sound() { // sound bounds rest on no approximation
+			o.Mean = o.Mean.Intersect(joint.Mean)
+			o.Why = joint.Why
 		}
 	}
-	return b
+	return o
 }
 
-// isNarrow reports whether the bounds of b are so narrow that counting outages is not worth trying. The bounds on the
-// mean and on the probability of an outage must be narrow. Unless s.Rare is set, the second condition can be replaced
-// by a reliability that has narrow bounds or may be below one half.
-func (s *Solver) isNarrow(b Outage) bool {
+// isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. The bounds on the
+// mean must be narrow, and one of these conditions must hold:
+//
+//   - The bounds on the probability of an outage are narrow.
+//   - s.Rare is not set, and the reliability has narrow bounds or may be below one half.
+func (s *Solver) isNarrow(o Outage) bool {
 	narrow := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
-	if !b.HasEnd || !narrow(b.Mean) {
+	if !o.HasEnd || !narrow(o.Mean) {
 		return false
 	}
-	if narrow(b.End.Down) {
+	if narrow(o.End.Down) {
 		return true
 	}
-	return !s.Rare && (b.End.Up.Low < 0.5 || narrow(b.End.Up))
+	return !s.Rare && (o.End.Up.Low < 0.5 || narrow(o.End.Up))
 }
 
 // seriesSubsystems splits t into independent subsystems, all of which must be up for t to be up.
@@ -159,9 +168,13 @@ func (s *Solver) isDated(p process.Process) bool {
 // hasDates reports whether scheduled maintenance or inspections affect any process of t.
 func (s *Solver) hasDates(t *Target) bool { return slices.ContainsFunc(t.Processes, s.isDated) }
 
-// withoutSinglePoints returns t without its single points of failure, as rest. rate is the total failure rate of the
-// removed processes that fail at a constant rate. aging has the competing lifetime distributions of each removed part
-// that ages. A single point of failure of neither kind stays in rest.
+// withoutSinglePoints removes the single points of failure from t. Its results are:
+//
+//   - rest, the target without them,
+//   - rate, the total failure rate of the removed processes that fail at a constant rate, and
+//   - aging, the competing lifetime distributions of each removed part that ages.
+//
+// A single point of failure of neither kind is not removed.
 func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, aging [][]dist.Law) {
 	single := t.Essential() // by process: it is a single point of failure
 	rest = &Target{Alike: t.Alike, Domain: t.Domain}
@@ -203,8 +216,8 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 func (s *Solver) inSeries(subsystems []*Target, singleRate float64, aging [][]dist.Law, allowance int) Outage {
 	if len(aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
 		// The only method is the Markov chain, which always applies. It can include the single points of failure.
-		_, b := s.boundByStates(subsystems[0], singleRate, allowance)
-		return b
+		_, o := s.boundByStates(subsystems[0], singleRate, allowance)
+		return o
 	}
 	var lives []*Lifetime
 	if singleRate > 0 {
@@ -225,19 +238,19 @@ func (s *Solver) inSeries(subsystems []*Target, singleRate float64, aging [][]di
 	lives = append(lives, redundant...)
 
 	// Start from a system that never fails. Why matters only if the mean gets no upper bound.
-	b := Outage{Known: true, Why: model.Aging, HasEnd: true, End: value.Certainly(1, 0), Never: true}
+	o := Outage{Known: true, Why: model.Aging, HasEnd: true, End: value.Certainly(1, 0), Never: true}
 	haveCurves := true
 	for _, l := range lives {
-		b.End = b.End.And(l.End)
-		b.Never = b.Never && l.Endless
-		b.Basis = b.Basis.And(l.Basis)
+		o.End = o.End.And(l.End)
+		o.Never = o.Never && l.Endless
+		o.Basis = o.Basis.And(l.Basis)
 		haveCurves = haveCurves && l.Curve != nil
 	}
-	b.Mean = value.Interval{High: math.Inf(1)}
-	if haveCurves && !b.Never {
-		b.Mean = meanOfProduct(lives)
+	o.Mean = value.Interval{High: math.Inf(1)}
+	if haveCurves && !o.Never {
+		o.Mean = meanOfProduct(lives)
 	}
-	return b
+	return o
 }
 
 // subsystemLifetimes returns the lifetime of each of subsystems. If one of them cannot be solved, it returns the reason
@@ -291,9 +304,11 @@ func (s *Solver) agingLifetime(failures []dist.Law) *Lifetime {
 	return l
 }
 
-// courses returns the transient solution of each process of t at times. If rates is set, the solutions include failure
-// frequencies. It returns nil if any solution is unknown. It also returns nil if exponential phases approximate a
-// single part or any time to failure, since phases misjudge how rarely a young part fails.
+// courses returns the transient solution of each process of t at the given times. If rates is set, the solutions
+// include failure frequencies. It returns nil if any solution is unknown.
+//
+// It also returns nil if exponential phases approximate a single part or any time to failure. Such phases misjudge how
+// rarely a young part fails.
 func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
 	all := process.Courses(s.Context, t.Processes, times, rates)
 	for i, course := range all {

@@ -12,25 +12,32 @@ import (
 	"nines/model/markov"
 )
 
-// lifetimeByStates is the general method. It follows the joint Markov chain of all processes until t is down, spending
-// at most allowance. It handles standbys, crews and everything else with constant failure rates. If there is no result,
-// it returns nil and the reason.
+// This file bounds the first outage with a productChain p, the joint Markov chain of all processes (components or sets
+// of interacting components). To stay small, the chain follows only a limited number of simultaneous failures.
+//
+// p.absorbed summarizes where and when its paths end. A path ends "down" at an outage. A path that exceeds the limit is
+// "unresolved". It counts as "regenerated" if everything is then repaired before anything else fails, and otherwise as
+// "truncated". value.Bracket takes a lower bound, a best estimate and an upper bound.
+
+// lifetimeByStates is the general method. It follows the joint Markov chain of all processes until t is down. allowance
+// is the most work that it may spend. It handles standbys, crews and everything else with constant failure rates. If
+// there is no result, it returns nil and the reason.
 func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Reason) {
-	chain, b := s.boundByStates(t, 0, allowance)
+	chain, o := s.boundByStates(t, 0, allowance)
 	switch {
-	case !b.Known:
-		return nil, b.Why
-	case !b.HasEnd:
+	case !o.Known:
+		return nil, o.Why
+	case !o.HasEnd:
 		return nil, model.TooManyStates
 	}
 	return &Lifetime{
-		End:     b.End,
+		End:     o.End,
 		Curve:   chain.reliabilityCurve(),
-		Scale:   b.Mean.Best,
+		Scale:   o.Mean.Best,
 		Fastest: process.Fastest(chain.space.Chain),
-		Endless: b.Never,
-		Basis:   b.Basis,
-		Better:  chain.neededWork,
+		Endless: o.Never,
+		Basis:   o.Basis,
+		Better:  chain.neededWork, // the work that narrower bounds would take
 	}, value.Present
 }
 
@@ -71,10 +78,11 @@ func (p *productChain) reliabilityCurve() curve {
 // returns nil and an Outage with only the reason. It deducts the work that it spends from s.Work.
 //
 // It raises the limit n on simultaneous failures until no state is left out, the bounds agree, or the next step would
-// exceed the work allowance. It expects about (m choose n) states with n failures, where m states have one failure. If
-// lumping makes the number of states grow much more slowly, it doubles n instead of adding 1.
+// exceed the work allowance. It expects about (m choose n) states with n failures, where m states have one failure.
+// Lumping, which merges symmetric states, can make that number grow much more slowly. It then doubles n instead of
+// adding 1.
 func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*productChain, Outage) {
-	var phases []string
+	var phases []string // the distributions that are approximated by exponential phases
 	for _, p := range t.Processes {
 		if c := s.chain(p); c != nil {
 			if c.Ageing {
@@ -92,15 +100,15 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 	var statesWithOneFailure, lastCost int
 	for limit := 1; ; {
 		before := p.workSpent
-		b := p.boundWithin(limit)
-		if !b.Known {
+		o := p.boundWithin(limit)
+		if !o.Known {
 			if !best.Known {
-				best.Why = b.Why
+				best.Why = o.Why
 			}
 			p.neededWork = p.workSpent
 			break
 		}
-		best = b
+		best = o
 		p.neededWork = 0
 		if limit == 1 {
 			statesWithOneFailure = p.space.Len()
@@ -108,8 +116,8 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		cost := p.workSpent - before
 		// (m choose n+1) is about m/(n+1) times (m choose n).
 		nextCost := cost * statesWithOneFailure / (limit + 1)
-		complete := p.absorbed.unresolved() == 0 // no state was left out
-		goodEnough := p.isWithinTolerance(b) && nextCost > cheapStep
+		complete := p.absorbed.unresolved() == 0                     // no state was left out
+		goodEnough := p.isWithinTolerance(o) && nextCost > cheapStep // a cheap step is always worth taking
 		if complete || goodEnough {
 			break
 		}
@@ -129,11 +137,11 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 	return p, best
 }
 
-// isWithinTolerance reports whether the bounds of b are as narrow as required. The mean must meet the relative
+// isWithinTolerance reports whether the bounds of o are as narrow as required. The mean must meet the relative
 // meanTolerance, and the reliability the absolute reliabilityTolerance. If p.failureIsRare is set, the probability of
 // an outage must meet meanTolerance too.
-func (p *productChain) isWithinTolerance(b Outage) bool {
-	mean, up, down := b.Mean, b.End.Up, b.End.Down
+func (p *productChain) isWithinTolerance(o Outage) bool {
+	mean, up, down := o.Mean, o.End.Up, o.End.Down
 	return mean.High-mean.Low <= meanTolerance*mean.Low &&
 		up.High-up.Low <= reliabilityTolerance &&
 		(!p.failureIsRare || down.High-down.Low <= meanTolerance*down.Low)
@@ -149,7 +157,7 @@ func (p *productChain) boundWithin(limit int) Outage {
 	if err != nil {
 		return Outage{Why: model.TooManyStates}
 	}
-	b := Outage{
+	o := Outage{
 		Known: true,
 		Why:   model.TooManyStates,
 		Basis: value.Basis{Note: structure.TruncationNote}, // shown only if the bounds differ
@@ -157,12 +165,12 @@ func (p *productChain) boundWithin(limit int) Outage {
 		Mean:  value.Exactly(p.absorbed.mean),
 	}
 	if p.absorbed.unresolved() > 0 && !math.IsInf(p.absorbed.mean, 1) {
-		b.Mean = p.truncatedMean()
+		o.Mean = p.truncatedMean()
 		// The single points of failure alone limit the mean from above.
-		b.Mean = value.Bracket(b.Mean.Low, b.Mean.Best, min(b.Mean.High, 1/p.singlePointRate))
+		o.Mean = value.Bracket(o.Mean.Low, o.Mean.Best, min(o.Mean.High, 1/p.singlePointRate))
 	}
-	b.End, b.HasEnd = p.survival()
-	return b
+	o.End, o.HasEnd = p.survival()
+	return o
 }
 
 // truncatedMean bounds the mean time to the first outage, in seconds, if some paths exceed the limit on simultaneous
@@ -170,18 +178,18 @@ func (p *productChain) boundWithin(limit int) Outage {
 // is fully operational. From there it behaves like a path that starts there. The upper bound is +Inf if that mean time
 // cannot be bounded.
 func (p *productChain) truncatedMean() value.Interval {
-	first := p.absorbed
+	first := p.absorbed // the paths from the initial state
 	// The best estimate assumes that a path starts anew whenever it exceeds the limit.
-	b := value.Bracket(first.mean, first.mean/first.down, math.Inf(1))
+	mean := value.Bracket(first.mean, first.mean/first.down, math.Inf(1))
 	states, ok := p.regenerationStates()
 	if !ok {
-		return b
+		return mean
 	}
 	if p.regenerationTime == 0 {
 		p.regenerationTime = p.boundRegenerationTime()
 	}
 	if !(p.regenerationTime < math.Inf(1)) { // infinite or NaN
-		return b
+		return mean
 	}
 	// least and most bound the mean time to an outage from any regeneration state.
 	least := math.Inf(1)
@@ -194,17 +202,17 @@ func (p *productChain) truncatedMean() value.Interval {
 			var err error
 			fromState, err = p.passage.absorbedFrom(start)
 			if err != nil {
-				return b
+				return mean
 			}
 		}
-		// Each mean is the length of one attempt, divided by the probability that it ends in an outage. For least, a
-		// truncated path goes down at once. For most, it regenerates and tries again.
+		// Each mean is the length of one attempt, divided by the probability that it ends in an outage. For the lower
+		// bound, a truncated path goes down at once. For the upper bound, it regenerates and tries again.
 		least = min(least, fromState.mean/(fromState.down+fromState.truncated))
 		most = max(most, (fromState.mean+fromState.unresolved()*p.regenerationTime)/fromState.down)
 	}
 	low := first.mean + first.regenerated*least
 	high := first.mean + first.unresolved()*(p.regenerationTime+most)
-	return value.Bracket(low, b.Best, high)
+	return value.Bracket(low, mean.Best, high)
 }
 
 // boundRegenerationTime returns a bound on the mean time, in seconds, until all components are fully operational at
@@ -239,11 +247,12 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	return p.appendRegenerationStates(nil, 0, index)
 }
 
-// appendRegenerationStates tries every combination of the fully operational states of the components from i on, and
-// appends the index of each new joint state to found. index maps the names of the explored states to their indexes.
-// It stops and returns false if a joint state is not in index, or if there are too many.
+// appendRegenerationStates tries every combination of the fully operational states of component i and all later
+// components. It appends the index of each new joint state to the list found. The map index gives the index of each
+// explored state by its name. It stops and returns false if a joint state was not explored, or if there are too many.
 func (p *productChain) appendRegenerationStates(found []int, i int, index map[string]int) ([]int, bool) {
 	if i == len(p.components) {
+		// lumpedName names the current state so that symmetric states get the same name.
 		at, known := index[p.lumpedName(p.allClasses)]
 		if !known || len(found) > maxRegenerationStates {
 			return found, false

@@ -13,13 +13,14 @@ import (
 	"nines/model/markov"
 )
 
-// A Method finds the lifetime of a subsystem that cannot be divided further into a series.
+// A Method finds the lifetime of a subsystem that cannot be divided further into a series. The subsystem is given as a
+// Target, which is a function of independent processes (components or sets of interacting components).
 type Method struct {
-	name    string // see method.Without
+	name    string // the name by which a test can switch the method off; see method.Without
 	applies func(s *Solver, t *Target) bool
 
-	// lifetime returns the lifetime of t, spending at most work. On failure it returns nil and the reason.
-	// The reason is value.Present if the method's assumptions do not hold for t.
+	// lifetime returns the lifetime of t, and spends at most the given work. On failure it returns nil and the reason.
+	// If the method's assumptions do not hold for t, the reason is value.Present, the zero Reason.
 	lifetime func(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
 }
 
@@ -68,8 +69,8 @@ type Lifetime struct {
 	Fastest float64      // the rate of the quickest change, per second
 	Kinks   []float64    // the times at which the curve may not be smooth, in seconds
 	Endless bool         // the lifetime may be infinite
-	Basis   value.Basis
-	Better  int // the work that narrower bounds would take; 0 if the bounds cannot be narrowed
+	Basis   value.Basis  // the approximations behind the result
+	Better  int          // the work that narrower bounds would take; 0 if the bounds cannot be narrowed
 
 	cycles *regenerationCycles // the regeneration cycles that bound the curve; may be nil
 }
@@ -129,7 +130,8 @@ func (c curve) cached() curve {
 	}
 }
 
-// productCurve returns the reliability curve of lives in series, which is the product of their curves.
+// productCurve returns the reliability curve of a series system whose elements have the given lifetimes. It is the
+// product of their curves.
 func productCurve(lives []*Lifetime) curve {
 	return func(times []float64) []value.Interval {
 		all := slices.Repeat([]value.Interval{value.Exactly(1)}, len(times))
@@ -146,9 +148,11 @@ func productCurve(lives []*Lifetime) curve {
 	}
 }
 
-// meanOfProduct returns the mean time to failure, in seconds, of lives in series. That is the integral over all time of
-// the product of their reliability curves. It returns [0, +Inf] if it cannot compute the integral, and exactly +Inf if
-// no lifetime has a finite scale or any real chance to end.
+// meanOfProduct returns the mean time to failure, in seconds, of a series system whose elements have the given
+// lifetimes. That is the integral over all time of the product of their reliability curves.
+//
+// It returns [0, +Inf] if it cannot compute the integral. It returns exactly +Inf if no lifetime has a finite scale or
+// any real chance to end.
 func meanOfProduct(lives []*Lifetime) value.Interval {
 	unknown := value.Bracket(0, 0, math.Inf(1))
 	scale := math.Inf(1)
@@ -184,13 +188,15 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	return integrateCurve(product, end, fastest, kinks)
 }
 
-// integrateCurve returns the integral of the reliability curve product over all time, or [0, +Inf] if it cannot compute
-// it. The curve must be negligible after the time end. fastest and kinks are as in Lifetime.
+// integrateCurve returns the integral of a reliability curve over all time, or [0, +Inf] if it cannot compute it. The
+// curve must be negligible after end, a time in seconds. fastest is the rate of its quickest change, and kinks are the
+// times at which it may not be smooth.
 //
 // It starts with a coarse quadrature. If the curve has kinks, it adds a finer one to estimate the error.
 func integrateCurve(product curve, end, fastest float64, kinks []float64) value.Interval {
 	var mean, atEnd value.Interval // atEnd is the reliability at the time end
-	// integrate sets mean and atEnd. Refined calls it with finer and finer schedules, and the last call counts.
+	// integrate sets mean and atEnd from a schedule, which holds the times and weights of a quadrature. It returns the
+	// curve at those times, so that renewal.Refined can decide whether to try a finer schedule. The last call counts.
 	integrate := func(s renewal.Schedule) ([][]model.Prob, error) {
 		survival := product(s.Times)
 		if len(survival) == 0 {
@@ -215,13 +221,16 @@ func integrateCurve(product curve, end, fastest float64, kinks []float64) value.
 			return value.Bracket(0, 0, math.Inf(1))
 		}
 	}
-	// Widen the bounds by the difference between the two quadratures, unless it is negligible (below OneNumber).
+	// Widen the bounds by the difference between the two quadratures. A relative difference below value.OneNumber is
+	// negligible.
 	if difference := math.Abs(mean.Best - coarse); coarse > 0 && difference > value.OneNumber*mean.Best {
 		mean.Low -= difference
 		mean.High += difference
 	}
+	// The upper bound of the curve may stay well above its best estimate at the end. If the area that this adds is not
+	// negligible, the mean has no upper bound.
 	if atEnd.High > value.OneNumber*atEnd.Best && atEnd.High*end > value.OneNumber*mean.Best {
-		mean.High = math.Inf(1) // the upper bound of the curve has not fallen far enough by the end
+		mean.High = math.Inf(1)
 	}
 	return mean
 }
@@ -263,8 +272,8 @@ func effectiveEnd(curve curve, scale float64) float64 {
 	return 0
 }
 
-// Methods returns the names that a test can switch off with method.Without. They are "modules", for the lumping of
-// identical modules, and the names of all methods but the last.
+// Methods returns the names that a test can switch off with method.Without. They are the names of all methods but the
+// last, and "modules". Switching off "modules" stops the joint chain from merging the states of identical subsystems.
 func Methods() []string {
 	names := []string{"modules"}
 	for _, m := range methods[:len(methods)-1] {

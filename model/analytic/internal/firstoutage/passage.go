@@ -11,16 +11,16 @@ import (
 // A cachedPassage is the first passage of a chain from its initial state to its absorbing states. None of its results
 // depends on the mission time. They are cached, so that a curve over time solves the chain only once.
 type cachedPassage struct {
-	ctx     context.Context // from memo.Metered
+	ctx     context.Context // counts the work that is spent on it; see memo.Metered
 	cache   *cache.Cache
 	space   *markov.Space[string]
-	digest  markov.Digest   // of the chain of space
+	digest  markov.Digest   // a hash of the chain
 	named   map[string]int  // the absorbing states, by name
 	passage *markov.Passage // nil until a result is missing from the cache
 }
 
-// newCachedPassage returns the first passage of the Markov chain in space to its absorbing states. It solves nothing
-// yet. Results are computed on demand and kept in c.
+// newCachedPassage returns the first passage of a Markov chain to its absorbing states. space holds the chain and the
+// names of its states. It solves nothing yet. Results are computed on demand and kept in c.
 func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[string]) *cachedPassage {
 	p := &cachedPassage{ctx: memo.Metered(ctx), cache: c, space: space, digest: space.Digest(), named: map[string]int{}}
 	for i, name := range space.States {
@@ -31,8 +31,8 @@ func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[s
 	return p
 }
 
-// key returns the cache key for the first passage of p's chain to its absorbing states, if the chain begins with the
-// state distribution start.
+// key returns the cache key for the first passage of p's chain to its absorbing states. start is the initial state
+// distribution, or nil for the chain's initial state.
 func (p *cachedPassage) key(start []float64) memo.Key {
 	key, _ := memo.KeyOf(nil, "passage", p.digest, p.named, start) // all of these can be encoded
 	return key
@@ -47,8 +47,8 @@ func (p *cachedPassage) solve() (err error) {
 	return err
 }
 
-// absorbedFrom returns where and when the passage ends if it begins with the distribution start, or in the initial state
-// if start is nil. The errors are those of markov.Chain.Passage.
+// absorbedFrom returns the probability that the passage ends in each absorbing state, and its mean duration. start is
+// the initial state distribution, or nil for the chain's initial state. The errors are those of markov.Chain.Passage.
 func (p *cachedPassage) absorbedFrom(start []float64) (absorption, error) {
 	found, err := p.cache.Summaries.GetMetered(p.ctx, p.key(start), func() (any, error) {
 		err := p.solve()

@@ -17,6 +17,9 @@ import (
 // A productChain is the joint Markov chain of independent components until a target is first down. Components move one
 // at a time, so its generator is the Kronecker sum of theirs (Plateau, ACM SIGMETRICS 1985).
 //
+// Each component has its own chain, in which state 0 is the initial state. A component's value is the class of its
+// state that the target sees. A module is a subsystem that is independent of the rest given the failure domains.
+//
 // The name of a state lists the components that are not in state 0, as pairs of index and state of four bytes each.
 // A chain that is too large is truncated to few simultaneous failures. METHODS.md derives the bounds.
 type productChain struct {
@@ -29,10 +32,10 @@ type productChain struct {
 	opts            markov.Options
 	cache           *cache.Cache
 
-	// Lumping merges states that differ only by a permutation of interchangeable units. Each class of symmetry is a set
-	// of such units, and each unit is a list of components.
+	// Lumping merges states that differ only by a permutation of interchangeable units. A unit is a list of components,
+	// such as a module. The field symmetry lists the classes, and each class is a set of interchangeable units.
 	symmetry         coupled.Symmetry
-	firstModuleClass int     // the classes from this index on are of modules, the earlier ones of parts and domains
+	firstModuleClass int     // earlier classes hold parts and domains; this and later ones hold modules
 	classes          [][]int // by component: the classes that it is in, inner ones first
 	allClasses       []int   // the indexes of all classes
 
@@ -105,6 +108,8 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		p.components = append(p.components, c)
 	}
 
+	// Collect the bounds on repairs, which tell what can happen after a truncation. Every move that is not a failure
+	// counts as a repair.
 	repairMoves := make([][]renewal.Move, n)
 	for i, c := range p.components {
 		repairMoves[i] = c.Moves(func(from, to int) bool { return !c.Fails(from, to) })
@@ -213,7 +218,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 		return
 	}
 	p.setState(name)
-	p.structure.Holds(p.value) // move needs the path through the diagram that this call records
+	p.structure.Holds(p.value) // records the path through the diagram, which p.move needs
 	p.workSpent += p.stateCost
 	for i := range p.multiplicity {
 		p.multiplicity[i] = 1
@@ -254,19 +259,19 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 }
 
 // regenerationProbability returns a lower bound on the probability that everything is repaired before anything else
-// fails, after component i has moved from the current state to its state to. It returns 0 if no bound is known.
+// fails. It starts from the current state, but with component i in the given state. It returns 0 if no bound is known.
 func (p *productChain) regenerationProbability(i, to int) float64 {
 	if p.repairs == nil || !p.repairsHarmless {
 		return 0
 	}
-	times := p.repairs[i].Times
+	times := p.repairs[i].Times // by state: the mean time until the component is operational
 	repairTime := p.repairTime + times[to] - times[p.currentState[i]]
 	// The product bounds the expected number of failures during the repairs.
 	return max(0, 1-p.maxFailureRate*repairTime)
 }
 
-// mergeAlike updates p.multiplicity so that, in each of classes, one unit represents all units in the same state.
-// The other units get multiplicity 0. The units of each class must be sorted by state.
+// mergeAlike updates p.multiplicity so that one unit represents all units of its class that are in the same state. The
+// other units get multiplicity 0. The units of each class must be sorted by state.
 func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
 		// Each unit takes over the multiplicities of an equal unit before it. So the last one ends up with the total.
@@ -298,7 +303,7 @@ func (p *productChain) setState(name string) {
 	}
 }
 
-// move returns the name of the joint state that is reached if component i moves to its state to. That is stateDown if
+// move returns the name of the joint state that is reached if component i enters the given state. That is stateDown if
 // the move takes the target down, and otherwise stateTruncated if it exceeds p.failureLimit. The current state is left
 // unchanged.
 func (p *productChain) move(i, to int) string {
@@ -338,8 +343,8 @@ func (p *productChain) compare(a, b []int) int {
 	return 0
 }
 
-// lumpedName returns the name that the current state has after sorting the units of each of classes, which are indexes
-// into p.symmetry. So symmetric states get the same name. The current state is left unchanged.
+// lumpedName returns a name for the current state that symmetric states share. To get it, lumpedName sorts the units of
+// each given class by their states. classes holds indexes into p.symmetry. The current state is left unchanged.
 func (p *productChain) lumpedName(classes []int) string {
 	if len(classes) > 0 {
 		p.unsorted = append(p.unsorted[:0], p.currentState...)

@@ -13,26 +13,32 @@ import (
 	"nines/model/bdd"
 )
 
-// A Reporter adds the measures of the first outage to the reports on the targets of a structure.
+// A Reporter adds the mean time to failure and the reliability to the report of each target (a service or system).
+//
+// It embeds the Structure, which holds the decision diagram of the targets. A block is a variable of that diagram, such
+// as a component or a set of interacting components. An Outage holds bounds on the mean time (Mean), and on the
+// probabilities of no outage (End.Up) and of an outage (End.Down) during the mission.
 type Reporter struct {
 	*structure.Structure
 	solver           *Solver
 	outageByFunction map[bdd.Ref]Outage // cached results, by structure function
 }
 
-// NewReporter returns a Reporter for the targets of s and a mission that ends at time at, in seconds. sharing is the
-// total number of targets that share the work budget, including those of s.
+// NewReporter returns a Reporter, which calculates the time to the first outage of the targets of s. The argument at is
+// the end of the mission, in seconds. The argument sharing is the total number of targets that share the work budget,
+// including the targets of s.
 func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 	// StatesUntilOutage is the limit on the states of a chain for the time to failure.
 	work := int(workForAllTargets * float64(s.StatesUntilOutage()))
-	if s.Modules != nil { // computing the availability by modules has taken less work
+	// A structure that is split into independent modules took less work for its availability, so allow more here.
+	if s.Modules != nil {
 		work *= 2
 	}
 	solver := &Solver{
 		Context:   s.Ctx,
 		At:        at,
 		Work:      work * len(s.Roots) / sharing,
-		Waiting:   len(s.Roots),
+		Waiting:   len(s.Roots), // the targets that are still to be solved
 		cache:     s.Cache,
 		lifetimes: map[string]*Lifetime{},
 	}
@@ -40,7 +46,8 @@ func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 }
 
 // Add adds the mean time to the first outage and the reliability to the report of t, or the reasons for their absence.
-// It also notes a warning if t mixes repairable parts with parts that have only a failure probability.
+// It also notes a warning if t mixes repairable parts with parts that have only a failure probability. If q asks only
+// to decide requirements, Add may stop at wider bounds.
 func (r *Reporter) Add(t *structure.Target, q result.Request) {
 	o, decides := r.firstToDecide(t, q)
 	if !decides {
@@ -80,9 +87,9 @@ func (r *Reporter) firstToDecide(t *structure.Target, q result.Request) (o Outag
 	return o, false
 }
 
-// Within bounds the first outage of t using only the states with at most limit simultaneous failures. complete reports
-// whether no state was left out. If limit is 0, the solver chooses the method as usual. Tests compare both cases with
-// an enumeration of the states.
+// Within bounds the first outage of t using only the states with at most limit simultaneous failures. The result
+// complete is true if no state was left out. If limit is 0, the solver chooses the method as usual. Tests compare both
+// cases with an enumeration of the states.
 func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bool) {
 	if limit == 0 {
 		return r.outage(t, t.Up), true
@@ -97,9 +104,11 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	return o, o.Known && p.absorbed.unresolved() == 0
 }
 
-// addTo adds o to r as two measures. mean gets the mean time to the outage, and survival gets the probability of no
-// outage until time at. A measure that is not known is recorded as omitted, with the reason. The mean is also omitted
-// if the target may never fail, or if a bound of the mean is infinite.
+// addTo adds o to r as two measures. The arguments mean and survival name the measures for the mean time to the outage
+// and for the probability of no outage. The argument at is the end of the mission, in seconds.
+//
+// A measure that is not known is recorded as omitted, with the reason. The mean is also omitted if the target may never
+// fail, or if a bound of the mean is infinite.
 func (o Outage) addTo(r *result.Report, mean, survival model.Measure, at float64) {
 	switch {
 	case !o.Known:
@@ -121,9 +130,11 @@ func (o Outage) addTo(r *result.Report, mean, survival model.Measure, at float64
 	}
 }
 
-// outage returns the first outage of the structure function up, which is t.Up or t.Up conditioned on the states of the
-// static parts (parts that have only a failure probability). It widens the bounds if the Markov chain of a group of
-// interacting parts is truncated. It also stores the note from Structure.Neglected, if any, in the result's Basis.
+// outage returns the time to the first outage of t. The argument up is the structure function. It is t.Up, or t.Up with
+// the states of the static parts fixed. A static part has only a failure probability.
+//
+// outage widens the bounds if the Markov chain of a group of interacting parts is truncated. It also records in the
+// result's Basis any effect that the calculation neglects.
 func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	o := r.solve(t, up)
 	if t.Truncation != nil && o.Known {
@@ -135,8 +146,8 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	return o
 }
 
-// widenForTruncation lowers the lower bounds of o to allow for the states that cut leaves out. at is the end of the
-// mission, in seconds.
+// widenForTruncation lowers the lower bounds of o to allow for the states that a truncated Markov chain leaves out. cut
+// describes those states. The argument at is the end of the mission, in seconds.
 //
 // A truncated chain counts the target as up beyond its limit on failures, and as new afterwards. That gives the upper
 // bounds. For the lower bounds, exceeding the limit counts as an outage, and happens no earlier than after an
@@ -161,9 +172,9 @@ func (o *Outage) widenForTruncation(cut *structure.Truncation, at float64) {
 	o.Basis.Note = structure.TruncationNote
 }
 
-// solve returns the first outage of the structure function up of t. It handles constant functions and series systems
-// with constant failure rates itself. It passes any other function to the solver, with a share of the remaining work.
-// The result is not Known if that share does not even cover converting the function.
+// solve returns the time to the first outage of t, whose structure function is the argument up. It handles constant
+// functions and series systems with constant failure rates itself. It passes any other function to the solver, with a
+// share of the remaining work. The result is not Known if that share does not even cover converting the function.
 func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	r.solver.Waiting--
 	switch up {
@@ -186,8 +197,8 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	return r.solver.First(r.toProcessFunction(up, blocks, t.Target.Node), allowance)
 }
 
-// seriesRate returns the total failure rate, per second, if up is a series system of blocks (independent components or
-// groups) with constant failure rates. It returns 0 for any other function.
+// seriesRate returns the total failure rate, per second, if the given structure function is a series of blocks with
+// constant failure rates. A block is an independent component or group. It returns 0 for any other function.
 func (r *Reporter) seriesRate(up bdd.Ref) (total float64) {
 	for up != bdd.True {
 		b := r.BlockOf[r.M.Top(up)]  // the first block that up depends on
@@ -207,8 +218,9 @@ func (r *Reporter) seriesRate(up bdd.Ref) (total float64) {
 	return total
 }
 
-// toProcessFunction converts up, a function of blocks, into a Target whose variables are the processes of those blocks.
-// root is the target's node in the system, and is used to find interchangeable parts.
+// toProcessFunction converts a structure function of the given blocks into a Target, the form that the solver takes.
+// Each block becomes a process, which describes how the block changes over time. root is the target's node in the
+// system, and is used to find interchangeable parts.
 func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root int) *Target {
 	t := &Target{Diagram: r.ByBlocks(up, blocks), Processes: make([]process.Process, len(blocks))}
 	partOf := map[process.Process]int{}
@@ -218,6 +230,7 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 			partOf[t.Processes[i]] = part
 		}
 	}
+	// Where the system refers to each part decides which parts are interchangeable.
 	references := coupled.References(r.Sys, []int{root}, false) // false leaves out soft dependencies
 	t.Alike = func(some []process.Process) coupled.Symmetry {
 		local := map[int]int{} // by part: its index in some
@@ -236,8 +249,8 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 	return t
 }
 
-// containsParts reports whether some part of sys is directly inside domain. A part is inside its Place, and inside
-// each failure domain among its Causes.
+// containsParts reports whether some part of sys is directly inside domain. A part is inside the domain in its field
+// Place. It is also inside each failure domain among its Causes, the other parts that take it down.
 func containsParts(sys *model.System, domain int) bool {
 	isDomain := sys.Parts[domain].Kind == model.Domain
 	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool {

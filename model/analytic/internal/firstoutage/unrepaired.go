@@ -8,18 +8,24 @@ import (
 	"nines/model/analytic/renewal"
 )
 
+// A Target is a function of independent processes, each of which is a component or a set of interacting components. A
+// move is a transition of a process. A process is dated if it has scheduled maintenance or inspections. s.At is the end
+// of the mission, in seconds.
+
 // staysDown reports whether t stays down once it is down. That is so if nothing in t is repaired during the mission,
 // and no other transition brings t up again.
 func (s *Solver) staysDown(t *Target) bool {
-	back := make([][]renewal.Move, len(t.Processes)) // if no reversed move takes t down, no move brings it up
+	// No move brings t up if no reversed move takes it down. So collect the reversed moves of each process.
+	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		c := s.chain(p)
 		if c == nil || s.isRepairedInTime(p) {
 			return false
 		}
 		moves := c.Changes
-		if s.isDated(p) { // its repairs begin after the mission
-			// Keep only the transitions that do not lower the number of failures.
+		if s.isDated(p) {
+			// The repairs of p begin only after the mission, so keep only the transitions that do not lower the number
+			// of failures. Levels holds that number for each state.
 			moves = c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] })
 		}
 		back[i] = structure.Reversed(moves)
@@ -49,14 +55,15 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		if !known {
 			return nil, value.Present // no reason is given, so the next method is tried
 		}
-		l.Fastest += s.chain(p).Fastest
+		l.Fastest += s.chain(p).Fastest // the rate of its quickest change
 		l.Kinks = append(l.Kinks, kinks...)
 	}
-	l.Scale = 1 / l.Fastest
+	l.Scale = 1 / l.Fastest // a rough estimate of the lifetime
 
-	// availability returns the point availability at times, or nil. It also updates l.Basis.
+	// availability returns the point availability at the given times, or nil. It also records in l.Basis which
+	// distributions were approximated.
 	availability := func(times []float64) []model.Prob {
-		courses := s.courses(t, times, false)
+		courses := s.courses(t, times, false) // the transient solution of each process, without frequencies
 		if courses == nil {
 			return nil
 		}

@@ -11,16 +11,18 @@ import (
 	"nines/model/bdd"
 )
 
-// boundByRepairShare adds bounds on the shares of requests and of time to the report of t. aging lists the groups of
-// interacting parts that t depends on and whose parts age. The worse bound is given as the value. Frequencies and the
-// causes of downtime are omitted.
+// boundByRepairShare adds bounds on the availability to the report of t, both as a share of requests and as a share of
+// time. It is for a target that depends on parts that both interact and age. The argument aging lists the groups of
+// such parts. The worse bound is given as the value. Frequencies and the causes of downtime are omitted.
 //
-// Exponential phases match the mean and variance of a lifetime but not its left tail. So they say nothing about how
-// rarely a second part fails soon after the first. But Little's law bounds the share of time in which anything in the
-// groups is being repaired: it is at most the rate of all failures times the duration of a recovery. For the rest of
-// the time the groups are fully operational. If that share exceeds coupled.MostLoad, all measures are omitted.
+// The Markov chain of a group approximates each lifetime by exponential phases. These match its mean and variance but
+// not its left tail. So they say nothing about how rarely a second part fails soon after the first.
+//
+// But Little's law bounds the share of time in which anything in the groups is being repaired. That share is at most
+// the rate of all failures times the duration of a recovery. For the rest of the time the groups are fully operational.
+// If the share exceeds coupled.MostLoad, all measures are omitted.
 func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Group) {
-	repairing := 0.0
+	repairing := 0.0 // the bound on that share
 	// Also count the share of time in the states that a truncated chain leaves out.
 	if t.Truncation != nil {
 		repairing = t.Truncation.Share
@@ -28,7 +30,8 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 	for _, g := range aging {
 		share := g.Chain.RepairShare()
 		for i, v := range g.Values {
-			// Value 0 is the class of states that look fully operational from outside the group.
+			// v is the group's value in state i, which is how that state looks from outside. Value 0 looks fully
+			// operational. The value g.Truncated represents the states that the chain leaves out.
 			looksImpaired := v != 0 && v != g.Truncated
 			if looksImpaired && g.Chain.Failed(g.Chain.State(i)) == 0 {
 				share = 1 // the group can be impaired without any repair under way, so the bound does not hold
@@ -36,13 +39,14 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		}
 		repairing += share
 	}
-	t.Omit(model.Aging, result.Budget)
+	t.Omit(model.Aging, result.Budget) // Budget is the causes of downtime
 	if repairing > coupled.MostLoad {
 		t.Omit(model.Aging, result.OfOutages...)
 		t.Omit(model.Aging, model.Availability, model.Unavailability, model.Nines, model.TimeUp,
 			model.WrongShare, model.Degraded, model.CompleteOutages)
 		return
 	}
+	// A block is the variable that represents a group in the decision diagram.
 	groups := make([]*structure.Block, len(aging))
 	for i, g := range aging {
 		groups[i] = g.Block
@@ -55,7 +59,7 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		least := (1 - repairing) * p
 		return value.Bracket(least, 1, min(least+repairing, 1)) // the best estimate, 1, is clamped to the upper bound
 	}
-	// bounds bounds the probabilities that f is true (P) and false (Q).
+	// bounds returns intervals for the probabilities that the Boolean function f is true (Up) and false (Down).
 	bounds := func(f bdd.Ref) value.Chance {
 		p := operational.Prob(f)
 		if f == bdd.True || f == bdd.False {
@@ -72,6 +76,6 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		// Diff is the probability that t is up but not fully operational.
 		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
 	}
-	t.Down = 0 // a bound cannot be divided among causes
+	t.Down = 0 // the unavailability to divide among causes; a bound cannot be divided
 	t.Omit(model.Aging, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
 }

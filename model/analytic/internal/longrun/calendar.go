@@ -16,9 +16,13 @@ import (
 
 // A block is a component, or a group of interacting components, that is one variable of the decision diagram. Its
 // values are the classes of states that look the same from outside.
+//
+// A date is a fixed time of maintenance or inspection, and the dates repeat after a period. A shift is the jump that a
+// block's Markov chain makes at a date. A Scenario holds the distributions of the blocks at one time of the period. A
+// Situation is a set of targets together with the weighted scenarios over which their results are averaged.
 
-// overCalendar solves each target in open (the unsolved targets) that depends on several blocks with a calendar of
-// inspections or maintenance. Targets with the same dates share a Situation.
+// overCalendar solves each target that depends on several blocks with a calendar of inspections or maintenance. The
+// argument open lists the targets that are not solved yet. Targets with the same dates share a Situation.
 //
 // These blocks are independent at any given time, but all depend on the time since their last dates. So each result is
 // an integral over the common period, and the scenarios are the nodes of a quadrature. The method is exact to about
@@ -61,13 +65,14 @@ func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err
 	return all, nil
 }
 
-// datedBlocks lists the blocks that any of functions depends on and that follow a calendar of maintenance or
-// inspections.
+// datedBlocks lists the blocks that follow a calendar of maintenance or inspections, and that any of the given Boolean
+// functions depends on.
 func (l *Solution) datedBlocks(functions ...bdd.Ref) []*structure.Block {
 	return slices.DeleteFunc(l.Support(functions...), func(b *structure.Block) bool { return !b.IsDated() })
 }
 
-// maintenancesOf lists the maintenance and inspections of blocks, which must all be dependence groups.
+// maintenancesOf lists the maintenance and inspections of the given blocks. Each must be a group of interacting
+// components.
 func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance {
 	var all []model.Maintenance
 	for _, b := range blocks {
@@ -80,13 +85,13 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance
 
 // buildPeriodQuadrature prepares the averaging of results over the common period of maintenance and inspections. It
 // sets situation.Scenarios to the times and weights of a quadrature over that period, and fills situation.Dates. It
-// refines the quadrature until the curves of all targets are smooth on each panel. It returns markov.ErrWork if the
-// scenarios would take too much memory.
+// refines the quadrature until the curves of all targets are smooth on each panel (subinterval). It returns
+// markov.ErrWork if the scenarios would take too much memory.
 func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	const maxProbabilities = 1 << 24 // of all states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(situation.Blocks))
 	var dates []float64
-	fastest := 0.0
+	fastest := 0.0               // the sum of the highest transition rates of the chains
 	ratio := renewal.SmoothRatio // how fast the panels of the quadrature grow
 	states := 0                  // of all chains, counting groups that behave alike once
 	kinds := map[string]bool{}
@@ -98,7 +103,7 @@ func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 			kinds[kind] = true
 			states += chain.Len()
 		}
-		if chain.HasPhases() { // a chain of phases may oscillate, so it needs smaller panels
+		if chain.HasPhases() { // a chain with exponential phases may oscillate, so it needs smaller panels
 			ratio = renewal.OscillatingRatio
 		}
 	}
@@ -109,7 +114,8 @@ func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	dates = process.Distinct(dates)
 	breaks := process.WithRecoveries(dates, calendar.Period, fastest, ratio)
 
-	// Refined calls curvesAt with finer and finer schedules. The scenarios of the last call are kept.
+	// curvesAt returns the probability of each function at the times of a schedule, which is a quadrature. Refined
+	// calls it with finer and finer schedules. The scenarios of the last call are kept.
 	curvesAt := func(s renewal.Schedule) (_ [][]model.Prob, err error) {
 		if len(s.Times)*states > maxProbabilities {
 			return nil, fmt.Errorf("%w (%d scheduled dates for %d groups of components)",
@@ -146,11 +152,14 @@ func periodicBehaviorKey(g *structure.Group) string {
 	return fmt.Sprintf("%v %v %v %v %p", g.Chain.Digest(), g.Values, g.Chain.Period, g.Chain.Shifts, g.Inspected)
 }
 
-// scenariosAt returns one scenario for each of times, with the state of blocks at that time of the period. It leaves
-// Weight unset.
+// scenariosAt returns one scenario for each of the given times of the period. Each holds the distributions of the
+// blocks at that time. It leaves Weight unset.
 func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all []Scenario, err error) {
 	all = make([]Scenario, len(times))
 	for k := range all {
+		// For each block, Processes holds the probabilities of its values and the frequencies of its moves. States
+		// holds the probabilities of the states of its chain. Leaving holds the weights from which those frequencies
+		// follow.
 		all[k] = Scenario{
 			Processes: map[*structure.Block]renewal.Process{},
 			States:    map[*structure.Group][]float64{},
@@ -171,13 +180,13 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 		}
 		first[kind] = b
 		var states [][]float64
-		if g.Inspected == nil { // the group's Markov chain applies, and not the renewal solution
+		if g.Inspected == nil { // use the Markov chain, unless g is an inspected component with an exact solution
 			states, err = l.Cache.InPeriod(l.Ctx, g.Chain, g.PeriodStart, times)
 			if err != nil {
 				return nil, err
 			}
 		}
-		processOf := g.Processes(nil)
+		processOf := g.Processes(nil) // converts state probabilities to the values and moves of the block
 		for k, s := range all {
 			if g.Inspected == nil {
 				s.States[g] = states[k]
@@ -199,7 +208,7 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 type Jump struct {
 	Scenario // the state right before the jump
 	Block    *structure.Block
-	Passed   []markov.Passed // the probability that moves between states, divided by the period
+	Passed   []markov.Passed // how often per second the jump leads from one state to another
 
 	jointProbs [][]float64 // the joint distribution of the block's value right before (row) and after (column)
 }
@@ -252,18 +261,21 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 	return joint
 }
 
-// addOutagesAtDates adds to situation.means the outages that begin at calendar dates. If a date has both jumps that
-// take a target down and jumps that bring it up, its jumps are evaluated jointly. If that takes too much work, the
-// smaller of the two frequencies is added to the error.
+// addOutagesAtDates adds the outages that begin at calendar dates to situation.means, the results of each target.
+//
+// A date may have both jumps that take a target down and jumps that bring it up. These may cancel out, so the jumps of
+// such a date are evaluated jointly. If that takes too much work, the smaller of the two frequencies is added to the
+// error.
 func (l *Solution) addOutagesAtDates(situation *Situation) {
 	const anyOutage, completeOutage = 0, 1 // the kinds of outage
 	var moves, reversed structure.Moves    // of the current jump
+	// w gives the probabilities in one scenario, and set switches it to another scenario.
 	w, set := l.scenarioWeights(situation)
-	// exits gives how often the current jump turns a function false. With the moves reversed, that is how often it
-	// turns it true. Both read the variables that the loop below assigns.
+	// exits(f) is how often the current jump turns the function f false. entries(f) uses the reversed moves, so it is
+	// how often the jump turns f true. Both read the moves that the loop below assigns.
 	exits := l.ExitRates(w, &moves)
 	entries := l.ExitRates(w, &reversed)
-	pairsLeft := structure.MostPairs // the remaining budget for ThenNot
+	pairsLeft := structure.MostPairs // the work budget of the joint evaluation, in pairs of functions visited
 	for _, jumps := range situation.Dates {
 		// How often this date takes each target down and brings it up, by kind of outage.
 		down := make([][2]float64, len(situation.Targets))
@@ -286,8 +298,8 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 		}
 		for i, t := range situation.Targets {
 			for n, f := range [...]bdd.Ref{anyOutage: t.Up, completeOutage: t.Serving} {
-				// This date can both take the target down and bring it up, so find the exact probability of up before
-				// and down after.
+				// If this date can both take the target down and bring it up, evaluate its jumps jointly. ThenNot
+				// returns the exact probability that f is true before them and false after them.
 				if min(down[i][n], up[i][n]) > 0 && pairsLeft > 0 {
 					p := l.ThenNot(f, f, joint, jumps[0].Pi, &pairsLeft)
 					if pairsLeft > 0 { // otherwise p is invalid

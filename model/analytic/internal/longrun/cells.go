@@ -16,20 +16,24 @@ import (
 
 // A cell is a submodel: a group of interacting parts with its own Markov chain, which includes the failure domains
 // around the parts. A block is the variable that represents a cell or a domain in the decision diagram.
+//
+// The value of a block is the class of its state that the rest of the system sees. A shock is an event that fails
+// several parts at once. A scenario is a recent history of the shared domains, given which the cells are independent. A
+// Situation is a set of targets together with the scenarios over which their results are averaged.
 
 // sharedDomains describes the shared failure domains and their cells in the form that package environment needs.
 type sharedDomains struct {
-	domains      []environment.Domain // first those of Structure.Domains, then one for each of strikes
+	domains      []environment.Domain // the shared failure domains, then one entry for each strike
 	strikes      []strike
 	kinds        []cellKind
 	blocks       []*structure.Block       // of all cells and domains
 	domainBlocks map[*structure.Block]int // the block of each domain, mapped to its index in domains
 	cacheKey     string                   // identifies all inputs that determine the scenarios
-	detail       environment.Detail
+	detail       environment.Detail       // how finely the histories are distinguished
 	environment  *environment.Environment // nil until it is needed
 }
 
-// A strike is one trigger of a shock that several cells share.
+// A strike is one trigger of a shock that several cells share. Each trigger occurs at its own rate.
 type strike struct {
 	parts []int // the parts that the shock can take down
 	modes []int // for each of parts: the failure mode that this strike puts it in
@@ -43,9 +47,8 @@ type cellKind struct {
 	droppedRate        float64 // how often per second outages may begin in those states
 }
 
-// asCell converts the dependence group g into an environment.Cell. If cells share shocks, it also counts, for each
-// state of g and each strike, the parts that are in the failure mode that the strike causes. s.domains and s.strikes
-// must be complete.
+// asCell converts g, a group of interacting parts, into the form that package environment needs. If cells share shocks,
+// it also counts the parts that each strike holds down in each state of g. s.domains and s.strikes must be complete.
 func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
 	c := environment.Cell{
 		Chain:  g.Chain.Chain,
@@ -87,6 +90,7 @@ func (k *cellKind) roundedCount() int {
 // large cells with dropRareStates, and returns markov.ErrSize if they are still too large.
 func (l *Solution) findSharedDomains() error {
 	s := &sharedDomains{detail: environment.Coarse, domainBlocks: map[*structure.Block]int{}}
+	// l.Domains holds the part index of each shared domain.
 	for _, part := range l.Domains {
 		// The automaton is the domain's state machine. Each clock of a state is a transition with a random delay.
 		a := &l.Sys.Parts[part].Automaton
@@ -144,7 +148,7 @@ func (l *Solution) findSharedDomains() error {
 // dropRareStates removes the least likely states from large cells, and records the error in their kind. It returns
 // markov.ErrSize if the cells still take too much work.
 func (l *Solution) dropRareStates() error {
-	// Limits on the total environment.Cell.Work, as multiples of the limit on the states of a chain.
+	// Limits on the total environment.Cell.Work, as multiples of l.GroupStates, the limit on the states of a chain.
 	const (
 		targetWork = 7
 		maxWork    = 200
@@ -160,7 +164,8 @@ func (l *Solution) dropRareStates() error {
 					continue
 				}
 				kind.droppedProbability += kind.Steady[i]
-				// The replacement looks different from outside, so outages may be missed.
+				// If the replacement looks different from outside, outages may be missed. Visits is how often per
+				// second the cell enters the dropped state.
 				if kind.Value[i] != kind.Value[standIn] {
 					kind.droppedRate += kind.Visits(i)
 				}
@@ -206,8 +211,11 @@ func mergeIntoStandIns(g *structure.Group, standIns []int) error {
 func (l *Solution) SharedDomain(k int) environment.Domain { return l.sharedDomains.domains[k] }
 
 // ByEvents returns all targets together with the scenarios to average their results over. Each scenario is a recent
-// history of the shared failure domains, and events is how many of their latest events it distinguishes. Two scenarios
-// are merged if that changes no probability by more than tolerance. mergeError is the total error from merging.
+// history of the shared failure domains. The argument events is how many of their latest failures and repairs a
+// scenario distinguishes.
+//
+// Two scenarios are merged if that changes no probability by more than tolerance. mergeError is the total error from
+// merging.
 func (l *Solution) ByEvents(events int, tolerance float64) (situation *Situation, mergeError float64) {
 	// Round the tolerance down, so that other evaluations find the scenarios in the cache.
 	tolerance = math.Pow(10, math.Floor(math.Log10(tolerance)))
@@ -215,9 +223,9 @@ func (l *Solution) ByEvents(events int, tolerance float64) (situation *Situation
 	return l.situationFromHistories(fmt.Sprint(events, tolerance), find)
 }
 
-// situationFromHistories converts the histories of the shared failure domains that find returns into scenarios, one
-// for each history. It returns them together with all targets of l. The result of find is cached under name.
-// mergeError is the total error from merging scenarios.
+// situationFromHistories calls find to list histories of the shared failure domains, and converts each into a scenario.
+// It returns the scenarios together with all targets of l. The histories are cached under the given name. mergeError is
+// the total error from merging scenarios.
 func (l *Solution) situationFromHistories(name string,
 	find func(*environment.Environment) []environment.Scenario) (situation *Situation, mergeError float64) {
 	s := l.sharedDomains
@@ -225,6 +233,7 @@ func (l *Solution) situationFromHistories(name string,
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, key, func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
+	// For each kind of cell, processOf converts state probabilities to the values and moves of the cell's block.
 	processOf := make([]func([]float64) renewal.Process, len(s.kinds))
 	for k, kind := range s.kinds {
 		processOf[k] = kind.cells[0].Processes(kind.IsOwn) // without the moves that domains cause

@@ -12,12 +12,20 @@ import (
 	"nines/model/markov"
 )
 
+// A cell is a submodel of interacting components, and identical cells are of one kind. A block is the variable that
+// represents a cell or a failure domain in the decision diagram. A move is a transition between two values of a block.
+//
+// A scenario is a recent history of the shared failure domains. A Situation holds targets, their scenarios, and the
+// means of their results over those scenarios. Each target has three Boolean functions. Right is true when a request
+// succeeds, Up while the target is up, and Serving while some requests succeed. Q is the probability that a function is
+// false.
+
 // Events is how many of the latest events (failures and repairs) of the shared domains the scenarios distinguish.
 const Events = 2
 
 // overDomainEvents solves all targets if the structure has cells (submodels) that share failure domains. Otherwise it
-// returns nil. It returns an error if the cells are too large, or if a target depends on several groups with a
-// calendar.
+// returns nil. The argument open lists the targets that are not solved yet. It returns an error if the cells are too
+// large, or if one of those targets depends on several groups with a maintenance calendar.
 //
 // Cells are independent given the history of the domains. So the scenarios are the latest events of the domains and the
 // times since then; see package environment. The results are estimates. Their error is taken to be the difference
@@ -41,7 +49,7 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 		}
 	}
 	rough := l.solveByEvents(Events-1, tolerance)
-	if l.Request.Rough {
+	if l.Request.Rough { // the caller wants a fast result without an error estimate
 		return []*Situation{rough}, nil
 	}
 	// A strong common cause needs finer scenarios. Discard the environment, so that it is built again.
@@ -53,7 +61,8 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	situation := l.solveByEvents(Events, tolerance)
 	for i, t := range situation.Targets {
 		x := &situation.means[i]
-		// Right.Q is the share of requests that fail.
+		// x.error is the absolute error of Right.Q, the share of requests that fail. x.rateError is the absolute error
+		// of the outage frequency, x.Outages.
 		x.olderEventsError = math.Abs(x.Right.Q - rough.means[i].Right.Q)
 		x.error += x.olderEventsError
 		x.rateError += 2 * math.Abs(x.Outages-rough.means[i].Outages)
@@ -61,6 +70,7 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 			// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
 			x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
 		}
+		// Also count the rare states that were dropped from the cells that t depends on.
 		for _, b := range l.Support(t.Up, t.Right) {
 			if b.IsCell() {
 				kind := &l.sharedDomains.kinds[b.Group.Kind]
@@ -83,8 +93,9 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	return means.olderEventsError < minRelativeError/4*t.Down
 }
 
-// hasStrongCommonCause reports whether any target in rough, a solved set of targets and scenarios, owes more than 2 %
-// of its unavailability to cells (submodels) that one event of a domain hits together. tolerance is as in ByEvents.
+// hasStrongCommonCause reports whether any target owes more than 2 % of its unavailability to cells (submodels) that
+// one event of a domain hits together. The argument rough holds the results when only the latest event is followed.
+// tolerance is the error that merging two scenarios may add.
 func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
 	functions := make([]bdd.Ref, len(rough.Targets))
 	for i, t := range rough.Targets {
@@ -112,10 +123,13 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	situation, mergeError := l.ByEvents(events, tolerance)
 	wantsFrequency := situation.countsOutages()
 	omitted := 1.0 // the weight of the scenarios that are left out
+	// averageOverScenarios calls the outer function once, and the inner function in each scenario. w then gives the
+	// probabilities in that scenario.
 	l.averageOverScenarios(situation, func(w *bdd.Weights) func(*Scenario) {
 		var failures, repairs structure.Moves
-		// Both functions read the moves that are assigned for each scenario below. The failures are stored reversed,
-		// so their exit rate is how often a failure brings a target up.
+		// ExitRates returns a function that gives how often the moves turn a Boolean function false. It reads the moves
+		// that are assigned for each scenario below. The failures are stored reversed, so their exit rate is how often
+		// a failure brings a target up.
 		downByRepair := l.ExitRates(w, &repairs)
 		upByFailure := l.ExitRates(w, &failures)
 		reversals := l.nonCoherentMoves()
@@ -125,14 +139,14 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 				return
 			}
 			failures, repairs = reversals(s)
-			failing := s.Weight * l.domainFailureRate(s.Domains)
+			failing := s.Weight * l.domainFailureRate(s.Domains) // domain failures per second in this scenario
 			for i, t := range situation.Targets {
 				if !t.Counted { // the target's outage frequency is not wanted
 					continue
 				}
 				x := &situation.means[i]
 				// Subtract the cases that are already down when a domain fails. Those that are down right after it are
-				// added below.
+				// added below. Complete counts the outages in which all requests fail.
 				x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
 				x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
 				x.rateError += s.Weight * max(
@@ -162,13 +176,15 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	return situation
 }
 
-// nonCoherentMoves returns a function that gives two sets of moves for a scenario. failures holds the moves that domain
-// failures cause, reversed. repairs holds the moves that all other transitions of domains cause.
+// nonCoherentMoves returns a function that gives two sets of moves for a scenario. The first set, failures, holds the
+// reversed moves that domain failures cause. The second, repairs, holds the moves that all other transitions of domains
+// cause.
 //
 // They are used to count reversals, in which a target comes up when a domain fails, or goes down when one is repaired.
 // For example, a hung member of a pool does no harm while its zone is known to be down. Reversals are counted as if one
 // block changed at a time, and all of them are added to the error.
 func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
+	// For each kind of cell, these functions convert state probabilities to the frequencies of the selected moves.
 	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
 	for _, kind := range l.sharedDomains.kinds {
 		isFailure := func(i, j int) bool { return l.causeOfTransition(&kind, i, j) == causedByFailure }

@@ -16,6 +16,9 @@ import (
 // The error of results from cells (submodels that are solved separately) is estimated, not bounded. A surrogate
 // (cells.Image) replaces a repair crew or maintenance that cells share. Each surrogate has a relative error, which
 // applies to the share of a result that is due to the surrogate's cells.
+//
+// The code calls a surrogate an image. A block is a variable of the decision diagram, such as a component or a cell.
+// Its values are the classes of states that look the same from outside, and Pi holds their steady-state probabilities.
 
 // estimateNote is the note on results that come from cells.
 const estimateNote = "interacting components were solved separately and combined"
@@ -27,11 +30,12 @@ const maxRelativeError = 0.1
 const (
 	minRelativeError     = 1e-3 // of shares, from the quadrature over the ages of events
 	minRelativeRateError = 4e-3 // of frequencies
-	overlapError         = 0.08 // of failures during maintenance whose fixed length is approximated by phases
+	overlapError         = 0.08 // of failures during maintenance, if exponential phases approximate its fixed length
 )
 
 // addImageErrors adds the errors of the surrogates (see cells.Image) to x, the results of t. It sets t.Vague if they
-// add a relative error above maxRelativeError to the downtime. It returns false if they do so to the unavailability.
+// add a relative error above maxRelativeError to the share of time down. It returns false if they add that much to the
+// share of failed requests.
 func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	// Right is true when a request succeeds, and Up while the target is up. Q is the probability of the opposite.
 	share, rate := l.imageErrors(t.Right, x.Right.Q)
@@ -39,6 +43,7 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	if t.Up != t.Right {
 		upShare, rate = l.imageErrors(t.Up, x.Up.Q)
 	}
+	// x.upError is the absolute error of the share of time down, and x.error that of the share of failed requests.
 	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
 	x.error += (minRelativeError + share) * x.Right.Q
 	x.relativeRateError = minRelativeRateError + rate
@@ -46,14 +51,15 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	return share <= maxRelativeError
 }
 
-// imageErrors returns the relative errors that surrogates add to the probability that f is false (share), and to the
-// frequency with which f turns false (rate). down is that probability. Both errors are 0 if f is never false.
+// imageErrors returns two relative errors that surrogates add. The first applies to the probability that f is false,
+// and the second to the frequency with which f turns false. The argument down is that probability. Both errors are 0 if
+// f is never false.
 //
 // Each surrogate whose cells f depends on adds its own error, and an error for outages in which several of its cells
-// are down at once. In share, its own error is weighted by the part of the probability that its cells cause. share also
-// allows for failures during maintenance.
+// are down at once. For the probability, the surrogate's own error is weighted by the fraction that its cells cause.
+// The error of the probability also allows for failures during maintenance.
 func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
-	whole := l.Weights.Prob(f).Q // what down would be if cells were independent
+	whole := l.Weights.Prob(f).Q // the probability that f is false if the cells are independent
 	if whole == 0 || down == 0 {
 		return 0, 0
 	}
@@ -67,7 +73,8 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 		c.withoutCells = c.probabilityFalse(allCells, nil)
 		more, less := c.interaction(structure.LongRun, whole)
 		together := image.Together * max(more, less) / whole // Together is the relative error of joint outages of cells
-		// Cells that queue for the same crew have a larger error while they wait for a repair.
+		// Cells that queue for the same crew have a larger error, Queued, while they wait for a repair. l.untilRepaired
+		// is probabilitiesUntilRepaired with a cache.
 		if image.Queued > 0 && count > 1 {
 			more, _ = c.interaction(l.untilRepaired, c.probabilityFalse(noCells, l.untilRepaired))
 			together = max(image.Together*less/whole, image.Queued*more/down)
@@ -76,7 +83,8 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 		share += image.Error*causedByTheseCells/whole + together
 		rate += image.RateError + together
 	}
-	// The share of the result that is due to failures during maintenance.
+	// The share of the result that is due to failures during maintenance. weightsWithoutOverlap leaves those failures
+	// out.
 	duringWork := min(1, math.Abs(whole-l.weightsWithoutOverlap().Prob(f).Q)/min(whole, down))
 	return share + overlapError*duringWork, rate
 }
@@ -96,9 +104,9 @@ func allCells(int) bool { return true }
 // noCells returns false for every cell (submodel). Passed to probabilityFalse, it lets all cells fail.
 func noCells(int) bool { return false }
 
-// probabilityFalse returns the probability that the Boolean function c.f is false if the cells (submodels) of c for
-// which perfect returns true never fail. Each block b in the other cells of c has the distribution pi(b). Blocks
-// outside these cells have their steady-state distribution.
+// probabilityFalse returns the probability that the Boolean function c.f is false, with changed cells (submodels). Cell
+// k never fails if perfect(k) is true. Each block b in the other cells of c has the distribution pi(b). Blocks outside
+// the cells of c have their steady-state distribution.
 func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
 	return c.solution.Weigh(func(b *structure.Block) []float64 {
 		k, has := c.cellOf[b]
@@ -112,9 +120,11 @@ func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*
 	}).Prob(c.f).Q
 }
 
-// interaction estimates how far the joint effect of the cells differs from the sum of their single effects. more is the
-// excess from outages that need two cells to be down. less is the shortfall from outages that merely overlap.
-// The cells have the distributions pi, and all is the probability that c.f is then false.
+// interaction estimates how far the joint effect of the cells differs from the sum of their single effects. Each block
+// b in the cells has the distribution pi(b). The argument all is the probability that c.f is then false.
+//
+// The first result is the excess from outages that need two cells to be down. The second is the shortfall from outages
+// that merely overlap.
 //
 // Trying every pair of cells would take too long. So interaction splits the cells in two halves, once for each bit of
 // their numbers. About half of these splits separate a given pair.
@@ -151,7 +161,7 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 }
 
 // withoutOverlapOfWork returns the distribution of the values of b if nothing failed during maintenance; see
-// coupled.Chain.Coincides. It changes only groups whose chains approximate some distribution by phases.
+// coupled.Chain.Coincides. It changes only groups whose chains approximate some distribution by exponential phases.
 func withoutOverlapOfWork(b *structure.Block) []float64 {
 	if g := b.Group; g != nil && g.Chain.HasPhases() {
 		return g.WithoutStates(g.Chain.Coincides)
@@ -184,10 +194,12 @@ func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*str
 	return cellOf, len(numbers.Keys)
 }
 
-// EstimateFromStart adds the errors of the surrogates in images to the transient measures of t, which start from a new
-// system. at is their time horizon, in seconds. Only the surrogates of cells that t depends on count. It widens the
-// bounds of the MTTF, the reliability, and the point and interval availability. A measure whose relative error exceeds
-// twice maxRelativeError is removed and recorded as omitted.
+// EstimateFromStart widens the bounds of the measures of t that start from a new system. These are the MTTF, the
+// reliability, and the point and interval availability. The argument at is their time horizon, in seconds.
+//
+// images describes the surrogates, which approximate shared repair crews and maintenance. Each surrogate for cells that
+// t depends on adds its error. A measure whose relative error exceeds twice maxRelativeError is removed and recorded as
+// omitted.
 //
 // Maintenance that is modeled at random times says nothing about a single moment. It describes an interval only if the
 // interval spans many rounds.
@@ -202,7 +214,7 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 			period = max(period, image.Period)
 		}
 	}
-	if share == 0 {
+	if share == 0 { // no surrogate adds an error
 		return
 	}
 	share = share + minRelativeError + period/at
@@ -228,8 +240,8 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 		errs[model.PointAvailability] = math.Inf(1)
 	}
 	for i := range t.Values {
-		if by := errs[t.Values[i].Measure]; by > 0 {
-			widenByRateError(&t.Values[i], by)
+		if relError := errs[t.Values[i].Measure]; relError > 0 {
+			widenByRateError(&t.Values[i], relError)
 		}
 	}
 	for _, v := range slices.Clone(t.Values) {
@@ -240,27 +252,27 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	}
 }
 
-// widenByRateError marks v as an estimate and widens its bounds. The argument by is the relative error of the
-// frequency of outages. The bounds of an MTTF are multiplied by 1-by and 1+by, and those of a reliability are raised to
+// widenByRateError marks v as an estimate and widens its bounds. relError is the relative error of the frequency of
+// outages. The bounds of an MTTF are multiplied by 1-relError and 1+relError. The bounds of a reliability are raised to
 // these powers. For any other measure, the factors apply to the complement.
-func widenByRateError(v *model.Value, by float64) {
+func widenByRateError(v *model.Value, relError float64) {
 	result.AsEstimate(v, estimateNote)
 	v.Note = estimateNote
 	c := &v.Complement
 	switch v.Measure {
 	case model.MTTF:
-		v.Low *= 1 - by
-		v.High *= 1 + by
+		v.Low *= 1 - relError
+		v.High *= 1 + relError
 	case model.Reliability:
 		// The reliability is about exp(-rate*t), so a factor on the rate becomes a power. The complement gets the same
 		// correction, in a form that keeps small values accurate.
-		v.Low = math.Pow(v.Low, 1+by)
-		v.High = math.Pow(v.High, 1-by)
-		c.Low = -math.Expm1((1 - by) * math.Log1p(-c.Low))
-		c.High = -math.Expm1((1 + by) * math.Log1p(-c.High))
+		v.Low = math.Pow(v.Low, 1+relError)
+		v.High = math.Pow(v.High, 1-relError)
+		c.Low = -math.Expm1((1 - relError) * math.Log1p(-c.Low))
+		c.High = -math.Expm1((1 + relError) * math.Log1p(-c.High))
 	default: // an availability, whose complement is proportional to the rate
-		c.Low *= 1 - by
-		c.High = min(1, c.High*(1+by))
+		c.Low *= 1 - relError
+		c.High = min(1, c.High*(1+relError))
 		v.Low = 1 - c.High
 		v.High = 1 - c.Low
 	}
