@@ -39,10 +39,10 @@ type unlimitedGroup struct {
 // recordUnlimitedGroup adds the group with the members m to b.unlimitedGroups if one of them has a percentage
 // capacity, such as `capacity 60%`. That list holds the groups in which such a capacity has no effect so far.
 // applyCapacityShare removes the record again, and checkCapacityShares warns about the records that remain.
-func (b *builder) recordUnlimitedGroup(m *syntax.Members) {
-	for _, member := range memberExpressions(m) {
+func (b *builder) recordUnlimitedGroup(at syntax.Span, members []syntax.Expr) {
+	for _, member := range members {
 		if c := b.capacityShareOf(member); c != nil {
-			b.unlimitedGroups = append(b.unlimitedGroups, unlimitedGroup{at: m.Span, capacity: c})
+			b.unlimitedGroups = append(b.unlimitedGroups, unlimitedGroup{at: at, capacity: c})
 			return
 		}
 	}

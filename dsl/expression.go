@@ -169,6 +169,7 @@ func (b *builder) buildExpression(x syntax.Expr) model.Node {
 		b.warnRepeatedAlternatives(x)
 		n := model.NewNode(model.AtLeast, b.buildItems(x.Items)...)
 		n.K = 1 // one child must be up
+		b.recordUnlimitedGroup(x.Span, x.Items)
 		return n
 	case *syntax.Members:
 		return b.buildKOfN(x)
@@ -199,9 +200,6 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.AtLeast, slices.Clone(b.memberNodes(x))...)
 	size := len(n.Children)
-	if x.Word != "all" { // a group that needs all members never works with reduced capacity
-		b.recordUnlimitedGroup(x)
-	}
 	switch {
 	case x.Word == "all":
 		n.Kind = model.Series
@@ -217,6 +215,9 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 		b.wholeNumber(x.K, "The number before `of`", 1, maxParts) // only to report its errors too
 	default:
 		n.K = b.requiredMembers(x, size, 1) // the k of `k of`, which must be at least 1
+	}
+	if n.Kind == model.AtLeast && n.K < size { // a group that needs all members never works with reduced capacity
+		b.recordUnlimitedGroup(x.Span, memberExpressions(x))
 	}
 	return n
 }

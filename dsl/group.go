@@ -184,7 +184,7 @@ func (b *builder) buildGroup(sym *symbol, kind model.NodeKind, m *syntax.Members
 	members := b.memberParts(m, sym.kind)
 	sym.members = append(sym.members, members...) // a service may have several pools
 	n := model.NewNode(kind, b.leavesOf(members, m)...)
-	b.recordUnlimitedGroup(m)
+	b.recordUnlimitedGroup(m.Span, memberExpressions(m))
 	if b.errorCount > errorsBefore || kind == model.BFT || kind == model.Standby {
 		return n
 	}

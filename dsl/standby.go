@@ -18,7 +18,7 @@ import (
 func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.Standby, slices.Clone(b.memberNodes(s.Members))...)
-	b.recordUnlimitedGroup(s.Members)
+	b.recordUnlimitedGroup(s.Members.Span, memberExpressions(s.Members))
 	for m, child := range n.Children {
 		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
 			continue
