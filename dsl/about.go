@@ -44,7 +44,7 @@ var wordHelp = sync.OnceValue(func() map[string]string {
 
 // synonymCode formats one side of a synonym as Markdown code, with "..." for each placeholder.
 func synonymCode(pattern string) string {
-	// A pattern has "_" for a placeholder, and spaces between all its tokens.
+	// A pattern has "_" for a placeholder, and spaces between all its tokens. Remove the spaces around punctuation.
 	tidy := strings.NewReplacer("_ / _", ".../...", "_", "...", " ( ", "(", " )", ")", " , ", ", ")
 	return "`" + tidy.Replace(pattern) + "`"
 }

@@ -9,6 +9,9 @@ import (
 	"nines/model/dist"
 )
 
+// A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A node of the kind Called
+// represents a call, and its only child is the callee.
+
 // readLatency evaluates the `answers in` clause of the component or service sym, if it has one. It stores that
 // latency distribution in b.sys.Answers under the full name of sym.
 func (b *builder) readLatency(sym *symbol) {
@@ -53,7 +56,7 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 		tooLate, ok := known[key]
 		if !ok {
 			var err error
-			// P is the probability of a late response, and Q is its complement.
+			// SumAt returns the probabilities that the sum is within the timeout (Q), and that it is longer (P).
 			tooLate.Q, tooLate.P, err = dist.SumAt(laws, n.Call.Timeout)
 			if err != nil {
 				b.report("E091", c.Timeout.Extent(),
@@ -84,7 +87,7 @@ func timeoutKey(timeout float64, laws []dist.Law) string {
 // dependency whose messages can be lost or time out.
 func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	errorsBefore := b.errorCount
-	// The only child of the node is the callee. With `tolerates`, short outages of the callee are ignored.
+	// With `tolerates`, short outages of the callee c.X are ignored.
 	n := model.NewNode(model.Called, b.withTolerance(b.buildChild(c.X), c.Tolerates))
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {

@@ -12,6 +12,10 @@ import (
 	"nines/model"
 )
 
+// This file handles capacities that are percentages. They apply to the replicas that a service lists in its `runs`
+// clause. A node is an index into b.sys.Nodes, the dependency graph, and a leaf is the node of one component. A load is
+// a request rate that a node must serve.
+
 // shareTolerance is the rounding error allowed when shares of the requests are added up and compared with 1.
 const shareTolerance = 1e-9
 
@@ -36,7 +40,7 @@ type unlimitedGroup struct {
 	capacity *capacityShare
 }
 
-// recordUnlimitedGroup adds the group with the members m to b.unlimitedGroups if one of them has a percentage
+// recordUnlimitedGroup adds the group at the given span to b.unlimitedGroups if one of its members has a percentage
 // capacity, such as `capacity 60%`. That list holds the groups in which such a capacity has no effect so far.
 // applyCapacityShare removes the record again, and checkCapacityShares warns about the records that remain.
 func (b *builder) recordUnlimitedGroup(at syntax.Span, members []syntax.Expr) {
@@ -114,13 +118,14 @@ func (b *builder) checkLimitedGroup(group int, c *capacityShare, r *syntax.Runs)
 // final, and the declared demand must have been propagated.
 //
 // If every failure of a member is noticed at once, only the number of working members matters. Such a pool is replaced
-// by k-of-n nodes, which more of the solver's methods support than a load. Any other pool gets a load. So does a pool
-// with `errors`, because reports name that cause of downtime after the pool.
+// by k-of-n nodes, because more of the solver's methods support those. Any other pool gets a load instead. A pool with
+// `errors` also gets a load, because reports need the pool's name for that cause of downtime.
 func (b *builder) limitPools() {
 	if b.limitedPools == nil {
 		return
 	}
-	for len(b.spaces) < len(b.sys.Nodes) { // the nodes that were added for loads have no namespace
+	// b.spaces holds the namespace of each node. The nodes that were added for loads have none yet.
+	for len(b.spaces) < len(b.sys.Nodes) {
 		b.spaces = append(b.spaces, b.root)
 	}
 	replacements := map[int]int{} // by pool
@@ -197,7 +202,8 @@ func (b *builder) capacityShareOf(x syntax.Expr) *capacityShare {
 	if !ok {
 		return nil
 	}
-	// The path is a single name, unless it leads into a domain, such as the one that holds the copies of a service.
+	// rest begins with the name of sym. It is longer if the path leads into a domain, such as the one that holds the
+	// copies of a service. Then the whole path must be resolved.
 	sym, rest := b.here.lookupPath(ref.Path)
 	if len(rest) > 1 {
 		if b.errorCount > 0 { // resolving the name might repeat an error
@@ -245,7 +251,7 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 // divideRequests adds and returns a node that serves g.share of the requests for each member of g that is up. It serves
 // nothing while fewer members are up than the group needs. All members together must be able to serve all requests.
 func (b *builder) divideRequests(g limitedGroup) int {
-	defer b.within(b.spaces[g.node])()
+	defer b.within(b.spaces[g.node])() // create the new nodes in the namespace of the group
 	members := b.sys.Nodes[g.node].Children
 	least := b.sys.Nodes[g.node].K // the number of members that must be up
 	if b.sys.Nodes[g.node].Kind == model.Series {

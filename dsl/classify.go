@@ -6,6 +6,9 @@ import (
 	"nines/dsl/syntax"
 )
 
+// A symbol is a declared name, and b.here is the namespace in which names are looked up. A failure domain, such as a
+// zone, takes down everything in it. Any component becomes one if something is placed in it.
+
 // requestedSize is the size that a reference such as `in 3 zones` requests for an array of domains.
 type requestedSize struct {
 	size syntax.Count
@@ -107,8 +110,8 @@ func (b *builder) markEnclosingDomains(owner *symbol) {
 // needsOf returns the items of all `needs` clauses of a component, except its start dependencies.
 func needsOf(d *syntax.Component) (list []*syntax.Need) {
 	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
-		// In `needs 2 of a, b, c to start`, the last item has the option for the whole list. An item with options of
-		// its own (Said) is not part of such a list.
+		// In `needs 2 of a, b, c to start`, the parser attaches `to start` to the last item, but it applies to the
+		// whole list. It does not apply to an item that has options of its own, which the method Said reports.
 		listIsToStart := needs.Items[len(needs.Items)-1].ToStart != nil
 		for _, need := range needs.Items {
 			toStart := need.ToStart != nil || (listIsToStart && !need.Said())

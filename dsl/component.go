@@ -9,6 +9,7 @@ import (
 
 // A part is one thing that can fail, such as a component, a member of an array or a failure domain. Its place is the
 // failure domain that it is in. A template is a component that is used only to make replicas, as in `pod x 3`.
+// A symbol is a declared name. A `use` statement includes another model file.
 
 // memberName returns the name of the array member with the zero-based index i: memberName("disk", 2) is "disk[3]".
 func memberName(array string, i int) string { return array + "[" + strconv.Itoa(i+1) + "]" }
@@ -54,7 +55,7 @@ func (b *builder) makeParts() {
 			} else {
 				part.Place = sym.space.homeDomain() // the domain around the declaration, if any
 			}
-			b.addCauses(sym, part, i) // the part also goes down with the other domains that it needs
+			b.addCauses(sym, part, i) // the part also goes down with any further domains in its `needs`
 		}
 	}
 	for sym := range b.allSymbols() {
@@ -152,7 +153,7 @@ func (b *builder) readPlace(sym *symbol) {
 		return
 	}
 	sym.place = p
-	// Only an array of domains gets the note. p.count is the number of domains that `in` names.
+	// Only an array of domains gets the note. p.many says that `in` names an array, and p.count is its size.
 	if p.many && sym.kind == domainKind && sym.parts.count%p.count > 0 {
 		b.noteUnevenSpread(sym, p)
 	}

@@ -13,6 +13,9 @@ import (
 // declared next to the statement that makes the copies. A declaration that is only ever copied is removed from its
 // original place.
 //
+// For example, `web x 2` in the service shop becomes `domain shop.web[2] { ... }`, with web declared inside. In the
+// syntax tree, a domain is a syntax.Component with statements in Inside, and `T x n` is a syntax.Members.
+//
 // The copier works on the syntax tree, in four steps: newLevel indexes the declarations, link finds the dependencies
 // between them, expand makes the copies, and redirectLists updates the statements that name the originals.
 type copier struct {
@@ -43,7 +46,7 @@ type definition struct {
 	in       *level
 	inner    *level        // the contents of a domain; nil for other statements
 	needs    []*definition // the definitions that it depends on or copies
-	neededBy []*definition // the definitions that depend on it directly, not on copies of it
+	neededBy []*definition // the definitions that depend on the original directly, as opposed to copying it
 	copied   bool          // some statement makes copies of it
 	places   [][]string    // the full paths of the original, if it remains, and of all copies; set by expand
 }
@@ -155,7 +158,7 @@ func (d *definition) ancestorIn(l *level) *definition {
 // definitions that are declared in the same level as d.
 func splitDependencies(d *definition) (private, shared []*definition) {
 	l := d.in
-	// Start with all that d depends on. Then remove what an outsider, a definition outside this set, depends on too.
+	// Start with everything that d depends on. Then remove each definition that is also needed from outside this set.
 	isPrivate := reachable([]*definition{d}, func(from *definition) []*definition { return from.dependenciesIn(l) })
 	isOutsider := func(user *definition) bool {
 		user = user.ancestorIn(l)
@@ -182,7 +185,8 @@ func splitDependencies(d *definition) (private, shared []*definition) {
 			if isPrivate[to] || slices.Contains(shared, to) || !to.remains() {
 				continue
 			}
-			// A component that is only replicated or run is not shared: each copy gets its own replicas.
+			// A single component is shared only if from refers to it directly. If from only replicates or runs it, each
+			// copy gets its own replicas.
 			if !to.isSingleComponent() || from.refersTo(to, exceptRuns) {
 				shared = append(shared, to)
 			}
@@ -288,11 +292,11 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 			gone[d] = true
 		}
 	}
-	var plain []syntax.Statement
+	var expanded []syntax.Statement
 	for _, s := range l.statements {
 		_, name := syntax.Declares(s)
 		if name == nil {
-			plain = append(plain, s)
+			expanded = append(expanded, s)
 			continue
 		}
 		d := l.names[name.Text]
@@ -304,14 +308,14 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 			s = withInside(s, nil)
 		}
 		made, s := p.expandCopies(d, s) // made holds the new domains
-		plain = append(plain, made...)
+		expanded = append(expanded, made...)
 		if _, isDomain := s.(*syntax.Component); isDomain && d.inner != nil {
 			s = withInside(s, p.expand(d.inner, nil))
 		}
 		d.places = append(d.places, append(slices.Clone(l.path), d.name))
-		plain = append(plain, s)
+		expanded = append(expanded, s)
 	}
-	return plain
+	return expanded
 }
 
 // withInside returns a copy of the domain s that contains the given statements. It returns any other statement as it is.
@@ -429,8 +433,8 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	for _, d := range private {
 		statement := syntax.CopyMembers(d.Statement) // a copy that creates its own replicas
 		c, ok := statement.(*syntax.Component)
-		// A component that is placed in the domain that m names after `in` loses its own place. It goes wherever the
-		// copy that it belongs to goes.
+		// In `T x n in zone`, a component of T may itself be declared `in zone`. Drop that place, so that the component
+		// is in the zone of its own copy.
 		if ok && c.Place != nil && m.Place != nil && original.in.follow(c.Place) == user.in.follow(m.Place) {
 			c.Place = nil
 		}
@@ -490,10 +494,10 @@ func (p *copier) checkShadowing(user *definition, m *syntax.Members, original *d
 // Copies is the diagnostic code of the note that lists which dependencies were copied and which are shared.
 const Copies = "N302"
 
-// noteCopies adds a note at m about the copies of a service or group, whose name is the argument of. The note lists the
-// dependencies that each copy has for itself, and those that all copies share. A `T in D` without a size gets no note
-// unless it shares a dependency.
-func (p *copier) noteCopies(m *syntax.Members, of string, private, shared []string) {
+// noteCopies adds a note at m about the copies of the named service or group. The note lists the dependencies that each
+// copy has for itself, and those that all copies share. A `T in D` without a size gets no note unless it shares a
+// dependency.
+func (p *copier) noteCopies(m *syntax.Members, name string, private, shared []string) {
 	if m.Size == nil && len(shared) == 0 {
 		return
 	}
@@ -501,21 +505,22 @@ func (p *copier) noteCopies(m *syntax.Members, of string, private, shared []stri
 	var text string
 	switch {
 	case m.Size == nil && len(private) > 0:
-		text = fmt.Sprintf("This copy of `%s` has its own %s.", of, quotedList(private, most))
+		text = fmt.Sprintf("This copy of `%s` has its own %s.", name, quotedList(private, most))
 	case m.Size == nil:
-		text = fmt.Sprintf("Placing `%s` in a domain creates a copy of it.", of)
+		text = fmt.Sprintf("Placing `%s` in a domain creates a copy of it.", name)
 	case len(private) > 0:
 		text = fmt.Sprintf("Each of the %s copies of `%s` has its own %s.",
-			syntax.Written(m.Size), of, quotedList(private, most))
+			syntax.Written(m.Size), name, quotedList(private, most))
 	default:
 		text = fmt.Sprintf("`%s x %s` creates separate copies of `%[1]s`, each with its own instances and failures.",
-			of, syntax.Written(m.Size))
+			name, syntax.Written(m.Size))
 	}
 	var help string
 	switch {
 	case len(shared) > 0:
 		text += fmt.Sprintf(" All copies share %s.", quotedList(shared, most))
-		help = fmt.Sprintf("If each copy has its own `%s`, declare a separate one that only `%s` needs.", shared[0], of)
+		help = fmt.Sprintf("If each copy has its own `%s`, declare a separate one that only `%s` needs.",
+			shared[0], name)
 	case len(private) > 0:
 		help = "If the copies actually share a component, declare it as `external NAME { ... }`."
 	}

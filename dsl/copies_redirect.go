@@ -6,6 +6,9 @@ import (
 	"nines/dsl/syntax"
 )
 
+// `T x n` makes n copies of a service or group T, in a generated array of domains. This file updates the references
+// that still name the original. A reference is a dotted path, and each name in it is a segment.
+
 // redirectLists updates the statements of level l, a file or domain, after `T x n` has been expanded into copies of T.
 // In requirements, shocks, common causes, crews and maintenance, it makes each reference cover all copies of what it
 // names. A requirement is repeated for each copy of its subject.
@@ -71,7 +74,8 @@ func (p *copier) redirectAll(l *level, refs []*syntax.Ref) []*syntax.Ref {
 // redirect returns references to every place where the declaration that ref names exists after copying. Level l is the
 // file or domain in which ref is written. If the declaration was not copied, the result is just ref.
 func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
-	// The user writes `shop.web` for the copies of web that shop makes. Their domain has that name as one segment.
+	// The user writes `shop.web` for the copies of web that shop makes. Their domain is named "shop.web", dot included,
+	// so join the two segments into one.
 	if path := ref.Path; len(path) > 1 && p.copyDomains[path[0].Text+"."+path[1].Text] {
 		domain := path[1]
 		domain.Text = path[0].Text + "." + path[1].Text
@@ -85,10 +89,10 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 
 	// For the instances of a service, such as `web.pod`, redirect the service and keep the last segment.
 	var list []*syntax.Ref
-	d := l.follow(ref)
+	d := l.follow(ref) // the last declaration on the path
 	last := len(ref.Path) - 1
 	owner := &syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}
-	// follow stops at the last declared name. So it finds d for owner too if the last segment is not a declaration.
+	// If the path leads to d even without its last segment, that segment is not a declaration, so it names instances.
 	namesInstances := last > 0 && d != nil && d.inner == nil && d == l.follow(owner)
 	if namesInstances {
 		for _, to := range p.redirect(l, owner) {

@@ -27,13 +27,13 @@ func (b *builder) readCrews() {
 		for _, ref := range c.Repairs {
 			parts := b.partsOf(ref)
 			// Find the first part that never needs a person. Parts with errors are skipped.
-			idle := slices.IndexFunc(parts, func(part int) bool {
+			withoutRepairer := slices.IndexFunc(parts, func(part int) bool {
 				return !b.isInvalidPart(part) && !needsRepairer(&b.sys.Parts[part])
 			})
-			if idle >= 0 {
+			if withoutRepairer >= 0 {
 				b.report("W126", ref.Span,
 					"The crew has no effect on `%s`: none of its failures needs a person to repair it.",
-					b.sys.Parts[parts[idle]].Name).
+					b.sys.Parts[parts[withoutRepairer]].Name).
 					help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
 			}
 			for _, part := range parts {
@@ -93,13 +93,15 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 			}
 			m.Repair = dist.Exponential{MeanTime: m.Repair.Mean() + travel.Mean()}
 		}
-		p.Automaton = model.NewAutomaton(p.Modes)
+		p.Automaton = model.NewAutomaton(p.Modes) // rebuild the state machine of the changed failure modes
 	}
 }
 
-// limitCrewToFailures handles a crew that is named for some failures only, as in `repair 3h by ops`. A crew repairs
-// every failure of its component except restarts. So the result is clauses with the failures that name no crew turned
-// into restarts. It reports such a failure if it has a mode or an option that rules out that change.
+// limitCrewToFailures handles a crew that is named for some failures only, as in `repair 3h by ops`. It returns the
+// clauses of the component, rewritten so that the other failures do not wait for that crew.
+//
+// A crew repairs every failure of its component except restarts. So each failure that names no crew is turned into a
+// restart. It is an error if that failure has a mode or an option that a restart cannot have.
 func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	isBy := func(c syntax.Clause) bool {
 		by, ok := c.(*syntax.RepairedBy)

@@ -7,13 +7,13 @@ import (
 	"nines/model"
 )
 
-// hardDependencies returns a copy of sys with only its hard dependencies. Nodes for which keeps is false have no
-// children in the copy.
-func hardDependencies(sys *model.System, keeps func(*model.Node) bool) *model.System {
+// hardDependencies returns a copy of sys with only its hard dependencies, which are the Children of each node. A node
+// keeps its children only if keepsChildren is true for it.
+func hardDependencies(sys *model.System, keepsChildren func(*model.Node) bool) *model.System {
 	hard := *sys.Hard()
 	hard.Nodes = slices.Clone(hard.Nodes)
 	for i := range hard.Nodes {
-		if !keeps(&hard.Nodes[i]) {
+		if !keepsChildren(&hard.Nodes[i]) {
 			hard.Nodes[i].Children = nil
 		}
 	}
@@ -22,7 +22,7 @@ func hardDependencies(sys *model.System, keeps func(*model.Node) bool) *model.Sy
 
 // checkCycles checks the dependency cycles of a system without errors. A cycle that passes through no service is an
 // error. So is a `not` on a cycle, because the cycle then has no consistent state. Any other cycle of hard dependencies
-// gets a warning, unless one of its services has a cold start.
+// gets a warning, unless one of its services has a `cold start`, which starts it without its dependencies.
 func (b *builder) checkCycles() {
 	// A Structure holds the strongly connected components of the dependency graph.
 	if model.NewStructure(b.sys).Cycles() == nil {
@@ -40,7 +40,7 @@ func (b *builder) checkCycles() {
 	if definitionCycles != nil {
 		return
 	}
-	st = model.NewStructure(b.sys.Hard())
+	st = model.NewStructure(b.sys.Hard()) // all hard dependencies, including those of services
 	for _, nodes := range st.Cycles() {
 		// first returns the position in nodes of the first node of a kind, or -1.
 		first := func(kind model.NodeKind) int {

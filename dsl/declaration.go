@@ -91,7 +91,7 @@ func (src *Source) ownDeclarations() []Declaration {
 		} else if s, ok := s.(*syntax.Scenario); ok {
 			d.Name = s.Title.Text
 		}
-		lastOnLine := true
+		lastOnLine := true // no other statement starts on the line where this one ends
 		if i+1 < len(file.Statements) {
 			lastOnLine = file.Statements[i+1].Extent().Pos.Line != d.Pos.EndLine
 		}

@@ -10,6 +10,10 @@ import (
 	"nines/model"
 )
 
+// A symbol is a declared name, and a namespace holds the symbols of one file or domain. The owner of a namespace is the
+// symbol of that domain, or of the `use` statement that includes the file. Each member of an array is a copy with its
+// own namespace. A param is a named value that the user can override.
+
 // An assignment overrides the value of a param.
 type assignment struct {
 	path  []syntax.Segment // the name of the param, relative to the namespace that is being declared
@@ -40,7 +44,7 @@ func (b *builder) declareAll(s *namespace, statements []syntax.Statement, given 
 	}
 	for _, sym := range s.symbols {
 		b.symbols = append(b.symbols, sym)
-		b.reserveNodes(sym)
+		b.reserveNodes(sym) // adds empty nodes to the dependency graph, so that they can be referred to
 		b.declareInner(sym, nested[sym.name.Text])
 	}
 }
@@ -67,6 +71,7 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 		s.names = first.names
 		s.symbols = make([]*symbol, len(first.symbols))
 		for i, sym := range first.symbols {
+			// The copies share usage, which records how the declaration is referred to.
 			copies[i] = symbol{kind: sym.kind, name: sym.name, decl: sym.decl, usage: sym.usage}
 			s.symbols[i] = &copies[i]
 		}
@@ -78,7 +83,7 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 		sym.outerNode = model.None
 		sym.origin = model.None
 		sym.valid = true
-		// If s is the domain that holds one copy from `T x n`, copiedName returns T.
+		// `T x n` puts each copy of a service T into a generated domain. For such a domain, copiedName returns T.
 		if s.owner != nil && s.owner.copiedName() == sym.name.Text {
 			sym.fullName = strings.TrimSuffix(s.prefix, ".") // a copy of a service is named after its domain
 		}

@@ -10,6 +10,9 @@ import (
 
 // Demand is the request rate that a model declares. A load is the part of a demand that reaches one node. A front is a
 // cache or a primary that is asked first, and so intercepts some of the requests of a load.
+//
+// A node is an index into b.sys.Nodes, the dependency graph. A leaf is the node of one component. A Mix node splits the
+// requests among its children.
 
 // An edge leads from a service to a node that it sends requests to.
 type edge struct{ service, callee int }
@@ -193,7 +196,7 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 			// The origin gets the whole load, with a front that says how much of it the cache intercepts.
 			t.addLoads(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
 		case n.Kind == model.Else && i == 1 && isLimited(child):
-			t.addLoads(child, b.overflowLoads(node, loads))
+			t.addLoads(child, b.overflowLoads(node, loads)) // the requests that the primary does not serve
 		default:
 			t.addLoads(child, loads)
 		}

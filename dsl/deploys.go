@@ -10,6 +10,9 @@ import (
 
 // A stream of deploys is a model.Deploys: events that arrive at random, each of which fails a share of the requests for
 // a while. In a model.Prob, P is the share and Q is its complement.
+//
+// A node is an index into b.sys.Nodes, the dependency graph. A pool is a node that balances requests over its children.
+// The option `drops` gives the time for which an instance still gets requests, and fails them, when it is restarted.
 
 // addDeploys adds a stream of bad deploys for the given service node, and returns its index in b.sys.Deploys. Messages
 // name the service by sym. It returns model.None if d describes no bad deploys, or after an error such as a negative
@@ -19,9 +22,9 @@ func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 		return model.None // only `drops` or `downtime`, or an incomplete clause that the parser has reported
 	}
 	errorsBefore := b.errorCount
-	deployRate := b.evalAs(d.Rate, "`deploys`", rate)
-	bad := b.probability(d.Bad, "`bad`") // the share of deploys that are bad
-	hits := model.Prob{P: 1}             // the share of requests that a bad deploy fails
+	deployRate := b.evalAs(d.Rate, "`deploys`", rate) // rate is the required dimension
+	bad := b.probability(d.Bad, "`bad`")              // the share of deploys that are bad
+	hits := model.Prob{P: 1}                          // the share of requests that a bad deploy fails
 	detect, _ := b.readDetection(d.Detect)
 	rollback := b.evalTime(d.Rollback, "`rollback`", zeroAllowed)
 	if d.Hits != nil {
@@ -127,7 +130,7 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 		if len(n.Children) == 0 {
 			continue
 		}
-		if share := droppedShare(&n, 1); share.P > 0 {
+		if share := droppedShare(&n, 1); share.P > 0 { // one member at a time
 			restartRate := deployRate * float64(len(n.Children)) // each deploy restarts every member once
 			nodes = append(nodes, b.addDroppingService(sym.fullName, restartRate, time, share, d.Drops))
 		}

@@ -9,13 +9,18 @@ import (
 	"nines/dsl/syntax"
 )
 
-// desugar returns the statements of a file with shorthand rewritten into the core forms that the builder reads. It
-// splits lists, expands `like`, and moves clauses such as `maintenance` out of their declarations. It then turns copies
-// of services and groups into arrays of domains. The parsed tree is never changed, because a Source can be loaded
-// again.
+// desugar returns the statements of a file with shorthand rewritten into the core forms that the builder reads:
+//
+//   - A list such as `component a, b` or `runs a, b` is split.
+//   - A service that is declared `like T` gets the clauses of T.
+//   - Clauses such as `maintenance` are moved out of their declarations.
+//   - Copies of a service or group, as in `web x 2`, become an array of domains.
+//
+// The parsed tree is never changed, because a Source can be loaded again.
 func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 	copied := map[string]bool{} // the names that are replicated, as in `web x 2`
 	maps.Copy(copied, file.Copied)
+	// liftDeclarations moves the statements that are nested in a service out of it.
 	list := b.applyReplicaCounts(splitNames(liftDeclarations(file.Statements)), copied)
 	list, copied = resolvePlurals(list, copied)
 	statements := b.expandLike(splitRuns(list))
@@ -189,9 +194,11 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 	return out
 }
 
-// splitMembers splits the list of a `runs` clause without parentheses into separate groups. A `k of` before `P x n`
-// applies only to those replicas. Before a plain name, it applies to all items up to the next `k of`. For example,
+// splitMembers splits the list of a `runs` clause without parentheses into separate groups. For example,
 // `2 of pod x 3, db` gives `2 of pod x 3` and `db`, but `2 of a, b, c` stays one group.
+//
+// A `k of` before replicas, such as `pod x 3`, applies only to them. Before a plain name, it applies to all items up to
+// the next `k of`.
 func splitMembers(m *syntax.Members) []*syntax.Members {
 	// startsWithCount reports whether x starts with `k of`, `any of` or `all of`. A Members holds those in K and Word.
 	startsWithCount := func(x syntax.Expr) bool {
@@ -238,10 +245,10 @@ func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 	for _, s := range syntax.OfType[*syntax.Service](list) {
 		services[s.Name.Text] = s
 	}
-	// clauses returns the clauses that s inherits, followed by those that it declares. The list below holds the
-	// services that inherit from s on the way here, to detect cycles.
-	var clauses func(s *syntax.Service, below []*syntax.Service) []syntax.Clause
-	clauses = func(s *syntax.Service, below []*syntax.Service) []syntax.Clause {
+	// clauses returns the clauses that s inherits, followed by those that it declares. heirs holds the services that
+	// inherit from s on the way here, to detect cycles.
+	var clauses func(s *syntax.Service, heirs []*syntax.Service) []syntax.Clause
+	clauses = func(s *syntax.Service, heirs []*syntax.Service) []syntax.Clause {
 		if s.Like == nil {
 			return s.Clauses
 		}
@@ -254,13 +261,13 @@ func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 				help("Declare `%s` in the same file and domain as `%s`.", refText(s.Like), s.Name.Text)
 			b.suggestName(d, refText(s.Like), slices.Sorted(maps.Keys(services)))
 			return s.Clauses
-		case t == s || slices.Contains(below, t):
+		case t == s || slices.Contains(heirs, t):
 			b.report("E053", s.Like.Span, "`%s` inherits from itself through `like`.", s.Name.Text).
 				help("Remove `like` from one of the services in the cycle.")
 			return s.Clauses
 		}
 		var all []syntax.Clause
-		for _, c := range clauses(t, append(below, s)) {
+		for _, c := range clauses(t, append(heirs, s)) {
 			if !slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) }) {
 				all = append(all, syntax.CopyMembers(c)) // a copy, so that s gets its own replicas
 			}

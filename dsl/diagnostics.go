@@ -73,7 +73,7 @@ type reporter struct {
 	files         map[string]*includedFile // by file name
 	diagnostics   []*diagnostic
 	seen          map[diagnosticKey]bool
-	inRequirement bool // a requirement is being read; its errors do not invalidate the model
+	inRequirement bool // a requirement, such as an SLO, is being read; its errors do not invalidate the model
 
 	// errorCount counts the errors so far. Callers compare it before and after a step to see whether the step failed.
 	// A step that fails because of an error that was already reported increments it without a new diagnostic.
@@ -120,7 +120,7 @@ func (r *reporter) include(src *Source) {
 		if err.Edit.Pos.Line > 0 { // the parser suggests a correction
 			d.edit(r.pos(err.Edit.Span), err.Edit.Text)
 		}
-		// Promise marks an error inside a requirement, which does not invalidate the rest of the model.
+		// The field Promise is set for an error inside a requirement, which does not invalidate the rest of the model.
 		if err.Promise {
 			d.Severity = model.Warning
 		}

@@ -16,9 +16,9 @@ import (
 // "`repair`" or "The array size".
 //
 // A quantity has an exact value and a dimension, such as time. Its field share is set if it was written as a
-// percentage or in nines.
+// percentage or in nines. A param is a named quantity. An uncertain param has a range of values instead of one value.
 type evaluator struct {
-	*scope
+	*scope                                         // looks up names in the namespace here, and reports diagnostics
 	pending  []*symbol                             // the stack of params that are being evaluated
 	openFile func(from, name string) (File, error) // Options.Open
 	samples  map[[2]string]dist.Law                // empirical distributions, by referring file and path
@@ -80,7 +80,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 // or `monthly` (a rate). It reports any other name.
 func (v *evaluator) evalName(q *syntax.Name) quantity {
 	unit, isRate := syntax.Period(q.Text)
-	// A broken name may have a declaration that failed to parse.
+	// v.broken holds the names whose declarations may have failed to parse.
 	undeclared := func() bool { return v.here.lookup(q.Text) == nil && !v.broken[q.Text] }
 	if unit != "" && undeclared() {
 		// Period returns either a bare unit, which needs a number before it, or a whole duration such as "3mo".
@@ -298,7 +298,8 @@ func (v *evaluator) reportNoProbability(q syntax.Quantity, what string, got quan
 		d.help("Write a percentage, such as `5%%` or `99.9%%`.")
 		return
 	}
-	// A small number may be a count of nines. Reading `4` as 4% would give an SLO that is almost always met.
+	// A small number may be a count of nines or a percentage. Suggest no edit, because reading `4` as 4% would give an
+	// SLO that is almost always met.
 	const mostNines = 20
 	if got.value.Cmp(big.NewRat(mostNines, 1)) <= 0 && (v.inRequirement || what == "`availability`") {
 		d.help("Add a unit: `%s nines` or `%[1]s%%`, whichever you mean.", got)
@@ -329,7 +330,7 @@ var numerals = []string{"one", "two", "three", "four", "five"}
 func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.here.lookup(name.Text) == nil {
-		// A broken name may have a declaration that failed to parse.
+		// v.broken holds the names whose declarations may have failed to parse.
 		if i := slices.Index(numerals, name.Text); i >= 0 && !v.broken[name.Text] {
 			return i + 1
 		}

@@ -12,6 +12,9 @@ import (
 
 // A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A leaf is the node of one
 // part, which is a thing that can fail. `P x n` is the syntax for n replicas of the component P.
+//
+// A syntax.Members is a list of members, such as `2 of pod x 3 in zone`. There, K is 2, Part is pod, Size is 3 and
+// Place is zone. Word holds the "any" or "all" that can replace K. A referent is the result of resolving a name.
 
 // unparen returns x without enclosing parentheses. It also unwraps a member list that is only a reference.
 func unparen(x syntax.Expr) syntax.Expr {
@@ -109,8 +112,8 @@ func (b *builder) buildChild(x syntax.Expr) int {
 	if ref, ok := x.(*syntax.Ref); ok {
 		return b.singleNode(ref)
 	}
-	// Without `k of`, replicas can be a child only if there is just one. The "" tells arrayParts that they are not the
-	// members of a group.
+	// Without `k of`, replicas can be a child only if there is just one. The argument "" says that they are not the
+	// members of a declared group.
 	if m, ok := x.(*syntax.Members); ok && b.replicated[m] && !hasCount(m) {
 		if parts := b.arrayParts(m, ""); len(parts) == 1 {
 			return b.leaf(parts[0], m)
@@ -203,7 +206,7 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	switch {
 	case x.Word == "all":
 		n.Kind = model.Series
-		// Every is the form `P x n` without a count, where the user may not have meant "all of".
+		// The form syntax.Every is a plain `P x n`, where the user may not have meant "all of".
 		if x.Form == syntax.Every && b.errorCount == errorsBefore && size > 1 {
 			b.report("N307", x.Span,
 				"No redundancy: `%s x %d` requires %s replicas to be up.", refText(x.Part), size, allOf(size)).

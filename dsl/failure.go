@@ -11,6 +11,9 @@ import (
 
 // A part is the model of one thing that can fail. In a model.Prob, P is the probability and Q is its complement. For an
 // availability, Q is therefore the unavailability.
+//
+// A failure mode is one way in which a part fails. Its field Every is the distribution of the time to failure. A
+// dist.Law is a probability distribution.
 
 // A subject is something that can have failure clauses: a component, a domain, a service or a link.
 type subject struct {
@@ -65,13 +68,13 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 	}
 	b.checkExclusiveFailures(s, seen)
 	if b.errorCount > errorsBefore {
-		return &model.Part{Owner: model.None, Place: model.None}
+		return &model.Part{Owner: model.None, Place: model.None} // it has no automaton, which marks it as invalid
 	}
 	part := model.NewPart(s.name, modes...)
 	if static != nil {
 		part = model.NewStaticPart(s.name, *static)
 	}
-	// Bought marks a part that is described by the SLA of its provider.
+	// The field Bought is set for a part that is described by the SLA of its provider.
 	part.Bought = slices.ContainsFunc(seen, func(c syntax.Clause) bool {
 		a, ok := c.(*syntax.Availability)
 		return ok && a.Kind == "availability"
@@ -201,8 +204,8 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 // It also reports a missing `detect`.
 func (b *builder) checkFailureOptions(s subject, f *syntax.Fails, kind model.ModeKind) {
 	restartsItself := kind.Info().Returns
-	givesWrongResponses := kind.Info().First == model.Wrong
-	needsDetection := kind.Hidden() // it goes unnoticed at first, like a silent failure
+	givesWrongResponses := kind.Info().First == model.Wrong // First is the part's condition right after the failure
+	needsDetection := kind.Hidden()                         // it goes unnoticed at first, like a silent failure
 	switch {
 	case s.kind == domainKind && givesWrongResponses:
 		b.report("E044", f.Span,

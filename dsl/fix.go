@@ -12,13 +12,14 @@ import (
 	"nines/model"
 )
 
-// leadingWord matches a name or a number with its unit.
+// leadingWord matches a name or a number with its unit. It starts with a letter, "_" or a digit. Letters, digits,
+// combining marks and the characters "_.%-" may follow.
 var leadingWord = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`)
 })
 
-// replaceWord gives d an edit that replaces the first word at its position. An index after that word is kept. It adds
-// no edit if d has no position in a file, or if no whole word starts there within the extent of d.
+// replaceWord gives d an edit that replaces the first word at its position, such as disk in `disk[2]`. It adds no edit
+// if d has no position in a file, or if no whole word starts there within the extent of d.
 func (r *reporter) replaceWord(d *diagnostic, replacement string) {
 	file := r.files[d.Pos.File]
 	if file == nil || d.Pos.Line == 0 {
@@ -86,9 +87,11 @@ const (
 	maxVerifiedBytes = 1 << 20
 )
 
-// verifyEdits clears each suggested edit in list that, applied alone, leaves an error at or right after its position.
-// It also clears edits in other files, and all further edits once it has checked maxEdits of them or reloaded too
-// much text. It returns list. During a load that itself verifies an edit, it changes nothing.
+// verifyEdits removes the suggested edits in list that do not work, and returns list. An edit does not work if, applied
+// alone, it leaves an error at or right after its position.
+//
+// It also removes the edits that it cannot check: those in other files, and those beyond the limits above. During a
+// load that itself verifies an edit, it changes nothing.
 func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Diagnostic {
 	if opts.verifying {
 		return list
@@ -121,8 +124,8 @@ func (src *Source) fixes(edit model.Edit, opts Options) bool {
 	for to < len(changed) && changed[to] == ' ' {
 		to++
 	}
-	_, left := Load(src.name, changed, opts)
-	return !slices.ContainsFunc(left, func(d model.Diagnostic) bool {
+	_, remaining := Load(src.name, changed, opts)
+	return !slices.ContainsFunc(remaining, func(d model.Diagnostic) bool {
 		// Only errors with a position in this file count. The codes of errors start with E.
 		if d.Code[0] != 'E' || d.Pos.File != src.name || d.Pos.Line == 0 {
 			return false

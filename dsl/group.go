@@ -9,6 +9,10 @@ import (
 
 // A group is a pool, quorum, vote, bft group, standby, cache or store. Its members are usually parts, the things that
 // fail. `P x n` is the syntax for n replicas of the component P.
+//
+// A syntax.Members is a list of members, such as `2 of pod x 3 in zone`. There, K is 2, Part is pod, Size is 3 and
+// Place is zone. A referent is the result of resolving a name. A node is a vertex of the dependency graph, and a leaf
+// is the node of one part.
 
 // hasCount reports whether m starts with `k of`, `any of` or `all of`.
 func hasCount(m *syntax.Members) bool { return m.K != nil || m.Word != "" }
@@ -252,7 +256,7 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 			help("Require a majority: %d of %d.", least, len(n.Children))
 		return n
 	}
-	// Over.At records the network node of each member.
+	// Over.At records where each member is attached to the network. These are network nodes, not graph nodes.
 	n.Over = &model.Over{Network: net.index}
 	for _, child := range n.Children {
 		part := b.sys.Nodes[child].Part
@@ -308,7 +312,7 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 			b.report("E050", count.Extent(), "`%s %d` can never succeed: the store has only %d copies.", word, k, size).
 				help("Add copies, or write at most `%s %d`.", word, size)
 		}
-		n := &b.sys.Nodes[sym.operations[word]]
+		n := &b.sys.Nodes[sym.operations[word]] // the node was reserved when the store was declared
 		n.Kind = model.Quorum
 		n.Name = sym.fullName + "." + word
 		n.Pos = b.pos(sym.name.Span)

@@ -15,7 +15,12 @@ import (
 //
 //  1. While a group is built, its settings are stored in Node.Health.
 //  2. attachHealth gives each member the settings of its groups, and reports groups that disagree.
-//  3. applyHealth translates the failure modes of the members, once demand, shocks and crews are known.
+//  3. applyHealth rewrites the failure modes of the members to include the effect of the settings. That needs the
+//     demand, shocks and crews.
+//
+// A part is anything that can fail. Ejection removes a member from its pool for a while after a request to it has
+// failed. A member hangs if it stops responding without refusing requests. A health check needs `fall` failed probes to
+// remove a member, and `rise` successful probes to restore it.
 
 // readBalancing returns the settings of a pool or `runs` clause, or nil if it has none. hasRetry says whether it has a
 // `retry`. It reports a health check that is combined with ejection.
@@ -148,7 +153,8 @@ func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 		return model.Health{}
 	}
 	if h.Standby {
-		// The settings of a standby affect only hangs and, with a health check, silent failures. CanHang covers both.
+		// The settings of a standby affect only hangs and, with a health check, silent failures. Removes means that
+		// there is a health check. CanHang is true for both hangs and silent failures.
 		if hasHangs(p) || (h.Removes() && p.CanHang()) {
 			return *h
 		}
@@ -255,7 +261,7 @@ func (b *builder) applyHealth() {
 			}
 		}
 	}
-	cache := &b.root.source.health
+	cache := &b.root.source.health        // keeps rewritten modes between loads of the same file
 	latest := map[model.Pos]translation{} // by the position of the part's first failure mode
 	for i := range b.sys.Parts {
 		p := &b.sys.Parts[i]
@@ -309,8 +315,8 @@ func meanDemand(loads []model.Load) float64 {
 		if load.Hours != nil {
 			demand *= load.Hours.Share()
 		}
-		for _, front := range load.Fronts {
-			if !front.Overflow {
+		for _, front := range load.Fronts { // the caches and primaries that the requests try first
+			if !front.Overflow { // a cache
 				demand *= front.Hit.Q // the miss rate
 			}
 		}

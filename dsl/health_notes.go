@@ -8,6 +8,10 @@ import (
 	"nines/model"
 )
 
+// The Health of a pool or standby holds its health check, ejection time, timeout and deadline. These settings are
+// applied by rewriting the failure modes of its members. A part is anything that can fail, and Part.Declared keeps its
+// modes from before the rewriting. With ejection, Health.Gap is the mean time between two requests to one member.
+
 // noteHealthLimits adds a note for each case in which the settings of a group are applied only approximately, or not at
 // all. crewed says by part whether it has a repair crew.
 func (b *builder) noteHealthLimits(crewed map[int]bool) {
@@ -31,7 +35,7 @@ func (b *builder) noteHealthLimits(crewed map[int]bool) {
 	}
 }
 
-// neededDirectly returns the set of parts that are a cause of another part, or a hard or soft dependency of some node.
+// neededDirectly returns the set of parts that take down another part, or are a hard or soft dependency of some node.
 // Membership in a pool that has Health settings does not count.
 func (b *builder) neededDirectly() map[int]bool {
 	direct := map[int]bool{}
@@ -63,7 +67,7 @@ func (b *builder) noteSharedView(n *model.Node, p *model.Part) {
 	longer := n.Health.LongestReadmission() // a recovered member stays out of the pool for up to this time
 	shorter := 0.0
 	if hasHangs(p) {
-		shorter = n.Health.Wait()
+		shorter = n.Health.Wait() // the time for which a request waits for a hung member
 	}
 	var effect string
 	switch {
@@ -115,7 +119,7 @@ func (b *builder) noteDomainFailures(n *model.Node) {
 // keeps sending trial requests to the ejected p during that wait, and the model does not count them. crewed says
 // whether p has a repair crew.
 func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool) {
-	if n.Health.Gap == 0 {
+	if n.Health.Gap == 0 { // the pool has no ejection, or no requests
 		return
 	}
 	for _, m := range p.Declared {

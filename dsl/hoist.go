@@ -8,6 +8,9 @@ import (
 	"nines/model"
 )
 
+// To hoist a clause is to move it out of its declaration and make it a statement of its own. For example, a
+// `maintenance` clause in the service shop becomes a `maintenance` statement that takes out shop.
+
 // hoistClauses returns list with the `maintenance`, `common cause`, `crew` and `require` clauses of all declarations
 // turned into top-level statements at its end. There they apply to all replicas and copies of the declaration. It
 // reports a `crew` clause that names an undeclared crew.
@@ -33,19 +36,19 @@ func (b *builder) hoistClauses(list []syntax.Statement) []syntax.Statement {
 				return s
 			}
 			// Build a reference to s from the top level of the file.
-			of := &syntax.Ref{Span: name.Span, Path: slices.Concat(path, name.Ref().Path)}
+			ref := &syntax.Ref{Span: name.Span, Path: slices.Concat(path, name.Ref().Path)}
 			switch d := s.(type) {
 			case *syntax.Component:
 				clone := *d
-				clone.Clauses = b.hoist(d.Clauses, of, d, &out)
-				clone.Inside = visit(d.Inside, of.Path)
+				clone.Clauses = b.hoist(d.Clauses, ref, d, &out)
+				clone.Inside = visit(d.Inside, ref.Path)
 				return &clone
 			case *syntax.Service:
 				clone := *d
-				clone.Clauses = b.hoist(d.Clauses, of, d, &out)
+				clone.Clauses = b.hoist(d.Clauses, ref, d, &out)
 				return &clone
 			}
-			b.hoist(groupClauses(s), of, s, &out)
+			b.hoist(groupClauses(s), ref, s, &out)
 			return s
 		})
 	}
@@ -87,7 +90,8 @@ type crewParts struct {
 }
 
 // hoist adds to out a statement or crew assignment for each `maintenance`, `common cause`, `crew` and `require` among
-// the clauses of decl, and returns the other clauses. Ref refers to decl from the top level of the file.
+// the clauses of decl, and returns the other clauses. ref refers to decl from the top level of the file. hoist also
+// warns about likely mistakes in the clauses.
 func (b *builder) hoist(clauses []syntax.Clause, ref *syntax.Ref, decl syntax.Statement, out *hoisted) []syntax.Clause {
 	var remaining []syntax.Clause
 	schedules := 0 // the number of `maintenance` clauses so far
@@ -107,17 +111,17 @@ func (b *builder) hoist(clauses []syntax.Clause, ref *syntax.Ref, decl syntax.St
 		case *syntax.Availability:
 			b.warnSLAOfService(c, decl)
 			remaining = append(remaining, c)
-		case *syntax.Open:
+		case *syntax.Open: // the service hours
 			b.warnWholeDays(c.Hours)
 			remaining = append(remaining, c)
 		case *syntax.Fails:
-			if c.Shift != nil {
+			if c.Shift != nil { // the repair hours
 				b.warnWholeDays(c.Shift.Hours)
 			}
 			remaining = append(remaining, c)
 		case *syntax.CommonCause:
 			b.hoistCommonCause(c, ref, decl, out)
-		case *syntax.RepairedBy:
+		case *syntax.RepairedBy: // a `crew` clause
 			b.hoistCrew(c, ref, decl, out)
 		case *syntax.Require:
 			if syntax.Typed(decl) != "template" { // only the services that inherit the requirement must meet it
@@ -210,14 +214,14 @@ func (b *builder) hoistCrew(c *syntax.RepairedBy, ref *syntax.Ref, decl syntax.S
 // A group gives one reference to the group itself.
 func (b *builder) replicaGroupsOf(component string, list []syntax.Statement) (groups [][]*syntax.Ref) {
 	for s, name := range syntax.Named(list) {
-		of := name.Ref()
+		ref := name.Ref()
 		if _, service := s.(*syntax.Service); service {
 			only := []*syntax.Ref{{Path: []syntax.Segment{{Text: component}}}}
-			if instances := b.instanceRefs(of, s, only); instances != nil {
+			if instances := b.instanceRefs(ref, s, only); instances != nil {
 				groups = append(groups, instances)
 			}
 		} else if m, _ := syntax.Group(s); m != nil && m.Size != nil && refText(m.Part) == component {
-			groups = append(groups, []*syntax.Ref{of}) // s is a group whose members are `component x n`
+			groups = append(groups, []*syntax.Ref{ref}) // s is a group whose members are `component x n`
 		}
 	}
 	return groups
@@ -240,7 +244,7 @@ func (b *builder) neededComponents(in syntax.Statement) (list []*syntax.Ref) {
 			if ref == nil || containsRef(list, ref) {
 				return
 			}
-			if _, component := b.singleComponents[refText(ref)]; component {
+			if _, component := b.singleComponents[refText(ref)]; component { // arrays are in the map too, as false
 				list = append(list, ref)
 			}
 		})

@@ -12,6 +12,9 @@ import (
 
 // An Index maps the names in a model file, and in the files that it uses, to their declarations and references. It is
 // meant for editors, and covers the statements that parse even if the file has errors.
+//
+// Internally, a symbol is one declaration, and a namespace holds the symbols of one file or domain. The field inner of
+// a symbol holds the namespace of its contents, if it is a domain or a `use` statement.
 type Index struct {
 	open     func(from, name string) (File, error)
 	files    map[string]*namespace  // by file name
@@ -278,8 +281,8 @@ func (x *Index) Broken() string {
 	return ""
 }
 
-// Taken returns another name that is spelled text and appears in the file that declares name, or nil if there is
-// none. Renaming name to text could conflict with it.
+// Taken looks for a conflict with renaming name to text. It returns another name that is already spelled text and
+// appears in the file that declares name, or nil if there is none.
 func (x *Index) Taken(name *Name, text string) *Name {
 	for _, m := range x.mentions[name.Places[0].File] {
 		if m.name != name && m.name.Text == text {
@@ -334,7 +337,7 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 		return nil
 	}
 	if len(sym.inner) > 0 {
-		return x.Declared("", x.names[sym])
+		return x.Declared("", x.names[sym]) // the file is not needed for the names inside sym
 	}
 	for _, template := range sym.templates() {
 		names = append(names, x.names[template])

@@ -13,6 +13,9 @@ import (
 	"nines/model/dist"
 )
 
+// A law is a probability distribution. A syntax.Law is its text, and a dist.Law is its value. A quantity is an exact
+// value with a dimension, such as duration, rate or number. Its field value is nil after an error.
+
 // A zeroPolicy says whether a time may be 0s.
 type zeroPolicy bool
 
@@ -150,7 +153,7 @@ func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
 				args = append(args, v.toFloat(q, arg.Value))
 			}
 		case dist.Samples:
-			return v.empirical(arg.File, family, form)
+			return v.empirical(arg.File, family, form) // the file is the only argument
 		case dist.Branches:
 			args = append(args, v.evalBranches(l)...)
 		}

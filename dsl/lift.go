@@ -14,7 +14,7 @@ func liftDeclarations(list []syntax.Statement) []syntax.Statement {
 	for _, s := range list {
 		lifted = append(lifted, s)
 		switch d := s.(type) {
-		case *syntax.Component:
+		case *syntax.Component: // a domain is a Component with statements in Inside
 			if inside := liftDeclarations(d.Inside); !slices.Equal(inside, d.Inside) {
 				clone := *d
 				clone.Inside = inside

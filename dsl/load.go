@@ -123,7 +123,7 @@ type builder struct {
 	leaves    []int        // by part: its leaf node, or model.None
 	networks  map[*symbol]*network
 	detectors map[*symbol]int      // by detector: its index in sys.Detectors
-	probes    map[int]bool         // nodes that only report the health of a member to a failover
+	probes    map[int]bool         // the nodes that exist only to tell a standby whether a member is healthy
 	targets   map[int]int          // by node: its index in sys.Targets
 	reported  map[targetKey][]int  // by namespace and kind: indexes into sys.Targets
 	hours     map[int]*model.Hours // by service node: the hours in which downtime counts
@@ -140,7 +140,7 @@ type builder struct {
 
 	// Size limits.
 	expanded int  // the number of statements in all copies of domains and files
-	mentions int  // the total length of all lists of parts and nodes
+	mentions int  // the total length of all lists of parts and nodes built so far
 	tooLarge bool // a size limit was exceeded and reported
 }
 
@@ -254,7 +254,8 @@ func (b *builder) noteBrokenNames(src *Source) {
 	}
 }
 
-// declarationPattern matches text that looks like the start of a declaration. Its submatch is the declared name.
+// declarationPattern matches text that looks like the start of a declaration: a keyword, white space and a name. Its
+// submatch is the name, which starts with a letter or "_".
 var declarationPattern = sync.OnceValue(func() *regexp.Regexp {
 	const keywords = `param|component|domain|service|pool|quorum|vote|bft|standby|crew|maintenance|network|` +
 		`detector|store|cache|system`
@@ -311,7 +312,7 @@ func Format(name string, src []byte) ([]byte, []model.Diagnostic) {
 	if len(source.errs) > 0 {
 		reasons := newReporter(source).sorted()
 		for i := range reasons {
-			reasons[i].Severity = model.Error
+			reasons[i].Severity = model.Error // an error in a requirement is otherwise only a warning
 		}
 		return nil, reasons
 	}

@@ -13,6 +13,9 @@ import (
 
 // A maintenance takes parts out of service on a schedule. A part is anything that can fail, such as a replica or a
 // failure domain. A round is one pass over all the parts of a maintenance.
+//
+// Downtime from announced maintenance is reported separately, in the measure `planned`. In a syntax.Maintenance, On is
+// the day and time, Takes lists what is taken out, and Together is the option `N at a time`.
 
 // readMaintenances adds all scheduled maintenance and periodic inspections to the system. It reports a requirement on
 // the measure `planned` if no maintenance is `announced`. It also reports schedules whose combined cycle is too long.
@@ -99,7 +102,7 @@ func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 
 // readMaintenance checks the `maintenance` statement s, which declares sym, and adds it to the system if it is valid.
 // It warns if the work takes more than half of the time. It adds a note if a rolling or batched maintenance has no
-// instances to take out.
+// instances to take out. A rolling maintenance takes out one instance at a time.
 func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	if s.For == nil || s.Every == nil {
 		b.errorCount++ // the parser has reported the missing setting
@@ -128,7 +131,7 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 			}
 		}
 	}
-	// Anyway means that the work goes ahead even while another part in m.Takes is down.
+	// With Anyway set, the work goes ahead even while another part in m.Takes is down.
 	m.Anyway = mode == takeWhole
 	if s.Together != nil {
 		m.Together = len(m.Takes) // without a number, all at once
@@ -235,7 +238,7 @@ func (b *builder) addInspections() {
 					Anyway:   true,
 					Inspects: true,
 					Pos:      mode.Pos,
-				}, dist.Fixed{}, syntax.Span{})
+				}, dist.Fixed{}, syntax.Span{}) // the work takes no time, and has no source position
 			}
 		}
 	}
@@ -278,7 +281,7 @@ type takeoutMode int
 const (
 	takeInstances takeoutMode = iota // its instances, or the whole service if it has none
 	takeWhole                        // the whole service or group at once
-	takeRolling                      // like takeInstances, plus all else that it replicates with `x n`
+	takeRolling                      // its instances, and everything else that it replicates with `x n`
 )
 
 // hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.
@@ -345,8 +348,8 @@ func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies
 			parts = append(parts, made.first+i)
 		}
 	}
-	// Each copy lives in a generated domain whose name is the name of sym, a dot and a suffix. Inside that domain, the
-	// copied service or group is the symbol whose full name ends with an index.
+	// `web x 2` in the service shop puts the copies into a generated domain named "shop.web". Inside that domain, the
+	// copied service or group is the symbol whose full name ends with an index, such as "shop.web[1]".
 	for _, domain := range sym.space.symbols {
 		if !strings.HasPrefix(domain.name.Text, sym.name.Text+".") {
 			continue
@@ -397,7 +400,7 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 // wholePart returns the part whose failure takes down the whole service or group sym. If sym has no failures of its
 // own, it adds such a part, which never fails by itself. It returns 0 if that would make the model too large.
 func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
-	node := sym.servingNode()
+	node := sym.servingNode() // the node of sym that its callers depend on
 	for _, child := range b.sys.Nodes[node].Children {
 		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
 			continue
@@ -432,8 +435,8 @@ func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
 func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 	weekday := b.weekdayOf(s.Every)
 	onWeekday := weekday >= 0
-	// Without a time (On), only a weekday can set the start. It is ignored if `from` sets the start, or if nothing in
-	// the model depends on the time of the week or the length of outages (Timeless).
+	// Without a time (On), only a weekday can set the start. The weekday is ignored if `from` sets the start. It is
+	// also ignored if the model is Timeless: nothing in it depends on the time of the week or the length of outages.
 	if s.On == nil && (!onWeekday || s.From != nil || b.sys.Timeless()) {
 		return 0
 	}

@@ -12,24 +12,24 @@ import (
 // or system with results). It then checks the requirements on costs, unless the model has errors.
 func (b *builder) readCosts() {
 	money := &model.Money{}
-	copies := map[string]int{} // the number of parts (things that fail), by the full name of their declaration
+	partCounts := map[string]int{} // the number of parts (things that fail), by the full name of their declaration
 	for i := range b.sys.Parts {
 		if p := &b.sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
-			copies[p.Template]++ // Template is the name of the declaration
+			partCounts[p.Template]++ // Template is the name of the declaration
 		}
 	}
 	addCost := func(each syntax.Quantity, count int) {
 		money.Running += b.readPrice(each) * float64(count) // the running cost per second
 		money.Priced = true
 	}
-	var unknown []string      // components without a cost
-	down := map[int]float64{} // by node: the cost of one second of downtime
+	var unknown []string               // components without a cost
+	downtimeCosts := map[int]float64{} // by node: the cost of one second of downtime
 	for sym := range b.allSymbols() {
 		switch d := sym.decl.(type) {
 		case *syntax.Component:
 			if costs := b.costsClause(d.Clauses); costs != nil {
-				addCost(costs.Rate, copies[sym.fullName])
-			} else if sym.kind == componentKind && copies[sym.fullName] > 0 {
+				addCost(costs.Rate, partCounts[sym.fullName])
+			} else if sym.kind == componentKind && partCounts[sym.fullName] > 0 {
 				unknown = append(unknown, model.Unindexed(sym.fullName)) // without array indexes
 			}
 		case *syntax.Service:
@@ -37,11 +37,11 @@ func (b *builder) readCosts() {
 				addCost(costs.Rate, 1)
 			}
 			for _, c := range syntax.OfType[*syntax.DowntimeCosts](d.Clauses) {
-				down[sym.node] = b.readPrice(c.Rate)
+				downtimeCosts[sym.node] = b.readPrice(c.Rate)
 			}
 		case *syntax.System:
 			if d.Costs != nil {
-				down[sym.node] = b.readPrice(d.Costs)
+				downtimeCosts[sym.node] = b.readPrice(d.Costs)
 			}
 		case *syntax.Crew:
 			if d.Costs != nil {
@@ -54,12 +54,12 @@ func (b *builder) readCosts() {
 		money.Unknown = slices.Compact(unknown)
 	}
 	money.Currency = b.readCurrency()
-	if !money.Priced && len(down) == 0 {
+	if !money.Priced && len(downtimeCosts) == 0 {
 		money = nil
 	}
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
-		// Such a target ignores outages shorter than Over, so its costs would be too low.
+		// A target with Over set ignores outages shorter than that time, so its costs would be too low.
 		if t.Over > 0 {
 			continue
 		}
@@ -67,7 +67,7 @@ func (b *builder) readCosts() {
 		// A system that only names another node, as in `system s = shop`, inherits that node's cost unless it has its
 		// own.
 		for node := range b.aliasChain(t.Node) {
-			t.DowntimeCosts = cmp.Or(t.DowntimeCosts, down[node])
+			t.DowntimeCosts = cmp.Or(t.DowntimeCosts, downtimeCosts[node])
 		}
 	}
 	if !b.failed() { // otherwise a missing cost may be the result of an error

@@ -17,8 +17,9 @@ const (
 // contains zero downtime, so the forecast treats rarer failures as if they were this frequent.
 const RareFailures = 3
 
-// forecast sets c.PerYear and c.NextYear, from n failures and their repair times. If widen is true, it also replaces
-// the ranges of c.Every and c.Repair with ranges for the next year.
+// forecast sets c.PerYear, the expected failures per year, and c.NextYear, the downtime in the next year. It uses n
+// past failures and a summary of their repair times. If widen is true, it also replaces the ranges of c.Every (the mean
+// time between failures) and c.Repair (the mean repair time) with ranges for the next year.
 //
 // Each range is value × exp(±1.645 √V), where V is the variance of the logarithm. With m failures per year, and
 // the squared coefficient of variation c² of the repair times (1 if there is only one):
@@ -29,6 +30,7 @@ const RareFailures = 3
 //
 // The variance for the downtime is the sum of the two.
 func (c *Component) forecast(n float64, repairs sample, widen bool) {
+	// Units is the number of identical instances that c represents.
 	c.PerYear = float64(c.Units) * model.Year / (c.Every.Value + c.Repair.Value)
 	k := 1/n + 1/max(c.PerYear, RareFailures)
 	variation := 1.0 // c²
@@ -38,7 +40,7 @@ func (c *Component) forecast(n float64, repairs sample, widen bool) {
 	failsVariance := k + drift
 	repairVariance := min(tailFactor*variation*k, maxRepairVariance) + drift
 
-	// ratio is downtime divided by uptime.
+	// ratio is downtime divided by uptime. yearly converts it to the downtime per year.
 	ratio := logNormalRange(c.Repair.Value/c.Every.Value, failsVariance+repairVariance)
 	c.NextYear = Estimate{Value: yearly(ratio.Value), Low: yearly(ratio.Low), High: yearly(ratio.High)}
 	if widen {

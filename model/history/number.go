@@ -15,46 +15,48 @@ func lazyRegexp(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
 }
 
-// numeral is the pattern for a number with optional digit grouping, such as "2400.5", "2,400.5", "2.400,5",
-// "2 400,5", "2'400" or "2.4E+03".
+// numeral is the pattern for a number with optional digit grouping. It has two alternatives:
+//
+//   - Groups of three digits after spaces or apostrophes, and an optional fraction: "2 400,5", "2'400".
+//   - Digits with any points and commas between them, and an optional exponent: "2,400.5", "2.400,5", "2.4E+03".
 const numeral = `\d{1,3}(?:[ '’]\d{3})+(?:[.,]\d+)?|\d+(?:[.,]\d+)*(?:[eE][+-]?\d{1,2})?`
 
 var numerals = lazyRegexp(numeral)
 
 // decimalMark returns the decimal mark, '.' or ',', that a number implies, or 0 if it contains neither.
 // For a number such as "2,400", whose mark could also separate thousands, ambiguous is true.
-func decimalMark(number string) (sign byte, ambiguous bool) {
+func decimalMark(number string) (mark byte, ambiguous bool) {
 	last := strings.LastIndexAny(number, ".,")
 	if last < 0 {
 		return 0, false
 	}
-	sign = number[last]
+	mark = number[last]
 	other := byte('.')
-	if sign == '.' {
+	if mark == '.' {
 		other = ','
 	}
-	if strings.IndexByte(number, sign) < last { // a repeated sign separates thousands
+	if strings.IndexByte(number, mark) < last { // a repeated mark separates thousands
 		return other, false
 	}
 	// A lone mark could separate thousands if it has one to three digits before it and three after it. Any
 	// other separator, or an exponent, shows that it is the decimal mark.
-	hasOtherSigns := strings.IndexByte(number, other) >= 0 || strings.ContainsAny(number, " '’eE")
+	hasOtherSeparators := strings.IndexByte(number, other) >= 0 || strings.ContainsAny(number, " '’eE")
 	before := strings.TrimLeft(number[:last], "0")
 	after := number[last+1:]
 	couldBeThousands := 1 <= len(before) && len(before) <= 3 && len(after) == 3
-	return sign, couldBeThousands && !hasOtherSigns
+	return mark, couldBeThousands && !hasOtherSeparators
 }
 
-// parseNumber returns the value of a numeral. It uses sign as the decimal mark unless the number itself
+// parseNumber returns the value of a numeral. It uses mark as the decimal mark unless the number itself
 // shows which one it has.
-func parseNumber(number string, sign byte) float64 {
+func parseNumber(number string, mark byte) float64 {
 	if own, ambiguous := decimalMark(number); !ambiguous && own != 0 {
-		sign = own
+		mark = own
 	}
 	// Turn the decimal mark into a point, and drop the separators of thousands.
 	plain := strings.Map(func(c rune) rune {
 		switch {
-		case c == rune(sign):
+		case c == rune(mark):
 			return '.'
 		case !strings.ContainsRune("0123456789eE+-", c):
 			return -1
@@ -66,11 +68,14 @@ func parseNumber(number string, sign byte) float64 {
 }
 
 var (
-	// clockDuration matches a duration such as "1:30:00" or "2 days, 1:30:00".
+	// clockDuration matches a duration such as "1:30:00" or "2 days, 1:30:00". Its groups are the optional days, the
+	// hours, the minutes and the seconds. Any word may follow the days, and a fraction of a second is ignored.
 	clockDuration = lazyRegexp(`^(?:(\d{1,5}) *(?:[a-z]+,?)? +)?(\d{1,6}):(\d{2}):(\d{2})(?:[.,]\d+)?$`)
-	// durationTerm matches the first number and unit of a duration such as "1 hour and 30 minutes".
+	// durationTerm matches the first number and unit of a duration such as "1 hour and 30 minutes". Those are its two
+	// groups. It also consumes the punctuation after them, and "and" in English, German or French.
 	durationTerm = lazyRegexp(`^(` + numeral + `)\s*(\pL+)\.?[\s,]*(?:(?:and|und|et)\s+)?`)
-	// isoDuration matches an ISO 8601 duration such as "PT1H30M".
+	// isoDuration matches an ISO 8601 duration such as "PT1H30M". Its groups are the weeks, days, hours, minutes and
+	// whole seconds. Each is optional.
 	isoDuration = lazyRegexp(`^P(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,]\d+)?S)?)?$`)
 )
 
@@ -96,13 +101,12 @@ func unitLength(name string) time.Duration {
 }
 
 // parseDuration parses a duration such as "1h30m", "90 min", "1:30:00", "2 days 1:30:00" or "PT1H30M".
-// It uses sign as the decimal mark of ambiguous numbers. It returns an error if the text is not a duration
+// It uses mark as the decimal mark of ambiguous numbers. It returns an error if the text is not a duration
 // or exceeds maxDuration.
-func parseDuration(text string, sign byte) (time.Duration, error) {
+func parseDuration(text string, mark byte) (time.Duration, error) {
 	// Rewrite the clock and ISO forms as numbers with units.
 	rest := strings.ToLower(strings.TrimSpace(text))
 	if m := clockDuration().FindStringSubmatch(rest); m != nil {
-		// The groups are the days, hours, minutes and seconds.
 		rest = m[2] + "h" + m[3] + "m" + m[4] + "s"
 		if m[1] != "" {
 			rest = m[1] + "d" + rest
@@ -127,7 +131,7 @@ func parseDuration(text string, sign byte) (time.Duration, error) {
 		if m == nil || unitLength(m[2]) == 0 {
 			return 0, invalid
 		}
-		x := parseNumber(m[1], sign) * float64(unitLength(m[2]))
+		x := parseNumber(m[1], mark) * float64(unitLength(m[2]))
 		if x > float64(maxDuration-sum) {
 			return 0, fmt.Errorf("`%s` is longer than 100 years", text)
 		}

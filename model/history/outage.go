@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// An outage is a period in which one unit was down. It consists of one or more overlapping incidents.
+// An outage is a period in which one unit was down. It consists of one or more overlapping incidents. A unit is one of
+// the identical instances that a component represents, such as one of 50 pumps.
 type outage struct {
 	incidents []Incident // sorted by start
 	end       time.Time

@@ -31,7 +31,7 @@ type promSeries struct {
 
 // A promPoint is a value of a series, with the offset of its text in the file.
 type promPoint struct {
-	time, share float64
+	time, share float64 // the Unix time in milliseconds, and the share of failed requests (NaN without requests)
 	offset      int
 }
 
@@ -48,7 +48,7 @@ func (r *seriesReader) readPrometheus(text []byte) *Series {
 	}
 	slices.SortStableFunc(points, func(a, b promPoint) int { return cmp.Compare(a.time, b.time) })
 	var distances []float64
-	for i := 1; i < len(points) && !r.Full(); i++ {
+	for i := 1; i < len(points) && !r.Full(); i++ { // Full means that the limit on errors is reached
 		a, b := points[i-1], points[i]
 		if b.time > a.time {
 			distances = append(distances, b.time-a.time)
@@ -180,7 +180,7 @@ func parsePoint(value []byte) (p promPoint, problem string) {
 	seconds, timeErr := strconv.ParseFloat(string(bytes.TrimSpace(first)), 64)
 	share, shareErr := strconv.ParseFloat(string(bytes.Trim(second, "\" \t\r\n")), 64)
 	switch {
-	case timeErr != nil || shareErr != nil || !(seconds >= 0 && seconds < latest):
+	case timeErr != nil || shareErr != nil || !(seconds >= 0 && seconds < latest): // the negation also rejects NaN
 		return p, "This value is not a Unix time with a number."
 	case share < 0 || share > maxShare:
 		return p, "This value is not an error ratio, which is from 0 to 1."

@@ -169,7 +169,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 // lengthColumns are the names of the columns that can say how long an incident lasted.
 var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 
-// chooseColumns returns the columns to read. Normally that is the whole package variable columns.
+// chooseColumns returns the columns to read. Normally these are all columns of an incident table (see columns.go).
 //
 // A table can lack the component column if it has a start and one of the lengthColumns. All its rows are then about
 // one component, whose name chooseColumns stores in r.only. The name is Reading.Component. If that is "", it is the
@@ -357,8 +357,8 @@ func singleLineNames(name string, text []byte) map[string]bool {
 
 // These patterns match a name that is emphasized or linked in Markdown.
 var (
-	emphasis = lazyRegexp("^(?:\\*\\*(.+)\\*\\*|__(.+)__|`(.+)`)$")
-	linked   = lazyRegexp(`^\[([^\]]+)\]\([^)]*\)$`)
+	emphasis = lazyRegexp("^(?:\\*\\*(.+)\\*\\*|__(.+)__|`(.+)`)$") // **name**, __name__ or `name`
+	linked   = lazyRegexp(`^\[([^\]]+)\]\([^)]*\)$`)                // [name](address)
 )
 
 // componentNames returns the distinct component names in the cells, without Markdown formatting. A cell
@@ -390,7 +390,7 @@ func (r *reader) addDate(text string, at model.Pos) *time.Time {
 		r.errorf(at, dateHelp, "%v.", err)
 		return nil
 	}
-	d.problem = err
+	d.problem = err // a plain number that is not a date may still be a time in seconds
 	d.at = at
 	d.result = new(time.Time)
 	r.dates = append(r.dates, d)
@@ -398,7 +398,7 @@ func (r *reader) addDate(text string, at model.Pos) *time.Time {
 }
 
 var (
-	// timeOnly matches a time of day without a date.
+	// timeOnly matches a time of day without a date: hours and minutes, optional seconds, and an optional AM or PM.
 	timeOnly = lazyRegexp(`^\d{1,2}:\d{2}(?::\d{2})?(?: ?[AaPp]\.?[Mm]\.?)?$`)
 	// midnight matches the "00:00" that spreadsheets append to a plain date.
 	midnight = lazyRegexp(`[T ]0?0:00(?::00)?$`)

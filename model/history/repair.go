@@ -12,10 +12,11 @@ import (
 // repairTimes holds the repair times of one component, and estimates their mean.
 //
 // The times are assumed to be log-normal: their logarithm is normal with the mean mu and the variance s².
-// The mean time, exp(mu + s²/2), depends strongly on s², which a few observations hardly determine. So s²
-// has a scaled inverse chi-squared prior with the scale priorSigma² and the weight of priorEvents
-// observations. The prior of mu is flat, or has the weight of one observation if a mean is known. The
-// posterior is in Gelman et al., Bayesian Data Analysis, section 3.3.
+// The mean time, exp(mu + s²/2), depends strongly on s², which a few observations hardly determine. So s² has a scaled
+// inverse chi-squared prior. Its scale is priorSigma², and it counts as priorEvents observations.
+//
+// The prior of mu is flat, or has the weight of one observation if a mean is known. The posterior is in Gelman et al.,
+// Bayesian Data Analysis, section 3.3.
 //
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
@@ -133,13 +134,13 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 // estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans. The interval is normally
 // the 90% interval of that posterior.
 //
-// The value is normally the observed mean, which is unbiased for any distribution. If there is a prior or an open
-// incident, the value is the posterior's median instead, unless the observed mean is above the interval.
+// The value is normally the observed mean, which is unbiased for any distribution. If there is a known mean (r.prior)
+// or an unfinished repair, the value is the posterior's median instead, unless the observed mean is above the interval.
 //
 // A value outside the interval shows that the times are not log-normal, usually because of one very long incident.
 // The interval is then widened to include the 90% interval of the observed mean itself, and widened is true.
 func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bool) {
-	q := quantiles(posterior, tail, 0.5, 1-tail) // 5%, 50% and 95%
+	q := quantiles(posterior, tail, 0.5, 1-tail) // the constant tail is 5%
 	e = Estimate{Value: q[1], Low: q[0], High: q[2]}
 	seen := r.observed()
 	onlyFinishedRepairs := r.prior == 0 && r.open == nil

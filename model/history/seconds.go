@@ -14,9 +14,10 @@ var Origin = time.Unix(0, 0).UTC()
 const maxSeconds = 1e9
 
 var (
-	// plainNumber matches a number with optional digit grouping, such as "16.95", "16,95", "86,400" or "1.3E+03".
+	// plainNumber matches a number such as "16.95", "16,95", "86,400" or "1.3E+03". Its whole part may be in groups of
+	// three digits. An optional fraction and an optional exponent follow.
 	plainNumber = lazyRegexp(`^(?:\d+|\d{1,3}(?:[,. '’]\d{3})+)(?:[.,]\d+)?(?:[eE][+-]?\d{1,2})?$`)
-	// compactDate matches a date such as 20260314.
+	// compactDate matches a date such as 20260314: a year from 1900 to 2099, a month and a day.
 	compactDate = lazyRegexp(`^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])$`)
 )
 
@@ -39,11 +40,12 @@ func (r *reader) hasPlainSeconds() bool {
 	return found
 }
 
-// resolveSeconds is like resolveDates for a table whose times are plain seconds. It also detects the decimal mark.
+// resolveSeconds converts the collected times in r.dates, for a table whose times are plain seconds. It stores each
+// time through the entry's result pointer, and reports the invalid ones. It also detects the decimal mark.
 func (r *reader) resolveSeconds() {
 	r.history.Relative = true
 	for i := range r.dates {
-		r.addNumber(r.dates[i].text, r.dates[i].at)
+		r.addNumber(r.dates[i].text, r.dates[i].at) // lets detectDecimalMark see it
 	}
 	r.detectDecimalMark()
 	for i := range r.dates {
@@ -74,7 +76,7 @@ func (h *History) Time(text string) (time.Time, error) {
 	if !h.Relative {
 		return Time(text)
 	}
-	if t, ok := parseSeconds(text, '.'); ok && !strings.Contains(text, ",") {
+	if t, ok := parseSeconds(text, '.'); ok && !strings.Contains(text, ",") { // a comma could be ambiguous
 		return t, nil
 	}
 	since, err := parseDuration(text, '.')

@@ -109,7 +109,7 @@ func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnost
 
 // A seriesReader holds the state of one call to ReadSeries.
 type seriesReader struct {
-	reader
+	reader // parses dates and numbers; Failed is set after an error, and Full reports that there are too many
 	file   string
 	counts []countRow
 
@@ -119,9 +119,9 @@ type seriesReader struct {
 
 // A countRow is one row of a table of request counts. It is small, because a year has half a million minutes.
 type countRow struct {
-	texts   [3]string // by column
+	texts   [3]string // the cells, indexed by timeColumn, totalColumn and failedColumn
 	line    int32
-	columns [3]int32
+	columns [3]int32 // the character position of each cell in its line
 	time    time.Time
 }
 
@@ -311,19 +311,19 @@ func (r *seriesReader) parseAllTimes(parse func(string) (time.Time, error)) bool
 // quickParsers returns parsers for the formats in which programs write times. They are many times faster than the
 // general rules of parseDate, and give the same times if one of them accepts every row.
 func (r *seriesReader) quickParsers() []func(string) (time.Time, error) {
-	// number returns a parser for a whole number of units since the package variable Origin, which is the Unix epoch.
-	// The arguments least and most are the smallest and the largest number of digits that it accepts.
-	number := func(least, most int, unit time.Duration) func(string) (time.Time, error) {
+	// number returns a parser for a whole number of units since the Unix epoch, which is the variable Origin.
+	number := func(minDigits, maxDigits int, unit time.Duration) func(string) (time.Time, error) {
 		return func(text string) (time.Time, error) {
 			n, err := strconv.ParseUint(text, 10, 64)
-			if len(text) < least || len(text) > most || n > uint64(math.MaxInt64/unit) {
+			if len(text) < minDigits || len(text) > maxDigits || n > uint64(math.MaxInt64/unit) {
 				err = strconv.ErrRange
 			}
 			return Origin.Add(time.Duration(n) * unit), err
 		}
 	}
 	var parsers []func(string) (time.Time, error)
-	// A number with fewer than five digits cannot be a date, so the table has plain seconds.
+	// A number with fewer than five digits cannot be a date, so the table counts seconds from an arbitrary origin.
+	// Such times have up to 9 digits.
 	if r.options.Dates == Seconds || len(r.counts[0].texts[timeColumn]) < 5 {
 		parsers = append(parsers, number(1, 9, time.Second))
 	}

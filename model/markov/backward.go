@@ -23,6 +23,7 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	if err != nil {
 		return nil, err
 	}
+	// Choose the solver as for a separate calculation for each class.
 	s, err := c.stepper(last*float64(classes), len(times)*classes, opts)
 	if err != nil {
 		return nil, err
@@ -85,10 +86,10 @@ func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.Ge
 	next := probs
 	next.Data = make([]float64, len(probs.Data))
 	// Build dt from the precomputed spans, longest first, as in a binary expansion.
-	for k := len(p.prob) - 1; k >= 0; k-- {
+	for k := len(p.prob) - 1; k >= 0; k-- { // p.prob[k] is the transition matrix for the time p.span(k)
 		if span := p.span(k); dt >= span {
 			dt -= span
-			blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[k], probs, 0, next)
+			blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[k], probs, 0, next) // next = p.prob[k] × probs
 			probs, next = next, probs
 		}
 	}
@@ -96,10 +97,11 @@ func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.Ge
 }
 
 // uniformizeBack replaces probs by the matrix product P(dt) × probs, where P(t) is the transition matrix of c. u is
-// the uniformization of c. It fails only if the context is canceled.
+// the uniformization of c: it jumps at u.jumpRate in every state, and a jump leaves state i with the probability
+// u.leave[i]. It fails only if the context is canceled.
 func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64) error {
 	const (
-		maxMeanJumps = 500   // of one part of dt, so that the probability of no jump does not underflow
+		maxMeanJumps = 500   // dt is split into parts with at most this mean, so that exp(-mean) does not underflow
 		negligible   = 1e-20 // the Poisson probability at which the series ends
 	)
 	parts := math.Ceil(u.jumpRate * dt / maxMeanJumps)
@@ -123,7 +125,7 @@ func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64)
 			now, next = next, now
 			weight *= mean / jumps
 			floats.AddScaled(probs.Data, weight, now)
-			effort.Spend(u.ctx, probs.Cols*(len(c.to)+2*c.Len()))
+			effort.Spend(u.ctx, probs.Cols*(len(c.to)+2*c.Len())) // charge the work to the context's limit
 			if err := u.ctx.Err(); err != nil {
 				return err
 			}

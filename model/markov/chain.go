@@ -251,7 +251,7 @@ func (c *Chain) initial(p []float64) ([]float64, error) {
 		}
 	}
 	s := sum(p)
-	if !(math.Abs(s-1) <= 1e-9) {
+	if !(math.Abs(s-1) <= 1e-9) { // also true for NaN
 		return nil, fmt.Errorf("%w: the probabilities add up to %v, expected 1", errInitial, s)
 	}
 	p = slices.Clone(p)

@@ -35,14 +35,15 @@ func (d *Decay) Survival(t float64) (p, err float64) {
 // The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
 	const maxIterations = 60
-	p := r.before // the linear system for the time that the chain spends in each state before the target
-	// k is a position in p.states, and i is the number of that state in the chain.
+	// p is the linear system for the time that the chain spends in each state before the target. p.states lists those
+	// states, and p.start holds their start probabilities in the same order.
+	p := r.before
 	for k, i := range p.states {
 		p.start[k] = r.initial[i]
 	}
-	var means []float64     // the mean passage time from each iterate
-	change := math.Inf(1)   // the relative difference between the last two means
-	previous := math.Inf(1) // the previous value of change
+	var means []float64   // the mean passage time from each iterate
+	change := math.Inf(1) // the relative difference between the last two means
+	previousChange := math.Inf(1)
 	for settled := false; !settled; {
 		if len(means) == maxIterations {
 			return nil, fmt.Errorf("%w: two ways to the target of nearly the same speed", ErrWork)
@@ -59,9 +60,9 @@ func (r *Passage) Decay() (*Decay, error) {
 		}
 		means = append(means, math.Ldexp(mean, exponent))
 		if n := len(means); n > 1 {
-			previous = change
+			previousChange = change
 			change = math.Abs(means[n-1]/means[n-2] - 1)
-			onlyRoundingLeft := change <= 1e-13 && change >= previous // it is tiny and has stopped shrinking
+			onlyRoundingLeft := change <= 1e-13 && change >= previousChange // it is tiny and has stopped shrinking
 			settled = change <= 4*roundoff || onlyRoundingLeft
 		}
 	}
@@ -71,7 +72,7 @@ func (r *Passage) Decay() (*Decay, error) {
 	for _, m := range means {
 		d.Weight *= m / mean
 	}
-	d.Next = secondRate(d.Rate, means, previous)
+	d.Next = secondRate(d.Rate, means, previousChange)
 	for k, i := range p.states {
 		d.Settled[i] = p.start[k]
 	}
@@ -81,7 +82,7 @@ func (r *Passage) Decay() (*Decay, error) {
 // secondRate estimates the second slowest decay rate from the slowest rate and the means of the inverse iteration.
 // The relative change between two successive means shrinks by the ratio of the two rates in each step.
 //
-// It compares the first change with lateChange, which is the last change but one. The very last is mostly rounding.
+// It compares the first change with lateChange, the second to last. The last change is mostly rounding error.
 func secondRate(slowest float64, means []float64, lateChange float64) float64 {
 	firstChange := math.Abs(means[1]/means[0] - 1)
 	lateChange = max(lateChange, roundoff)

@@ -64,7 +64,7 @@ func (d *dense) normalize(i int) error {
 		t.add(v)
 	}
 	d.total[i] = t.value()
-	if !(d.total[i] > 0) {
+	if !(d.total[i] > 0) { // also true for NaN
 		return stuckError(i)
 	}
 	d.exit[i] /= d.total[i]

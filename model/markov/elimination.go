@@ -32,7 +32,7 @@ type eliminator struct {
 
 	// Scratch space for removing one state, the pivot.
 	place  []int32 // by state: 1 + its position in the pivot's row, or 0 if it is not in that row
-	seenIn []int32 // by position in the pivot's row: 1 + the latest row in which redirect found that state, or 0
+	seenIn []int32 // by successor of the pivot: i+1 if redirect has found that state i already leads to it
 }
 
 // A sparseVector is a row or column of a sparse matrix, in no particular order.
@@ -161,7 +161,7 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 	// Convert the rates out of k to probabilities.
 	out := e.row[k]
 	total := e.exit[k] + sum(out.rate)
-	if !(total > 0) {
+	if !(total > 0) { // also true for NaN
 		return nil, stuckError(k)
 	}
 	exit := e.exit[k] / total
@@ -263,7 +263,7 @@ type factor struct {
 type step struct {
 	state int32
 	total float64      // the total rate out of it
-	exit  float64      // the probability that it leaves the sojourn
+	exit  float64      // the probability that it leaves the set
 	out   sparseVector // the probabilities that it moves to each remaining state
 	in    sparseVector // the rates into it from the remaining states
 }

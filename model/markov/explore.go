@@ -101,8 +101,8 @@ func (x *explorer[S]) emit(to S, rate float64) {
 	}
 }
 
-// A Jump is a change of state at a fixed time in each period. ExplorePeriodic converts it to a Shift, which refers to
-// states by their numbers.
+// A Jump is a change of state at a fixed time in each period. ExplorePeriodic converts it to a Shift, which describes
+// the same change by state numbers instead of values.
 type Jump[S comparable] struct {
 	At   float64                               // the time since the start of the period
 	Kind string                                // jumps of one kind must have the same effect, which is calculated once
@@ -123,7 +123,8 @@ func ExplorePeriodic[S comparable](
 		}
 	}
 
-	// Find the states with the jumps as extra transitions, and then build the chain without them.
+	// Find the states with the jumps as extra transitions, and then build the chain without them. The first chain is
+	// discarded, so it does not matter that a jump emits probabilities instead of rates.
 	nextOrJump := func(s S, emit func(S, float64)) {
 		next(s, emit)
 		for _, j := range kinds {

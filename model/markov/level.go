@@ -13,16 +13,16 @@ type level struct {
 	columns // the transitions into state j are at the positions start[j] to start[j+1]-1 of from and rate
 
 	// By state.
-	exit  []float64 // the rate at which it leaves the sojourn
+	exit  []float64 // the rate at which it leaves the set of all these states
 	begin []float64 // its start probability
 	out   []float64 // the total rate out of it
 	x     []float64 // the current estimate of the time spent in it
-	whole []float64 // the total time in the group of finer states that it represents; set by restrict
+	whole []float64 // on a coarser level: the total time of its group of finer states, before x is improved
 	share []float64 // its share of the time spent in its group
 	group []int32   // the state of the coarser level that it belongs to
 
-	// slot holds, for each transition, the index of the coarser level's transition that it adds to, or the constant
-	// inside.
+	// slot holds, for each transition, the index of the coarser level's transition that it adds to. A transition
+	// within one group has the slot -1, the constant inside.
 	slot []int32
 }
 

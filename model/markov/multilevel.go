@@ -20,7 +20,7 @@ import (
 // Each cycle covers all levels. So the change in a cycle reflects the remaining error even in a nearly decomposable
 // chain, where sweeps alone would seem to converge far too early.
 type multilevel struct {
-	p        *sojourn
+	p        *sojourn // the problem to solve
 	levels   []*level // finest first
 	sweeps   int      // the sweeps on each level before and after the coarser one; raised if convergence is slow
 	estimate float64  // the estimated relative error of the last solution
@@ -73,7 +73,7 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 	// Sweep until no value changes by 1%. Groups formed from a rougher solution would join weakly coupled states.
 	for range 500 {
 		copy(old, l.x)
-		l.smooth(2)
+		l.smooth(2) // one sweep forward and one backward
 		if l.change(old) < 0.01 {
 			break
 		}
@@ -85,7 +85,7 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 		return err
 	}
 	lastChange := math.Inf(1)
-	regroupAt := 2 // the cycle after which the groups are formed again
+	regroupAt := 2 // the groups are formed again from the improved solution after the cycles 2, 5, 11, ...
 	for k := range cycles {
 		copy(old, l.x)
 		if err := m.cycle(0); err != nil {
@@ -127,7 +127,7 @@ func (m *multilevel) finestLevel(start []float64) *level {
 	l.columns = newColumns(len(start), func(visit func(from, to int32, rate float64)) {
 		for i := range start {
 			m.p.each(i, func(j, _ int32, rate float64) {
-				if j != outside {
+				if j != outside { // the transition stays in the set
 					visit(int32(i), j, rate*unit)
 				}
 			})
@@ -155,7 +155,7 @@ func (m *multilevel) cycle(k int) error {
 	}
 	l.smooth(m.sweeps)
 	coarse := m.levels[k+1]
-	l.restrict(coarse)
+	l.restrict(coarse) // sets the rates of coarse by lumping the groups of l
 	if err := m.cycle(k + 1); err != nil {
 		return err
 	}
@@ -179,11 +179,11 @@ func (m *multilevel) coarsen() error {
 		if len(l.x) <= maxCoarsestSize {
 			return nil
 		}
-		c := l.aggregate()
+		c := l.aggregate() // forms the groups
 		if 10*len(c.x) > 9*len(l.x) {
 			return fmt.Errorf("%w: %d states that cannot be grouped", ErrWork, len(l.x))
 		}
-		l.restrict(c)
+		l.restrict(c) // sets the rates between them
 		m.levels = append(m.levels, c)
 	}
 }

@@ -16,7 +16,7 @@ type Passage struct {
 	Hit      []float64 // by state: the probability that the passage ends in it
 	Error    float64   // an estimate of the largest relative error of any of these numbers
 
-	before  *sojourn // the states on the way to the target
+	before  *sojourn // the linear system for the time spent in each state on the way to the target
 	initial []float64
 	target  Set
 }
@@ -53,6 +53,7 @@ func (r *Passage) From(initial []float64) (*Passage, error) {
 // the chain visits on the way. The mean and the variance are +Inf if the target may never be entered. The errors are
 // those of untilExit and times.
 func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
+	// time is indexed like p.states, and hit by the states of the chain.
 	time, hit, relErr, err := p.untilExit(initial)
 	if err != nil {
 		return nil, err
@@ -83,7 +84,7 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 	for k, v := range time {
 		p.start[k] = v / r.Mean
 	}
-	x, exponent, relErr, err := p.times() // the time in each state is x * 2^exponent
+	x, exponent, relErr, err := p.times() // starting from p.start, the time in each state is x * 2^exponent
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ type Periodic struct {
 	Error  float64   // an estimate of the largest relative error of any of these numbers
 }
 
-// Passed is the long-run rate at which one shift moves the chain from one state to another.
+// A Passed is a change of state that one shift causes, with its long-run number per unit of time as the Rate.
 type Passed struct {
 	From, To int32
 	Rate     float64
@@ -56,7 +56,8 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 	if err != nil {
 		return nil, err
 	}
-	// The first guess is the steady state without shifts. m.Time adds up the time spent in each state.
+	// The first guess is the steady state without shifts. m.Prob is the current distribution, and m.Time adds up the
+	// time spent in each state.
 	m := Moment{Prob: unshifted.Prob, Time: make([]float64, c.Len())}
 	start := make([]float64, c.Len())
 	lastChange := 0.0
@@ -81,7 +82,8 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 			scale(r.Prob, 1/period)
 			return r, nil
 		}
-		// Extrapolate the change over twice the remaining periods, and give up if it would still be too large.
+		// The change shrinks by about the same ratio in each period. Give up if it would still be too large even after
+		// twice the remaining periods.
 		projected := change * math.Pow(change/lastChange, 2*float64(maxPeriods-n))
 		canExtrapolate := n > 1 && change > 1e-6 // not from the first two periods, or from a tiny change
 		if canExtrapolate && projected > periodTolerance+r.Error {

@@ -18,7 +18,7 @@ type PeriodicPassage struct {
 // PeriodicPassage calculates the time until the chain first enters target, by a transition or by one of the shifts that
 // happen in each period. The chain starts in state 0 at the start of a period.
 //
-// The argument ends is the rate of an extra transition from every state into the target. It may be 0.
+// endRate is the rate of an extra transition from every state into the target. It may be 0.
 //
 // times must not decrease. A shift at one of these times counts as coming after it.
 //
@@ -28,11 +28,12 @@ type PeriodicPassage struct {
 //
 // The error wraps ErrWork or the error of the context.
 func (c *Chain) PeriodicPassage(
-	period float64, shifts []Shift, target Set, ends float64, times []float64, opts Options,
+	period float64, shifts []Shift, target Set, endRate float64, times []float64, opts Options,
 ) (*PeriodicPassage, error) {
 	n := c.Len()
-	absorbing := c.absorbing(target, ends)
+	absorbing := c.absorbing(target, endRate)
 	absorbing.start = append(absorbing.start, len(absorbing.to)) // add state n, where the extra transitions lead
+	// The shifts and the requested times divide a period into stages. s solves the chain within one stage.
 	s, maxPeriods, err := absorbing.periodStepper(period, len(shifts)+1+len(times), opts)
 	if err != nil {
 		return nil, err
@@ -46,6 +47,7 @@ func (c *Chain) PeriodicPassage(
 		result:  r,
 	}
 
+	// m.Prob is the current distribution, and m.Time the expected time in each state during the latest period.
 	m := Moment{Prob: make([]float64, n+1), Time: make([]float64, n+1)}
 	m.Prob[0] = 1
 	at := 0.0       // the start of the current period

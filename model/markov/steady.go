@@ -61,9 +61,10 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 	return r, nil
 }
 
-// solveClassWithRetries calls solveClass, and tries up to four other reference states if the elimination gets stuck.
-// It gets stuck in a state from which the chain practically never returns to the reference state class[0]. The stuck
-// state is then far more likely than class[0], so the two swap places in class.
+// solveClassWithRetries calls solveClass, which measures all times between visits to the reference state class[0].
+//
+// Its elimination gets stuck in a state from which the chain practically never returns to the reference state. That
+// state is far more likely, so it becomes the new class[0] for another try. There are at most four retries.
 func (r *Stationary) solveClassWithRetries(p *sojourn, class []int32, share float64) error {
 	err := r.solveClass(p, class, share)
 	for range 4 {
@@ -91,7 +92,7 @@ func (r *Stationary) solveClass(p *sojourn, class []int32, share float64) error 
 	exitRate := p.chain.ExitRate(int(reference))
 	to, rate := p.chain.Row(int(reference))
 	for e, j := range to { // the sojourn in the other states begins with a jump out of the reference state
-		p.start[p.local[j]] = rate[e] / exitRate
+		p.start[p.local[j]] = rate[e] / exitRate // p.local[j] is the position of j in others
 	}
 	x, exponent, relErr, err := p.times() // the time in others[k] is x[k] * 2^exponent
 	if err != nil {
@@ -100,7 +101,7 @@ func (r *Stationary) solveClass(p *sojourn, class []int32, share float64) error 
 	r.Error += relErr
 	stay := math.Ldexp(1/exitRate, -exponent) // the time in the reference state, scaled like x
 	cycle := stay + sum(x)
-	if !(cycle <= math.MaxFloat64) {
+	if !(cycle <= math.MaxFloat64) { // +Inf or NaN
 		return ErrRange
 	}
 	r.Prob[reference] = share * (stay / cycle)

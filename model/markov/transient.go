@@ -127,7 +127,7 @@ func (c *Chain) stepper(horizon float64, stages int, opts Options) (stepper, err
 	meanJumps := u.jumpRate * horizon
 
 	// Estimate the multiplications of uniformization. In each step, it follows the Poisson tail beyond the mean number
-	// of jumps, for up to 37 standard deviations.
+	// of jumps until it underflows. That takes about 37 standard deviations, plus an allowance for small means.
 	tailJumps := 100 + 37*math.Sqrt(meanJumps/(steps+1))
 	workPerJump := float64(len(c.to)) + 3*n // one for each transition, and three for each state
 	jumpWork := (meanJumps + steps*tailJumps) * workPerJump

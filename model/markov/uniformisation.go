@@ -13,7 +13,7 @@ import (
 // Poisson. The distribution after k jumps is v P^k, where v is the start and P has the probabilities of one jump.
 type uniformised struct {
 	jumpRate float64
-	columns            // the transitions, with the probability per jump in place of each rate
+	columns            // the transitions by destination (start, from, rate); rate holds the probability per jump
 	leave    []float64 // by state: the probability that a jump leads to another state
 	ctx      context.Context
 
@@ -71,8 +71,8 @@ func (u *uniformised) poisson(mean float64) *poissonWeights {
 	return w
 }
 
-// advance moves the probabilities and times in m forward by dt. It returns an estimate of the relative error that this
-// adds, which is one rounding for each jump. The error err is that of the context.
+// advance moves the state probabilities m.Prob forward by dt, and adds the expected time in each state to m.Time. It
+// returns an estimate of the added relative error, one rounding for each jump. It fails only if u.ctx is canceled.
 func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error) {
 	if u.jumpRate*dt < underflowLimit { // practically no jump occurs
 		for j, v := range m.Prob {

@@ -12,6 +12,9 @@ import (
 //
 // Every time is exponential, except for the recovery tail and the dates of maintenance. One model in four has
 // maintenance. Only the service "launcher" can have a recovery tail, and nothing depends on that service.
+//
+// A start dependency is needed only to start. A cold start brings a service up without it. A recovery tail is the time
+// that a service still needs after its dependencies have recovered.
 func Cascades(seed uint64) string {
 	c := &cascade{writer: &writer{Rand: rand.New(rand.NewPCG(seed, 6))}}
 	if c.IntN(3) == 0 {
@@ -34,9 +37,9 @@ func Cascades(seed uint64) string {
 
 // A cascade holds the model that Cascades is writing.
 type cascade struct {
-	*writer
-	text  strings.Builder
-	place string // the clause that spreads replicas over the zones, or ""
+	*writer // draws random text: soon is a time of days, brief a time of minutes or hours, and oneOf picks a choice
+	text    strings.Builder
+	place   string // the clause that spreads replicas over the zones, or ""
 }
 
 // add appends a line to the model.

@@ -5,10 +5,15 @@ import (
 	"strings"
 )
 
-// Each method in this file writes the statements for one language feature of a random model; see constructs. w.offer
-// lets later expressions use a name, and w.operand picks such a name at random. w.parts lists what a shock may hit or
-// a crew may repair. w.stop, w.hidden, w.restart and w.failureModes return `fails` clauses with random times. w.list
-// joins items with commas, and w.wrap puts an operand into the wrapper expression that the test asks for, if any.
+// Each method in this file writes the statements for one language feature of a random model. They use these helpers:
+//
+//   - w.newName returns an unused name with the given prefix.
+//   - w.offer lets later expressions use a name, and returns it. w.operand picks such a name at random.
+//   - w.parts lists the components and groups that a shock may hit or a crew may repair.
+//   - w.stop, w.hidden, w.restart and w.failureModes return `fails` clauses with random times.
+//   - w.between, w.duration and w.percent draw a value between two bounds. w.time formats a number of seconds.
+//   - w.list joins items with commas.
+//   - w.wrap puts an operand into an expression that the test asks for, such as series(...), if there is one.
 
 // nestedDomains declares a region with two zones, and three components in those zones. It offers a random one of the
 // components, and a random "k of" them, as operands for later expressions.
@@ -85,7 +90,7 @@ func (w *writer) election() {
 }
 
 // crew declares one more component, and a crew of one or two people that repairs everything in w.parts. It leaves out
-// the crew if Telling.Unrepaired is set.
+// the crew if the test asks for a model without repairs.
 func (w *writer) crew() {
 	w.component(w.newName("c"))
 	name := w.newName("k")
@@ -187,8 +192,8 @@ func (w *writer) shock() {
 		w.time(every), w.list([]string{other, c}), w.percent(0.1, 100), w.repair(every))
 }
 
-// aging declares two components whose time to failure or repair time is not exponential. It adds the first one to the
-// system Line, and offers it and a random "k of" both as operands for later expressions.
+// aging declares two components whose time to failure or repair time is not exponential. It adds the first one to
+// w.line, a series that every random model has. It offers that component and a random "k of" both as operands.
 func (w *writer) aging() {
 	every := w.between(year, 1e6*year)
 	mean := w.time(every)
@@ -202,7 +207,7 @@ func (w *writer) aging() {
 	)
 	c := w.newName("c")
 	w.statement("component %s[2] { %s }", c, mode)
-	w.line = append(w.line, w.offer(c+"[1]")) // it joins the series that every random model has; see Line
+	w.line = append(w.line, w.offer(c+"[1]"))
 	w.offer(fmt.Sprintf("%d of %s", 1+w.IntN(2), c))
 }
 

@@ -7,14 +7,15 @@ import (
 	"strings"
 )
 
-// A designer writes the text of one random, realistic design.
+// A designer writes the text of one random, realistic design. In a design, a group is a quorum, pool or standby of
+// replicas, and a target is a service or system for which results are reported.
 type designer struct {
 	*rand.Rand
 	text strings.Builder
 }
 
 // newDesigner returns a designer, which writes the text of a random model. Its random numbers come from the given seed
-// and stream.
+// and stream. Each generator passes its own arbitrary stream, so that equal seeds give unrelated models.
 func newDesigner(seed, stream uint64) *designer {
 	return &designer{Rand: rand.New(rand.NewPCG(seed, stream))}
 }

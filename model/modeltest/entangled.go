@@ -30,7 +30,7 @@ type declaration struct {
 // has overlapping maintenance instead.
 func NewEntangled(seed uint64) *Entangled {
 	e := &Entangled{Series: map[string][]string{}}
-	w := &writer{Rand: rand.New(rand.NewPCG(seed, 3))}
+	w := &writer{Rand: rand.New(rand.NewPCG(seed, 3))}           // w draws the random times and choices
 	e.declare("component spare", "fails every 10000y repair 1m") // practically never fails
 	if seed%3 == 2 {
 		e.addOverlappingMaintenance(w)
@@ -94,11 +94,11 @@ func (e *Entangled) addSeries(name, subsystem, other string) {
 	e.Series[name] = append(e.Series[name], subsystem)
 }
 
-// frequentFailure returns a `fails` clause for a failure that happens every few days. With the probability silent, it
-// is a silent failure.
-func (w *writer) frequentFailure(silent float64) string {
+// frequentFailure returns a `fails` clause for a failure that happens every few days. The failure is silent, which
+// means that it takes time to detect, with the probability silentChance.
+func (w *writer) frequentFailure(silentChance float64) string {
 	// w.soon draws a time of days, and w.brief a time of minutes or hours.
-	if w.Float64() < silent {
+	if w.Float64() < silentChance {
 		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.soon(), w.brief(), w.brief())
 	}
 	return fmt.Sprintf("fails every %s repair %s", w.soon(), w.brief())

@@ -22,8 +22,8 @@ func Ends(v model.Value) (low, high float64) {
 	return v.Value * (1 - margin), v.Value * (1 + margin)
 }
 
-// AtMost reports whether a <= b is possible within the accuracy of both values (see Ends). If both measures are near 1,
-// 1-b <= 1-a must also be possible for their complements.
+// AtMost reports whether a <= b is possible within the accuracy of both values (see Ends). If both measures are usually
+// near 1, like availability, 1-b <= 1-a must also be possible for their complements.
 func AtMost(a, b model.Value) bool {
 	low, _ := Ends(a)
 	_, high := Ends(b)
@@ -55,7 +55,7 @@ func Text(v model.Value) string {
 // Sound fails the test if the results violate a property that holds for every model:
 //
 //   - Each value is in its valid range and within its own bounds.
-//   - Degraded is at most TimeUp.
+//   - Degraded, the share of time up with reduced service, is at most TimeUp, the share of time up.
 //   - TimeUp is at most Availability, and Reliability is at most the point and interval availability. This applies only
 //     if the target needs all requests to succeed and no network loses messages.
 //

@@ -17,7 +17,7 @@ type Telling struct {
 	Name       func(string) string // renames everything; nil keeps the names
 	Backwards  bool                // reverses all statements and lists whose order does not matter
 	Halves     bool                // splits each failure mode into two with half the rate
-	Around     string              // a format that wraps each operand of an expression, such as "series(%s)"
+	Around     string              // wraps each operand of an expression in this format, such as "series(%s)"
 	Noticed    bool                // writes each stop failure as a silent failure that is detected at once
 	Unrepaired bool                // leaves out all repairs
 }
@@ -57,7 +57,7 @@ func Random(seed uint64, how Telling) string {
 		constructs[(first+offset)%n](w)
 	}
 	for range 1 + w.IntN(2) {
-		w.statement("system %s = %s", w.newName("s"), w.expression(2))
+		w.statement("system %s = %s", w.newName("s"), w.expression(2)) // at most two levels deep
 	}
 	w.statement("system %s = series(%s)", w.rename(Line), w.list(w.line))
 	// A format such as "series(%s, perfect)" refers to this component.

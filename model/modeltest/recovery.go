@@ -9,7 +9,10 @@ import (
 // Startups returns a small random model that combines start dependencies and cold starts with replicas, failure
 // domains, standbys, crews, shocks and maintenance. The service "app" is at the top. Every time is exponential, except
 // for the dates of maintenance. One model in four has maintenance. No model can deadlock.
+//
+// A start dependency is needed only to start. A cold start brings a service up without it.
 func Startups(seed uint64) string {
+	// w draws random text: soon is a time of days, brief a time of minutes or hours, and oneOf picks a choice.
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 5))}
 	var lines []string
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
@@ -51,7 +54,7 @@ func Startups(seed uint64) string {
 	case " in rack":
 		add("domain rack { %s%s }", fails(), w.oneOf("", "  needs dhcp to start"))
 	case " in zone":
-		add("domain zone[2] { %s }", w.frequentFailure(0))
+		add("domain zone[2] { %s }", w.frequentFailure(0)) // 0 means never silent
 	}
 
 	// The start dependency, which may have a start dependency of its own.

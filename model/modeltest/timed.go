@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// timedConstructs lists the language features that depend on the length of outages, on demands or on the time of the
-// week. Each function declares what it needs, and returns clauses for a service.
+// timedConstructs lists the language features that depend on the length of outages, on the request rate or on the time
+// of the week. Each function adds the declarations that it needs to the model in w, and returns clauses for a service.
 var timedConstructs = []func(w *writer) string{
 	(*writer).tolerates, (*writer).starts, (*writer).errors, (*writer).drops,
 	(*writer).shifts, (*writer).hours, (*writer).traffic, (*writer).stackFailover,

@@ -14,7 +14,9 @@ import (
 // The group's node has Waiting (the failover settings) if it is a standby, and Elect (the election time) if it is a
 // quorum. Its K is the number of active members of a standby, or the number of votes that a quorum needs.
 //
-// A member "answers" if it responds to requests, correctly or not.
+// A member "answers" if it responds to requests, correctly or not. Each member is a part, an element of System.Parts.
+// Its condition is Up, Down (known to have failed), Lost (failed but not yet detected), Wrong (gives wrong answers) or
+// Stale (still catching up).
 type slot struct {
 	phase     phase
 	member    uint8 // the member that is active, or was active last
@@ -99,11 +101,13 @@ func (in *Interpreter) shared(k int, member uint8) bool {
 // startChance returns the probability that a member of the standby of slot k starts when it is promoted, or nil if it
 // cannot fail to start. A slot is an active position in a standby or quorum.
 func (in *Interpreter) startChance(k int, member uint8) *model.Prob {
-	return in.sys.Parts[in.partOf(k, member)].Static // for a member of a standby, Static applies to each start
+	// Static is set for a part that has only a probability of being up. In a standby, that applies to each start.
+	return in.sys.Parts[in.partOf(k, member)].Static
 }
 
 // speed returns the factor on the failure rate of part i in the given mode. It is 1 unless the part is a waiting spare.
-// A spare has the highest Waiting.Rate of its standbys, or 0 if the mode applies only while it is running.
+// For a spare, each standby gives a factor in Waiting.Rate, and the highest counts. The factor is 0 if the mode applies
+// only while the part is running.
 func (in *Interpreter) speed(s *state, i, mode int) float64 {
 	for k, at := range s.slots[:len(in.slots)] {
 		holds := at.hasMember() && in.partOf(k, at.member) == i
@@ -465,9 +469,10 @@ func (in *Interpreter) endPhase(s state, k int, rate float64, to emit) {
 	to(s, rate)
 }
 
-// activate makes the candidate of slot k its active member, and records whether that counts as a failover. If the new
-// member cannot fail to start, activate also resets all members that can to up, so that they may be tried again. A
-// slot is an active position in a standby or quorum.
+// activate makes the candidate of slot k its active member, and records whether that counts as a failover. A slot is an
+// active position in a standby or quorum.
+//
+// Some members can fail to start. Once a member without that risk is active, they are reset to up for another try.
 func (in *Interpreter) activate(s *state, k int) {
 	at := &s.slots[k]
 	n := in.group(k)

@@ -54,6 +54,9 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 
 // A query holds the state of calculating one measure of a target. Its methods do not return errors. They record the
 // first one in err, and their results are then meaningless.
+//
+// A target is a service or system for which results are reported. A start is one possible state at time 0. In a
+// model.Prob, P is a probability and Q is its complement.
 type query struct {
 	*Interpreter
 	target model.Target
@@ -90,7 +93,7 @@ func (q *query) shares(s *State) model.Shares {
 // succeeding returns the share of the requests to the target that succeed in s.
 func (q *query) succeeding(s *State) model.Prob {
 	shares := q.shares(s)
-	return model.Prob{P: shares.OK, Q: shares.Wrong + shares.None}
+	return model.Prob{P: shares.OK, Q: shares.Wrong + shares.None} // a request fails with a wrong answer or none
 }
 
 // down reports whether the target is down in s. It records any error in q.err, and is false once there is one.

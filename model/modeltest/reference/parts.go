@@ -17,7 +17,7 @@ const (
 // A state holds everything that the future of a system depends on.
 type state struct {
 	parts     [maxParts]part
-	live      [maxDeploys]uint8 // by index of System.Deploys: the number of live bad deploys
+	live      [maxDeploys]uint8 // by index of System.Deploys: the bad deploys that are not yet rolled back
 	mustStart [maxParts]bool    // by part: it has been down, and has not started since
 	slots     [maxSlots]slot    // a slot is the role of a leader, or of one active member of a standby
 	takeovers [maxSlots]bool    // by slot: the current event has completed a failover
@@ -28,7 +28,7 @@ type part struct {
 	condition model.Condition // its own condition, without the effect of its domains
 	mode      uint8           // the failure mode that it is in
 	turn      uint8           // its position in the queue of its crew, from 1; 0 if it is not queued
-	lostData  uint8           // a bit for each of Interpreter.copies that this failure has destroyed
+	lostData  uint8           // bit c is set if this failure has destroyed the data on the part Interpreter.copies[c]
 	waits     bool            // it has recovered, but waits for a start dependency
 }
 
@@ -55,7 +55,8 @@ func (in *Interpreter) events(s state, to emit) {
 	}
 	for _, shock := range in.sys.Shocks {
 		for _, strike := range shock.Strikes {
-			// A strike has its own rate, and names a failure mode for each of the shock's parts.
+			// A shock is an event that can fail several parts at once. Each of its strikes has its own rate, and names
+			// a failure mode for each of these parts.
 			in.strike(s, shock.Parts, strike.Modes, shock.Each, 1/strike.Every.Mean(), to)
 		}
 	}
@@ -120,7 +121,7 @@ func (in *Interpreter) fail(s state, i, mode int, rate float64, to emit) {
 	case m.Kind == model.FailByzantine && mean(m.Detect) > 0:
 		s.parts[i].condition = model.Wrong
 	}
-	in.loseData(s, i, m.Loses, 0, rate, to)
+	in.loseData(s, i, m.Loses, 0, rate, to) // 0: begin with the first copy
 }
 
 // loseData emits a state for each subset of the data copies that a failure of part i can destroy, and splits rate among

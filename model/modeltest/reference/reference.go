@@ -27,7 +27,8 @@ var (
 	ErrTooLarge = errors.New("too many states for the reference interpreter")
 )
 
-// An Interpreter calculates measures of one system. It explores the states on demand.
+// An Interpreter calculates measures of one system. It explores the states on demand. A part is anything in the system
+// that can fail, and a node is a vertex of its dependency graph. Both are identified by their indexes.
 type Interpreter struct {
 	MaxStates int // New sets it to 50,000
 
@@ -50,10 +51,10 @@ type start struct {
 
 // A State is a state of the whole system.
 type State struct {
-	model.Snapshot
-	*model.Evaluation
-	Probability float64      // its steady-state probability; set by Interpreter.States
-	Next        []Transition // the transitions out of it; set by Interpreter.States
+	model.Snapshot                 // the conditions of the parts and groups
+	*model.Evaluation              // the outcomes of requests under those conditions
+	Probability       float64      // its steady-state probability; set by Interpreter.States
+	Next              []Transition // the transitions out of it; set by Interpreter.States
 
 	state    state
 	explored bool // Next is complete

@@ -8,8 +8,8 @@ import (
 
 // This file has the rules of start dependencies and cold starts.
 //
-// A part that has been down must start again, which state.mustStart records. Once it has recovered, it waits until its
-// start dependencies (StartNeeds) are available.
+// A part is anything that can fail. A part that has been down must start again, which state.mustStart records. Once it
+// has recovered, it waits until its start dependencies (StartNeeds) are available.
 //
 // A cold start brings up the instances of a service without their start dependencies. An auxiliary part of the kind
 // ColdStart, the timer, holds its duration. The timer needs no state, because that duration is exponential.
@@ -23,7 +23,7 @@ func (in *Interpreter) isAvailable(s *state, node int) bool {
 		return up
 	}
 	shares, _ := evaluation.Shares(node)
-	return shares.None < 1
+	return shares.None < 1 // None is the share of requests that get no response
 }
 
 // canStart reports whether all StartNeeds of part i are available in s.
@@ -71,7 +71,7 @@ func (in *Interpreter) holdStarts(s *state) {
 			if p.StartNeeds == nil || p.Kind == model.ColdStart || len(in.sys.Enclosing(i)) != depth {
 				continue
 			}
-			condition := in.sys.Effective(in.conditions(s), nil)[i]
+			condition := in.sys.Effective(in.conditions(s), nil)[i] // including the effect of its domains
 			if s.mustStart[i] && condition.Answers() {
 				s.parts[i].waits = true
 			} else {
@@ -102,7 +102,7 @@ func (in *Interpreter) coldStartEnds(s state, timer int, to emit) {
 	}
 	next := s
 	for i, p := range in.sys.Parts {
-		// Test whether the part would be up if only its failure domains and causes counted.
+		// Test whether the part would be up if it had no failure of its own. Its domains may still keep it down.
 		own := in.conditions(&s)
 		own[i] = model.Up
 		onlyBlocked := in.blocked(&s, i) && in.sys.Effective(own, nil)[i] == model.Up

@@ -6,14 +6,14 @@ import (
 	"nines/model"
 )
 
-// UnavailabilityWithTail returns the steady-state share of failing requests of a caller that needs only t, and that
-// takes the given time in seconds to recover. The system itself must have no recovery tail, and t must give no wrong
-// answers and lose no calls. The errors are those of States.
+// UnavailabilityWithTail returns the steady-state share of failing requests of a caller that needs only t. The caller
+// has a recovery tail: it keeps failing for recoveryTime seconds after t has recovered. The system itself must have no
+// such tail, and t must give no wrong answers and lose no calls. It fails if Interpreter.States does.
 //
-// At any moment, the caller's share of failing requests is the largest share that t has had in the last recovers
+// At any moment, the caller's share of failing requests is the largest share that t has had in the last recoveryTime
 // seconds. The mean of this maximum M is the integral of P(M > x) over x. P(M > x) is the probability that the chain,
 // starting from its steady state, visits a state with a share above x within that time.
-func (in *Interpreter) UnavailabilityWithTail(t model.Target, recovers float64) (float64, error) {
+func (in *Interpreter) UnavailabilityWithTail(t model.Target, recoveryTime float64) (float64, error) {
 	states, err := in.States()
 	if err != nil {
 		return 0, err
@@ -22,7 +22,7 @@ func (in *Interpreter) UnavailabilityWithTail(t model.Target, recovers float64) 
 	failing := map[*State]float64{}
 	levels := []float64{0} // the shares that occur; P(M > x) is constant between two of them
 	for _, s := range states {
-		failing[s] = q.shares(s).None
+		failing[s] = q.shares(s).None // the share of requests to t that get no response
 		levels = append(levels, failing[s])
 	}
 	slices.Sort(levels)
@@ -30,7 +30,7 @@ func (in *Interpreter) UnavailabilityWithTail(t model.Target, recovers float64) 
 	mean := 0.0
 	for i, level := range levels[:len(levels)-1] {
 		if width := levels[i+1] - level; width > 1e-12 { // skip the levels that differ only by rounding
-			mean += width * visitsWithin(states, recovers, func(s *State) bool { return failing[s] > level })
+			mean += width * visitsWithin(states, recoveryTime, func(s *State) bool { return failing[s] > level })
 		}
 	}
 	return mean, q.err

@@ -19,6 +19,9 @@ const (
 )
 
 // A Builder builds a system. Its methods take and return indexes of parts or nodes, and validate nothing.
+//
+// A part is anything that can fail. A node is a vertex of the dependency graph, and a leaf is the node of one part. A
+// target is a node for which results are reported. The index model.None means that there is no such element.
 type Builder struct{ model.System }
 
 // Exp returns the exponential distribution with the given mean.

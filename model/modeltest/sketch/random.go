@@ -10,6 +10,9 @@ import (
 // A Random is a random system that is small enough to enumerate. It has parts in nested failure domains, groups, and
 // expressions that share nodes. Its services have their own failures, bad deploys, soft dependencies and dependency
 // cycles. Tests can extend it with its methods.
+//
+// A part is anything that can fail. A leaf is the node of one part in the dependency graph, and a gate is a node that
+// combines other nodes. A target is a node for which results are reported.
 type Random struct {
 	Builder
 	*rand.Rand
@@ -44,10 +47,10 @@ func NewRandom(seed uint64) *Random {
 		if d.IntN(2) == 0 {
 			d.Nodes[s].Uses = []int{d.Expression(1, withServices)}
 		}
-		if d.IntN(3) == 0 && d.reserveStates(2) {
+		if d.IntN(3) == 0 && d.reserveStates(2) { // up and down
 			d.OwnFailures(s, Stop(d.Time(50), d.Time(5)))
 		}
-		if d.IntN(2) == 0 && d.reserveStates(8) {
+		if d.IntN(2) == 0 && d.reserveStates(8) { // an allowance for several bad deploys at once
 			d.AddDeploys(s, model.Deploys{
 				Rate:     0.002,
 				Detect:   Exp(d.Time(1)),
@@ -55,7 +58,7 @@ func NewRandom(seed uint64) *Random {
 				Hits:     model.ProbOf(d.Float64()),
 			})
 		}
-		d.Report(s)
+		d.Report(s) // makes it a target
 	}
 	for i := range 3 {
 		d.Target(fmt.Sprint("system", i), d.Expression(3, withServices))
@@ -91,10 +94,10 @@ func (d *Random) reserveStates(states int) bool {
 // The modes include Byzantine failures only if byzantineToo is set.
 func (d *Random) modes(byzantineToo bool) []model.Mode {
 	kinds := []model.Mode{
-		Stop(d.Time(50), d.Time(5)),
-		Silent(d.Time(60), d.Time(4), d.Time(3)),
-		Restart(d.Time(40), d.Time(2), d.Time(6)),
-		Byzantine(d.Time(70), d.Time(5), d.Time(4)),
+		Stop(d.Time(50), d.Time(5)),                 // the mean times to fail and to repair
+		Silent(d.Time(60), d.Time(4), d.Time(3)),    // to fail, detect and repair
+		Restart(d.Time(40), d.Time(2), d.Time(6)),   // to fail, restart and catch up
+		Byzantine(d.Time(70), d.Time(5), d.Time(4)), // to fail, detect and repair
 	}
 	if !byzantineToo {
 		kinds = kinds[:3]
@@ -180,7 +183,7 @@ func (d *Random) gate(depth int, services bool) int {
 	case 7:
 		return d.Group(model.Vote, n/2+1, d.Members(n)...)
 	case 8:
-		return d.Group(model.BFT, 0, d.Members(n+1)...)
+		return d.Group(model.BFT, 0, d.Members(n+1)...) // a BFT group takes no required number of members
 	}
 	// The remaining case is a call over a lossy network. Late is the probability that a try times out.
 	d.Networks = []model.Network{{Loss: model.ProbOf(0.2)}}

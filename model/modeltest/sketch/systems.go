@@ -8,6 +8,9 @@ import (
 	"nines/model/dist"
 )
 
+// In this file, a target is a node for which results are reported. Stop, Silent, Byzantine and Restart return failure
+// modes. Their first argument is the mean time to failure in seconds, and the others are the steps of the recovery.
+
 // Shop returns a realistic graph with the given number of services, each of which is a target. A service has a pool in
 // three zones with silent failures and a retry, bad deploys and failures of its own. It depends on random earlier
 // services, and may have a fallback and an `up at` threshold.
@@ -27,15 +30,17 @@ func Shop(services int) *Builder {
 				Restart(15*day, 40, minute), Silent(model.Year, 3*minute, 40))
 			pods = append(pods, s.Leaf(pod))
 		}
-		pool := s.Group(model.Pool, 1, pods...)
+		pool := s.Group(model.Pool, 1, pods...) // one pod must be up
 		s.Nodes[pool].Retry = 1
 		needs := []int{pool}
 		for range min(1+rng.IntN(3), len(all)) { // up to three earlier services
 			needs = append(needs, all[rng.IntN(len(all))])
 		}
 		if i > 4 && rng.IntN(3) == 0 {
+			// The fallback covers 80% of the requests.
 			needs = append(needs, s.Fallback(all[rng.IntN(len(all))], all[rng.IntN(len(all))], 0.8))
 		}
+		// The second argument is the `up at` threshold: the share of requests that must succeed, or 0 for all.
 		service := s.Service(fmt.Sprint("s", i), []float64{0, 0.5, 0.95}[rng.IntN(3)], needs...)
 		s.OwnFailures(service, Stop(60*day, 12*minute))
 		s.AddDeploys(service, model.Deploys{
