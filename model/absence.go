@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// An Absence says why some measures of a target have no value. Engines create one with Reason.Absence.
+// An Absence says why some measures, such as the MTTF, have no value for a target. A target is a service or system for
+// which results are reported. The solver and the simulator create an Absence with Reason.Absence.
 type Absence struct {
 	Measures []Measure
 	Why      string // the reason as a clause, such as "nothing in the model can cause an outage"; for people only

@@ -6,6 +6,8 @@ import (
 	"slices"
 )
 
+// A standby is a group in which the active members serve the requests, and spare members wait to replace them.
+
 // CapacityVaries reports whether n is a standby of components whose capacity depends on which members are active.
 // Such a standby has a demand (Loads) but no fixed Capacity, because its members differ in capacity.
 func (n *Node) CapacityVaries() bool {
@@ -27,11 +29,12 @@ func (s *System) ActiveCapacity(n *Node, active []int) float64 {
 	return total
 }
 
-// leafCapacity returns the requests per second that the part of a leaf can serve, or +Inf if there is no limit.
+// leafCapacity returns the requests per second that a component can serve, or +Inf if there is no limit. leaf is the
+// index in s.Nodes of the node that represents the component.
 func (s *System) leafCapacity(leaf int) float64 { return s.Parts[s.Nodes[leaf].Part].Carries() }
 
-// settleCapacity adds the capacity limit of the standby n to s.Nodes[node], the gate that replaces n in s. s is a
-// "settled" system, in which failovers take no time (see Settled). n.CapacityVaries must be true.
+// settleCapacity adds a capacity limit to s.Nodes[node]. s is a "settled" system, in which failovers take no time (see
+// Settled). n is the standby that this node was in the original system. n.CapacityVaries must be true.
 //
 // A settled system does not know which members are active, so the limit assumes the smallest capacity that is possible.
 // If the standby fails back to its first member, that member counts while it is up. Otherwise the smallest member that

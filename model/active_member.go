@@ -2,6 +2,9 @@ package model
 
 import "slices"
 
+// A standby is a group in which spare members wait to replace the active ones. A Coupled is a set of parts (components)
+// that interact, and a Joint is their state. A slot's share of that state is a few words, such as its phase.
+
 // WithActive returns a copy of s in which part i (a position in c.Parts) is an active member of a standby. The replay
 // of an incident log uses it when a logged failure proves that the part was active. If the part has failed to start in
 // s, that failure is undone.
@@ -20,7 +23,7 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 		s = slices.Clone(s)
 		c.move(s, i, 0) // it has started after all, and state 0 is up
 	}
-	// The possible states, by what the slot that the part takes was doing.
+	// Collect the possible results in three lists, by what the slot was doing before the part took it.
 	var promoting, busy, idle []Joint
 	for _, role := range c.Ties[i].Roles {
 		m := uint16(role.Member)

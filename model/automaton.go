@@ -76,8 +76,8 @@ type Clock struct {
 }
 
 // NewAutomaton builds the automaton of a part with the given failure modes. State 0 is up. Each mode adds the states
-// that follow its failure, as far as they apply: undetected (Lost or Wrong), Down, Down again while the part waits for
-// readmission, and Stale.
+// that follow its failure. It has up to four: undetected (Lost or Wrong), in repair (Down), waiting for its group to
+// take it back (Down), and Stale.
 func NewAutomaton(modes []Mode) Automaton {
 	a := Automaton{States: []State{{Condition: Up, Mode: None}}}
 	for i := range modes {
@@ -206,8 +206,8 @@ const (
 	FailRestart
 	FailByzantine
 
-	// FailHang is a failure that is undetected at first, and ends by itself whether or not it is detected. If its Repair
-	// takes no time, it is never detected: Detect is then its whole duration, and it has no Down state. See NewHang.
+	// FailHang is a failure that is undetected at first, and ends by itself whether or not it is detected. A hang whose
+	// Mode.Repair takes no time is never detected, and has no Down state. Mode.Detect is then its whole duration.
 	FailHang
 )
 
@@ -311,7 +311,7 @@ type Mode struct {
 	Round      *Round      // set if the mode is not a failure, but maintenance at random times
 	Pos        Pos
 
-	// These fields apply only to the members of a standby. Coupled implements them.
+	// These fields apply only to the members of a standby, a group in which spares wait to replace the active members.
 	Starts  *Prob // for a failure on demand: the probability that the member starts; see NewStart
 	Running bool  // the Every clock runs only while the part is active
 }

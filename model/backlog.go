@@ -6,7 +6,10 @@ import (
 )
 
 // A round is one occurrence of a scheduled maintenance. Rounds never overlap, so a round can delay the rounds that
-// become due after it. This file bounds these delays. delays.go decides which of them matter to a target.
+// become due after it. This file bounds these delays. delays.go decides which of them affect the results.
+//
+// A part is a component, failure domain or link. Its "causes" are other parts that take it down. Its Modes are the
+// ways in which it fails, each with a time to failure (Every) and a repair time.
 
 // negligibleDelay is the probability per round below which a delay is ignored. Results are printed with at most four
 // significant digits.
@@ -25,7 +28,7 @@ type backlog []queuedRound
 // A roundLength bounds how long a round takes, in seconds.
 type roundLength struct {
 	usual float64 // a little more than the mean
-	extra float64 // what a rare event can add: unusually slow work, or a long wait for a repair
+	extra float64 // the time that a rare event can add, such as unusually slow work or a long wait for a repair
 }
 
 // MaySkipRounds reports whether some maintenance skips a noticeable share of its rounds (about 0.1% or more), because
@@ -55,10 +58,10 @@ func (s *System) nonInspections() []int {
 	return work
 }
 
-// backlogs steps through the calendar of the maintenances with the indexes in work, and groups the rounds that may wait
-// for each other. It assumes that every round takes its usual length, and that one round in each backlog also takes its
-// extra time. The argument rare is roughly the probability of a longer delay, which is ignored. If repairs is set,
-// rounds also wait for repairs.
+// backlogs steps through the calendar of some maintenances, and groups the rounds that may wait for each other. work
+// holds their indexes in s.Maintenances. It assumes that every round takes its usual length, and that one round in each
+// backlog also takes its extra time. Longer delays are ignored, and rare is roughly their probability. If repairs is
+// set, rounds also wait for repairs.
 //
 // If the maintenances have no common period, or need more time than there is, it returns a single backlog in which
 // every maintenance waits for all others and skips rounds.
@@ -114,12 +117,12 @@ func (s *System) backlogs(work []int, rare float64, repairs bool) []backlog {
 // roundLength estimates how long the work in a round of m takes, not counting waits for repairs. The work takes longer
 // than usual + extra with a probability of about rare.
 func (s *System) roundLength(m *Maintenance, rare float64) roundLength {
-	// A slot is an auxiliary part whose repair time is the duration of the work on one part.
+	// All parts take equally long. That duration is stored as the repair time of an auxiliary part in m.Slots.
 	work := s.Parts[m.Slots[0]].Modes[0].Repair
 	together := min(max(m.Together, 1), len(m.Takes))             // how many of the parts in Takes are out at once
 	turns := math.Ceil(float64(len(m.Takes)) / float64(together)) // how many batches run one after another
-	// The deviation of a sum grows with the square root of the number of terms. The slowest of several parts that are
-	// out together adds a few deviations, once for the round.
+	// usual adds a margin of some standard deviations to the mean. The deviation of a sum grows with the square root of
+	// the number of terms. The logarithm allows for the slowest of the parts that are out together.
 	deviations := math.Sqrt(turns) + math.Log(float64(together))
 	// SurvivalQuantile(p) is the time that is exceeded with probability p. Any one of the parts can be the slow one.
 	return roundLength{
@@ -155,7 +158,8 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 	}
 	// A round meets a failure that begins during the round, or up to one repair time before it.
 	longest := s.longestRepairWait(parts, queues, length.usual+longestMean, rare)
-	// All parts are up for the share exp(-down) of the time, which stretches both the work and a long wait.
+	// The number of parts that are down is roughly Poisson, so all are up for the share exp(-down) of the time. The
+	// round advances only then, which stretches both the work and a long wait.
 	stretch := math.Exp(down)
 	return roundLength{
 		// The second term is the mean wait at the start, if a part is already down.
@@ -168,7 +172,7 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 // keeps a part down. bounded is false if a part is never repaired or has start dependencies.
 func (s *System) repairLoad(parts []int, queues repairsInRow) (down, longestMean float64, bounded bool) {
 	for _, p := range parts {
-		if s.Parts[p].StartNeeds != nil { // its own modes do not say how long it may wait for them
+		if s.Parts[p].StartNeeds != nil { // it cannot restart until other nodes are up, which may take any time
 			return 0, 0, false
 		}
 		for i := range s.Parts[p].Modes {

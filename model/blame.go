@@ -2,6 +2,9 @@ package model
 
 import "slices"
 
+// This file finds what to blame for downtime. A part is anything that can fail, and a node is a gate of the dependency
+// graph. A standby is a group in which spare members wait to replace the active ones.
+
 // Needs says which nodes and parts a node depends on. The parts include the failure domains and common causes around
 // them.
 type Needs struct {
@@ -18,8 +21,8 @@ type Needs struct {
 func (s *System) NeedsOf(node int) *Needs {
 	n := &Needs{}
 	n.Nodes, n.Parts = s.markDependencies(node, func(int) bool { return true })
-	// For Direct, do not look below a standby or an electing quorum (Timed). The exception is a standby whose members
-	// are services that can fail just a share of their requests (Selects).
+	// For Direct, do not look below a node that fails over or elects a leader, which is what Timed reports. Selects
+	// reports the exception: a standby whose members are services that can fail just a share of their requests.
 	_, n.Direct = s.markDependencies(node, func(node int) bool { return !s.Timed(node) || s.Selects(node) })
 	return n
 }
@@ -79,14 +82,15 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 	return r
 }
 
-// Blame returns the causes of the downtime that the parts of c bring about in state s. r says which of them matter.
-// Each listed cause gets an equal share. The causes are the groups that are failing over, and the failed parts (see
-// System.CulpritOf), with three exceptions:
+// Blame returns the causes of downtime in s, a state of the parts of c. Only the parts and groups in r count. Each
+// listed cause gets an equal share of the downtime. The causes are the groups that are failing over, and the failed
+// parts (see System.CulpritOf), with three exceptions:
 //
 //   - A part that matters only to a group that is failing over is not blamed, because the group could do without it.
 //     The same holds during the reduced service that follows the failover.
 //   - If a part is waiting for a repairer, its crew is blamed instead.
-//   - If a start dependency blocks a part, that wait or the part's cold start is blamed instead.
+//   - If a part cannot restart because a dependency is down, that wait is blamed instead. While operators start the
+//     part without the dependency, this "cold start" is blamed.
 //
 // A crew is listed once for each waiting part. Every other cause is listed once.
 func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
@@ -119,8 +123,11 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 // blameGroups returns a culprit for each group in r that is failing over in s.
 //
 // A standby may serve only some requests for a while after a failover. An auxiliary part, its timer, is down during
-// this "reduced service". excused lists the parts inside the groups that are failing over or at reduced service, and
-// their failure domains. moot lists the local indexes of the timers that do no harm, because their standby is down.
+// this "reduced service".
+//
+// The other two results list parts that must not be blamed. excused has the parts inside the groups that are failing
+// over or at reduced service, with their failure domains. moot has the local indexes of the timers that do no harm,
+// because their standby is down.
 func (c *Coupled) blameGroups(s Joint, r *Reliance) (blamed []Culprit, excused, moot []int) {
 	for g, node := range c.Groups {
 		if !r.Groups[g] {

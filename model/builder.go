@@ -28,9 +28,11 @@ func NewNode(kind NodeKind, children ...int) Node {
 	return Node{Kind: kind, Children: children, Part: None, Deploys: None}
 }
 
-// A Builder creates a System in Go code: its parts, the gates over them, and its targets. The zero Builder is empty and
-// ready to use. Its methods take and return Elements, so you never handle indexes. They collect their errors, and
-// [Builder.System] returns them all.
+// A Builder creates a System in Go code. A system has parts, which can fail, and gates, which combine parts and other
+// gates as in a reliability block diagram. Its targets are the parts or gates for which results are reported.
+//
+// The zero Builder is empty and ready to use. Its methods take and return Elements, so you never handle indexes. They
+// collect their errors, and [Builder.System] returns them all.
 //
 // A Builder has no methods for networks, stores, shocks or capacities. Write such a model in the model language, and
 // read it with dsl.Load.
@@ -76,8 +78,9 @@ func (b *Builder) add(n Node) Element {
 	return Element{builder: b, node: len(b.system.Nodes) - 1}
 }
 
-// Component adds a component with the given failure modes. Without any modes it never fails. If a mode lacks Every, or
-// is hidden and lacks Detect, Component records an error and returns the zero Element.
+// Component adds a component with the given failure modes. Without any modes it never fails. Each mode must set Every,
+// its time to failure. A failure that is not detected at once must also set Detect, its time to detection. Otherwise
+// Component records an error and returns the zero Element.
 func (b *Builder) Component(name string, modes ...Mode) Element {
 	for _, m := range modes {
 		if m.Every == nil || m.Kind.Hidden() && m.Detect == nil {

@@ -9,7 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// In this file, P of a Prob is the probability of an event, and Q is 1 - P.
+// In this file, P of a Prob is the probability of an event, and Q is 1 - P. A node of the kind Called represents a
+// call, and its only child is the callee.
 
 // A Call describes how a request from one service to another can fail although the callee is up. A message may be lost,
 // or the response may be an error or come too late.
@@ -34,9 +35,10 @@ func (s *System) arrivalChance(c *Call) Prob {
 // Lost returns the probability that one try of a call fails. A try fails if the request or the response is lost, or if
 // the response is an error or comes too late. The result late is the share of the failed tries that are timeouts.
 func (s *System) Lost(c *Call) (lost Prob, late float64) {
-	message := s.arrivalChance(c)
-	// Both messages must arrive. Q(1+P) equals 1 - P*P, but is accurate for a small Q.
-	lost = Prob{P: message.Q * (1 + message.P), Q: message.P * message.P}
+	arrives := s.arrivalChance(c)
+	// A try is lost if the request is lost, or if the request arrives and the response is lost. That has the
+	// probability arrives.Q + arrives.P*arrives.Q. It is not lost if both messages arrive.
+	lost = Prob{P: arrives.Q * (1 + arrives.P), Q: arrives.P * arrives.P}
 	if c.Errors.P > 0 {
 		// A try now succeeds only if it is not lost and gets no error.
 		succeeds := lost.Not().And(c.Errors.Not())
@@ -90,9 +92,10 @@ func (s *System) TryLosses(node int) []TryLoss {
 	add := func(name, cause string, pos Pos, share float64) {
 		all = append(all, TryLoss{Event: Event{Name: name, Cause: cause, Pos: pos}, Share: share})
 	}
-	allTimeouts := !(late < 1)
-	hasLostMessages := errorShare == 0 || arrives.Q > 0 // if there are errors, the network may lose nothing
-	if call.Network != None && !allTimeouts && hasLostMessages {
+	allTimeouts := !(late < 1) // like late >= 1, but also true for NaN
+	// Leave out a network that loses nothing if errors explain the failed tries. If no try fails, it is listed.
+	mayBlameNetwork := errorShare == 0 || arrives.Q > 0
+	if call.Network != None && !allTimeouts && mayBlameNetwork {
 		// Lost messages get the share that timeouts and errors leave.
 		net := &s.Networks[call.Network]
 		add(net.Name, "messages", net.Pos, max(0, 1-late-errorShare))

@@ -3,14 +3,15 @@ package model
 import "cmp"
 
 // This file names the causes of downtime. The solver and the simulator both use it, so their breakdowns have the same
-// entries.
+// entries. An Event identifies one cause by a name and a kind (Event.Cause). A part is anything that can fail, and a
+// target is a service or system for which results are reported.
 
 // PartEvent returns the event that a part has failed. The own failures of a service are named after the service.
 func (s *System) PartEvent(part int) Event {
 	p := &s.Parts[part]
 	event := Event{Name: p.Name, Title: p.Title, Cause: p.Kind.Cause(), Pos: p.Pos}
-	// Such a part represents the failures of the service itself. p.Owner is the node of that service. It is None in a
-	// subsystem that has only a copy (View) of the node.
+	// Such a part represents the failures of the service itself. p.Owner is the node of that service, or None if this
+	// system is an extract that lacks the node.
 	if p.Kind == ServiceItself && p.Owner != None {
 		event.Name = s.Nodes[p.Owner].Name
 	}
@@ -42,7 +43,7 @@ func (s *System) DemandEvent(node int) Event {
 	return event
 }
 
-// Event returns the event that the shock has struck.
+// Event returns the event that the shock has happened. A shock fails several parts at the same moment.
 func (s *Shock) Event() Event {
 	return Event{Name: s.Name, Cause: s.Kind(), Pos: s.Pos}
 }
@@ -57,8 +58,8 @@ func MaintenanceEvent(name string, pos Pos) Event {
 	return Event{Name: name, Cause: PlannedWork.Cause(), Pos: pos}
 }
 
-// MaintenanceIn returns the Mode that has led to a state of p's automaton, if that state is maintenance at random
-// times. Otherwise it returns nil.
+// MaintenanceIn returns the Mode (failure mode) that has led to the given state of p's state machine, if that mode
+// represents maintenance at random times. Otherwise it returns nil.
 func (p *Part) MaintenanceIn(state int) *Mode {
 	mode := p.Automaton.States[state].Mode
 	// A state can have a mode that p.Modes does not list. Only maintenance at random times has a Round.

@@ -10,6 +10,9 @@ import (
 // with a leader, the failure domains around their members, shocks, scheduled maintenance and start dependencies. It
 // implements the transition rule that the Markov chains and the simulator share. Its state is a Joint.
 //
+// A standby is a group in which spare members wait to replace the active ones. A shock fails several parts at once.
+// A start dependency must be up for a part to restart. The "causes" of a part are other parts that take it down.
+//
 // The methods of a Coupled use these names for their arguments:
 //
 //	i  a part, as a "local index": its position in Parts
@@ -31,7 +34,7 @@ type Coupled struct {
 	plannedWork maintenanceIndex
 	startups    startupIndex
 	start       Joint       // the state at time 0
-	behaviour   []Part      // System.Parts, or System.Behaviour if the Parts only say whether a copy of the data exists
+	behaviour   []Part      // the parts with their real failures: System.Behaviour if set, else System.Parts
 	local       map[int]int // from an index of System.Parts to the local index
 	slots       []slot      // the slots of all groups
 	strikes     []strike    // the event streams of all shocks
@@ -46,7 +49,9 @@ type Coupled struct {
 	startsOnDemand  []bool        // some of its members can fail to start
 	countsTakeovers []bool        // it is a target, so its failovers are counted
 
-	reducedTimers map[int]int // by standby with reduced service: the local index of its timer
+	// reducedTimers has an entry for each standby that serves only some requests for a while after a failover. It is
+	// the local index of the part that times this "reduced service".
+	reducedTimers map[int]int
 
 	// By local index.
 	risks     [][]int  // the local indexes of the parts whose copies of data its failures may destroy
@@ -224,8 +229,8 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	// A crew with enough repairers has no effect. If Crew gets a new field, such as a priority, that may no longer be
-	// true. fields.Unknown guards against this: it names any field that is set but that the engines do not know.
+	// A crew with enough repairers has no effect. That may no longer be true if Crew gets a new field, such as a
+	// priority. So also require that fields.Unknown finds no field that is set but unknown to the solver and simulator.
 	enoughRepairers := len(parts) <= s.Crews[k].Size
 	if enoughRepairers && fields.Unknown(&s.Crews[k]) == "" {
 		return nil
@@ -441,7 +446,7 @@ func (c *Coupled) indexSlots(g int) {
 			c.slotsCompete = true
 		}
 		// In these standbys, the end of one step of a failover can start another change at once, so the slots must
-		// react again. Returns means that the standby fails back to its first member.
+		// react again. n.Waiting.Returns is set if the standby fails back to its first member.
 		if len(needs) > 0 || n.K > 1 || n.Waiting.Returns || c.startsOnDemand[g] {
 			c.groupsLinked = true
 		}

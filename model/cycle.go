@@ -3,6 +3,9 @@ package model
 // In this file, a component is a strongly connected component of the dependency graph, given as an index of
 // Structure.Components. A "coin" is a random choice that a node makes once per request, such as a cache hit or miss.
 // A coin is open until the evaluation fixes it at one of its values.
+//
+// An Evaluation e calculates the outcomes of requests (ok, wrong or no answer) in one state of the system. Its value
+// for a node holds the Shares of requests with each outcome.
 
 // cycle returns the outcome distribution of a node in the dependency cycle e.st.Components[component]. It averages over
 // the values of every coin (a per-request random variable) that can affect the cycle. With all coins fixed, each node
@@ -76,7 +79,7 @@ func (st *Structure) Rounds() int {
 			services++
 		}
 	}
-	return 3*services + 1 // three changes for each service, and a last round that finds no change
+	return 3*services + 1 // allow three changes for each service, and a last round that finds no change
 }
 
 // step returns the outcome of one node in a dependency cycle, assuming the given outcomes for the cycle's services.

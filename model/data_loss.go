@@ -7,6 +7,7 @@ import "slices"
 // The states of the parts do not say whether that has happened. So if such failures exist (Coupled.Risky), the state of
 // a set of coupled parts (a Joint) has a "loss word" for each part. The word has one bit for the part itself and one
 // for each failure domain around it. A bit is set while a failure of that part or domain has destroyed the copy.
+// The "holder" is the part that has the copy. A "local index" is a position in Coupled.Parts.
 
 // Gone returns a bit set of the failures that have destroyed part i's copy of the data by chance, in state s. There is
 // a bit for the part itself and for each failure domain around it. The result is 0 if no such failure has destroyed the
@@ -26,8 +27,7 @@ func (c *Coupled) lossWord(s Joint, i int) *uint16 {
 
 // lossBit returns the bit in the loss word of holder that is set when a failure of part has destroyed the holder's
 // data. part is the holder itself or a domain around it. Both are local indexes. Bits are assigned from the holder
-// outward, starting with the lowest, and only to parts whose failures can destroy data. The loss word is the bit set
-// in a joint state that records these failures.
+// outward, starting with the lowest.
 func (c *Coupled) lossBit(holder, part int) uint16 {
 	bit := uint16(1)
 	// Go outward from the holder. Each part before this one uses a bit, if its failures can destroy data.
@@ -92,6 +92,6 @@ func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint
 // of c.
 func (c *Coupled) lose(s Joint, lost []Hit) {
 	for _, h := range lost {
-		*c.lossWord(s, h.Part) |= uint16(h.to) // h.to is a lossBit
+		*c.lossWord(s, h.Part) |= uint16(h.to) // RisksOf has stored the result of lossBit in h.to
 	}
 }

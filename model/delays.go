@@ -7,6 +7,8 @@ import (
 
 // A round is one occurrence of a scheduled maintenance. Rounds run one at a time, so they can queue up in a backlog.
 //
+// A target is a service or system for which results are reported, and a part is anything that can fail.
+//
 // A maintenance is relevant to a target if it works on parts that the target depends on. An irrelevant maintenance can
 // affect the target only by making a relevant round start late. Most such delays do not change the target's
 // steady-state measures. This file finds the delays that do.
@@ -107,7 +109,7 @@ func (d *delays) changeResults(rounds backlog) bool {
 	// these parts are up, and not at a random moment.
 	startsWhenUp := false
 	lastOutage := None   // the position of the last relevant round that can take a target down
-	interrupted := false // an irrelevant round has come since lastOutage
+	interrupted := false // an irrelevant round has come since the round at lastOutage
 	for i, round := range rounds {
 		if d.isIrrelevantWork(round.maintenance) {
 			delayed = true

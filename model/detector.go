@@ -90,7 +90,8 @@ func (d *Detector) Heard(n *Network) float64 {
 //
 // Then u(x) is the probability that, x seconds after the timeout of a heartbeat, neither it nor a later one has
 // arrived. A false positive begins at a heartbeat with the probability pS = Heard * u(0). So the rate of false
-// positives is pS / eta. Their mean duration is the integral of u over one period, divided by pS.
+// positives is pS / eta. Their mean duration is the integral of u over one period, divided by pS. The factor Heard is
+// the result of Detector.Heard.
 func (h heartbeats) setFalsePositives(q *Quality) {
 	d := Detector{Heartbeat: h.eta, Timeout: h.delta}
 	heard := d.Heard(h.Network)

@@ -7,6 +7,9 @@ import (
 	"nines/model/dist"
 )
 
+// A part is anything that can fail. Its "causes" are other parts that take it down. A shock fails several parts at
+// once. Parts are "tied" if they interact other than through a failure domain, as by sharing a repair crew.
+
 // Divide splits c, a set of parts that interact over time, into smaller sets that share only failure domains. It
 // returns those domains and the sets. The sets are independent given the history of the shared domains. Each set
 // includes the domains around it. If several sets need the same part in order to start, and that part interacts with
@@ -22,7 +25,8 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 }
 
 // DivideAtDomains is like Divide, but allows scheduled maintenance and inspections, and puts all parts that they affect
-// into one set. If a standby is among the targets, its set counts its failovers.
+// into one set. targets are the services for which results are wanted. If one of them is a standby, its failovers will
+// be counted.
 //
 // given lists the shocks, as indexes of System.Shocks, whose times the caller conditions on. The parts that such a
 // shock strikes may then be in different sets.
@@ -45,7 +49,8 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	}
 
 	for i, part := range c.Parts {
-		// The parts behind a start dependency are shared like domains, unless directTies has tied them.
+		// StartNeeds lists the nodes that must be up for the part to restart. Their parts (startSet) can be shared
+		// like domains, unless directTies has tied them.
 		if c.System.Parts[part].StartNeeds != nil {
 			root := u.Find(i)
 			around[root] = append(around[root], c.System.startSet(part)...)
@@ -162,8 +167,9 @@ func (c *Coupled) directTies(ignoredShocks []int) (u DisjointSets, tied []bool) 
 }
 
 // tieStartups joins each part that has start dependencies with the parts that decide when it is up (System.startSet).
-// It does the same for the timer of each cold start. It joins only parts that already interact with others, so a plain
-// failure domain can still be shared. The arguments are the slice tied and the function tie of directTies.
+// It does the same for the part that times each cold start, which is a start without these dependencies. It joins only
+// parts that already interact with others, so a plain failure domain can still be shared. The arguments are the slice
+// tied and the function tie of directTies.
 func (c *Coupled) tieStartups(tied []bool, tie func(parts []int)) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {

@@ -38,6 +38,7 @@ func (s *System) WithEnclosing(part int) []int {
 }
 
 // Surroundings accumulates the effect of a part's domains and causes on its condition. The zero value has no effect.
+// The result is the part's "effective" condition, such as Lost (an undetected failure) or Down (a detected one).
 type Surroundings struct {
 	// lost is set if one of its domains has an undetected failure.
 	// down is set if a domain or cause is known to be down.

@@ -4,6 +4,7 @@ import "slices"
 
 // This file has the rules of a quorum with a leader. The quorum elects a leader as soon as enough voters can reach each
 // other. The election takes the time Node.Elect, and every voter is equally likely to win.
+// A voter is a member that answers with up-to-date state and can reach the other voters.
 //
 // The role of the leader is a "slot", identified by the index p. Its state w is a few words of the joint state s:
 // w[phaseWord] is its phase, and w[memberWord] is the leader's position among the members. See slot.go.

@@ -17,19 +17,19 @@ type Snapshot struct {
 	// Groups holds, by node, the outcome of each standby and electing quorum. It may be nil if there are no such nodes.
 	//
 	// The members of a standby can be whole services, called stacks. The entry of such a standby only says whether it
-	// has a split brain: it is WrongAnswer if so, and otherwise OK.
+	// has a split brain, in which an old and a new active member both answer. It is WrongAnswer if so, or else OK.
 	Groups []Outcome
 
 	// Active holds, by node, the active members of each standby that has stacks or whose capacity varies.
 	Active [][]int
 
-	// Lasted holds the recent history of each Tolerant node, as a share of requests that its child has failed.
+	// Lasted holds the recent history of each node of the kind Tolerant, as its child's share of failed requests.
 	//
 	// Most such nodes hide failures that are shorter than a tolerated time. Their entry is the smallest share that the
 	// child has failed during that time, not counting lost calls. A missing entry means that no failure is hidden.
 	//
-	// A node with Recovers set prolongs failures by a recovery time. Its entry is the largest share that the child has
-	// failed during that time. A missing entry means that no failure is prolonged.
+	// The other Tolerant nodes prolong failures by a recovery time (Node.Recovers). Their entry is the largest share
+	// that the child has failed during that time. A missing entry means that no failure is prolonged.
 	Lasted map[int]float64
 }
 

@@ -11,8 +11,8 @@ import (
 // Numbers that are unknown are NaN. For example, the cut sets of a simulated model come from its structure alone.
 type Explanation struct {
 	Result
-	// At is the moment that the probabilities refer to. It is 0 for the steady state. If no dependency is ever
-	// repaired, it is the end of the mission in seconds, and there is no yearly downtime.
+	// At is the moment that the probabilities refer to, in seconds. It is 0 for the steady state. If no dependency is
+	// ever repaired, it is the end of the mission time, and there is no yearly downtime.
 	At           float64
 	Down         float64  // the probability of being down
 	Singles      []Single // single points of failure, the likeliest first
@@ -23,7 +23,7 @@ type Explanation struct {
 	Improvements []Improvement // possible fixes, the best first
 	Softenings   []Improvement // fixes that make a dependency matter less (see Change.Softens), the best first
 	Open         []Improvement // fixes of both kinds whose effect was not calculated, or only within wide bounds
-	Untried      float64       // an upper bound on the share of Down that the uncalculated fixes could save
+	Untried      float64       // an upper bound on the share of the downtime that the uncalculated fixes could save
 }
 
 // An Event is a basic event of a cut set, such as the failure of a component or a live bad deploy.
@@ -31,8 +31,8 @@ type Event struct {
 	Name        string  // the component, or the service for its own failures and deploys
 	Title       string  // of the component
 	Cause       string  // the kind of event, as in Cost.Cause; "module" for a set of components that interact over time
-	How         string  // identifies the conditions or the failure mode; "" for any failure
-	Detail      string  // a description of How for people; "" if How is readable as it is
+	How         string  // which failure this is, such as the name of a failure mode; "" for any failure
+	Detail      string  // the field How reworded for people; "" if that is readable as it is
 	Probability float64 // share of the time in the steady state
 	Pos         Pos
 }
@@ -237,10 +237,10 @@ const (
 	Tolerate    Change = "tolerate"     // a queue or cache rides out short outages of a dependency
 )
 
-// DefaultBuffer is the time in seconds that the change Tolerate rides out, unless the user gives another.
+// DefaultBuffer is the default for Improvement.Tolerates: the longest outage, in seconds, that a queue or cache hides.
 const DefaultBuffer = 15 * 60.0
 
-// Adds reports whether the change adds components, which only OneMore, TwoMore and Fallback are taken to do.
+// Adds reports whether the change is OneMore, TwoMore or Fallback. These count as the changes that add components.
 func (c Change) Adds() bool { return c == OneMore || c == TwoMore || c == Fallback }
 
 // An Improvement is the effect on a service of one change to a set of identical components.
@@ -248,7 +248,7 @@ type Improvement struct {
 	Subject        Event // the component, or the first of several; How is empty
 	Parts          int   // the number of identical components that are changed together, or the size of a crew
 	Change         Change
-	Where          string  // the failure domain of the new replica for OneMore, the array of domains for SpreadOut
+	Where          string  // for OneMore, the failure domain of the new replica; for SpreadOut, the array of domains
 	Takeover       float64 // the assumed failover time to a second replica, in seconds; 0 if both are active
 	Tolerates      float64 // for Tolerate, the length in seconds of the outages that no longer matter
 	Unavailability float64 // with the change; NaN for a fix of a `survives` requirement

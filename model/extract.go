@@ -2,6 +2,9 @@ package model
 
 import "slices"
 
+// A part is anything that can fail, and a node is a gate of the dependency graph. A target is a node for which results
+// are reported. They refer to each other by index, and None means no index.
+
 // Extract returns the subsystem that consists of the given parts, nodes and targets. parts and nodes must be in
 // ascending order. They must include all dependencies of the nodes, and all domains and causes of the parts.
 // A cause of a part is another part that takes it down. The result has no Requirements, unless it includes all parts
@@ -38,7 +41,7 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	for i, p := range parts {
 		x.parts[p] = i
 		to.Parts[i] = s.Parts[p]
-		if s.Behaviour != nil { // a second description of each part, which only the result of DataView has
+		if s.Behaviour != nil { // this optional list is parallel to s.Parts
 			to.Behaviour = append(to.Behaviour, s.Behaviour[p])
 		}
 	}
@@ -186,7 +189,8 @@ func (x *extraction) renumberNetworks() {
 	}
 }
 
-// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes.
+// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes. A shock is an event
+// that fails several parts at once.
 //
 //   - A crew is copied if some parts may have to wait for it, and all of those are extracted.
 //   - A shock is reduced to its extracted parts, and dropped if it has none.

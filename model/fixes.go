@@ -25,9 +25,9 @@ func (x *Explanation) AddFix(fix Improvement) {
 	*list = slices.Insert(*list, at, fix)
 }
 
-// LikelySaving guesses the share of the downtime that the fix saves, from the causes of downtime. The guess is the
-// share of the causes in i.Affects. It is halved for Tolerate and for changes that halve something. Use it only to
-// choose the fixes to evaluate first.
+// LikelySaving guesses the share of the downtime that the fix saves. causes is the breakdown of the downtime by cause.
+// The guess is the total share of the causes that the fix acts on (i.Affects). It is halved for changes that halve
+// something or that tolerate short outages. Use it only to choose the fixes to evaluate first.
 func (i Improvement) LikelySaving(causes []Cost) float64 {
 	type causeKey struct{ name, kind string }
 	affected := map[causeKey]bool{}
@@ -37,7 +37,8 @@ func (i Improvement) LikelySaving(causes []Cost) float64 {
 	share := 0.0
 	for _, cost := range causes {
 		direct := causeKey{name: cost.Name, kind: cost.Cause}
-		// The detection time of a component is a cause of its own. A fix of the component (Subject) affects it too.
+		// The detection time of a component is a separate cause, which a fix of the component affects too.
+		// cost.Subject returns the name of that component.
 		component := causeKey{name: cost.Subject(), kind: cost.Cause}
 		if affected[direct] || affected[component] {
 			share += cost.Share

@@ -12,6 +12,9 @@ import (
 // it answers, when it is degraded, and what its coin is. A coin is a random choice that is made once per request, such
 // as whether the request hits a cache.
 //
+// A request gets a correct answer (OK), a wrong answer or no answer. A part is anything that can fail. A bad deploy is
+// "live" until it is rolled back.
+//
 // The solver and the simulator each implement the same rules in their own gates.go, and montecarlo/gates_test.go checks
 // the three against each other.
 type NodeKind uint8
@@ -32,7 +35,7 @@ const (
 	Cached                    // the cache Children[0] for the share Hit while it is ok, and otherwise Children[1]
 	Connected                 // needs all its children to answer and to be connected by the network in Over
 	Called                    // Children[0], unless every try of the call fails on the way
-	Tolerant                  // Children[0], ignoring failures shorter than Tolerates, or prolonging them by Recovers
+	Tolerant                  // Children[0], except that short failures are hidden, or failures are prolonged
 	Missing                   // declared but not built, because its statement has an error; must stay last
 )
 
@@ -69,7 +72,7 @@ type Node struct {
 	Health  *Health  // Pool, Standby: its health check and timeouts, which are already applied to its members
 	Uses    []int    // Service: its soft dependencies
 	Deploys int      // Service: an index of System.Deploys, or None
-	UpAt    float64  // a reported node: see Target.UpAt
+	UpAt    float64  // a reported node: the share of requests that must succeed for it to be up; 0 means all
 	Hit     Prob     // Cached: the hit rate
 	Call    *Call    // Called: how a try can fail
 	Loads   []Load   // groups and services: the demand on them; nil if their capacity is unlimited
@@ -198,7 +201,7 @@ func (s *System) validateStandby(node int) error {
 	n := &s.Nodes[node]
 	w := n.Waiting
 	incomplete := w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid()
-	// A failover that can fail needs a manual promotion (Else) if there are several active members or a detector.
+	// A failover that can fail needs a manual promotion (w.Else) if there are several active members or a detector.
 	lacksElse := !incomplete && w.canFailUnaided() && (n.K > 1 || w.By != "")
 	switch {
 	case incomplete || lacksElse:
@@ -225,8 +228,8 @@ func validShares(shares []Prob) bool {
 	return Prob{P: sum}.valid() // valid checks that P + Q is 1 within rounding, and Q is 0 here
 }
 
-// node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. of returns the
-// distribution of a child.
+// node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. The function of
+// returns the distribution of a child. The receiver holds one state of the system.
 //
 // A value holds the shares of requests with each outcome (OK, Wrong, or None for no answer), and lists the coins that
 // they depend on.
@@ -368,7 +371,7 @@ func (e *Evaluation) hasCoin(node int) bool {
 }
 
 // series returns the outcome distribution of a node that needs all the given children. For a service it includes bad
-// deploys and load shedding. of returns the distribution of a child.
+// deploys and load shedding. The function of returns the distribution of a child.
 func (e *Evaluation) series(node int, children []int, of func(int) value) value {
 	total := value{Shares: Always(OK)}
 	for _, child := range children {
@@ -454,8 +457,8 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 // draw returns the probability that a node's two-valued coin (its per-request random variable) is 1. That is p, unless
 // this evaluation has fixed the coin at 0 or 1.
 //
-// It also returns an updated copy of coins, the list of the coins that the node's outcome depends on. It adds the
-// node's own coin if that is still random and matters is true. matters says whether the coin can change the outcome.
+// coins lists the coins that the node's outcome depends on. matters says whether the node's own coin can change the
+// outcome. If it can and is still random, the second result is coins with that coin added. Otherwise it is coins.
 func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (Prob, []int) {
 	if drawn, ok := e.drawnCoins[node]; ok {
 		return Prob{P: float64(drawn), Q: float64(1 - drawn)}, coins

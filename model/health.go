@@ -8,7 +8,11 @@ import (
 )
 
 // Health holds the settings with which a pool or standby notices that a member has failed, removes it, and takes it
-// back. All times are in seconds, and 0 means that a setting is not used. Check and Eject are never both set.
+// back. A pool is a set of load-balanced replicas, and a standby is a group that fails over to a spare.
+//
+// A group either probes its members (Check), or ejects a member when a request to it fails (Eject). An ejected member
+// gets a trial request from time to time, and returns when one succeeds. Check and Eject are never both set.
+// All times are in seconds, and 0 means that a setting is not used.
 //
 // The engines do not read these settings. Part.ApplyHealth translates them into failure modes. All methods accept a nil
 // *Health, which means no settings.
@@ -21,7 +25,7 @@ type Health struct {
 	Timeout  float64 // how long one try of a request waits for a member
 	Deadline float64 // how long a request waits in total
 
-	// Standby is set for the settings of a standby. It reacts to a crash after its Waiting.Detect, so these settings
+	// Standby is set if the group is a standby. A standby has its own detection time for crashes, so these settings
 	// affect only hangs and silent failures.
 	Standby bool
 	Detect  dist.Law // the detection time of a standby without a Check; nil if it does not notice hangs
@@ -49,8 +53,8 @@ type MemberFault struct {
 	Duration float64 // the seconds from the failure until the member has recovered
 	Hang     bool    // the member looks alive, but answers nothing
 
-	// Silent marks a failure that acts like a hang, but is detected after Noticed seconds even if the group has not
-	// noticed it. Requests that wait for the member do not shorten it.
+	// Silent marks a failure that acts like a hang, but lasts for its full duration even for requests that wait.
+	// Noticed is the time in seconds after which it is detected, even if the group has not noticed it.
 	Silent  bool
 	Noticed float64
 
@@ -62,9 +66,9 @@ type MemberFault struct {
 // stalls reports whether requests and probes wait for the member, instead of being refused at once.
 func (f MemberFault) stalls() bool { return f.Hang || f.Silent }
 
-// Respond returns what a fault looks like to the callers of a group with the settings h. For the first lost seconds, the
-// member has failed but still receives requests. For the next down seconds, it is removed from the group. Either time
-// can be 0. The phases of health checks and other random delays are drawn from r.
+// Respond returns what a fault looks like to the callers of a group with the settings h. The result lost is the time in
+// seconds for which the failed member still receives requests. The result down is the time for which it is then removed
+// from the group. Either can be 0. The phases of health checks and other random delays are drawn from r.
 func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 	if h == nil {
 		h = &Health{}
@@ -150,9 +154,9 @@ func (h *Health) trialPeriod(f MemberFault) float64 {
 	return h.Eject
 }
 
-// trialCost returns the seconds of undetected failure that represent one failed trial request. That is h.Gap, the time
-// in which a member receives one request. It is at most h.Eject, because every request to the member is a trial if
-// requests are rarer than trials.
+// trialCost returns the harm of one failed trial request, as equivalent seconds of undetected failure. That is h.Gap,
+// the time in which a member receives one request. It is at most h.Eject, because every request to the member is a
+// trial if requests are rarer than trials.
 func (h *Health) trialCost() float64 { return min(h.Gap, h.Eject) }
 
 // shortening returns how many seconds before its end the fault f stops failing requests. For a hang that is h.Wait(),

@@ -5,8 +5,9 @@ import (
 	"sync"
 )
 
-// A HealthCache remembers the integrals behind Part.ApplyHealth, each of which takes about a millisecond. They do not
-// depend on failure rates, so most of them can be reused when a model is loaded again with other values of its params.
+// A HealthCache remembers the integrals with which Part.ApplyHealth calculates the effect of health checks. Each takes
+// about a millisecond. They do not depend on failure rates, so most can be reused when a model is loaded again with
+// other inputs.
 //
 // The zero value is an empty cache. It is safe for concurrent use, and no result depends on what it holds.
 type HealthCache struct {
@@ -17,9 +18,10 @@ type HealthCache struct {
 // mostCachedCourses limits the entries of a HealthCache, which then take a few megabytes. A full cache is emptied.
 const mostCachedCourses = 1024
 
-// courses returns how the faults of mode m can go under the health settings h: the shares that are detected and that
-// end first, each with its undetected and removed times. triggered says whether a shock triggers m. The result is that
-// of h.courses, from the cache if possible. The caller must not change it.
+// courses returns the result of h.courses, from the cache if possible. The caller must not change it.
+//
+// A fault of the failure mode m takes one of two courses under the health settings h: it is detected, or it ends first.
+// triggered says whether the mode is started by a shock, an event that fails several components at once.
 func (c *HealthCache) courses(h *Health, m Mode, triggered bool) []faultCourse {
 	key := fmt.Sprintf("%#v %d %#v %#v %t", *h, m.Kind, m.Detect, m.Repair, triggered)
 	c.mutex.Lock()

@@ -8,9 +8,12 @@ import (
 	"nines/model/dist"
 )
 
-// This file translates the Health of a part into failure modes, so that the engines need to know nothing about health
-// checks. It integrates Health.respond over the duration of a fault and the phases of the check. Each declared mode
-// becomes up to two modes, whose rates are split by probability:
+// This file translates the health check settings (Health) of a part into failure modes, so that the solver and the
+// simulator need to know nothing about health checks. A failed part is Lost while its group still sends it requests,
+// and Down once the group has removed it. Health.respond gives these two times for one fault. The code averages them
+// over the duration of the fault and the phases of the check.
+//
+// Each declared mode becomes up to two modes, whose rates are split by probability:
 //
 //	detected:                up -> Lost -> Down -> up
 //	ended before detection:  up -> Lost -> up
@@ -47,7 +50,8 @@ const allFaultsShare = 1 - 1000*negligibleShare
 
 // ApplyHealth replaces the modes and the automaton of p by those that result from p.Health, and keeps the original modes
 // in p.Declared. crewed says whether a repair crew is responsible for p. triggered lists the indexes of the modes that
-// shocks trigger. If there are any, each declared mode keeps its index.
+// shocks trigger. A shock is an event that fails several parts at once. If triggered is not empty, each declared mode
+// keeps its index.
 //
 // If a mode cannot be translated, ApplyHealth returns a *ModeError and leaves p unchanged.
 func (p *Part) ApplyHealth(crewed bool, triggered []int) error {
@@ -150,11 +154,11 @@ func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 	if m.Kind == FailHang {
 		duration = m.Detect // Detect holds the length of a hang; see NewHang
 	}
-	// lost and down collect the times of the faults that are detected, and brief those of the faults that end first.
+	// lost and down collect the two times of the detected faults. brief collects the lost time of the other faults.
 	var lost, down, brief histogram
 	h.integrate(m, duration, func(weight, lostTime, downTime float64) {
-		// The events of a shock cannot be split for each part separately. So all faults of a triggered mode take one
-		// course, whose Down state may last no time.
+		// A mode that a shock triggers cannot be split in two, because its parts share the same events. So all its
+		// faults count as detected, even if they are Down for no time.
 		if downTime > 0 || triggered {
 			lost.add(weight, lostTime)
 			down.add(weight, downTime)
@@ -219,8 +223,9 @@ func (h *Health) repairedAfterDetection(m Mode) Mode {
 	return translated
 }
 
-// ownDetections returns quadrature nodes for the time after which a failure in mode m is detected without the help of
-// the group. That time is infinite unless the failure is silent. detection is the group's detection time.
+// ownDetections returns weighted points (quadrature nodes) for the time after which a failure in mode m is detected
+// without the help of the group. That time is infinite unless the failure is silent. detection is the group's
+// detection time.
 func ownDetections(m Mode, detection dist.Law) []quadratureNode {
 	if m.Kind != FailSilent {
 		return []quadratureNode{{at: math.Inf(1), weight: 1}}
@@ -256,8 +261,8 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 			noticings = phases.nodes(own.at)
 		}
 		if h.Eject > 0 {
-			// The result jumps at each trial request after the ejection. Divide the number of trials that are counted
-			// one by one among the iterations of this loop.
+			// The result jumps at each trial request to the ejected member. At most resolvedPeriods of these jumps are
+			// followed in total, so each iteration of the outer loop gets a share.
 			const minTrials = 16
 			trials := max(resolvedPeriods/len(owns), minTrials)
 			ejection := min(detection.Mean(), own.at) + h.shortening(f) - offset

@@ -150,7 +150,8 @@ func withMean(law dist.Law, mean float64) dist.Law {
 // stretched returns the distribution of a duration from law times a positive factor, or nil if that is out of range.
 func stretched(law dist.Law, factor float64) dist.Law {
 	family := law.Family()
-	form := len(family.Forms) - 1 // a family has several ways to give its parameters, and law.Parameters uses the last
+	// A family of distributions has several forms, or ways to give its parameters. law.Parameters uses the last.
+	form := len(family.Forms) - 1
 	kinds := family.Forms[form].Parameters
 	values := law.Parameters()
 	for i := range values {

@@ -5,6 +5,9 @@ import "slices"
 // This file lets the simulator read and choose the active members of a standby. A standby has one "slot" for each
 // active member, and the "holder" of a slot is the member that fills it. g is an index of Coupled.Groups, and a member
 // is a position among the children of the standby.
+//
+// A standby is a group in which spare members wait to replace the active ones. A Coupled is a set of interacting
+// components, and a Joint is their state.
 
 // AppendHolders appends to dst the members of standby g that are active in state s, as positions in its member list. It
 // appends nothing while the standby is Busy, that is, in any phase but normal operation.

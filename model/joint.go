@@ -10,6 +10,9 @@ import (
 // identified by its "local index", which is its position in Coupled.Parts. A "slot" is the role of a quorum's leader,
 // or of one active member of a standby.
 //
+// A standby is a group in which spare members wait to replace the active ones. A shock is an event that fails several
+// parts at once. The "causes" of a part are other parts that take it down.
+//
 // With P parts, the words are, in order:
 //
 //   - P words with the state of each part's automaton. State 0 means that the part is up.
@@ -76,8 +79,8 @@ func (c *Coupled) newStart() Joint {
 	return s
 }
 
-// automaton returns the automaton of part i, a local index. c.behaviour is the same as c.System.Parts except in a
-// System.DataView, where it holds the parts with their real conditions.
+// automaton returns the state machine of part i, a local index. c.behaviour is usually c.System.Parts. In a system that
+// calculates durability (System.DataView), those say only whether data exists, and c.behaviour has the real parts.
 func (c *Coupled) automaton(i int) *Automaton { return &c.behaviour[c.Parts[i]].Automaton }
 
 // state returns the automaton state that part i, a local index, is in.
@@ -170,7 +173,8 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 			}
 			continue
 		}
-		// The standby, and not a clock, decides when a part fails to start and when it is tried again.
+		// clock.Starts is set for a failure on demand. The standby, and not a clock, decides when a part fails to start
+		// and when it is tried again.
 		isStartFailure := clock.Starts != Prob{}
 		if isStartFailure || c.failedToStart(s, i) {
 			continue
@@ -356,7 +360,8 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		return
 	}
 	if clock >= c.strikeClockNumber(0) { // the clock of a shock
-		// Strike takes the parts at risk in groups of interchangeable ones. Here each part is a group by itself.
+		// c.Hits lists the parts that the shock may take down. c.Strike wants them in lists of interchangeable parts,
+		// so give each part its own list.
 		var groups [][]Hit
 		for _, h := range c.Hits(s, clock) {
 			groups = append(groups, []Hit{h})

@@ -12,7 +12,7 @@ type Load struct {
 	Fronts []Front // a request reaches the node only if it passes all of them
 	Hours  *Hours  // the times at which the requests come, or nil for always; see System.LoadsAt
 
-	Priority Priority // matters only to a node that is a View
+	Priority Priority // matters only to a node that represents the requests of one priority; see View
 }
 
 // A Front is a node that is asked first, so that only some requests pass on to the loaded node. It is either a cache,
@@ -26,9 +26,9 @@ type Front struct {
 	Overflow bool
 }
 
-// Passes returns the share of requests that pass the front, given the outcome distribution s of its node. A cache
-// passes its misses, and the hits that it does not answer correctly. The primary side of a fallback passes only the
-// requests that get no answer. A front is a node that requests try before they reach a node with a capacity.
+// Passes returns the share of requests that pass the front. s holds the shares of requests to which the front's node
+// gives a correct answer (OK), a wrong answer (Wrong) and no answer (None). A cache passes its misses, and the hits
+// that it does not answer correctly. The primary side of a fallback passes only the requests that get no answer.
 func (f Front) Passes(s Shares) float64 {
 	if f.Overflow {
 		return s.None
@@ -63,7 +63,8 @@ func (n *Node) Caches() []int {
 }
 
 // Load returns the requests per second that reach n: the sum over n.Loads of the demand that passes all Fronts. It
-// leaves out the loads with a higher priority (see LoadAhead). of returns the outcome distribution of a Front's node.
+// leaves out the loads with a higher priority (see LoadAhead). The function of returns the outcome distribution of a
+// Front's node.
 func (n *Node) Load(of func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {
@@ -74,8 +75,8 @@ func (n *Node) Load(of func(cache int) Shares) float64 {
 	return total
 }
 
-// arriving returns the requests per second of l.Demand that are left after all l.Fronts. A front is a cache or the
-// primary side of a fallback, which answers some requests first. of returns the outcome distribution of a front's node.
+// arriving returns the requests per second of l.Demand that are left after all l.Fronts have answered their share. The
+// function of returns the outcome distribution of a Front's node.
 func (l *Load) arriving(of func(cache int) Shares) float64 {
 	demand := l.Demand
 	for _, f := range l.Fronts {
@@ -85,9 +86,9 @@ func (l *Load) arriving(of func(cache int) Shares) float64 {
 }
 
 // Carries returns the requests per second that n can serve, or +Inf if there is no limit. That is n.Capacity if it is
-// set. The capacity of a pool is the sum over the members that answer according to condition. If n is a standby whose
-// capacity depends on which members are active (CapacityVaries), the result is the capacity at time 0. See
-// ActiveCapacity.
+// set. Otherwise the capacity of a pool is the sum over its members that answer. The function condition gives the state
+// of each member. For a standby whose members differ in capacity, the result is the capacity of the members that are
+// active at time 0; see ActiveCapacity.
 func (s *System) Carries(n *Node, condition func(part int) Condition) float64 {
 	if n.Capacity > 0 {
 		return n.Capacity

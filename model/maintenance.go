@@ -11,6 +11,9 @@ import (
 // This file has the rules by which scheduled maintenance takes parts out of service, and inspections reveal their
 // failures. In the methods of Coupled, a "local index" is a position in Coupled.Parts. The index p is a slot of a
 // group: the role of a leader or of one active member (see slot.go). That is unrelated to Maintenance.Slots.
+//
+// A part is anything that can fail, and its Causes are other parts that take it down. A Coupled is a set of interacting
+// parts. Their state is a Joint, which is a slice of 16-bit words.
 
 // A Maintenance is work that recurs at fixed times. Each round takes every listed part out of service once, in order.
 //
@@ -29,7 +32,7 @@ type Maintenance struct {
 	Together  int  // the most parts that are out of service at a time
 	Anyway    bool // a part is taken out even while another listed part is known to be down
 	Inspects  bool // it only looks for hidden failures: it takes no time and takes nothing out
-	Announced bool // its downtime counts only toward the measure Planned
+	Announced bool // users are told in advance, so its downtime counts only as planned downtime
 	Pos       Pos
 }
 
@@ -118,7 +121,7 @@ const (
 	duesWord  = iota // the number of dues that have passed in this period; 0 only at the start
 	roundWord        // the maintenance whose round is under way, counted from 1; 0 for none
 	takenWord        // the number of parts that this round has taken out so far
-	turnWords        // the start of the queue of waiting rounds; see roundQueue
+	turnWords        // the number of words above; the queue of waiting rounds follows them (see roundQueue)
 )
 
 // indexMaintenances records the maintenances whose PlannedWork parts are in c, and builds their calendar. Except for
@@ -203,8 +206,8 @@ func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 	return s, dues[n].At - time
 }
 
-// PutBack returns a copy of the state out, with every part that announced maintenance has taken out back in service. A
-// group that was waiting only for such a part resumes with that part.
+// PutBack returns a copy of the state out in which announced maintenance has taken no part out of service. A group that
+// was waiting only for such a part resumes with that part.
 func (c *Coupled) PutBack(out Joint) Joint {
 	s := slices.Clone(out)
 	for k := range c.Maintenances {
@@ -306,8 +309,8 @@ func (c *Coupled) awaitedInspection(s Joint, i int) *Inspection {
 // advanceRounds moves scheduled maintenance forward in s as far as it can go without time passing. It ends a finished
 // round, starts the next waiting round, and takes out the parts whose turn has come.
 //
-// The next part waits while Together parts are already out of service. Unless Anyway is set, it also waits while
-// another listed part is known to be down.
+// The next part waits while the maintenance already has its limit of parts out of service (Maintenance.Together). It
+// also waits while another listed part is known to be down, unless Maintenance.Anyway is set.
 func (c *Coupled) advanceRounds(s Joint) {
 	if len(c.Maintenances) == 0 {
 		return

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A Measure is a quantity that can be calculated for a target. Its value is its name in the model language.
+// A Measure is a quantity that can be calculated for a target, such as a service. Its value is its name in the model
+// language.
 type Measure string
 
 // The measures. "Steady-state" means the long-run average. Times are in seconds.
@@ -44,8 +45,8 @@ const (
 	DowntimeCost Measure = "downtime_cost" // monthly cost of the downtime
 	TotalCost    Measure = "total_cost"    // the sum of the two
 
-	// Met is the share of time windows that stay within a downtime limit. It answers a requirement such as `with 95%`,
-	// and has no name in the language.
+	// Met is the share of time windows that stay within a downtime limit. It is used by requirements such as "meet the
+	// limit in 95% of the months" (`with 95%`), and has no name in the language.
 	Met Measure = "met"
 )
 
@@ -68,8 +69,8 @@ type measureInfo struct {
 }
 
 // measures lists all measures in the order of reports. Requirements, tables, JSON, charts and completions all read it.
-// A measure with a derive function needs only an entry here. Result.Conclude also derives the costs. The solver and the
-// simulator calculate the other measures.
+// Result.Conclude calculates the costs, and the measures that have a derive function. The solver and the simulator
+// calculate the others.
 var measures = [...]measureInfo{
 	{
 		measure: Availability, called: "availability", unit: "1",
@@ -406,7 +407,7 @@ type Cost struct {
 
 	Own   bool    // the cause belongs to the target itself, and not to one of its dependencies
 	Share float64 // its share of the unavailability; the shares of a target add up to 1
-	Down  float64 // expected seconds per year; NaN if the share refers to a mission
+	Down  float64 // expected seconds per year; NaN if the share refers to a mission time and not the steady state
 	Pos   Pos
 	Title string // the title of the component; "" if it has none
 

@@ -11,12 +11,14 @@ type Money struct {
 	Priced   bool     // at least one price is given, even if it is 0
 }
 
-// addMoney adds the monthly running cost, downtime cost and total cost to r.Values, as far as the model has prices for
-// them. It keeps values that are already there, and does nothing if the target has no Money. The running cost needs at
-// least one price. The downtime cost needs the unavailability and a cost of downtime. The total needs both costs.
+// addMoney adds up to three monthly costs to r.Values. The running cost needs at least one price. The downtime cost
+// needs the unavailability and a cost of downtime. The total cost needs both of these costs.
+//
+// It keeps values that are already there, and does nothing if r.Target.Money is nil.
 func (r *Result) addMoney() {
 	m := r.Target.Money
-	// rate is the cost of being down for a whole month. DowntimeCosts is per second, and only service hours count.
+	// rate is the cost of being down for a whole month. Target.DowntimeCosts is per second. Hours.Share is the share of
+	// the week in which the service is meant to be up.
 	rate := r.Target.DowntimeCosts * Month * r.Target.Hours.Share()
 	if m == nil {
 		return

@@ -6,7 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// A Network connects parts by links that can fail.
+// A Network connects parts, such as components or failure domains, by links that can fail. Each part and each link is
+// represented by a "leaf" of the dependency graph, given as an index of System.Nodes.
 type Network struct {
 	Name       string
 	Nodes      []int // the leaves that it connects, as indexes of System.Nodes
@@ -45,8 +46,8 @@ type Link struct {
 	From, To int // indexes of Network.Nodes
 }
 
-// Over says that the children of a node communicate over a network. Only the children in one connected component of
-// the network count toward the number that the node needs.
+// An Over describes the network over which the children of a gate, such as a quorum, communicate. Only the children in
+// one connected component of the network count toward the number that the gate needs.
 type Over struct {
 	Network int   // an index of System.Networks
 	At      []int // for each child: the index in Network.Nodes of the child itself, or of the domain that it is in
@@ -62,7 +63,7 @@ func (o *Over) valid(s *System, children int) bool {
 }
 
 // Pieces returns, for each node of the network, a number that identifies its connected component, or None if the node
-// is down. works reports whether the leaf of a node or link is up. A link joins two nodes only if all three are up.
+// is down. works reports whether the leaf of a node or link is up. A link counts only if it and both its ends are up.
 func (n *Network) Pieces(works func(leaf int) bool) []int {
 	u := NewDisjointSets(len(n.Nodes))
 	up := make([]bool, len(n.Nodes))

@@ -1,19 +1,19 @@
 package model
 
-// A Plan is the smallest set of changes that together reach an availability target.
+// A Plan is the smallest set of changes with which a service or system (Target) meets an availability goal.
 type Plan struct {
 	Target  Target
-	Allowed float64       // the unavailability that the target allows
+	Allowed float64       // the highest unavailability that meets the goal
 	Before  Value         // the unavailability without changes
 	After   Value         // the unavailability with all steps
-	Reached bool          // the steps reach the target
+	Reached bool          // the steps meet the goal
 	Proven  bool          // the search covered all known changes, assuming that none of them does harm
-	Steps   []Step        // the largest saving first; if the target is out of reach, all the steps that help
+	Steps   []Step        // the largest saving first; if the goal is out of reach, all the steps that help
 	Priced  bool          // the plan minimizes first the number of changes without a price, and then the cost
 	Cost    float64       // the added cost per month of all steps
-	Bought  float64       // the unavailability with all the changes that have a price
-	Breaks  []string      // requirements that are met now, but would be missed after the plans that reach the target
-	Left    []Cost        // the causes of the remaining downtime, if the target is out of reach
+	Bought  float64       // the unavailability if every change that has a price were made
+	Breaks  []string      // requirements that are met now, but would be missed after the plans that meet the goal
+	Left    []Cost        // the causes of the remaining downtime, if the goal is out of reach
 	Open    []Improvement // changes that were left out because their effect could not be calculated
 
 	// Softenable lists the dependencies that would save much downtime if they were made optional or their outages were
@@ -35,7 +35,7 @@ func (p *Plan) Method() Method {
 // A Step is one change of a Plan. Its results include the steps before it.
 type Step struct {
 	Improvement
-	Needed bool    // without this change, no mix of the others reaches the target
+	Needed bool    // without this change, no mix of the others meets the goal
 	Cost   float64 // the added cost per month; NaN if the change has no price
 }
 

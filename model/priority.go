@@ -12,14 +12,15 @@ const (
 
 // A View marks a node that represents another node for some of its requests.
 //
-// A request can succeed or fail depending on its priority, but a node has one outcome distribution. So the nodes between
-// a caller and a capacity are copied for each priority that passes through them. The copies have the name of the
+// A node is a gate of the dependency graph. It has one outcome distribution (Shares): the shares of its requests that
+// succeed, get a wrong answer or get none. But under overload these shares depend on the priority. So the nodes between
+// a caller and a capacity limit are copied for each priority that passes through them. The copies have the name of the
 // original and share its components.
 type View struct {
 	Of int // the original node, or None in a subsystem that lacks it
 
-	// Priority is the priority of the requests. The node's Loads must have no lower one. Loads with a higher priority
-	// use up capacity, but do not count toward the outcome of the node.
+	// Priority is the priority of the requests. None of the demands on the node (Node.Loads) may have a lower one.
+	// Demands with a higher priority use up capacity, but do not count toward the outcome of the node.
 	Priority Priority
 }
 
@@ -38,8 +39,8 @@ func (n *Node) ServesFirst(l Load) bool {
 }
 
 // LoadAhead returns the requests per second that reach n with a higher priority than the requests that n represents.
-// They use its capacity first. Requests that a cache or the primary side of a fallback answers do not count. of returns
-// the outcome distribution of such a node.
+// They use its capacity first. Requests that another node, such as a cache, answers before they reach n do not count.
+// The function of returns the outcome distribution of such a node.
 func (n *Node) LoadAhead(of func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {

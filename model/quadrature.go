@@ -118,7 +118,7 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 	if below := q.law.CDF(high); below < 0.5 {
 		chance = below - q.law.CDF(low)
 	}
-	if !(chance > 0) {
+	if !(chance > 0) { // also true for NaN
 		return nodes
 	}
 	var panel [len(gaussLegendre)]quadratureNode
@@ -128,7 +128,7 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 		panel[i].weight = g.weight * q.law.Density(panel[i].at)
 		sum += panel[i].weight
 	}
-	if !(sum > 0) || math.IsInf(sum, 1) { // the density cannot be represented here
+	if !(sum > 0) || math.IsInf(sum, 1) { // the density underflows, overflows or is NaN, so use the midpoint
 		return append(nodes, quadratureNode{at: (low + high) / 2, weight: chance})
 	}
 	for _, n := range panel {
@@ -140,8 +140,9 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 // periodicNodes returns the nodes for a function that is smooth below start and a staircase above it. All steps have
 // the width period and the same height.
 //
-// The argument steps is the number of steps that get a panel each. Beyond them, the staircase is approximated by the
-// straight line through the middles of its steps. To do so, each node is split between the two nearest middles.
+// The first steps of the staircase get a panel each, and the argument steps is their number. Beyond them, the staircase
+// is approximated by the straight line through the middles of its steps. To do so, each node is split between the two
+// nearest middles.
 func (q quadrature) periodicNodes(start, period float64, steps int) []quadratureNode {
 	if q.discrete {
 		return q.nodes()

@@ -3,12 +3,14 @@ package model
 import "slices"
 
 // This file has the rules of maintenance at random times, which approximates scheduled maintenance without a calendar.
-// See Round. A "real round" is a round of scheduled maintenance, which works on all members of a group in order. A
-// "local index" is a position in Coupled.Parts. In a joint state s, s[i] is the automaton state of the part with the
+// It is a failure mode of each part, and the parts that are maintained together share one Round, which holds the rules.
+// A "real round" is a round of scheduled maintenance, which works on all members of a group in order.
+//
+// A "local index" is a position in Coupled.Parts. In a joint state s, s[i] is the automaton state of the part with the
 // local index i, and state 0 is up.
 
-// roundOf returns the Round that part i (a local index) is under in state to of its automaton. It returns nil unless
-// that state is maintenance at random times.
+// roundOf returns the Round of part i (a local index) if the automaton state numbered to is maintenance at random
+// times. Otherwise it returns nil.
 func (c *Coupled) roundOf(i, to int) *Round {
 	if to == 0 {
 		return nil
@@ -20,8 +22,9 @@ func (c *Coupled) roundOf(i, to int) *Round {
 	return nil
 }
 
-// mayTakeOut reports whether the rules of round let maintenance begin on part i in s. Fewer than round.Together other
-// parts must be out of service. Unless round.Anyway is set, no other part of the round may be known to be down.
+// mayTakeOut reports whether the rules of round let maintenance begin on part i in s. The number of other parts that
+// are out of service must be below the limit round.Together. Unless round.Anyway is set, no other part of the round may
+// be known to be down.
 func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 	inRound := func(m Mode) bool { return m.Round == round }
 	out := 0 // the number of other parts that this round has taken out of service

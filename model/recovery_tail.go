@@ -1,7 +1,10 @@
 package model
 
-// A recovery tail keeps a caller failing for a fixed time after its dependency is back, as while it works off a backlog.
-// It is a Tolerant node with Recovers set.
+// A recovery tail keeps a caller failing for a fixed time after its dependency is back, as while it clears a backlog.
+// It is a node of the kind Tolerant. Node.Recovers is that time in seconds, and the node's child is the dependency.
+//
+// An Evaluation e calculates, for one state of the system, the shares of requests that succeed (OK) or get no answer
+// (None). In a Prob, P is a probability and Q is 1 - P.
 
 // RecoveryCause is the Cause of the downtime in a recovery tail.
 const RecoveryCause = "recovery"
@@ -52,7 +55,8 @@ func (e *Evaluation) passesTail(node int) Prob {
 // answered requests fail because the child has failed recently.
 func (e *Evaluation) prolonged(node int, of func(int) value) value {
 	v := of(e.st.System.Nodes[node].Children[0])
-	// The tail's random choice matters only if the child answers some requests.
+	// draw returns the probability that a request passes, and adds this random choice to the list of those (coins) that
+	// the outcome depends on. The choice matters only if the child answers some requests.
 	passes, coins := e.draw(node, e.passesTail(node), v.None < 1, v.coins)
 	if passes.P == 0 {
 		return value{Shares: Always(NoAnswer)}

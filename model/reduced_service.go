@@ -8,14 +8,15 @@ import (
 )
 
 // This file describes the period of reduced service that can follow a failover, in which a standby answers only a share
-// of its requests.
+// of its requests. A standby is a group in which spare members wait to replace the active one.
 //
 // A part of the kind ReducedService times the period, and is down while it lasts. Callers do not depend on the standby
 // directly, but on this structure:
 //
 //	Series(standby, Else(leaf of the timer, an empty Series))
 //
-// The empty series is always up, and the Covers of the Else is the share of requests that the standby still serves.
+// A Series needs all its children, so the empty one is always up. An Else node falls back to its second child for the
+// share Node.Covers of the requests. Here that is the share that the standby still serves.
 
 // Reduced says that a standby serves only some requests for a while after each failover.
 type Reduced struct {
@@ -132,7 +133,7 @@ func (c *Coupled) indexReducedService() {
 		}
 		c.reducedTimers[g] = timer
 		c.triggered[timer][0] = true // the timer's only mode is started by beginReducedService, and not by a clock
-		c.groupsLinked = true        // so that react follows every step of a failover
+		c.groupsLinked = true        // makes Coupled.react run after every step of a failover, so it can stop the timer
 	}
 }
 
@@ -149,7 +150,7 @@ func (c *Coupled) beginReducedService(s Joint, p int) {
 // The timer is a part that is down while the standby serves only some requests after a failover.
 func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
-		p := c.slotsOf[g][0] // a standby with reduced service has only one slot
+		p := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
 		before, now := c.slotState(old, p), c.slotState(s, p)
 		beingReplaced := !holdsMember(now) || now[phaseWord] == splitBrain
 		replaced := old[timer] != 0 && now[memberWord] != before[memberWord]

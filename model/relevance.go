@@ -9,11 +9,14 @@ import "slices"
 //   - the start dependencies and cold starts of any of these,
 //   - the parts that share a repair crew or a maintenance with any of these, and
 //   - other maintenance, if it delays the maintenance of these parts in a way that matters (see delays.go).
+//
+// A part is anything that can fail, a node is a gate of the dependency graph, and a target is a node for which results
+// are reported. A start dependency must be up for a part to restart. A cold start is a restart without it.
 type relevance struct {
 	*System
 	groupsOf [][]int // by part: the standbys and electing quorums that affect it
 	crew     []int   // by part: its index of Crews, or None
-	planned  []int   // by PlannedWork part: its index of Maintenances; None for other parts
+	planned  []int   // by part: the index in Maintenances of the work that it represents, or None
 
 	parts    []bool // by part: it is relevant
 	nodes    []bool // by node: it is relevant
@@ -141,7 +144,7 @@ func (r *relevance) addNode(node int) {
 	}
 }
 
-// addPart marks a part, its causes and the failure domains around it as relevant.
+// addPart marks a part as relevant, with its failure domains (Place) and the other parts that take it down (Causes).
 func (r *relevance) addPart(part int) {
 	for ; part != None && !r.parts[part]; part = r.Parts[part].Place {
 		r.parts[part] = true

@@ -9,7 +9,7 @@ import (
 // A Chain describes how retries multiply the tries of one call. If web calls api with 2 tries, and api calls db with 3,
 // one request to web can cause 6 tries at db. Of all sequences of callers, a Chain is the one with the most tries.
 type Chain struct {
-	Call     int     // the Called node
+	Call     int     // the node that represents the call, as an index of System.Nodes; its kind is Called
 	Service  int     // the node of the caller
 	Before   int     // the Chain that leads to the caller, as an index of the same list, or None
 	Expected float64 // mean tries of the call per request to the first service, while every service is up
@@ -81,8 +81,8 @@ func (c *callChains) propagate(node int) {
 	}
 }
 
-// list returns the worst chain of each call, with Before converted from a node to an index of the result. The copies of
-// a call for different priorities share one entry, which holds the chain with the most tries.
+// list returns the worst chain of each call, with Chain.Before converted from a node to an index of the result. A call
+// has a copy of its node for each priority of requests. These share one entry, the chain with the most tries.
 func (c *callChains) list() []Chain {
 	var list []Chain
 	at := map[int]int{None: None} // from the node of a call to its index in list

@@ -6,8 +6,9 @@ import "slices"
 // quorum then answers whenever enough of its members do. Nothing restarts, so there are no start dependencies.
 // Nodes keep their numbers, and new nodes are appended.
 //
-// A standby becomes an AtLeast gate, unless its members are stacks (whole services) that may answer only some of their
-// requests. Such a standby (see Selects) stays a Standby, without Waiting, and is evaluated by settledStandby.
+// A standby is a group in which spare members wait to replace the active ones. It usually becomes a K-of-n gate
+// (AtLeast). The exception is a standby of stacks (whole services) that may answer only some of their requests. It
+// keeps the kind Standby, loses its failover settings (Node.Waiting), and is evaluated by settledStandby.
 //
 // Standbys that are declared earlier get the shared spares first. While a dependency of its failover is down, a standby
 // works only if all its members are up.
@@ -37,9 +38,9 @@ func (s *System) Settled() *System {
 		children := slices.Clone(n.Children)
 		need := active // the number of children that must be up
 
-		// Standbys that are declared earlier get the shared spares first. Count as if each active member of such a
-		// standby took a spare, by raising need. Then correct for the spares that it does not take: add a child for
-		// each k that is up while at least k of the earlier standby's unshared members are up.
+		// Standbys that are declared earlier get the shared spares first. An earlier standby with K active members, of
+		// whose own members only u are up, takes K-u spares. To express that, raise need by K, and add K gates as
+		// children. Gate k is up while u >= k, so each own member that is up gives one spare back.
 		isOurSpare := func(child int) bool { return shared(child) && slices.Contains(n.Children, child) }
 		for _, earlier := range standbys[:i] {
 			other := &s.Nodes[earlier]

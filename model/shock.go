@@ -7,8 +7,11 @@ import (
 	"nines/model/dist"
 )
 
+// A part is anything that can fail. A Coupled is a set of interacting parts, and a Joint is their state. A group is a
+// standby (active members with spares) or a quorum that elects a leader.
+
 // A Shock is an event that fails several parts at the same moment. Each part has extra failure modes that only the
-// shock triggers. The mean of Mode.Every in such a mode is the mean time until the shock takes that part down.
+// shock triggers. The time to failure of such a mode has the same mean as the time until the shock takes the part down.
 type Shock struct {
 	Name    string // the affected parts, as the model file names them
 	Common  bool   // it models a common cause (the beta factor)
@@ -132,9 +135,9 @@ func (c *Coupled) StruckBy(i int) []int {
 	return by
 }
 
-// Rivals lists the sets of parts (local indexes) that one strike (an event of a shock) can put into the queue of one
-// repair crew at the same moment. Each set has at least two parts, and is in the order in which the crew repairs its
-// parts.
+// Rivals lists the sets of parts (local indexes) that can begin to compete for a repair crew at the same moment. The
+// parts of a set share a crew, and one event of a shock can fail them all. Each set has at least two parts, in the
+// order in which the crew repairs them.
 func (c *Coupled) Rivals() [][]int {
 	var sets [][]int
 	for k := range c.strikes {
@@ -156,9 +159,9 @@ func (c *Coupled) Rivals() [][]int {
 }
 
 // Hits lists the parts that a strike (an event of a shock) may take down in s, given the number of its clock. Only
-// parts in their up state are listed. A waiting spare is hit less often, in proportion to Waiting.Rate, so a cold
-// spare is never hit. Hits returns nil for the clock of a part or a group, and must not be given the clock of the
-// calendar.
+// parts in their up state are listed. A waiting spare is hit less often, in proportion to the speed at which it ages,
+// so a cold spare is never hit. Hits returns nil for the clock of a part or a group. It must not be given the clock of
+// the maintenance calendar.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	k := clock - c.strikeClockNumber(0)
 	if k < 0 {

@@ -9,6 +9,8 @@ import (
 )
 
 // This file has what standbys and electing quorums have in common. standby.go and election.go have the rules of each.
+// A standby is a group in which spare members wait to replace the active ones. An electing quorum has a leader.
+// A Coupled is a set of interacting parts, and a Joint is their state, packed into 16-bit words.
 //
 // In the methods, s is the joint state, p is an index of Coupled.slots, g is an index of Coupled.Groups, and w is the
 // state of one slot. A member is a position among the children of its group.
@@ -256,7 +258,7 @@ func (c *Coupled) endPhase(s Joint, p int, visit func(chance float64, next Joint
 		if c.probeCandidate(s, p) {
 			c.activate(s, p)
 		} else { // the requests have already moved, and must be switched back
-			c.promoteFrom(s, p, 0) // the search starts with the member that was active
+			c.promoteFrom(s, p, 0) // with the offset 0, the search starts with the member that was active
 		}
 	default: // an automatic or manual promotion ends
 		c.firePromotion(s, p, visit)

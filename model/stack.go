@@ -6,6 +6,9 @@ import (
 	"sync"
 )
 
+// A standby is a group in which spare members wait to replace the active ones. A Coupled is a set of interacting parts,
+// and a Joint is their state. The groups of a Coupled are its standbys and the quorums that elect a leader.
+
 // A member of a group is either a single part or a stack.
 type member struct {
 	part   int // its local index, which is its position in Coupled.Parts; None for a stack
@@ -154,9 +157,9 @@ func (c *Coupled) tracksActive(g int) bool {
 	return c.System.Stacked(c.Groups[g]) || c.System.Nodes[c.Groups[g]].CapacityVaries()
 }
 
-// groupInStack returns the outcome and the active members that the Snapshot of a stack records for its group g in s.
-// active is nil unless tracksActive is true. If the members of g are stacks, outcome says only whether g has a split
-// brain (see Agreement).
+// groupInStack returns what evaluateStack needs to know about group g in s: its outcome and its active members. active
+// is nil unless tracksActive is true. If the members of g are stacks, outcome is WrongAnswer during a split brain, and
+// otherwise OK.
 func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 	switch {
 	case !c.tracksActive(g):
@@ -208,7 +211,7 @@ func (s Shares) isAcceptable(upAt float64) bool {
 // Selects reports whether a node is a standby of stacks (whole services) in which some stack may answer only a share
 // of its requests. The engines must then track which members are active, and not just a single outcome.
 func (s *System) Selects(node int) bool {
-	if !s.Timed(node) || !s.Stacked(node) { // a standby is Timed unless Settled has removed its failovers
+	if !s.Timed(node) || !s.Stacked(node) { // Timed is false if the standby has no failover settings
 		return false
 	}
 	for _, child := range s.Nodes[node].Children {
@@ -271,7 +274,7 @@ func (s *System) Stacked(node int) bool {
 func (c *Coupled) HasStacks() bool { return slices.ContainsFunc(c.Groups, c.System.Stacked) }
 
 // StandbyOf returns the node of the standby that a target consists of, or None. It looks through calls and series that
-// have a single child, and through the series that applies a reduced service.
+// have a single child. It also looks through the series that limits a standby's service after a failover.
 func (s *System) StandbyOf(t Target) int {
 	node := t.Node
 	for range s.Nodes { // bounded, in case the wrappers form a cycle

@@ -6,8 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// This file has the rules by which a standby fails over: it detects that an active member has failed, or wrongly
-// believes so, and promotes another member.
+// This file has the rules by which a standby fails over. A standby is a group in which spare members wait to replace
+// the active ones. It detects that an active member has failed, or wrongly believes so, and promotes another member.
 //
 // A standby has one slot for each active member. Slots compete for the waiting members, even across standbys that share
 // a spare. slot.go describes the state of a slot, which the code calls w. The index p is a slot, g is a group, and m is
@@ -70,7 +70,7 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 
 // promote begins a failover of slot p to the next eligible member in cyclic order. If there is none, or a dependency
 // of the failover is down, the slot waits. A slot is the role of one active member of a standby.
-func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) }
+func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) } // 1 starts after the last active member
 
 // promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
 // positions after the member that was last active. A slot is the role of one active member of a standby.
@@ -83,8 +83,8 @@ func (c *Coupled) promoteFrom(s Joint, p, offset int) {
 	resumes := c.resumes(g)
 	former := w[formerWord]
 	if holdsMember(w) {
-		// Remember the failed member only if it may resume, or if failovers are counted. Remembering it multiplies the
-		// number of states. K is the number of active members.
+		// Remember the failed member only if the standby has one active member (K), and that member may resume or
+		// failovers are counted. Remembering it multiplies the number of states.
 		former = noMember
 		if c.slotNode(p).K <= 1 && (resumes || c.countsTakeovers[g]) {
 			former = w[memberWord]
@@ -120,8 +120,7 @@ func (c *Coupled) promoteFrom(s Joint, p, offset int) {
 
 // resumes reports whether a failed member of standby g becomes active again if it recovers before a failover has begun.
 // It does not in a plain standby, which models a primary with replicas. There a recovered member must be promoted like
-// any other member. A standby is plain unless it has several active members, a promotion that can fail without a manual
-// one, shared spares, dependencies of its failover, failback, members that start on demand, or stacks as members.
+// any other member. A standby is plain if it has none of the features that the code lists.
 func (c *Coupled) resumes(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
 	return n.K > 1 || // several active members
@@ -157,8 +156,8 @@ func (c *Coupled) afterFailedPromotion(s Joint, p int) {
 // failBack begins a planned switch of slot p to a preferred member, if one is eligible. A slot is the role of one
 // active member of a standby.
 //
-// A standby with Returns prefers the member that filled the slot at time 0. Every standby tries to release a shared
-// spare, because another standby may need it.
+// A standby that fails back (Waiting.Returns) prefers the member that filled the slot at time 0. Every standby tries to
+// release a shared spare, because another standby may need it.
 //
 // A standby also tries to release a member that was started on demand. This is less urgent, since the member can keep
 // running. So a shared spare replaces such a member only if that spare filled the slot at time 0.

@@ -8,9 +8,12 @@ import (
 
 // This file describes start dependencies and cold starts in a System. startup_rules.go has their rules over time.
 //
-// A start dependency is a node that must be available for a part to come back after it was down. A node is available
-// if it meets its UpAt or, without one, answers any requests. A cold start is the time that operators need to start
-// the parts of a service without their start dependencies.
+// A start dependency (Part.StartNeeds) is a node that must be available for a part to come back after it was down. A
+// node is available if at least the share Node.UpAt of its requests succeeds. If UpAt is 0, it is enough that it
+// answers any requests. A cold start is the time that operators need to start the parts of a service without their
+// start dependencies.
+//
+// A part is anything that can fail, and its "causes" are other parts that take it down.
 
 // NewColdStart returns the part that times the cold start of a service. The part is down while the cold start is under
 // way, and takes is the duration. No node refers to the part, and its own failure clock never runs.
@@ -21,8 +24,8 @@ func NewColdStart(name string, service int, takes dist.Law, pos Pos) Part {
 	return p
 }
 
-// newTimer returns a part that never fails by itself. Once a rule of Coupled has taken it down, it is up again after the
-// time lasts.
+// newTimer returns a part that measures a period, and never fails by itself. Other code takes it down when the period
+// begins. It is up again after a time with the distribution lasts.
 func newTimer(name string, kind PartKind, lasts dist.Law, pos Pos) Part {
 	p := NewPart(name, Mode{
 		Kind:   FailRestart,
@@ -162,7 +165,8 @@ func (s *System) Deadlocked() []int {
 	}
 }
 
-// duringFailovers returns the Settled system, except that each standby also needs the dependencies of its failover.
+// duringFailovers returns a copy of s in which failovers take no time (see Settled). In the copy, each standby is down
+// while a dependency of its failover is down.
 func (s *System) duringFailovers() *System {
 	settled := s.Settled()
 	for node := range s.Nodes {

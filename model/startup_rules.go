@@ -2,7 +2,9 @@ package model
 
 import "slices"
 
-// This file has the rules by which parts wait for their start dependencies (see startup.go).
+// This file has the rules by which parts wait for their start dependencies. These are the nodes that must be available
+// for a part to come back after it was down. In a cold start, operators start the parts of a service (its instances)
+// without them. An auxiliary part, the timer, is down while a cold start is under way. See startup.go.
 //
 // A part is blocked in one of two ways. A restart is paused while a start dependency is unavailable. After any other
 // outage, such as a repair, maintenance or the outage of a failure domain, the part waits. A waiting part is down, and
@@ -12,7 +14,7 @@ import "slices"
 
 // A startupIndex describes the start dependencies of a Coupled, and where their state is in a Joint.
 type startupIndex struct {
-	needs     [][]*stack // by local index: its Part.StartNeeds; nil if no part of the set has any
+	needs     [][]*stack // by local index: a subsystem (stack) for each start dependency; nil if no part has any
 	mayWait   []int      // the local indexes of the parts that can wait, each after its domains
 	timers    []int      // the local indexes of the timers of cold starts
 	firstWord int        // the position in a Joint of one word for each part, which is 1 while the part waits
@@ -137,8 +139,8 @@ func (c *Coupled) react(old, s Joint) {
 }
 
 // holdStarts finds the parts with start dependencies that come back between old and s, and marks them as waiting in s.
-// releaseStarts then decides which of them can start. started is the local index of a part that has just started, and
-// so must not wait again, or None.
+// releaseStarts then decides which of them can start. The argument started is the local index of a part that has just
+// started and must not wait again. It is None if there is no such part.
 func (c *Coupled) holdStarts(old, s Joint, started int) {
 	for _, i := range c.startups.mayWait {
 		comesBack := i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers()

@@ -31,7 +31,7 @@ func (s *System) StoresOf(t Target) []*Store {
 	if st := s.StoreOf(t); st != nil {
 		return []*Store{st}
 	}
-	// Over is positive for a target that counts only long outages.
+	// t.Over is positive for a target that counts only long outages.
 	if t.Kind != "system" || t.Over > 0 || len(s.Stores) == 0 {
 		return nil
 	}
@@ -65,8 +65,10 @@ func (s *System) StoresOf(t Target) []*Store {
 }
 
 // DataView returns a system with a single target that is up as long as the data of a store exists. Its MTTF is the mean
-// time to data loss. In that system, a part that holds data, or a domain around one, is down from a destructive failure
-// until it has recovered. Parts still fail and are repaired as they are in s; see System.Behaviour.
+// time to data loss.
+//
+// That system describes each part twice. In System.Parts, a part that holds data, or a domain around one, is down only
+// from a destructive failure until it has recovered. System.Behaviour has the real failures and repairs.
 func (s *System) DataView(st *Store) *System {
 	i := slices.IndexFunc(s.Targets, func(t Target) bool { return t.Node == st.Node })
 	return s.dataView(s.Targets[i], []*Store{st})
@@ -182,7 +184,8 @@ func (s *System) separateLosses(p *Part, index int) (unsplit bool) {
 }
 
 // asDataHolder returns a copy of p that is Down in the states in which its data is certainly destroyed, and Up in all
-// others. The failure of a static part destroys nothing, and neither does a cause that is not a failure domain.
+// others. The failure of a static part destroys nothing. Of the other parts that take p down (p.Causes), only failure
+// domains can destroy its data.
 func (s *System) asDataHolder(p Part) Part {
 	var domains []int
 	for _, cause := range p.Causes {

@@ -40,10 +40,14 @@ type StorySum struct {
 	Downtime float64 // seconds
 }
 
+// A part is anything that can fail, and its automaton is its state machine. A "static" part has only a probability of
+// working, which a standby uses as its chance to start. A Joint is the state of a set of interacting parts (a Coupled).
+
 // Tell describes a transition between two states of the part's automaton as a verb phrase, such as "is repaired". A
-// failure that nothing can end gets the suffix " permanently". Maintenance and reduced service only begin and end.
+// failure that nothing can end gets the suffix " permanently". The auxiliary parts that represent maintenance, or
+// reduced service after a failover, only "begin" and "end".
 func (p *Part) Tell(from, to int) string {
-	// Maintenance and static parts have only two states: 0 is up, and 1 is down.
+	// Auxiliary and static parts have only two states: 0 is up, and 1 is down.
 	switch {
 	case p.Kind == PlannedWork, p.Kind == ReducedService:
 		return [...]string{"ends", "begins"}[to]

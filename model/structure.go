@@ -14,11 +14,11 @@ type Structure struct {
 	// Component holds the index in Components of each node.
 	Component []int
 
-	// Places lists, for each part, the leaves that represent it.
+	// Places lists, for each part (a component, failure domain or link), the leaf nodes that represent it.
 	Places [][]int
 
-	// Inside lists, for each part, the parts that go down with it: those that have it as their failure domain
-	// (Part.Place) or among their Causes.
+	// Inside lists, for each part, the parts that go down with it. These have it as their failure domain (Part.Place)
+	// or list it in Part.Causes.
 	Inside [][]int
 }
 
@@ -144,7 +144,7 @@ func (s *System) Needed() []bool {
 }
 
 // Below reports for each node whether it is one of the given nodes or a direct or indirect dependency of one, hard or
-// soft. Start dependencies count too.
+// soft. The nodes that a part needs in order to restart count too.
 func (s *System) Below(nodes ...int) []bool {
 	below := make([]bool, len(s.Nodes))
 	hasStartNeeds := s.HasStartNeeds()

@@ -6,7 +6,11 @@ import (
 	"nines/model/dist"
 )
 
+// A standby is a group in which spare members wait to replace the active ones. If it wrongly declares an active member
+// failed, the old and the new member may both run, which is a "split brain". A "fenced" standby stops the old member.
+//
 // In this file, p is a slot: the role of one active member of a standby (see slot.go). g is an index of Coupled.Groups.
+// s is the joint state of all parts. A slot's state is a few words of s, such as its phase and its active member.
 
 // A suspicion describes the false positives of a standby about one member: how often it declares the member failed
 // while the member is active and up, and how long the resulting split brain lasts.
@@ -112,7 +116,8 @@ func (c *Coupled) Agreement(s Joint, g int) Outcome {
 	return OK
 }
 
-// Mistaken reports whether a clock that is running in s causes a false positive about an active member when it fires.
+// Mistaken reports whether the event timer with the number clock causes a false positive about an active member when it
+// fires. The timer must be running in s.
 func (c *Coupled) Mistaken(s Joint, clock int) bool {
 	p := clock - c.slotClockNumber(0) // the slot that the clock belongs to, if it is in range
 	// While a slot is in the phase running, its clock is the time to a false positive.

@@ -40,8 +40,8 @@ type Param struct {
 	Value float64
 	Worth string // the value in a unit that suits its size, such as "100 s"
 
-	// Low and High are the 90% range of an uncertain param. Both are 0 if it is known exactly. The replicas of a
-	// failure domain share one declaration, so their params vary together.
+	// Low and High are the 90% range of an uncertain param. Both are 0 if it is known exactly. Replicas of a failure
+	// domain each have a copy of a param. The copies have the same name in Declared, and vary together.
 	Low, High float64
 	Declared  string // the name without the indexes of replicas; "" if the param is known exactly
 	Text      string // the value and range as written, such as "30m (10m to 90m)"
@@ -92,12 +92,12 @@ type Part struct {
 	Owner    int    // the node of the service that it belongs to, or None
 	Place    int    // the failure domain that it is in, as an index of Parts, or None
 
-	// Causes lists other parts that take this one down while they are down. A Domain among them acts like a second
-	// Place.
+	// Causes lists other parts that take this one down while they are down. A failure domain among them has the same
+	// effect as the one in Place.
 	Causes []int
 
-	// StartNeeds lists the nodes that must be available for the part to come back after it was down. ColdStarts lists
-	// the parts of the kind ColdStart that can start it without them. See startup.go.
+	// StartNeeds lists the nodes that must be available for the part to come back after it was down. In a cold start,
+	// operators start the part without them. ColdStarts lists the parts that time such starts. See startup.go.
 	StartNeeds []int
 	ColdStarts []int
 
@@ -160,7 +160,8 @@ type Target struct {
 
 	// Over is the length in seconds that an outage must exceed to count. It is usually 0. A longer outage counts in
 	// full, from its beginning. During shorter outages the target counts as up, and every request as successful. Not
-	// all measures are defined for such a target; see Defines. If Hours is set, the length is measured in those hours.
+	// all measures are defined for such a target; see Target.Defines. If Hours is set, only those hours count toward
+	// the length.
 	Over float64
 
 	// Hours are the service hours of the target; nil means always. The target is observed only during these hours, as

@@ -7,7 +7,8 @@ import (
 )
 
 // This file deals with two things that the state of the parts does not record: how long an outage has lasted, and the
-// time of the week.
+// time of the week. A part is anything that can fail, a node is a gate of the dependency graph, and a target is a node
+// for which results are reported.
 
 // Timeless reports whether nothing in s depends on the length of outages or on the time of the week. That is so if:
 //
@@ -172,7 +173,7 @@ func (s *System) anyPartAgesAndIsRepaired() bool {
 // A target qualifies in either of two ways:
 //
 //   - It has a requirement on Failures.
-//   - Ageing returns it, and the system sets a mission time other than a year.
+//   - It depends on a part that ages and is repaired, and the system sets a mission time other than a year.
 func (s *System) Counted(targets []Target) map[string]bool {
 	found := map[string]bool{}
 	if s.Mission != Year && s.Mission != 0 {
@@ -213,8 +214,8 @@ func (e *Evaluation) spared(node int) Prob {
 	if !known {
 		return never
 	}
-	// The base evaluation averages over all requests. allDelivered leaves out the calls that fail at random.
-	// None is the share of requests that get no response.
+	// Find the share of all requests that get no response (None) from the child. e.base averages over all requests, and
+	// allDelivered leaves out the calls that fail at random.
 	child := e.st.System.Nodes[node].Children[0]
 	failingNow := e.base.allDelivered().value(child).None
 	if failingLong >= failingNow {
@@ -240,7 +241,8 @@ func (e *Evaluation) tolerated(node int, valueOf func(int) value) value {
 //
 //   - A Tolerant node is in a dependency cycle, or a standby or its failover depends on it.
 //   - A node has weekly loads, and would make a standby's decisions depend on the time of the week. That happens if a
-//     failover depends on the node, or a standby member does that needs a minimum share of successful requests (UpAt).
+//     failover depends on the node. It also happens if a standby member depends on the node, and that member needs a
+//     minimum share of successful requests (UpAt).
 func (s *System) Misplaced() int {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None

@@ -6,9 +6,10 @@ import (
 	"slices"
 )
 
-// Validate returns an error if the engines cannot use the system. It finds indexes that are out of range or refer to
-// the wrong kind of thing (such as a Place of 0 instead of None), probabilities that do not add up to 1, missing
-// distributions, and cycles that have no meaning. Systems from a Builder or from dsl.Load are valid.
+// Validate returns an error if the solver and the simulator cannot use the system. It finds indexes that are out of
+// range or refer to the wrong kind of thing, such as an index left at 0 where None (-1) was meant. It also finds
+// probabilities that do not add up to 1, missing distributions, and cycles that have no meaning. Systems from a Builder
+// or from dsl.Load are valid.
 //
 // The errors of individual parts, nodes, crews and targets are joined. Only if there are none does Validate check the
 // system as a whole, and it then returns the first problem.
@@ -163,9 +164,9 @@ func inRange(n int, list ...int) bool {
 	return !slices.ContainsFunc(list, func(i int) bool { return i < 0 || i >= n })
 }
 
-// validatePlace returns the first error in the references of a part. Its Place must lead through existing domains
-// without a cycle, and its Owner must be a service or None. Its start dependencies, cold starts and causes must exist.
-// A cause that is not a domain must have no Place or Causes of its own.
+// validatePlace returns the first error in the references of a part. Its Place (failure domain) must lead through
+// existing domains without a cycle, and its Owner must be a service or None. Its start dependencies, cold starts and
+// Causes (other parts that take it down) must exist. A cause that is not a domain must have no Place or Causes itself.
 func (s *System) validatePlace(part int) error {
 	p := &s.Parts[part]
 	depth := 0

@@ -37,8 +37,8 @@ type Verdict struct {
 	Together  *Plan         // a few changes that would meet it, if the Remedy is not enough; nil if none are known
 
 	// For a model whose params (inputs) are uncertain, so that the requirement is met for only some of their values.
-	Cases  *float64 // the probability that the params have such values; nil if it was not requested
-	Wanted float64  // if not 0, the requirement passes when Cases is at least Wanted, whatever Value is
+	Cases  *float64 // the probability that the params meet the requirement; nil if it was not requested
+	Wanted float64  // if not 0, the least probability in Cases with which the requirement passes; Value is then ignored
 }
 
 // DataPeriod returns the period in seconds of a requirement on durability or data loss, as in `durability(5y)`. It is 0
@@ -70,7 +70,7 @@ func (q *Requirement) Judge(r *Result) Verdict {
 		return v
 	}
 	v.Value = &found
-	// q.Bound.P is the threshold, in the unit of the measure. AtLeast says that it is a minimum.
+	// q.Bound.P is the threshold, in the unit of the measure. q.AtLeast is set if it is a minimum.
 	low, high, known := found.safeBounds()
 	switch {
 	case !known:
@@ -123,8 +123,8 @@ func (v *Value) undecidedReason() string {
 }
 
 // find returns the value in r that the requirement must be compared with, and whether there is one. A measure that is
-// absent because it is infinite has the value +Inf. A requirement with a Confidence gets the share of time windows
-// that meet its limit.
+// absent because it is infinite has the value +Inf. Some requirements need only be met in a share of the time windows
+// (q.Confidence). For these, the value is the share of windows that meet the limit.
 func (q *Requirement) find(r *Result) (Value, bool) {
 	if q.Confidence.P > 0 { // as in `with 95%`
 		return q.shareOfGoodWindows(r)
@@ -138,8 +138,8 @@ func (q *Requirement) find(r *Result) (Value, bool) {
 	if !r.infinite(q.Measure) {
 		return Value{}, false
 	}
-	// The measure may be derived from another one, its Basis. So build a result in which the Basis is infinite, and
-	// let Conclude fill in the derived measures.
+	// The measure may be derived from another one, which Measure.Basis returns. So build a result in which that one is
+	// infinite, and let Result.Conclude fill in the derived measures.
 	endless := Result{Values: []Value{{Measure: q.Measure.Basis(), Method: Exact, Value: math.Inf(1)}}}
 	endless.Conclude()
 	return endless.Find(q.Measure)

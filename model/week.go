@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Week is the length of a week in seconds. Time 0 is a Monday at 0:00, and all weeks are alike. The steady state is the
-// average over the common period of the week and the maintenance Calendar.
+// Week is the length of a week in seconds. Time 0 is a Monday at 0:00, and all weeks are alike. If there is scheduled
+// maintenance, steady-state results are averages over a period after which both the week and its schedule repeat.
 const Week = 7 * 24 * 3600.0
 
 // Hours are a set of times that repeats every week. Nil means all times.
@@ -139,7 +139,7 @@ func (h *Hours) After(t, length float64) float64 {
 	return max(t, (whole+skippedWeeks)*Week+end) // rounding must not put the end before the start
 }
 
-// A Shift holds the working hours of repairers. A repairer of a Crew stays assigned to a part outside these hours.
+// A Shift holds the working hours of repairers. Outside these hours, a repairer stays assigned to the same component.
 type Shift struct {
 	Hours  *Hours
 	OnCall bool // a repair must begin in the hours but then runs to its end; otherwise it also pauses outside them
@@ -167,9 +167,9 @@ type Traffic struct {
 	Within, Outside float64 // requests per second within and outside the Hours; both above 0
 }
 
-// Weight returns how much the given time counts toward the target's shares of requests. It is proportional to the
-// Traffic at that time, and 0 outside the target's Hours. Without Traffic it is 1 within them. Only the ratios of
-// weights have a meaning.
+// Weight returns how much the time at counts in the availability of the target t, which is a service or system. The
+// weight is 0 outside its service hours (t.Hours). Within them it is the request rate in t.Traffic, or 1 if that is
+// nil. Only the ratios of weights have a meaning.
 func (t *Target) Weight(at float64) float64 {
 	switch {
 	case !t.Hours.Open(at):

@@ -58,8 +58,8 @@ const (
 	// DropsSuffix ends the name of a cause that represents the requests dropped during deploys, as in "shop: drops".
 	DropsSuffix = ": drops"
 
-	// RoutingPrefix begins the name of a generated standby that moves the requests of an active member to the other
-	// members. The name of that member follows.
+	// RoutingPrefix begins the name of a generated failover group (standby). That group moves the requests of one
+	// active member to the other members. The name of that member follows the prefix.
 	RoutingPrefix = "requests of "
 
 	slotSeparator = " of " // between a maintenance and the component that it works on

@@ -2,8 +2,8 @@ package bdd
 
 import "math/bits"
 
-// A cache is the computed table: it remembers the results of recent operations. It is lossy, so a new result overwrites
-// the one in its slot.
+// A cache is the computed table of a BDD package: it remembers the results of recent operations on Boolean functions
+// (Refs). It is lossy, so a new result overwrites the one in its slot.
 //
 // The key (f, g, h) means "if f then g else h". Three keys that a normalized if-then-else never uses have other
 // meanings:
@@ -56,8 +56,8 @@ func (c *cache) resize(size int) {
 // pageSize is the number of elements in one page of a pages array.
 const pageSize = 512
 
-// pages is a sparse array that is indexed by node. It allocates memory one page at a time, on first use. The zero value
-// is an array of zeros.
+// A pages value is a sparse array that is indexed by node. It allocates memory one page at a time, on first use. The
+// zero value is an array of zeros.
 type pages[T any] []*[pageSize]T
 
 // at returns a pointer to element n. The pointer stays valid when the array grows.

@@ -8,7 +8,8 @@ import (
 )
 
 // A Chance divides the variables into state variables and "drawn" variables, which are random even when the state is
-// given. Each state then gives a function a probability, and not just a truth value.
+// given. A state is an assignment to the state variables. In each state, a Boolean function (Ref) has a probability of
+// being true, and not just a truth value.
 //
 // Drawn variables can be anywhere in the order. They are best placed right below the state variables that decide
 // whether they matter.
@@ -110,7 +111,8 @@ type thresholdSearch struct {
 const maxNear = 16
 
 // A residual is what remains of a function below some level, after the drawn variables above it have been averaged out.
-// It is True with the probability sure, each of the open functions with its probability, and otherwise False.
+// The field sure is the probability that it is True. open lists the non-constant functions that it may be, each with
+// its probability. Otherwise it is False.
 type residual struct {
 	sure float64
 	open []weightedRef // sorted by Ref
@@ -272,8 +274,8 @@ func (l *thresholdSearch) maxProb(f Ref) float64 {
 	return p
 }
 
-// key returns two map keys for s, a random choice among subfunctions. functions identifies only the subfunctions that
-// are still undecided. all also includes the probabilities, with their last 6 bits rounded off.
+// key returns two map keys for s. The result functions identifies only the subfunctions in s.open. The result all also
+// includes the probabilities. Their last 6 bits are rounded off, so that rounding errors rarely change the key.
 func (s residual) key() (functions, all string) {
 	const refBytes, probBytes = 4, 8
 	key := make([]byte, 0, (refBytes+probBytes)*len(s.open)+probBytes)

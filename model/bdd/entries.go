@@ -2,6 +2,9 @@ package bdd
 
 import "slices"
 
+// A "random path" starts at the root of a diagram, and takes each branch with the probability that the Weights give to
+// that value of the variable.
+
 // An Entry is a node at which paths from the root of a function enter a group of variables. A group encodes one
 // variable with several values, called its cases; see the package comment.
 type Entry struct {
@@ -10,16 +13,16 @@ type Entry struct {
 	Reach float64 // the probability that the variables above the group lead there
 }
 
-// Entries calls visit for each node at which a path from the root of f enters a group of variables, if the probability
-// of getting there (Reach) is above 0. It goes from the top group to the bottom. A path on which f does not depend on
-// a group has no entry in that group. visit must not create functions, or call Entries on the same Weights.
+// Entries calls visit for each node at which a random path from the root of f can enter a group of variables. It goes
+// from the top group to the bottom. A path on which f does not depend on a group has no entry in that group. visit must
+// not create functions, or call Entries on the same Weights.
 //
 // Entries and Cases together give failure frequencies. Suppose that a group encodes the state of a component. Then the
 // frequency at which f becomes false because the component goes from state s to state t is the sum of
 //
 //	e.Reach * frequency(s, t) * Diff(c[s], c[t])
 //
-// over the group's entries e, where c holds the Cases of e.Func.
+// over the group's entries e. c is the result of Manager.Cases for e.Func, and Diff(a, b) is P(a and not b).
 func (w *Weights) Entries(f Ref, visit func(Entry)) {
 	w.descend(f, w.m.reachable(f), func(g Ref, reach flow) {
 		if reach.enter > 0 {
@@ -45,7 +48,7 @@ type expectation struct {
 	known pages[[2]expected] // by node and complement bit
 }
 
-// expected caches the results of expectation.enter and expectation.within for one subfunction.
+// The type expected caches the results of expectation.enter and expectation.within for one subfunction.
 //
 // Each change of the Weights starts a new round. A cached result records the last round in which it was valid.
 // w.since[v] is the last round that changed a probability at or below the variable v, so older results are stale.
@@ -100,8 +103,9 @@ func (x *expectation) within(f Ref) float64 {
 	return known.within
 }
 
-// afterEdge returns the expected sum of x.gain over the groups of variables that a random path enters once it takes
-// the edge from the node from to its child g. It returns 0 without any work if p, the probability of that edge, is 0.
+// afterEdge returns the expected sum of x.gain over the groups of variables that a random path enters after it takes
+// an edge. The edge leads from the parent node (from) to its child g, and has the probability p. If p is 0, afterEdge
+// returns 0 without any work.
 func (x *expectation) afterEdge(from *node, g Ref, p float64) float64 {
 	m := x.w.m
 	switch {
@@ -147,8 +151,8 @@ func (w *Weights) descend(f Ref, nodes []uint32, visit func(g Ref, reach flow)) 
 	}
 }
 
-// addFlow adds p to the probability of reaching g. p is the probability that a path takes the edge to g from its parent
-// from.
+// addFlow adds p to the probability of reaching g. p is the probability that a path takes the edge from the parent node
+// (from) to g.
 func (w *Weights) addFlow(from *node, g Ref, p float64) {
 	if g.constant() {
 		return

@@ -103,7 +103,7 @@ func (s *Families) resize(size int) {
 }
 
 // remember caches r as the result of the operation op on f and g, and returns r. If the store has failed, it returns
-// Empty and caches nothing.
+// Empty and caches nothing. The cache type is shared with Manager, so it holds each number as a Ref.
 func (s *Families) remember(f, g Family, op Ref, r Family) Family {
 	if s.err != nil {
 		return Empty

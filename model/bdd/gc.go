@@ -3,6 +3,9 @@ package bdd
 // Garbage is collected by mark and sweep. The roots are the variables, the protected functions, and every function that
 // an operation has returned since the last Collect. Nodes never move, so a live Ref stays valid, even through
 // reordering.
+//
+// A function is a Ref, which holds the index of the root node of its decision diagram. m.live counts the nodes in use,
+// and m.kept is that count after the last collection.
 
 // Protect keeps functions valid across calls of Collect, until Release has been called for them equally often.
 func (m *Manager) Protect(fs ...Ref) {
@@ -65,7 +68,7 @@ func (m *Manager) reclaimAndReorder(more ...Ref) {
 // visit a node several times.
 func (m *Manager) eachRoot(more []Ref, visit func(n uint32)) {
 	for v := range m.level {
-		visit(m.find(uint32(v), False, True).node()) // the variable itself
+		visit(m.find(uint32(v), False, True).node()) // the variable itself: "if v then True else False"
 	}
 	for n := range m.protected {
 		visit(n)
@@ -111,7 +114,7 @@ func (m *Manager) reclaim(more []Ref) {
 	}
 	clear(m.marks)
 	m.kept = m.live
-	// A new epoch tells Weights that node indexes may now mean other functions.
+	// A new epoch tells the caches of probabilities (Weights) that node indexes may now mean other functions.
 	m.epoch++
 }
 

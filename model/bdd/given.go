@@ -1,11 +1,12 @@
 package bdd
 
-// Given returns the conditional probabilities of f for each case of each group of variables. A group encodes one
-// variable with several values, called its cases; see the package comment.
+// Given returns the conditional probabilities of f for each case of each group of variables. A group of n variables
+// encodes one variable with n+1 values, called its cases. In case i only the i-th variable is true, and in the last
+// case none is.
 //
 // prob[g][i] is the probability of f given case i of the group whose first variable is g. rises[g][i] is
 // prob[g][i] - prob[g][0]. Both are nil for a group that f does not depend on. Each probability is a sum of positive
-// terms, so it keeps its relative accuracy. The rises are summed separately, and are as accurate as those of Birnbaum.
+// terms, so it keeps its relative accuracy. The rises are summed separately, as in Manager.Birnbaum.
 func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	m := w.m
 	w.refresh()
@@ -21,8 +22,8 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	// Follow all paths from the top down. A path that enters a group contributes the probability of the cofactor for
 	// each case. A path that skips a group contributes the same to all its cases, and is collected in skipping.
 	skipping := make(segmentTree, 2*m.Vars()) // by level: the probability of the paths to True that skip it
-	// addEdge records an edge to child that is taken with probability p. The edge skips the levels from firstSkipped
-	// down to the group of child.
+	// addEdge records an edge to child that is taken with probability p. The edge skips the levels (positions in the
+	// variable order) from firstSkipped down to the group of child.
 	addEdge := func(firstSkipped int, child Ref, p float64) {
 		if end := m.groupLevel(child); firstSkipped < end {
 			skipping.add(firstSkipped, end, p*w.prob(child).P)

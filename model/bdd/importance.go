@@ -1,5 +1,8 @@
 package bdd
 
+// In a Prob, P is the probability of true, and Q of false. A Ref is a node with a complement bit, which is its sign.
+// A layout is a compact array of the nodes of some diagrams.
+
 // lanes is the number of probability assignments that share one pass over a diagram. A pass is limited by memory and
 // not by arithmetic, so the extra assignments are almost free.
 const lanes = 4
@@ -14,8 +17,8 @@ type row [lanes]Prob
 //   - drops[k][g+i] is P(f | case 0) - P(f | case i+1) for the group of variables that begins at g. A group encodes
 //     one variable with several values, called its cases; see the package comment.
 //
-// It makes two passes over the nodes for every four weights, however many variables there are. If the context is
-// canceled, the manager fails and the remaining results are 0.
+// It makes two passes over the nodes for each batch of four weights, however many variables there are. If the context
+// is canceled, the manager fails and the remaining results are 0.
 //
 // The results are differences, so they can lose digits. That matters only for a variable that is about 1e10 times less
 // important than the others. The absolute error is about 1e-16 times the most that the variable can contribute to P(f)
@@ -67,7 +70,7 @@ type backwardPass struct {
 	vars    []row            // by variable: its probabilities
 	probs   []row            // by node: its probabilities
 	adjoint [][lanes]float64 // by node: the derivative of the result with respect to the node's probability
-	entered [][lanes]float64 // the part of adjoint that comes from paths that enter the node's group at this node
+	entered [][lanes]float64 // by node: the part of the adjoint from paths that come from outside the node's group
 }
 
 // run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each
@@ -93,7 +96,8 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		from := &adjoint[i]
 		toLo, toHi := &adjoint[lo], &adjoint[hi]
 		// The node's probability is x.Q*P(lo) + x.P*P(hi). Apply the chain rule to the variable and to both children.
-		// signed swaps P and Q for a complemented edge. The float64 conversions prevent fused multiply-adds.
+		// The method signed swaps P and Q for a complemented edge. The float64 conversions prevent fused multiply-adds,
+		// so that all processors give the same result.
 		for k, slope := range slopes {
 			slope[d.v] += float64(from[k] * Rise(p[lo][k], p[hi][k].signed(d.hi.sign())))
 			toLo[k] += float64(from[k] * x[k].Q)

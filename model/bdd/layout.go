@@ -8,7 +8,7 @@ type layout struct {
 	nodes []placed
 }
 
-// A placed is a node within a layout.
+// The type placed is a node within a layout. It is the function "if v then hi else lo".
 type placed struct {
 	lo, hi Ref
 	v      uint32
@@ -67,8 +67,8 @@ func (l *layout) cases(f Ref, g group, dst []Ref) []Ref {
 	return append(dst, f)
 }
 
-// weigh fills in p with the probabilities of each node of the layout, given the probabilities of the variables. Each
-// row holds several independent assignments of probabilities, called lanes.
+// weigh sets p[i] to the probabilities of node i of the layout, given the probabilities vars[v] of each variable v. It
+// handles several assignments of probabilities at once. A row has one element, called a lane, for each assignment.
 func (l *layout) weigh(vars, p []row) {
 	// Position 0 is the constant False. P is the probability of true, and Q of false.
 	for k := range lanes {

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// A Level is a set of states in which a function has the probability P. It is unrelated to the level of a variable in
+// A Level is a set of states in which a function has the probability P. A state is an assignment to some of the
+// variables, and the set is given as a Boolean function of these. A Level is unrelated to the level of a variable in
 // the order.
 type Level struct {
 	P      float64
@@ -59,15 +60,15 @@ func (m *Manager) Levels(f Ref, drawn []Prob, limit int) ([]Level, bool) {
 	return levels, levels != nil
 }
 
-// mixLevels returns the levels of a random choice between two functions. The function with the levels high is chosen
-// with the probability p, and otherwise the function with the levels low. The result has one level for each pair of
-// levels whose states overlap. It is neither sorted nor merged.
+// mixLevels returns the levels of a random choice between two functions. The arguments low and high are their levels,
+// and p is the probability of choosing the second. The result has one level for each pair of levels whose states
+// overlap. It is neither sorted nor merged.
 func (m *Manager) mixLevels(p Prob, low, high []Level) (levels []Level) {
 	for _, a := range low {
 		for _, b := range high {
 			// In the states that both levels share, the probability is their weighted mean. p.Q is 1 - p.P.
 			both := Level{P: p.Q*a.P + p.P*b.P, States: m.And(a.States, b.States)}
-			if a.P == b.P { // keeps 1 exact
+			if a.P == b.P { // avoid a rounding error, so that a probability of 1 stays exact
 				both.P = a.P
 			}
 			if both.States != False {
@@ -78,8 +79,8 @@ func (m *Manager) mixLevels(p Prob, low, high []Level) (levels []Level) {
 	return levels
 }
 
-// branchLevels returns the levels of a function that has the levels high where the state variable x is true, and the
-// levels low where it is false. The result is neither sorted nor merged.
+// branchLevels returns the levels of "if x then f1 else f0", where x is a state variable. The arguments low and high
+// are the levels of f0 and f1. The result is neither sorted nor merged.
 func (m *Manager) branchLevels(x Ref, low, high []Level) (levels []Level) {
 	for _, a := range low {
 		levels = append(levels, Level{P: a.P, States: m.And(x.Not(), a.States)})

@@ -52,8 +52,8 @@ type Manager struct {
 	live  int    // the number of nodes in use
 	kept  int    // the value of live after the last garbage collection
 
-	// Thresholds for the number of nodes in use (live).
-	limit   int // the current operation is interrupted at this number; it equals trigger or maxNodes
+	// Thresholds for the number of nodes in use.
+	limit   int // the current operation is interrupted at this number; it equals either trigger or limits.maxNodes
 	trigger int // garbage is collected at this number
 	siftAt  int // the variables are reordered (sifted) if more than this many nodes survive a collection
 

@@ -4,10 +4,10 @@ import "fmt"
 
 // A Choice says how to interpret a group of variables when a function is converted to a family of sets.
 //
-// A group encodes one variable with several values, called its cases and numbered as in Manager.Cases. Values lists
-// some of these cases. The first is the "normal" case, such as a working component. Each of the others is an element
-// that can appear in a set, such as a failure mode. If the functions cannot distinguish several cases, it is enough to
-// list one of them.
+// A group encodes one variable with several values, called its cases and numbered as in Manager.Cases. The field Values
+// lists some of these cases. The first is the "normal" case, such as a working component. Each of the others is an
+// element that can appear in a set, such as a failure mode. If the functions cannot distinguish several cases, it is
+// enough to list one of them.
 //
 // A list of choices must be in the order of the variables. Its elements are numbered consecutively: first those of the
 // first choice, then those of the second, and so on.
@@ -61,10 +61,10 @@ func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
 // unbounded is the limit on the size of sets that means "no limit".
 const unbounded = 1<<16 - 1
 
-// limitedKey packs a function and a limit on the size of sets, which fits into 16 bits, into one map key.
+// limitedKey packs f and most into one map key. most is the limit on the size of sets, and fits into 16 bits.
 func limitedKey(f Ref, most int) uint64 { return uint64(f)<<16 | uint64(most) }
 
-// lookUp returns the result of converting f to sets of up to most elements, and true, if that takes no further work.
+// lookUp returns the result of converting f with the size limit most, and true, if that takes no further work.
 // That is so if f is constant or its result has been recorded. After a failure, the result is Empty.
 func (c *converter) lookUp(f Ref, most int) (Family, bool) {
 	switch {
@@ -114,8 +114,8 @@ func (c *converter) expand(f Ref, buffer []Ref) (choice int, cofactors []Ref) {
 	return choice, buffer
 }
 
-// record caches r as the result of converting f to sets of up to most elements, and returns r. If the conversion has
-// failed, it returns Empty.
+// record caches r as the result of converting f with the size limit most, and returns r. If the conversion has failed,
+// it returns Empty.
 func (c *converter) record(f Ref, most int, r Family) Family {
 	switch {
 	case c.err != nil:
@@ -129,7 +129,7 @@ func (c *converter) record(f Ref, most int, r Family) Family {
 }
 
 // Minimal returns the minimal solutions of f. A solution is a set of elements that makes f true while all other groups
-// are in their normal case. If most is not negative, Minimal finds only solutions with up to most elements.
+// are in their normal case. The argument most limits the size of the solutions. If it is negative, there is no limit.
 //
 // If f is coherent, these are its minimal cut sets (Rauzy, "New algorithms for fault trees analysis", Reliability
 // Engineering and System Safety 40, 1993). Otherwise they are the minimal cut sets of the smallest coherent function
@@ -141,8 +141,8 @@ func (s *Families) Minimal(m *Manager, f Ref, choices []Choice, most int) Family
 	return s.newConverter(m, choices).minimal(f, min(most, unbounded))
 }
 
-// minimal returns the minimal solutions of f that have up to most elements. A solution is a set of elements that makes
-// f true while all other groups are in their normal case. It caches its results, and returns Empty after a failure.
+// minimal returns the minimal solutions of f within the size limit most. A solution is a set of elements that makes f
+// true while all other groups are in their normal case. It caches its results, and returns Empty after a failure.
 func (c *converter) minimal(f Ref, most int) Family {
 	if r, ok := c.lookUp(f, most); ok {
 		return r

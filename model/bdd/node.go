@@ -2,6 +2,9 @@ package bdd
 
 import "slices"
 
+// A Ref is a Boolean function. Its lowest bit (its sign) says whether it is complemented, and the other bits are the
+// index of a node.
+
 // A node is the function "if v then hi else lo". lo is never complemented, so the function of a node is false if all
 // variables are false.
 type node struct {
@@ -31,8 +34,8 @@ func (t *table) bucket(lo, hi Ref) *uint32 {
 // hashPair returns a hash of two functions. For the same g, nearby values of f get nearby hashes. That saves cache
 // misses, because functions that were created in sequence tend to be looked up in sequence.
 func hashPair(f, g Ref) uint32 {
-	// Pack g and f into one word, without the low 7 bits of f's node index, and scramble that word. Then add the
-	// index, so that consecutive nodes get consecutive hashes.
+	// The scrambled word has g in its upper half. The lower half has the sign of f, and f's node index without its
+	// low 7 bits. Adding the whole index afterward gives consecutive nodes consecutive hashes.
 	const scramble = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
 	return uint32((uint64(g)<<32|uint64(f&1)<<31|uint64(f>>8))*scramble>>32) + uint32(f>>1)
 }

@@ -5,7 +5,9 @@ import (
 	"slices"
 )
 
-// In this file, f^1 is the negation of f, and f^s is f negated if the complement bit s is set.
+// A Ref is a Boolean function. Its lowest bit, called its sign, says whether it is complemented. So f^1 is the negation
+// of f, and f^s is f negated if the sign s is set. m.mk(v, lo, hi) is the function "if v then hi else lo", and
+// m.apply(f, g, h) is "if f then g else h".
 //
 // m.keep protects a result from garbage collection until the next Collect. m.step counts one step of work, and returns
 // false if the operation must stop.
@@ -209,8 +211,8 @@ func (m *Manager) xor(f, g Ref) Ref {
 	return r ^ s
 }
 
-// ite returns "if f then g else h". It passes the special cases to the methods and and xor, and the rest to ite3. It
-// never collects garbage. Its result is meaningless if m.stop is set afterward.
+// ite returns "if f then g else h". It passes the special cases to m.and or m.xor, and the rest to m.ite3. It never
+// collects garbage. Its result is meaningless if m.stop is set afterward.
 func (m *Manager) ite(f, g, h Ref) Ref {
 	switch {
 	case f == True, g == h:
@@ -297,9 +299,9 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 	return m.keep(row[k])
 }
 
-// Compose copies f from another manager into m, and substitutes the function vars[v] for each variable v. If these
-// functions share no variables and are in the same order as the variables of from, it takes one step for each node of
-// the result.
+// Compose copies f from another manager (the argument from) into m, and substitutes the function vars[v] for each
+// variable v. It is fastest if these functions share no variables and are in the same order as the variables that they
+// replace. It then takes one step for each node of the result.
 func (m *Manager) Compose(from *Manager, f Ref, vars []Ref) Ref {
 	c := composition{Manager: m, from: from, vars: vars}
 	return m.keep(c.substitute(f))

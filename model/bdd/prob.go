@@ -59,11 +59,12 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 
 // Change replaces the probabilities of the variables. It has the same requirements as Weigh.
 //
-// The variable last is the lowest one in the order whose probability may have changed, or -1 if none has. The cached
-// results below its group are kept. So the gain functions passed to Sum must not change below that group either.
+// The argument last is the lowest variable in the order whose probability may have changed, or -1 if none has. The
+// cached results below its group (see Manager.Group) are kept. That includes the results of Weights.Sum, so the
+// functions passed to Sum must not change below that group either.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
-		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) {
+		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) { // the negation also catches NaN
 			panic(fmt.Sprintf("bdd: variable %d: %v is not a pair of probabilities", v, p))
 		}
 	}

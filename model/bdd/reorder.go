@@ -15,6 +15,8 @@ func (m *Manager) Reorder() {
 // positions, and is left at the best one (Rudell, "Dynamic variable ordering for ordered binary decision diagrams",
 // ICCAD 1993). All functions keep their Ref.
 //
+// A group is a run of adjacent variables that moves as a whole. A root is a function that the garbage collector keeps.
+//
 // During sifting, nodes have reference counts. So a node is freed as soon as a swap removes its last parent, and
 // Manager.live is always the exact size of the diagrams.
 type sifter struct {
@@ -27,7 +29,7 @@ type sifter struct {
 }
 
 // sift reorders the variables by sifting. The functions in more are extra roots. It must be called right after reclaim,
-// the garbage collector. Then there is no garbage, and no Weights will use its cached probabilities again.
+// the garbage collector. That leaves no garbage, and invalidates the probabilities that are cached by node.
 //
 // It moves each group that is in use to its best position, from the bottom group up. It stops early if that takes too
 // much work or the context is canceled. It clears the cache of operations.

@@ -9,6 +9,9 @@ import (
 	"slices"
 )
 
+// A Family is a set of sets of small integers, called elements. It is stored as a zero-suppressed decision diagram.
+// Each node d has an element d.v. d.hi holds the sets that contain it (with it removed), and d.lo holds the others.
+
 // Count returns the number of sets in f.
 func (s *Families) Count(f Family) *big.Int {
 	// Try 64-bit arithmetic first. foldFamily calculates a value for each node, given the values for Empty (no sets)
@@ -54,7 +57,7 @@ func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
 	for k := 1; k <= 400; k++ {
 		term := s.Sum(f, powers) / float64(k)
 		total += term
-		rest := term * largest / (1 - largest) // a geometric bound on the remaining terms
+		rest := term * largest / (1 - largest) // a geometric series that bounds the remaining terms
 		if rest <= 1e-14*total {
 			return -math.Expm1(-total), true
 		}

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Below returns a lower approximation of f: a function that implies f and has at most about maxSize nodes. It replaces
-// the subfunctions that contribute least to the probability of f with False. It returns f itself if f is small enough,
-// or if the manager has already failed.
+// Below returns a lower approximation of the Boolean function f: a function that implies f and has at most about
+// maxSize nodes. It finds the subfunctions that contribute least to the probability of f under w, and replaces them
+// with False. It returns f itself if f is small enough, or if the manager has already failed.
 func (w *Weights) Below(f Ref, maxSize int) Ref {
 	nodes := w.m.reachable(f)
 	if len(nodes) <= maxSize || w.m.err != nil {

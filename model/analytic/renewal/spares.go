@@ -9,9 +9,9 @@ import (
 	"nines/model/dist"
 )
 
-// Spares solves a standby with instant failover whose members are used in order and are never repaired. Their lives X
-// may have any distribution. A waiting member ages at the speed v: 0 if it is cold, 1 if it is hot. So the first i
-// members have failed at
+// Spares calculates the time to failure of a standby group with instant failover. Its members are used in order and
+// are never repaired. The life X(i) of member i may have any distribution. A waiting member ages at the speed v, which
+// is 0 for a cold spare and 1 for a hot one. So the first i members have failed at
 //
 //	T(i) = T(i-1) + max(0, X(i) - v T(i-1)),  T(1) = X(1).
 //
@@ -22,7 +22,7 @@ import (
 // For cold spares this is a convolution (Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 6). The
 // relative error is 1e-10. All times are in seconds.
 type Spares struct {
-	Kinks []float64 // the survival function is smooth between these times
+	Kinks []float64 // the survival function is smooth between these times (a kink is a point without smoothness)
 
 	delay         float64   // the sum of the fixed lives and failure-free times of cold members
 	totalLifetime *lifetime // T of all members, without the delay; nil if all lives are fixed
@@ -78,7 +78,7 @@ func newLifetime(race []dist.Law) *lifetime {
 	return l
 }
 
-// The mesh on which a lifetime is tabulated.
+// A lifetime is tabulated by dividing time into intervals, called panels, with one polynomial on each.
 const (
 	tablePanelRatio   = 16    // the largest ratio of a panel's end time to its start time
 	tableFirstTime    = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
@@ -127,7 +127,8 @@ func (s *lifetime) interpolate(g func(t float64) float64) *table {
 		}
 		oldBreaks := len(breaks)
 		for p, coefficients := range tab.panels {
-			practicallyZero := isLog && !(panelMean(coefficients) > minLogProbability)
+			practicallyZero := isLog && !(panelMean(coefficients) > minLogProbability) // also true for NaN
+
 			if p == 0 || practicallyZero { // the first panel is never halved
 				continue
 			}
@@ -162,7 +163,7 @@ func (s *lifetime) end() float64 { return s.timeScales[len(s.timeScales)-1] }
 //
 //   - A member has no distribution or a discrete one, unless the member is cold and has just a fixed life.
 //   - speed is positive, there are more than two members, and a density has kinks.
-//   - The solution misses sumTolerance.
+//   - The calculated CDF and survival function do not add up to 1 within sumTolerance.
 func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	r := &Spares{}
 	var members []*lifetime
@@ -208,7 +209,7 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	if len(members) == 1 {
 		return r
 	}
-	// Check the accuracy: the CDF and the survival function must add up to 1.
+	// Check the accuracy: the CDF and the survival function must add up to 1. The negated test also rejects NaN.
 	if excess := total.cdf(r.median) + total.survival(r.median) - 1; !(math.Abs(excess) <= sumTolerance) {
 		return nil
 	}

@@ -7,6 +7,10 @@ import (
 	"nines/model/dist"
 )
 
+// A component is a state machine (model.Automaton) whose state 0 is up. Each state has clocks, which are timers with a
+// probability distribution (dist.Law). The clocks of a state compete in a "race": the first to fire picks the next
+// state.
+
 // Unrepaired returns the state probabilities at time t of the component a if it is never repaired. The component stays
 // in the failure mode that occurs first, and the failure may be detected later.
 //
@@ -33,9 +37,9 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	return p
 }
 
-// meanSinceFailure returns the mean of f(t - T), where T is the time at which race[j] fires first among the competing
-// clocks in race. Outcomes in which it has not fired first by t count as 0. f must be smooth between the break points
-// of law (see dist.Breaks).
+// meanSinceFailure returns the mean of f(t - T), where T is the time at which race[j] fires. An outcome counts as 0
+// unless race[j] fires by t and before all other clocks in race. f must be smooth between the break points of law,
+// which are the times at which an integral over law must be split (see dist.Breaks).
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
 	// A discrete failure time has no density, so sum over its possible values.
 	if isDiscrete(race[j]) {
