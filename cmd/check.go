@@ -23,7 +23,7 @@ type checkFlags struct {
 	decideFlags      // how much to calculate and simulate
 	strict, exitZero bool
 	fix              bool
-	sure             share // the least chance with which a requirement must be met
+	sure             share // --sure: the probability with which a requirement must be met, given uncertain params
 
 	shown   map[model.Diagnostic]bool // diagnostics that were printed for an earlier scenario
 	stopped error                     // why some files were not checked
@@ -69,7 +69,7 @@ Exit codes:
 }
 
 // check runs `nines check` on the models in some files, folders and glob patterns. With --fix, it first corrects typos
-// in the files. It writes the verdicts to every output, and returns the error that sets the exit code (see outcome).
+// in the files. It writes the verdicts to every output, and returns the error that sets the exit code (see f.outcome).
 // An argument that matches no model file is an error.
 func (p *program) check(args []string, f *checkFlags) error {
 	var files []string
@@ -159,7 +159,7 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 		f.stopped = p.ctx.Err()
 		p.showSkipped(skipped)
 	}
-	return report.NewChecks(checks, rules()), nil // rules describes the diagnostic codes
+	return report.NewChecks(checks, rules()), nil // rules() returns a description of each diagnostic code
 }
 
 // showSkipped tells the user which files were not checked because of a timeout or an interruption.
@@ -190,7 +190,7 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 		p.showDiagnostics(f.notYetShown(diagnostics), model.Warning)
 		return report.Check{}, err
 	}
-	// A model with errors has no services to select. Check accepts such a model, and reports its errors.
+	// A model with errors has no services to select. The call of a.Check below accepts it, and reports its errors.
 	if !hasErrors {
 		a.Targets, err = m.Select(f.systems)
 		if err != nil {

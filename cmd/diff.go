@@ -17,7 +17,7 @@ type diffFlags struct {
 	decideFlags
 	against string     // the git revision to compare with, or ""
 	failIf  conditions // the values of --fail-if
-	all     bool
+	all     bool       // --all: show the full comparison
 }
 
 // diffCommand defines `nines diff`.
@@ -126,8 +126,8 @@ func (p *program) diff(files []string, f *diffFlags) error {
 	return nil
 }
 
-// evaluateVersion loads and evaluates one side of a diff. before is the older side, or nil. If the model is invalid,
-// it shows why and returns the error that ends the command.
+// evaluateVersion loads and evaluates one version of the model. For the newer version, the argument before is the
+// older one, if there is any. If the model is invalid, it shows why and returns the error that ends the command.
 func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Version) (*analyze.Version, error) {
 	a, err := p.load([]string{file}, &f.modelFlags)
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 // conditions holds the values of --fail-if.
 type conditions []condition
 
-// A condition is something that makes diff fail: an event, such as a requirement that breaks, or a change of a
-// measure, such as a drop in availability.
+// A condition is something that makes diff fail. It is either an event, such as a requirement that breaks, or a change
+// of a measure. A measure is a calculated result, such as availability.
 type condition struct {
 	text        string        // as written, with single spaces
 	measure     model.Measure // the measure that changes; "" for an event
@@ -96,9 +96,9 @@ const (
 	amountHint    = "Write the amount like `5%` or `10m/y`."
 )
 
-// check returns the conditions that are true, and those that the results are too imprecise to decide. Each has the
-// form "condition (names)", with the names of the services, requirements or single points of failure that it applies
-// to. failed is never nil.
+// check returns the conditions that are true, and those that the results are too imprecise to decide. d is the
+// comparison of the two reports. Each result has the form "condition (names)", with the names of the services,
+// requirements or single points of failure that it applies to. The list failed is never nil.
 func (c conditions) check(d *report.Diff, before, after *report.Report) (failed, unclear []string) {
 	failed = []string{}
 	for _, condition := range c {
@@ -123,8 +123,8 @@ func (c conditions) check(d *report.Diff, before, after *report.Report) (failed,
 }
 
 // violations returns the services whose measure certainly changes more than allowed, and the services for which the
-// results are too imprecise to tell. It skips services that are not in both reports. edited says whether any statement
-// of the model has changed.
+// results are too imprecise to tell. It skips services that are not in both reports. The flag edited says whether any
+// statement of the model has changed.
 func (c *condition) violations(before, after *report.Report, edited bool) (certain, possible []string) {
 	for _, result := range after.Results {
 		old := before.ResultOf(result.Name)

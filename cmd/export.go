@@ -73,8 +73,8 @@ func (p *program) encode(file string, sys *model.System, encode func(io.Writer, 
 	return p.refuseConversion(err)
 }
 
-// refuseConversion shows why a model cannot be written in another format, with one diagnostic for each error that err
-// joins. It returns an error without a message that ends the command with exitWrong.
+// refuseConversion shows err, the reason why a model cannot be written in another format. It returns an error without
+// a message that ends the command with exitWrong.
 func (p *program) refuseConversion(err error) error {
 	// The encoder may have combined several errors with errors.Join. Each gets its own diagnostic.
 	all := []error{err}

@@ -174,8 +174,8 @@ func (f *fitFlags) addUnits(s string) error {
 	return nil
 }
 
-// unitsOf returns a function that gives the number of instances behind a component name. It takes the number from
-// given, or else from the model in modelFile, which may be "". The default is 1.
+// unitsOf returns a function that gives the number of instances behind a component name. It looks first in the map
+// given, which holds the values of --units, and then in the model in modelFile, which may be "". The default is 1.
 func (p *program) unitsOf(given map[string]int, modelFile string) (func(component string) int, error) {
 	counts := map[string]int{}
 	// normalize turns a name from the incidents or the model into a lowercase identifier, so that the two match.
@@ -244,7 +244,7 @@ func (p *program) priorOf(entry *figures.Figure) (history.Prior, error) {
 		return history.Prior{}, p.refuse([]string{entry.Pos.File}, *problem)
 	}
 	sys, _ := dsl.Load("", text, dsl.Options{})
-	// The entry must be one component with one failure mode. A part that is Bought has only a provider's SLA.
+	// The entry must be one component with one failure mode. The flag Bought means that it has only a provider's SLA.
 	hasFailureRate := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1 && !sys.Parts[0].Bought
 	if !hasFailureRate {
 		return history.Prior{}, usageError("Choose an entry that uses `fails every`, such as host.node.",
@@ -278,7 +278,7 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 	}
 	updated, serviceChanges := draft.Measured(text, fit)
 
-	// Set the fitted params. absent names those that the model does not have.
+	// Set the fitted params. The list absent names those that the model does not have.
 	updated, paramChanges, absent := draft.Set(updated, params)
 	changes := append(serviceChanges, paramChanges...)
 	if len(params) == 0 {

@@ -10,8 +10,9 @@ import (
 	"nines/cmd/internal/load"
 )
 
-// arguments returns a validator that accepts from least to most arguments. what describes them in the error message, as
-// in "one model file". If hint is "", the error suggests running the command with a file.
+// arguments returns a validator for the number of arguments, which must be in the range [least, most]. Its error
+// message describes them with the text what, such as "one model file". If hint is "", the error suggests running the
+// command with a file.
 func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if least <= len(args) && len(args) <= most {

@@ -48,8 +48,8 @@ func (f *decideFlags) bind(c *cobra.Command) {
 	f.limitFlags.bind(c)
 }
 
-// configure copies the solver's limits, the seed and the number of workers from the flags to a. It returns the options
-// for deciding requirements that --simulate, --confidence and --time ask for.
+// configure sets the solver's limits, the seed and the number of workers of the analyzer from the flags. It returns
+// the options for deciding requirements that --simulate, --confidence and --time ask for.
 func (f *decideFlags) configure(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Limits = f.limits
 	a.Seed = f.seed

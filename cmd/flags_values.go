@@ -177,7 +177,7 @@ func (m *memory) Set(s string) error {
 	exponent := 1 + strings.Index("kMGT", prefix) // 1 for k, 2 for M, and so on
 	bytes := number * math.Pow(base, float64(exponent))
 	// The upper limit leaves room to add to the size without overflow.
-	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) {
+	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) { // the negation rejects NaN too
 		return usageError(hint, "The size is out of range.")
 	}
 	*m = memory{bytes: int64(bytes), text: s}

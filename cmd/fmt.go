@@ -93,7 +93,7 @@ func (p *program) formatFile(file string, source []byte, f fmtFlags) (code int, 
 	if failed {
 		diagnostics = p.files.ExplainWrongFormat(load.Native, []string{file}, diagnostics)
 	}
-	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
+	// A file may be a symbolic link to a secret. load.Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact([]string{file}, diagnostics), model.Warning)
 	if failed {
 		return exitWrong, nil

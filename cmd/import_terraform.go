@@ -99,7 +99,7 @@ func (p *program) importTerraform(args []string, f *terraformFlags, output, upda
 const planHelp = "`%[1]s plan -out tfplan && %[1]s show -json tfplan > plan.json`"
 
 // readPlan reads the JSON form of a plan from a file. It returns a usage error if the file is a Terraform source file,
-// or if f sets variables. A plan that is not valid is reported in the Err of the result instead.
+// or if f sets variables. If the plan is not valid, the field Err of the returned Config says so instead.
 func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Config, error) {
 	text, err := files.Read(file)
 	switch {
@@ -148,8 +148,8 @@ func readRootModule(
 	return config, append(from, options...), closeFiles, nil
 }
 
-// readVariables returns one input for each --var and --var-file, in order. options describes each --var without its
-// value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
+// readVariables returns one input for each --var and --var-file, in order. The result options describes each --var
+// without its value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
 func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Input, options []string, err error) {
 	for _, v := range f.variables {
 		if v.isFile {
@@ -170,8 +170,12 @@ func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Inp
 	return inputs, options, nil
 }
 
-// repositoryOf returns the folder whose files a root module may read, and the path of the module inside it. That folder
-// is the nearest one with .git, or else the working directory if it contains the module, or else the module's own.
+// repositoryOf takes the folder of a root module. It returns top, the folder whose files the module may read, and
+// inside, the path of the module within top. The first of these that exists becomes top:
+//
+//   - the nearest folder with .git
+//   - the working directory, if it contains the module
+//   - the module's own folder
 func repositoryOf(folder string) (top, inside string) {
 	absolute, err := filepath.Abs(folder)
 	if err == nil {

@@ -15,6 +15,8 @@ import (
 	"nines/model"
 )
 
+// improveFlags holds the flags of `nines improve`. That command searches for plans, which are lists of changes to a
+// model that reach an availability target.
 type improveFlags struct {
 	modelFlags
 	outputFlags

@@ -37,9 +37,9 @@ the runs. The part files contain the model, so you do not need it here.`,
 	return c
 }
 
-// merge combines the part files of a simulation and writes the result, using the model and the flags stored in them. If
-// another version of nines wrote any part, it says so and runs the whole simulation again instead. It returns an error
-// if shards are missing or do not belong together.
+// merge combines part files, each of which holds one shard (a share of the runs) of a simulation. It writes the
+// result, using the model and the flags stored in them. If another version of nines wrote any part, it says so and
+// runs the whole simulation again instead. It returns an error if shards are missing or do not belong together.
 func (p *program) merge(files []string, out *outputFlags) error {
 	parts, err := readParts(files)
 	if err != nil {
@@ -58,7 +58,7 @@ func (p *program) merge(files []string, out *outputFlags) error {
 		}
 	}
 	f.outputFlags = *out
-	maps.Copy(p.files.Texts, first.Texts) // load then finds the model in this cache and does not read the disk
+	maps.Copy(p.files.Texts, first.Texts) // p.load then finds the model in this cache and does not read the disk
 	a, err := p.load(first.Files, &f.modelFlags)
 	if err != nil {
 		return err

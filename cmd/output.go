@@ -92,7 +92,7 @@ func (p *program) publish(r report.Output, f *outputFlags) error {
 // can get colors and the width of the terminal.
 func (p *program) publishAll(list []output, r report.Output) error {
 	for _, o := range list {
-		style := report.NewStyle(report.DefaultWidth, false) // A file gets no colors.
+		style := report.NewStyle(report.DefaultWidth, false /* color */)
 		if o.file == stdio {
 			style = p.style(p.stdout)
 		}

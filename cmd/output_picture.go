@@ -46,11 +46,11 @@ func (f *pictureFlags) bindLook(c *cobra.Command) {
 	c.Flags().Func("size", "fill a picture of `WIDTHxHEIGHT`, such as 1280x720 for a slide", f.size.Set)
 }
 
-// bindPlot adds --plot, for a command that can draw a chart in addition to its result. what describes the chart in the
-// help text.
-func (f *pictureFlags) bindPlot(c *cobra.Command, what string) {
+// bindPlot adds --plot, for a command that can draw a chart in addition to its result. The help text describes the
+// chart as "also draw SUBJECT".
+func (f *pictureFlags) bindPlot(c *cobra.Command, subject string) {
 	f.format = choice{options: chart.Formats()}
-	c.Flags().StringVar(&f.file, "plot", "", "also draw "+what+" in `FILE` (.svg, .png or .pdf)")
+	c.Flags().StringVar(&f.file, "plot", "", "also draw "+subject+" in `FILE` (.svg, .png or .pdf)")
 	f.bindLook(c)
 }
 
@@ -123,9 +123,9 @@ func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 	return p.writePicture(b.Bytes(), f, terminal)
 }
 
-// writePicture writes a rendered picture. terminal says whether standard output is a terminal. If it is, and there is
-// no -o, the picture goes to a new file. With `-o -` a text format is printed to the terminal, and a binary format is
-// an error.
+// writePicture writes a rendered picture. The flag terminal says whether standard output is a terminal. If it is, and
+// there is no -o, the picture goes to a new file. With `-o -` a text format is printed to the terminal, and a binary
+// format is an error.
 func (p *program) writePicture(picture []byte, f *pictureFlags, terminal bool) error {
 	if !terminal || f.file != stdio { // The picture goes to a file or a pipe.
 		return p.write(f.file, picture)

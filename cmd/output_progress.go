@@ -110,8 +110,8 @@ func (o progressObserver) Answered(done, all int) {
 	}
 }
 
-// Tried shows how many combinations of changes have been tried, and how much of the search may be left. used is the
-// share of the search's work limit that has been spent.
+// Tried shows how many combinations of changes the search for a better model has tried, and how much of it may be
+// left. The argument used is the share of its work limit that has been spent.
 func (o progressObserver) Tried(combinations int, used float64) {
 	o.p.showCount(fmt.Sprintf("%d tried, up to %.0f %% left", combinations, 100*max(0, 1-used)))
 }
@@ -121,15 +121,15 @@ func (o progressObserver) RatedFixes(target string, done, all int) {
 	o.p.showCount(fmt.Sprintf("%d of %d fixes for %s", done, all, target))
 }
 
-// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
-// at the precision until or after the time limit. The callback uses both to estimate the time left.
+// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The two arguments are
+// the fields of a stoppingRule: the precision to reach and the time limit. They serve to estimate the time left.
 func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
 	// "auto" is the default of --progress, which shows a line on a terminal.
 	return o.p.simulationProgress("auto", stoppingRule{until: until, time: limit})
 }
 
-// BeginBatch starts a new progress line for a batch of evaluations, whose total number is all. Calling finished shows
-// how many are done and an estimate of the time left. Calling end erases the line.
+// BeginBatch starts a new progress line for a batch of evaluations. The argument is their total number. The first
+// function shows how many are done and an estimate of the time left. The second erases the line.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
 	line := o.p.progress()
 	finished = func(done int) {
@@ -178,8 +178,8 @@ func (r stoppingRule) left(now analyze.SimulationProgress) float64 {
 		left = (r.time - now.Elapsed).Seconds()
 	}
 	if now.Done > now.Before {
-		// Done is the finished share of the runs, and Before is the share that came from a checkpoint. Assume that the
-		// remaining runs go as fast as the runs of this process.
+		// now.Done is the finished share of the runs, and now.Before is the share that came from a checkpoint. Assume
+		// that the remaining runs go as fast as the runs of this process.
 		doneHere, remaining := now.Done-now.Before, 1-now.Done
 		extrapolated := time.Duration(float64(now.Elapsed) * remaining / doneHere)
 		left = min(left, extrapolated.Seconds())
@@ -222,10 +222,10 @@ func (r stoppingRule) json(now analyze.SimulationProgress) []byte {
 }
 
 // simulationProgress ends the current progress line and returns the callback that shows the progress of a simulation.
-// how is the value of --progress. For "none" the callback is nil. For "json" it writes a line of JSON to standard error
-// at most once per progressDelay. Otherwise it updates a line on the terminal.
-func (p *program) simulationProgress(how string, r stoppingRule) func(analyze.SimulationProgress) {
-	switch how {
+// mode is the value of --progress. For "none" the callback is nil. For "json" it writes a line of JSON to standard
+// error at most once per progressDelay. Otherwise it updates a line on the terminal.
+func (p *program) simulationProgress(mode string, r stoppingRule) func(analyze.SimulationProgress) {
+	switch mode {
 	case "none":
 		p.progress() // ends the current line
 		return nil

@@ -23,10 +23,10 @@ type replayFlags struct {
 	outputFlags
 	options        analyze.ReplayOptions // the flags that need no conversion
 	observed       string                // the file of observations, or ""
-	from, to       string
-	slack          duration
-	tolerance      share
-	dates, decimal choice // how to read ambiguous dates and numbers
+	from, to       string                // the period to replay, or ""
+	slack          duration              // outages this close in time are merged and matched
+	tolerance      share                 // the allowed error, as a share of the observed downtime
+	dates, decimal choice                // how to read ambiguous dates and numbers
 	chart          pictureFlags
 	all            bool
 }
@@ -113,7 +113,7 @@ func (f *replayFlags) addRename(s string) error {
 // setThreshold parses the value of --threshold. Unlike other shares, it can be 0.
 func (f *replayFlags) setThreshold(s string) error {
 	if p, err := dsl.Probability(s); err == nil && p.P == 0 {
-		f.options.Threshold = new(float64)
+		f.options.Threshold = new(float64) // a pointer to 0, because nil selects the default
 		return nil
 	}
 	var threshold share
@@ -220,7 +220,8 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 	if err != nil {
 		return nil, err
 	}
-	// If the faults have plain seconds, read a number such as 45000 as seconds here too, not as a spreadsheet's date.
+	// Relative means that the faults have plain seconds instead of dates. A number such as 45000 must then be read as
+	// seconds here too, and not as a spreadsheet's date.
 	likeFaults := reading
 	if o.Faults.Relative {
 		likeFaults.Dates = history.Seconds

@@ -39,7 +39,7 @@ type program struct {
 	ctx          context.Context          // ends on a timeout or a signal
 	end          func()                   // releases the resources of ctx
 	abandoned    context.Context          // ends when Run must stop waiting for a command that is too slow or too large
-	abandon      context.CancelCauseFunc  // ends abandoned, with the error to report
+	abandon      context.CancelCauseFunc  // cancels the context above, with the error to report
 	writing      sync.Mutex               // held while a result is written
 	progressLine atomic.Pointer[progress] // the current progress line on the terminal, or nil
 }

@@ -108,8 +108,8 @@ func interruptedAfter(runs int) *exitError {
 		withCode(exitInterrupted)
 }
 
-// incomplete returns the error of a command that has results for only some of its systems and services. After a timeout
-// or an interruption, the error reports that instead.
+// incomplete returns the error of a command that has results for only some of its systems and services. The arguments
+// count those without a result and all of them. After a timeout or an interruption, the error reports that instead.
 func (p *program) incomplete(missing, all int) *exitError {
 	if err := p.ctx.Err(); err != nil {
 		return p.asExitError(err)
@@ -134,9 +134,8 @@ func (p *program) printError(err error) int {
 	return e.code
 }
 
-// refuse writes the errors among diagnostics, which are about the given files, to standard error. It hides them if
-// they could quote a file behind a symbolic link (see load.Redact). It returns an error without a message that ends
-// the command with exitWrong.
+// refuse writes the errors among diagnostics, which are about the given files, to standard error. It returns an error
+// without a message that ends the command with exitWrong.
 func (p *program) refuse(files []string, diagnostics ...model.Diagnostic) error {
 	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Error)

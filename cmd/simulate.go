@@ -24,7 +24,7 @@ type simulateFlags struct {
 	modelFlags
 	outputFlags
 	flags             *pflag.FlagSet
-	until, confidence share
+	until, confidence share // the relative precision to reach, and the confidence level of the intervals
 	runs, workers     int
 	time, horizon     duration // the limit on real time, and the simulated length of each run
 	method            choice
@@ -32,14 +32,14 @@ type simulateFlags struct {
 	seed              uint64
 	story             choice // which run to print as a timeline; "" for none
 	trace             string // the CSV file for the events of that run
-	shard             shard
-	checkpoint        string
-	resume            string
+	shard             shard  // the share of the runs to simulate here; it is saved as a part file for `nines merge`
+	checkpoint        string // the file in which to save the progress, or ""
+	resume            string // the checkpoint to continue from, or ""
 	progress          choice
 	all               bool
 }
 
-// newSimulateFlags adds the flags of simulate to a command. merge uses them too, to restore the flags of a part file.
+// newSimulateFlags adds the flags of simulate to a command. `nines merge` uses it too, to restore the saved flags.
 func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	f := &simulateFlags{
 		flags:      c.Flags(),

@@ -123,7 +123,8 @@ type source struct {
 	tokens []string
 }
 
-// token matches a name, a number, a string, a comment, white space or any other character.
+// token matches one token. Its alternatives are, in order, a name, a number with an optional exponent, a quoted
+// string, a comment, white space and any other character.
 var token = regexp.MustCompile(`[A-Za-z_][\w-]*|\d[\d.]*(?:e-?\d+)?|"[^"\n]*"|#[^\n]*|\s+|(?s:.)`)
 
 // readCorpus reads and tokenizes all files of the corpus. It exits the program if there are none.

@@ -183,7 +183,7 @@ func (t *trial) runSteps(name string, steps ...func() error) error {
 }
 
 // testEditing types a model, makes and fixes an error, drags a slider, and uses the buttons that add to the model.
-// name is the prefix for error messages and screenshots.
+// name is the prefix for error messages and screenshots. The first argument of each t.expect is the ID of an element.
 func (t *trial) testEditing(name string) error {
 	const selectAll = "\ue009a\ue000" // WebDriver key codes: press Ctrl, type a, release Ctrl
 	const backspace = "\ue003"

@@ -9,6 +9,8 @@ import (
 
 // This file has the syntax of hangs, health checks and the other settings of a load balancer. None of their new words is
 // reserved, because models may already use them as names.
+//
+// matches(t, "a b") reports whether the token t is one of the space-separated words.
 
 // Hang is the Mode of a Fails that is written with "hangs".
 const Hang ModeName = "hang"
@@ -26,16 +28,16 @@ type HealthCheck struct {
 	Span
 	Every   Quantity
 	Timeout Quantity // nil means the same as Every
-	Fall    Count
-	Rise    Count // nil means 1
+	Fall    Count    // how many failed checks in a row remove a member
+	Rise    Count    // how many passed checks in a row bring it back; nil means 1
 }
 
 // Balancing holds the options of a pool or "runs" clause that describe how it treats failed members. Each may be nil.
 type Balancing struct {
 	Check    *HealthCheck
-	Eject    Quantity
-	Timeout  Quantity
-	Deadline Quantity
+	Eject    Quantity // how long a failed member is taken out before it is tried again
+	Timeout  Quantity // how long one try of a request waits
+	Deadline Quantity // how long a request waits in total
 }
 
 // balanced is implemented by the nodes that have the options of a Balancing.
@@ -144,7 +146,7 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 }
 
 // healthHint returns help for a health check or an ejection that is misspelled or in the wrong place, or "" for any
-// other mistake.
+// other mistake. The site s is the unexpected token with its neighbors.
 func (s site) healthHint() string {
 	word := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(s.token.Value))
 	switch {
@@ -185,7 +187,7 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	for found := true; found && err == nil; {
 		switch t := *r.Peek(); {
 		case r.take("for"):
-			f.Repair, err = r.time()
+			f.Repair, err = r.time() // Repair holds the length of the hang
 		case matches(t, "detect repair resync loses during oncall"), r.is("to") && r.after(1).Value == "start":
 			e := errorAt(extent(t), codeUnexpected, "%s does not apply to a hang, which ends by itself.", quote(t.Value))
 			e.Help = "Give only its frequency and length, as in `hangs every 30d for 2m`. " +

@@ -9,8 +9,11 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// advice recognizes common mistakes at a site, which is an unexpected token with its neighbors. It returns their help,
-// or "" for any other mistake. It also returns an edit if the text can have only one meaning.
+// This file gives help for syntax errors. A site is an unexpected token with its neighbors, and its field want says
+// what the parser expected there. matches(t, "a b") reports whether the token t is one of the space-separated words.
+
+// advice returns help for a common mistake at s, or "" if it recognizes none. It also returns an edit, which corrects
+// the source, if the text can have only one meaning.
 func (s site) advice() (string, Edit) {
 	if help, edit := s.notationAdvice(); help != "" {
 		return help, edit
@@ -288,8 +291,8 @@ func (p *parser) unknownStatement() *mismatch {
 func (p *parser) declarationHelp() string {
 	r := reader{PeekingLexer: p.lex}
 	name, next, size := r.after(1), r.after(2), r.after(3)
+	// The second word must be a name, followed by more of a declaration. In the pattern, "end" is the end of the input.
 	if r.word() == "" || name.Type != nameToken || !matches(next, "{ [ : x in end") {
-		// The second word must be a name, followed by more of a declaration or by the end of the input.
 		return ""
 	}
 	text := shorten(name.Value)
@@ -302,9 +305,8 @@ func (p *parser) declarationHelp() string {
 	return fmt.Sprintf("Declare it as a component, such as `component %s { fails every 90d repair 1h }`.", text)
 }
 
-// unknownClause reports the next token, which does not start a clause in the body of the given kind of statement.
-// The argument clauses holds the clauses that precede the token. If the token starts a phrase such as "proof test"
-// after a failure, the span of that failure is extended to include the token.
+// unknownClause reports the next token, which does not start a clause. kind is the statement whose body is being read,
+// such as "service", and clauses holds the clauses before the token.
 func (p *parser) unknownClause(kind string, clauses []Clause) {
 	t := *p.lex.Peek()
 	m := &mismatch{

@@ -95,8 +95,8 @@ func (s site) operand(example string) string {
 	return example
 }
 
-// rename returns the help and the edit that replace the unexpected token with keyword. The edit is empty unless a
-// duration follows the token. The meaning completes the phrase "For ...".
+// rename returns the help "For MEANING, write KEYWORD ...". If a duration follows the unexpected token, it also
+// returns an edit that replaces the token with keyword.
 func (s site) rename(meaning, keyword string) (string, Edit) {
 	help := fmt.Sprintf("For %s, write %s.", meaning, quote(keyword+" "+s.value("30m")))
 	if !isDurationToken(s.next) {
@@ -112,7 +112,7 @@ func (s site) dependencyIdea(items []*Need) string {
 	if s.want.kind != wantClause || len(items) == 0 {
 		return ""
 	}
-	x := items[len(items)-1].X
+	x := items[len(items)-1].X // the expression that the last item depends on
 	name := brief(x)
 	choice, _ := x.(*Members)
 	isPair := choice != nil && choice.Form == Or && len(choice.List) == 2 // "a or b"
@@ -144,7 +144,7 @@ func (s site) dependencyIdea(items []*Need) string {
 // runsIdea returns help for "or", "else", "covers", "each" or "per" after the members m of a "runs" clause. It returns
 // "" for any other word, if m is a list, or if no clause is expected here.
 func (s site) runsIdea(m *Members) string {
-	if s.want.kind != wantClause || m == nil || m.Part == nil {
+	if s.want.kind != wantClause || m == nil || m.Part == nil { // Part is the "pod" of "pod x 3", and nil for a list
 		return ""
 	}
 	switch {

@@ -29,8 +29,7 @@ type part struct {
 	nodes []Node
 }
 
-// end returns the source position where q ends, which is the end of its last node. q is an option, a list item or a
-// clause to be printed, and must have a node.
+// end returns the source position at which the last node of the part q ends. q must have a node.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
 // alignmentKinds classifies a layout that is printed on one line, to decide which neighbors it is aligned with.
@@ -125,7 +124,7 @@ func (l layout) withOriginalWords(words []lexer.Token) layout {
 		l.head = joinTokens(words, nil)
 		return l
 	}
-	var cells []int // source offsets of the tokens that start a column
+	var columnStarts []int // source offsets of the tokens that start a column
 	if l.columns {
 		for _, p := range l.parts {
 			at := p.nodes[0].Extent().Pos.Offset
@@ -136,21 +135,21 @@ func (l layout) withOriginalWords(words []lexer.Token) layout {
 				i-- // the column starts at the keyword before the node
 			}
 			if i > 0 { // the first token of the line needs no tab
-				cells = append(cells, words[i].Pos.Offset)
+				columnStarts = append(columnStarts, words[i].Pos.Offset)
 			}
 		}
 	}
-	return layout{head: joinTokens(words, cells), name: l.name, columns: l.columns, words: words}
+	return layout{head: joinTokens(words, columnStarts), name: l.name, columns: l.columns, words: words}
 }
 
 // joinTokens returns the tokens as one line of text. It puts one space wherever the source has any,
-// except before a comma. It puts a tab before each token whose source offset is in cells.
-func joinTokens(words []lexer.Token, cells []int) string {
+// except before a comma. It puts a tab before each token whose source offset is in columnStarts.
+func joinTokens(words []lexer.Token, columnStarts []int) string {
 	var text strings.Builder
 	for i, t := range words {
 		if i > 0 {
 			spaceInSource := extent(words[i-1]).EndPos.Offset < t.Pos.Offset
-			if slices.Contains(cells, t.Pos.Offset) {
+			if slices.Contains(columnStarts, t.Pos.Offset) {
 				text.WriteByte('\t')
 			} else if spaceInSource && t.Value != "," {
 				text.WriteByte(' ')
@@ -161,8 +160,7 @@ func joinTokens(words []lexer.Token, cells []int) string {
 	return text.String()
 }
 
-// declarationLayout returns a layout whose head is a keyword, a name and a title, which may be nil. A layout tells the
-// printer what to write: a fixed head, followed by parts such as options.
+// declarationLayout returns a layout whose head is a keyword, a name and a title. The title may be nil.
 func declarationLayout(keyword string, name *Name, title *String) layout {
 	l := layout{head: keyword + " " + name.Text, name: name}
 	if title != nil {
@@ -171,8 +169,7 @@ func declarationLayout(keyword string, name *Name, title *String) layout {
 	return l
 }
 
-// groupLayout returns the layout of a statement of the form "keyword name { options }". A layout tells the printer
-// what to write: a fixed head, followed by parts such as options.
+// groupLayout returns the layout of a statement of the form "keyword name { options }".
 func groupLayout(keyword string, name *Name, options ...part) layout {
 	l := declarationLayout(keyword, name, nil).with(options...)
 	l.body = true
@@ -494,8 +491,7 @@ func canonicalLayout(n Node) layout {
 	return layout{}
 }
 
-// componentLayout returns the layout of a component or domain. A layout tells the printer what to write: a fixed head,
-// followed by parts such as options.
+// componentLayout returns the layout of a component or domain: the text before the brace, and then its body.
 func componentLayout(n *Component) layout {
 	l := declarationLayout(n.Kind, n.Name, nil)
 	for _, more := range n.More { // "component a, b"

@@ -68,9 +68,9 @@ func withoutUnderscores(text string) string {
 	return text
 }
 
-// atDigitGroup reports whether a comma and three digits come next, and continue the number soFar. The comma does not
-// continue the number if it can separate arguments, or if it can be a decimal comma, as in "1,200s" or "99,999%".
-// The token before the number is before.
+// atDigitGroup reports whether a comma and three digits come next, and continue the number whose text is soFar. They
+// do not if the comma can separate arguments, or can be a decimal comma, as in "1,200s" or "99,999%". The argument
+// before is the token that precedes the number.
 func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 	if !r.is(",") {
 		return false
@@ -127,8 +127,8 @@ func (r *reader) atDetachedUnit() bool {
 	return isTimeUnit(r.word()) && !r.unitIsName() && !r.atBatchSize()
 }
 
-// unitIsName reports whether the next word, which can be a unit of time, is being used as a name. That is so while the
-// share of a mix is read, and before "=", "[", "." or an argument list.
+// unitIsName reports whether the next word, which can be a unit of time, is being used as a name. That is so after a
+// share in a traffic mix, as in "mix(70% day, 30% night)", and before "=", "[", "." or an argument list.
 func (r *reader) unitIsName() bool {
 	// r.unitless is set while the share of a mix is read, where a component follows the number.
 	return r.unitless || slices.Contains([]string{"=", "[", "."}, r.after(1).Value) || r.atCall()
@@ -158,11 +158,11 @@ func (r *reader) atBareDistribution() bool {
 
 // atNamedArgument reports whether, after skipping n tokens, a named argument such as "shape 2" comes next.
 func (r *reader) atNamedArgument(n int) bool {
-	return isLabel(r.after(n).Value) && matches(r.after(n+1), "number name")
+	return isLabel(r.after(n).Value) && matches(r.after(n+1), "number name") // any number or any name
 }
 
-// bareDistribution reads a distribution without parentheses, and returns a *Law. Each argument after the first must be
-// named. An argument that is itself a distribution is an error.
+// bareDistribution reads a distribution without parentheses, and returns its node, a *Law. Each argument after the
+// first must be named. An argument that is itself a distribution is an error.
 func (r *reader) bareDistribution() (Quantity, error) {
 	start := r.MakeCheckpoint()
 	name, _ := r.name()

@@ -7,9 +7,12 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// maintenanceClause reads a "maintenance" clause in a body, and returns a *Maintenance. It skips a descriptive word
-// such as "window", and derives a missing period from the start; see implyPeriod. In a clause, a plain duration is
-// exact, so it is stored as fixed(duration).
+// A maintenance can be written as a clause in a body, or as a statement with its own name and braces. The tree does
+// not record every notation, so m.keepTyped asks the printer to keep the user's own words.
+
+// maintenanceClause reads a "maintenance" clause, and returns a *Maintenance. It skips a descriptive word such as
+// "window", and derives a missing period from the start; see implyPeriod. In a clause, a plain duration is exact, so
+// it is stored as fixed(duration).
 func maintenanceClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	m := &Maintenance{}
@@ -132,7 +135,7 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 		m.Together = &Together{}
 		err = m.Together.Parse(r.PeekingLexer)
 	case (m.Every == nil || inBraces) && r.monthlyPrefix() == 0 && r.take("every"):
-		// monthlyPrefix leaves the "every" of a day of the month to the next case.
+		// The "every" of a day of the month, as in "every first sunday", is left to the next case.
 		m.Every, err = r.quantity()
 	case (m.On == nil || inBraces) && r.atDate():
 		err = r.maintenanceWindow(m)

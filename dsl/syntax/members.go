@@ -7,6 +7,10 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
+// A Members node describes the members of a group. In "pod x 3 in zone", its Part is pod, its Size is 3 and its Place
+// is zone. A Spread replaces the Place if more than a single name follows "in". Listed members, such as "a, b", are in
+// List instead. The Form Bare means that a list has no parentheses.
+
 // placement reads "in" and the failure domains after it, and sets m.Place or m.Spread. A list of domains
 // needs parentheses unless allowBare is set, because a comma could also start the next member.
 func (r *reader) placement(m *Members, allowBare bool) error {
@@ -16,7 +20,7 @@ func (r *reader) placement(m *Members, allowBare bool) error {
 	var err error
 	switch t := *r.Peek(); {
 	case t.Type == numberToken && r.after(1).Type == nameToken: // "3 zones"
-		s.First = true
+		s.First = true // the number is written before the name
 		s.Size, err = r.count()
 		if err == nil {
 			s.Places, err = asList(r.ref())

@@ -69,8 +69,8 @@ type mismatch struct {
 // Error says what was expected.
 func (m *mismatch) Error() string { return "expected " + m.want.text }
 
-// These patterns take keywords out of participle's error messages and struct tags. They are compiled on
-// first use, to keep startup fast.
+// These patterns take keywords out of the error messages and struct tags of participle, the parser library. They are
+// compiled on first use, to keep startup fast.
 var (
 	expectedPattern = lazyRegexp(`\(expected (.*)\)$`)    // the EBNF at the end of a message
 	leadingPattern  = lazyRegexp(`^\(?("[^"]+"( \| )?)+`) // the alternative literals that start the EBNF
@@ -120,8 +120,8 @@ func (p *parser) asMismatch(err error) *mismatch {
 // explain records err as an Error with a message and help, and returns its source offset. An err that is already an
 // *Error is recorded unchanged. For any other err, the parser also advances to the unexpected token.
 //
-// Keyword is the first word of the statement or clause that failed to parse, or "".
-// The node n holds as much of it as was read, and may be nil.
+// keyword is the first word of the statement or clause that failed to parse, or "". n holds as much of that statement
+// or clause as was read, and may be nil.
 func (p *parser) explain(err error, keyword string, n Node) int {
 	if e, ok := errors.AsType[*Error](err); ok {
 		p.fail(*e)
@@ -171,14 +171,15 @@ type site struct {
 func (p *parser) siteOf(m *mismatch) site {
 	s := site{token: m.token, want: m.want, src: p.src}
 	if s.token.EOF() {
-		s.token = p.follow // the end of a batch of tokens looks like EOF; use the real next token
+		s.token = p.follow // The source is parsed in batches of tokens. Use the real token after this batch.
 	}
 	s.before = p.preceding(s.token)
 	s.earlier = p.preceding(s.before)
 	s.next = p.following(s.token)
 	s.beforeText = s.before.Value
 	// Read the word from the source, since a synonym may have been replaced in the token.
-	rest := p.src[min(s.before.Pos.Offset, len(p.src)):] // a substituted word may lie beyond the end
+	// A replacement can be longer than the synonym, so its offset may lie beyond the end of the source.
+	rest := p.src[min(s.before.Pos.Offset, len(p.src)):]
 	if s.before.Type == nameToken && nameLength(rest) > 0 {
 		s.beforeText = rest[:nameLength(rest)]
 	}

@@ -53,7 +53,8 @@ var statementNouns = map[string]string{
 }
 
 // restOfBody returns the tokens from t up to and including the brace that closes the body around t. It returns nil if
-// there is no such brace nearby. It scans the source itself, because the body may continue beyond the batch.
+// there is no such brace nearby. It scans the source itself, because the parser holds only some of the tokens at a
+// time.
 func (p *parser) restOfBody(t lexer.Token) []lexer.Token {
 	const maxBytes = 1 << 13 // longer than a handwritten body, and keeps the cost of an error constant
 	s := scanner{src: p.src[:min(len(p.src), t.Pos.Offset+maxBytes)], pos: t.Pos, report: func(Error) {}}

@@ -59,8 +59,8 @@ type Continuation struct {
 	Names string
 }
 
-// maxContinued is the length in bytes of the longest statement that Next examines. Next parses the
-// statement once for each keyword.
+// maxContinued is the length in bytes of the longest statement that the function Next examines. The limit is needed
+// because the statement is parsed once for each keyword.
 const maxContinued = 1 << 14
 
 // unindentedWord matches a word at the very start of a line.

@@ -10,6 +10,8 @@ import (
 
 // This file reads the words and signs that people put around a number, as in "$40k", "2 million hours" and "30% of
 // requests". The method number in literal.go uses them, so they work wherever a number does.
+//
+// matches(t, "a b") reports whether the token t is one of the space-separated words.
 
 // exponents maps each suffix or word for a large number to the exponent that replaces it.
 var exponents = map[string]string{"k": "e3", "K": "e3", "M": "e6", "thousand": "e3", "million": "e6", "billion": "e9"}
@@ -76,11 +78,11 @@ func (r *reader) requestUnit() string {
 	return requests + slash + second
 }
 
-// noun reads the words that say what the number plain counts, and returns them with a space in front. Examples are
-// the "failures" of "3 failures a year" and the "of requests" of "30% of requests". It reads nothing and returns "" if
-// something else comes next.
+// noun reads the words that say what a number counts, and returns them with a space in front. plain is that number in
+// standard notation. Examples are the "failures" of "3 failures a year" and the "of requests" of "30% of requests". It
+// reads nothing and returns "" if something else comes next.
 func (r *reader) noun(plain string) string {
-	// r.unitless is set while the share of a mix is read, where the next word names a component.
+	// r.unitless is set inside a traffic mix such as "mix(70% a, 30% b)", where the next word names a component.
 	if r.unitless || r.firstOnLine() || r.word() == "" {
 		return ""
 	}
@@ -122,8 +124,9 @@ func isCurrencySign(t lexer.Token) bool {
 	return t.Type == punctToken && currencySignLength(t.Value+"0") > 0 // the "0" supplies the required digit
 }
 
-// checkOneNotation reports t if it is a currency or a time zone that differs from an earlier one. nines converts
-// neither, so a file must keep to one of each. The token before t is previous.
+// checkOneNotation reports an error if t is a currency or a time zone that differs from an earlier one. nines converts
+// neither, so a file must keep to one of each. previous is the token before t. The batcher b sees every token of the
+// file on its way to the parser.
 func (b *batcher) checkOneNotation(previous, t lexer.Token) {
 	var first *lexer.Token // the field of b that remembers the first token of this kind
 	var kind, help string

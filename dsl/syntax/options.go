@@ -10,6 +10,9 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
+// An option is a keyword, usually with a value, inside a clause or statement. For example, "fails every 30d repair 1h"
+// has the options "every" and "repair".
+
 // exclusive maps an option to the option that it is an alternative to. Alternatives count as the same
 // option, so at most one of them can be given.
 var exclusive = map[string]string{"at": "every", "warm": "hot", "cold": "hot", "oncall": "during", "canary": "hits"}
@@ -94,7 +97,8 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 		nodes = nodesOf(n.Items)
 	case *Uses:
 		nodes = nodesOf(n.Items)
-	case balanced: // older models may repeat `retry`, so only groups with the newer options are checked
+	case balanced: // a pool or a "runs" clause
+		// Older models may repeat `retry`, so check only those with a newer option, such as a health check.
 		if !n.Balancing().Given() {
 			return
 		}
@@ -120,8 +124,8 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 
 // checkRepeated reports the options of n that are repeated or exclude each other. The tokens must include those of n.
 //
-// It returns the keyword tokens of n by option, and the tokens after n. Options that exclude each other share a key.
-// For example, the token "at" is stored under "every".
+// given maps each option of n to its keyword token. Options that exclude each other share a key, so the token "at" is
+// stored under "every". rest holds the tokens after n.
 //
 // The tree keeps only the last of two equal options, so this works on the tokens. Every word that is not
 // part of a child of n is a keyword.
@@ -201,9 +205,11 @@ func (p *parser) checkGroupFailures(s Statement) {
 	}
 }
 
-// checkRequired reports the required options of n that are not among those given. It reports nothing if an unknown
-// word comes next, because that word gets its own error. As an exception, it reads and reports text such as
-// "outage 20s" after a "deploys" clause that has none of its required options.
+// checkRequired reports the required options of n that are not in given, which is a result of checkRepeated. It
+// reports nothing if an unknown word comes next, because that word gets its own error.
+//
+// There is one exception. After a "deploys" clause with none of its required options, it reads text such as
+// "outage 20s" and suggests the option "downtime".
 func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
 	keyword, required := requiredOptions(n)
 	var missing []string

@@ -12,8 +12,11 @@ import (
 const maxErrors = 200
 
 // A parser builds the syntax tree of a file, one statement at a time, and collects the syntax errors.
+//
+// A statement can have a body, which is a list of clauses in braces. A synonym is an alternative wording, such as
+// "requires" for "needs". The parser replaces it with the standard wording in the tokens themselves.
 type parser struct {
-	*batcher
+	*batcher                           // supplies the tokens in batches of whole statements
 	lex            *lexer.PeekingLexer // the current batch of tokens
 	follow         lexer.Token         // the first token after the batch
 	start          lexer.Checkpoint    // the start of the current statement in the batch
@@ -89,10 +92,12 @@ func (p *parser) fail(e Error) {
 	p.errs = append(p.errs, e)
 }
 
-// statement reads one statement, including its body. If the statement is invalid, it records an error,
-// skips to where the next statement may start, and returns nil. After some errors, such as an invalid clause,
-// it still returns the statement. It also returns nil, without an error, after skipping one token
-// of a body that a misplaced statement interrupted.
+// statement reads one statement, including its body. If the statement is invalid, it records an error, skips to where
+// the next statement may start, and returns nil. After some errors, such as an invalid clause, it still returns the
+// statement.
+//
+// A statement that is not allowed inside a body interrupts that body. The remaining tokens of the body are then
+// skipped, one in each call, with the result nil and no further error.
 func (p *parser) statement() Statement {
 	if p.skipInterrupted() {
 		return nil
@@ -219,10 +224,9 @@ func (p *parser) replaceNext(keyword string) {
 	p.lastSynonym = t.Pos.Offset
 }
 
-// body reads the body of a statement of the given kind, such as "service", up to and including the
-// closing brace. The statement starts at opened, and its opening brace has been read. It returns the
-// clauses, the nested statements if the kind is "domain" or "service", and the end of the body. Invalid clauses are
-// reported and skipped.
+// body reads the body of a statement of the given kind, such as "service", up to and including the closing brace. The
+// argument opened is the position of the statement, whose opening brace has been read. It returns the clauses, the
+// nested statements of a domain or service, and the end of the body. Invalid clauses are reported and skipped.
 //
 // If the kind is indentedComponent, there are no braces, and the body ends at the next line that is not
 // indented.
@@ -368,7 +372,7 @@ var dependencyKinds = map[string]string{"hard": "needs", "soft": "uses"}
 // irregularClause handles a token in a body that is not the keyword of a clause. It tries to read the
 // token as a shorthand, a synonym, or a continuation of the previous clause, which starts at lastClause.
 // If all of those fail, it reports the token and skips to the next clause. It returns the updated list
-// of clauses. The kind and opened arguments are those of body.
+// of clauses. kind is the enclosing statement, such as "service", and opened is its position.
 func (p *parser) irregularClause(kind string, opened Position, clauses []Clause, lastClause lexer.Checkpoint) []Clause {
 	t := *p.lex.Peek()
 	rules := bodies[kind]
@@ -475,10 +479,9 @@ func (p *parser) substituteClause(rules map[string]rule[Clause]) bool {
 	return true
 }
 
-// extendClause handles a synonym for an option, such as the "mttr" in "fails every 30d mttr 1h". It
-// replaces the synonym at the next token, and parses the previous clause again from began. If that gets
-// past the token, it replaces the last element of clauses and returns true. Otherwise it changes
-// nothing.
+// extendClause handles a synonym for an option, such as the "mttr" in "fails every 30d mttr 1h". It replaces the
+// synonym at the next token, and parses the previous clause again from its start, the checkpoint began. If that gets
+// past the token, it replaces the last element of clauses and returns true. Otherwise it changes nothing.
 func (p *parser) extendClause(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
 	here := p.lex.MakeCheckpoint()
 	at := *p.lex.Peek()

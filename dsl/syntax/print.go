@@ -35,6 +35,9 @@ func Text(s Statement) string {
 }
 
 // A printer turns statements into lines, and puts each comment back near the node that it was next to.
+//
+// The layout of a node says how to print it. It has a fixed head, such as "component db", followed by parts. A part is
+// an option, a list item or a clause.
 type printer struct {
 	comments    []*Comment // the comments that have not been printed yet
 	lines       []line     // the finished lines
@@ -48,10 +51,10 @@ type printer struct {
 type line struct {
 	indent  int
 	blank   bool   // a blank line comes before this one
-	text    string // the code, with a tab between the cells that are aligned in columns
+	text    string // the code, with a tab between the columns that are to be aligned
 	comment string
-	kind    string // neighboring lines of the same kind have their first cells aligned; "" means no alignment
-	inner   string // neighboring lines with the same kind and inner have their other cells aligned too
+	kind    string // neighboring lines of the same kind have their first column aligned; "" means no alignment
+	inner   string // if this is equal too, their other columns are also aligned
 }
 
 // put appends s to the current line.
@@ -136,7 +139,7 @@ func commentBoundary(n Node) int {
 	case Expr, Quantity, *Arg, *String:
 		return at.EndPos.Offset
 	}
-	// n is a statement, clause or option. Its layout is a head, such as "component db", followed by parts.
+	// n is a statement, clause or option.
 	l := layoutOf(n)
 	hasSeveralOptions := len(l.parts) > 1 && !l.commas
 	switch {
@@ -361,7 +364,7 @@ func (p *printer) node(n Node) {
 	}
 }
 
-// bracketedList prints n with one item per line. The open and items arguments are the results of brackets(n).
+// bracketedList prints the list n with one item per line. open is its text up to the parenthesis, such as "series(".
 func (p *printer) bracketedList(n Node, open string, items []Node) {
 	p.put(open)
 	p.indent++

@@ -290,8 +290,8 @@ func (r *reader) binary(minPrec int, want string) (Quantity, error) {
 	return x, err
 }
 
-// perUnit reads the unit of time in a rate such as "3/d" or "3 per day". The numerator x, which starts
-// at from, and the operator op have been read. It reads nothing and returns nil if no unit comes next.
+// perUnit reads the unit of time in a rate such as "3/d" or "3 per day". The numerator x and the operator op have been
+// read, and from is the position of x. It reads nothing and returns nil if no unit comes next.
 func (r *reader) perUnit(from Position, x Quantity, op string) *Per {
 	if r.atScaleWord(0) && isUnitWord(r.after(1).Value) { // "120 per million hours"
 		scale := r.Next().Value
@@ -300,7 +300,7 @@ func (r *reader) perUnit(from Position, x Quantity, op string) *Per {
 		if op == "per" {
 			written = " per " + scale + " " + word.Value
 		}
-		per := &Per{Span: r.span(from), X: x, Count: "1" + exponents[scale], Written: written} // Count is such as "1e6"
+		per := &Per{Span: r.span(from), X: x, Count: "1" + exponents[scale], Written: written} // "million" gives "1e6"
 		per.Unit = &Name{Span: extent(word), Text: cmp.Or(spelledOutUnit(word.Value), word.Value)}
 		return per
 	}
@@ -405,7 +405,7 @@ func (r *reader) primary(want string) (Quantity, error) {
 	t := *r.Peek()
 	call := t.Type == nameToken && r.atCall()
 	switch {
-	case t.Type == numberToken && isCalendarWord(t.Value):
+	case t.Type == numberToken && isCalendarWord(t.Value): // such as "8am"
 		return nil, r.mismatch(aValue(want))
 	case t.Type == numberToken || isCurrencySign(t):
 		return r.number(), nil

@@ -10,9 +10,9 @@ import (
 	"nines/model"
 )
 
-// A reader is a recursive descent parser for the constructs that have no participle grammar: names,
-// references, structure expressions and quantities. It is cheap to create, and shares its position with
-// the lexer that it wraps.
+// A reader is a recursive descent parser for names, references, expressions of dependencies, and quantities. Most
+// other constructs are parsed by the library participle. A reader is cheap to create, and shares its position with the
+// lexer that it wraps.
 type reader struct {
 	*lexer.PeekingLexer
 	depth    int  // the number of open brackets; inside brackets, no word is a statement or clause keyword
@@ -29,7 +29,7 @@ func (r *reader) is(text string) bool { return r.Peek().Value == text }
 // word returns the text of the next token if it has the form of a name, and "" otherwise. It does not
 // consume the token.
 func (r *reader) word() string {
-	// A word such as "2oo3" (two out of three) is scanned as a name, but is not one. It has a vote prefix.
+	// A word such as "2oo3" (two out of three) is scanned as a name, but is not one. votePrefix recognizes it.
 	if t := r.Peek(); t.Type == nameToken && votePrefix(t.Value) == 0 {
 		return t.Value
 	}
@@ -106,7 +106,7 @@ func (r *reader) atKeyword() bool {
 		return true
 	}
 
-	// A keyword can be followed by an operand, which is a number or a name. A name cannot.
+	// An operand, which is a number or a name, can follow a keyword but cannot follow a name.
 	nextIsWord := r.canFollowKeyword(next)
 	nextIsName := nextIsWord && !isClauseWord(next.Value) && !startsStatement(next, r.after(2), r.after(3))
 	nextIsOperand := next.Type == numberToken || nextIsName
@@ -119,8 +119,8 @@ func (r *reader) atKeyword() bool {
 	return nextIsOperand && !isStatement(next.Value) && r.firstOnLine() && next.Pos.Line == r.Peek().Pos.Line
 }
 
-// canFollowKeyword is given the token after the next word. It reports whether that token is a word that would suggest
-// that the next word is a keyword. Two kinds of word do not, because they usually follow a name:
+// canFollowKeyword reports whether t suggests that the word before it is a keyword and not a name. That word must be
+// the next token of r. Only a word can suggest this, and two kinds of word do not, because they usually follow a name:
 //
 //   - an operator, such as "else", "of" or "and"
 //   - the start of a clause on a later line, such as a line "slo 99%" after the name in "needs link"
@@ -147,8 +147,8 @@ func commas[T any](r *reader, item func() (T, error)) ([]T, error) {
 	}
 }
 
-// bracketed consumes the opening bracket that comes next, calls content, and then expects the bracket
-// close. It returns the result of content.
+// bracketed consumes the opening bracket that comes next, and calls content. It then expects the closing bracket,
+// whose text is close. It returns the result of content.
 func bracketed[T any](r *reader, close string, content func() (T, error)) (T, error) {
 	r.Next()
 	r.depth++
@@ -411,8 +411,8 @@ func (f *Ref) Parse(lex *lexer.PeekingLexer) error {
 // Parse reads the members of a group; it implements participle.Parseable.
 func (m *Members) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	// The argument true allows the short forms of a group statement, such as a list without parentheses.
-	return readInto(m, func() (*Members, error) { return r.members(true) })
+	// A group allows short forms, such as a list without parentheses.
+	return readInto(m, func() (*Members, error) { return r.members(true /* group */) })
 }
 
 // readInto calls read and, if it succeeds, copies the result to *n. It returns the error of read.

@@ -93,9 +93,9 @@ func CopyMembers[N Node](n N) N {
 	return Replace(n, f)
 }
 
-// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. For the "pod" of
-// "pod x 3", which names the component to replicate, copied is the Members node that creates the replicas. For any
-// other reference, copied is nil.
+// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. The argument copied is
+// usually nil. It is set if the reference names a template for replicas, as the "pod" of "pod x 3" does. It is then
+// the node for the whole "pod x 3".
 //
 // Dependencies skips the statements nested in a domain, and the references in clauses about common causes,
 // maintenance, crews and requirements.

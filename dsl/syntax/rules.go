@@ -16,8 +16,8 @@ type rule[N Node] func(*lexer.PeekingLexer) (N, error)
 // A statementRule says how to recognize and parse one kind of statement.
 type statementRule struct {
 	read rule[Statement]
-	// next and then are patterns for the two tokens after the keyword, in the notation of matches. If both match, the
-	// word is certainly a keyword and not a name. An empty then matches any token.
+	// next and then are patterns for the two tokens after the keyword; see the function matches. If both tokens fit, the
+	// word is certainly a keyword and not a name. If the second pattern is empty, any second token fits.
 	next, then string
 }
 
@@ -168,9 +168,11 @@ var (
 	replicasRule = grammar[Clause, Replicas]()
 )
 
-// grammar returns the rule that parses the struct T by its participle tags, and returns the *T as an N. It also adds T
-// to grammars. The parser is built on first use. With a lookahead of 0 the first token decides between alternatives, so
-// nothing is parsed twice, and errors are reported where parsing stopped.
+// grammar returns the rule that parses the struct T, and returns the *T as an N. The library participle builds that
+// parser on first use, from the tags of T. The function also adds T to the list grammars.
+//
+// With a lookahead of 0, the first token decides between alternatives. Nothing is then parsed twice, and errors are
+// reported where parsing stopped.
 func grammar[N Node, T any]() rule[N] {
 	grammars = append(grammars, reflect.TypeFor[T]())
 	build := sync.OnceValue(func() *participle.Parser[T] {
@@ -235,14 +237,13 @@ func matches(t lexer.Token, pattern string) bool {
 	return false
 }
 
-// keepsWording reports whether the printer keeps the original tokens of c even if it has no synonyms. It always does
-// for maintenance, common cause and crew clauses, whose tree does not record which of several notations was used. For
-// any other clause, it does so if the parser found a notation that the tree does not record, and called keepTyped.
+// keepsWording reports whether the printer must keep the original tokens of c even if it has no synonyms. That is so
+// if the tree does not record which notation was used. It never does for maintenance, common cause and crew clauses.
 func keepsWording(c Clause) bool {
 	switch c.(type) {
 	case *Maintenance, *CommonCause, *RepairedBy:
 		return true
 	}
-	// Other clauses set typed while they are parsed, if they use such a notation.
+	// The parser sets the flag typed of any other clause if it finds such a notation.
 	return c.(worded).original().typed
 }

@@ -25,7 +25,7 @@ const (
 	maxString = 1 << 14 // bytes in a quoted string
 )
 
-// lexerDefinition implements lexer.Definition, which tells participle about the scanner and its token types.
+// lexerDefinition implements lexer.Definition, which tells the parser library about the scanner and its token types.
 type lexerDefinition struct{}
 
 // Symbols names the token types for the grammar.

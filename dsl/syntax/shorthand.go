@@ -79,9 +79,9 @@ func (p *parser) leadingShare(clauses *[]Clause) bool {
 // splitOffDemand handles "needs db demand 900 rps mon-fri ...". The "demand" was read as an option of
 // the dependency, but the hours that come next show that it is a clause of the service.
 //
-// The previous clause is the last element of clauses, and began is the checkpoint at its start. splitOffDemand parses
-// that clause again, up to the "demand", and replaces the element. It changes nothing and returns false if this case
-// does not apply.
+// The previous clause is the last element of clauses, and began is the checkpoint at its start. rules holds the
+// parsers for the clauses of this body, by keyword. splitOffDemand parses the previous clause again, up to the
+// "demand", and replaces the element. It changes nothing and returns false if this case does not apply.
 func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
 	r := reader{PeekingLexer: p.lex}
 	// Days or times must come next, and the body must allow a "demand" clause.

@@ -9,8 +9,8 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// A Synonym is an alternative wording. Typed is what the user writes, and Read is what the parser reads
-// in its place. In both, "_" is a placeholder for a value, and "_/_" is a placeholder for a rate.
+// A Synonym is an alternative wording. The field Typed is what the user writes, and the field Read is what the parser
+// reads in its place. In both, "_" is a placeholder for a value, and "_/_" is a placeholder for a rate.
 type Synonym struct {
 	Typed, Read string
 }
@@ -175,9 +175,9 @@ func opensBySynonym(word, name, next lexer.Token) bool {
 	return continuesHead && !isStatement(name.Value) && !isClauseWord(name.Value)
 }
 
-// retryWithSynonyms is called when read, which parses a statement or clause from start, has failed with
-// err. It replaces a synonym at the error and calls read again, for as long as each attempt gets
-// further, up to maxSubstitutions times. It returns the remaining error, or nil.
+// retryWithSynonyms tries to recover from the error err, which the function read returned. That function parses a
+// statement or clause from the checkpoint start. retryWithSynonyms replaces a synonym at the error and calls the
+// function again, for as long as each attempt gets further. It returns the remaining error, or nil.
 func (p *parser) retryWithSynonyms(start lexer.Checkpoint, err error, read func() error) error {
 	const maxSubstitutions = 20
 	for n := 0; err != nil && n < maxSubstitutions; n++ {
@@ -209,10 +209,9 @@ func (p *parser) errorToken(err error) lexer.Token {
 	return *p.lex.Peek()
 }
 
-// substitute looks for a synonym that includes the unexpected token, and overwrites it with its standard
-// wording. A needless comma at the token counts as a synonym for a space. If it finds one, it rewinds
-// the lexer to start, and returns a function that restores the tokens. Otherwise it changes nothing and
-// returns nil.
+// substitute looks for a synonym that includes the unexpected token, and overwrites it with its standard wording. It
+// also turns a needless comma at the token into a space. After either change, it rewinds the lexer to start, and
+// returns a function that restores the tokens. Otherwise it changes nothing and returns nil.
 func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (undo func()) {
 	const ahead = 16 // the length of the longest synonym that can be matched, in tokens
 	here := p.lex.MakeCheckpoint()
@@ -292,8 +291,8 @@ func commaBeforeKeyword(tokens []lexer.Token, at int) int {
 	if tokens[at].Value == "," {
 		comma, next = at, skip(at, 1)
 	}
-	// In ", maintenance every", the first word is read as a name, so the error comes one token late. Step back if the
-	// candidate is the keyword of a clause in some kind of body.
+	// In ", maintenance every", the parser reads "maintenance" as a name, so the error is at "every". The candidate is
+	// then the keyword of a clause, and the comma is one token further back.
 	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil {
 		comma, next = skip(comma, -1), comma
 	}

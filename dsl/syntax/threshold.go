@@ -11,6 +11,10 @@ import (
 	"nines/model"
 )
 
+// In "require availability >= 99.9% in 30d with 95%", the measure is availability, the bound is 99.9% and the time
+// window is 30d. The share after "with" is how many of the windows must meet the bound. A Measure node holds this
+// whole comparison.
+
 // An overPhrase is invalid text in a requirement, such as "over 30d" or "ignoring outages under 5m". The user means one
 // of two things:
 //
@@ -87,7 +91,7 @@ func (r *reader) overBeforeBound(name *Name) *Error {
 // only mean a minimum outage length, the error has an edit with the valid wording. Without a phrase, it reads nothing
 // and returns nil.
 //
-// from is the checkpoint at which m starts, and failed says that m could not be parsed. The failed attempt may already
+// The checkpoint from is the start of m. The flag failed says that m could not be parsed. That attempt may already
 // have consumed the "counting" that begins the phrase.
 func (r *reader) overAfterBound(m *Measure, from lexer.Checkpoint, failed bool) *Error {
 	here := r.MakeCheckpoint()
@@ -134,7 +138,7 @@ func (r *reader) overAfterShorthand(m *Measure) *Error {
 	return e
 }
 
-// windowHelp is the format of a help text. Its arguments are the result of windows and an example.
+// windowHelp is the format of a help text. Its arguments are a text such as "30-day windows", and an example.
 const windowHelp = "For an SLO over %s, say how many of the windows must meet it: `%s`."
 
 // threshold returns the valid wording for a minimum outage length, such as "counting outages over 5m".

@@ -171,8 +171,8 @@ func checkNumber(text string, at Span) *Error {
 	return nil
 }
 
-// hasValidUnit reports whether the term t has no unit or a unit that it may use. Any term may use a unit of time. A
-// term that is alone in its number may also use "%" or a unit such as "rps".
+// hasValidUnit reports whether t, one term of a number, has no unit or a unit that it may use. Any term may use a unit
+// of time. The flag alone says that t is the whole number, which may also use "%" or a unit such as "rps".
 func hasValidUnit(t Term, alone bool) bool {
 	if t.Unit == "" || isTimeUnit(t.Unit) {
 		return true

@@ -102,11 +102,11 @@ type Name struct {
 	Text string
 }
 
-// String is a string literal in double quotes.
-//
 // The parser tags in this file are the grammar for package participle. In them, 'word' matches that word, @ captures
 // what follows it into the field, and @@ parses the field by its own type. The tags of a struct join into one rule, so
 // a parenthesis can open in one tag and close in a later one.
+
+// String is a string literal in double quotes.
 type String struct {
 	Span
 	Text string `parser:"@String"` // as written, with the quotes
@@ -225,8 +225,8 @@ type Pool struct {
 	Members  *Members       `parser:"@@"`
 	Retry    Count          `parser:"( 'retry' @@"` // how many further members a request tries
 	Check    *HealthCheck   `parser:"| @@"`
-	Eject    Quantity       `parser:"| 'eject' 'for' @@"`
-	Timeout  Quantity       `parser:"| 'timeout' @@"` // of one try
+	Eject    Quantity       `parser:"| 'eject' 'for' @@"` // how long a failed member is taken out
+	Timeout  Quantity       `parser:"| 'timeout' @@"`     // of one try
 	Deadline Quantity       `parser:"| 'deadline' @@"`
 	Clauses  []*GroupClause `parser:"| @@ )* '}'"`
 }
@@ -462,8 +462,8 @@ type Store struct {
 	Write     Count    `parser:"| 'write' @@ )* '}'"` // how many members a write needs
 }
 
-// Cache declares a cache in front of the component or service Before. The cache answers the share Hit of the requests
-// itself, and passes the others on.
+// Cache declares a cache in front of a component or service, which the field Before names. Hit is the share of the
+// requests that the cache answers itself. It passes the others on.
 //
 //	Cache = "cache" Name "{" Members { "hit" Quantity | "before" Ref } "}" .
 type Cache struct {
@@ -538,7 +538,8 @@ type Survives struct {
 	What   *Ref   // the components or domains that go down, if they are named
 	Except []*Ref
 
-	// Copies is set by package dsl if What exists in several copies of a service. It refers to the other copies.
+	// Copies is set by package dsl if the field What names something that exists in several copies of a service. It
+	// refers to the other copies.
 	Copies []*Ref
 }
 

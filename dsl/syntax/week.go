@@ -25,8 +25,8 @@ type Hours struct {
 	Text string      // the schedule as it is printed
 	Week model.Hours // the intervals of the week that it covers
 
-	// WholeDays holds days that cover 24 hours, although they look as if they shared the times of the next item. For
-	// "sat, sun 10:00-16:00", it is "sat". It holds only the first such item, and is "" if there is none.
+	// WholeDays is the first item that covers 24 hours although it seems to share the times of a later item. For
+	// "sat, sun 10:00-16:00", it is "sat". It is "" if there is no such item.
 	WholeDays string
 }
 
@@ -210,7 +210,7 @@ func (r *reader) clock() (text string, seconds float64, err error) {
 const noDay = -1
 
 // timeRange reads a range such as "08:00-18:00". It returns the range as text, and its ends in seconds since midnight.
-// If the range runs overnight, to is later than 24 hours. It returns an error for "24-7", and for a range that needs
+// The end of an overnight range is later than 24 hours. It returns an error for "24-7", and for a range that needs
 // "am" or "pm" to be clear, such as "9-5".
 //
 // startDay is the Weekday on which the range begins, or noDay. Given a start day, the range can end on another day, as
@@ -278,7 +278,7 @@ func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
 	var texts []string
 	var spans []model.Span
-	// In "fri, sat, sun 10:00-16:00", untimed is "fri" until the times are read, and then wholeDays is.
+	// In "fri, sat, sun 10:00-16:00", "fri" is first stored in untimed. It moves to wholeDays when the times are read.
 	var untimed string   // the first item since the last one with times
 	var wholeDays string // see Hours.WholeDays
 	for {
@@ -343,8 +343,8 @@ func (r *reader) skipAllWeek() {
 	}
 }
 
-// dailySpans returns one interval of the week for each of count consecutive days, starting on the Weekday first. from
-// and to are the ends of each interval, in seconds since the start of its day.
+// dailySpans returns one interval of the week for each of count consecutive days. The argument first is the first of
+// these days, with 0 for Monday. Each interval has the ends from and to, in seconds since the start of its day.
 func dailySpans(first, count int, from, to float64) []model.Span {
 	var spans []model.Span
 	for d := range count {

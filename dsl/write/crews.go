@@ -31,8 +31,8 @@ func (w *writer) crewList(c *model.Crew) []*syntax.Ref {
 	return append(list, refs...)
 }
 
-// repairedServices finds the services that the crew c repairs. It returns a map from each of their parts to the node of
-// its service.
+// repairedServices finds the services that the crew c repairs. The result maps each part of such a service to the
+// service. Its keys are indexes in w.system.Parts, and its values are indexes in w.system.Nodes.
 //
 // In a `repairs` list, the name of a service means both its own failures and all its instances. A crew that repairs a
 // service but not all of its instances therefore cannot be written, and repairedServices records an error for it.

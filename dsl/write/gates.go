@@ -9,6 +9,9 @@ import (
 	"nines/model/dist"
 )
 
+// A system is a graph of nodes, which are referred to by index. A leaf is the node of a part, such as a component.
+// Every other node combines its children. A group is a pool, quorum, vote, bft group or standby.
+
 // inlineExpr returns the expression that defines a node, even if the node has a name. If this kind of node cannot be
 // written as an expression, it records an error and returns a placeholder.
 func (w *writer) inlineExpr(node int) syntax.Expr {
@@ -39,7 +42,7 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 		for i := range n.Shares {
 			list[i] = n.Shares[i].P
 		}
-		// shares writes the numbers so that they add up to exactly 1.
+		// The function shares writes the numbers so that they add up to exactly 1.
 		for i, p := range shares(list) {
 			m.Branches = append(m.Branches, &syntax.Branch{Share: p, X: w.childExpr(n.Children[i])})
 		}
@@ -139,31 +142,31 @@ func (w *writer) hasCompositeMember(n *model.Node) bool {
 	return len(w.leadingParts(n.Children)) < len(n.Children)
 }
 
-// groupStatement returns the declaration of n, which is a pool, quorum, vote, bft group or standby. called is its name.
-func (w *writer) groupStatement(n *model.Node, called string) syntax.Statement {
+// groupStatement returns the declaration of the group n under the name groupName.
+func (w *writer) groupStatement(n *model.Node, groupName string) syntax.Statement {
 	m := w.groupMembers(n)
 	switch n.Kind {
 	case model.Pool:
-		return w.poolStatement(n, called, m)
+		return w.poolStatement(n, groupName, m)
 	case model.Quorum:
-		q := &syntax.Quorum{Name: name(called), Members: m, Elect: w.timeExpr(n.Elect, n.Pos, n.Name)}
+		q := &syntax.Quorum{Name: name(groupName), Members: m, Elect: w.timeExpr(n.Elect, n.Pos, n.Name)}
 		if n.Over != nil {
 			q.Over = name(w.networks[n.Over.Network].name)
 		}
 		return q
 	case model.Vote:
-		return &syntax.Vote{Name: name(called), Members: m}
+		return &syntax.Vote{Name: name(groupName), Members: m}
 	case model.BFT:
-		return &syntax.BFT{Name: name(called), Members: m}
+		return &syntax.BFT{Name: name(groupName), Members: m}
 	}
-	return w.standbyStatement(n, called, m)
+	return w.standbyStatement(n, groupName, m)
 }
 
-// standbyStatement returns the declaration of the standby n with the members m. called is its name. It leaves out
-// settings that have their default values.
-func (w *writer) standbyStatement(n *model.Node, called string, m *syntax.Members) syntax.Statement {
+// standbyStatement returns the declaration of the standby n with the members m, under the name groupName. It leaves
+// out settings that have their default values.
+func (w *writer) standbyStatement(n *model.Node, groupName string, m *syntax.Members) syntax.Statement {
 	wait := n.Waiting // the failover settings
-	s := &syntax.Standby{Name: name(called), Members: m, Else: w.timeExpr(wait.Else, n.Pos, n.Name)}
+	s := &syntax.Standby{Name: name(groupName), Members: m, Else: w.timeExpr(wait.Else, n.Pos, n.Name)}
 	// Rate is the failure rate of an idle member relative to an active one. The default is 1, a hot standby.
 	if wait.Rate == 0 {
 		s.Waiting = &syntax.Waiting{Mode: "cold"}

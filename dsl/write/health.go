@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// withDeclaredModes returns s with the failure modes that its parts had before health checks and timeouts were applied.
-// It does not modify s.
+// withDeclaredModes returns s with the failure modes that were declared for its parts (the things that can fail). It
+// undoes the changes that health checks and timeouts made to those modes. It does not modify s.
 func withDeclaredModes(s *model.System) *model.System {
 	if !slices.ContainsFunc(s.Parts, func(p model.Part) bool { return p.Declared != nil }) {
 		return s
@@ -40,16 +40,16 @@ func (w *writer) hangsClause(m *model.Mode, part string) *syntax.Fails {
 	return f
 }
 
-// poolStatement returns the declaration of the pool n with the members m. called is its name. It records an error if
-// the pool's ejection depends on a demand, which cannot be written.
-func (w *writer) poolStatement(n *model.Node, called string, m *syntax.Members) *syntax.Pool {
-	pool := &syntax.Pool{Name: name(called), Members: m, Retry: optionalCount(n.Retry)}
+// poolStatement returns the declaration of the pool n with the members m, under the name poolName. It records an error
+// if the ejection of failed members depends on the request rate, which cannot be written.
+func (w *writer) poolStatement(n *model.Node, poolName string, m *syntax.Members) *syntax.Pool {
+	pool := &syntax.Pool{Name: name(poolName), Members: m, Retry: optionalCount(n.Retry)}
 	h := n.Health
 	if h == nil {
 		return pool
 	}
-	if h.Gap > 0 {
-		w.reportUnwritable(n.Pos, "the demand on %s cannot be written yet", called)
+	if h.Gap > 0 { // the time between two requests to the same member
+		w.reportUnwritable(n.Pos, "the demand on %s cannot be written yet", poolName)
 	}
 	pool.Check = healthCheck(h)
 	pool.Eject = optionalDuration(h.Eject)

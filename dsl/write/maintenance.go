@@ -12,7 +12,8 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		if m.Inspects { // an inspection is written as the `detect every` option of a failure
 			continue
 		}
-		// A slot is the auxiliary part that is down during the work. Its repair time is the duration of the work.
+		// A part is anything that can be down. A slot is an auxiliary part that is down during the work, so its repair
+		// time is the duration of the work.
 		slot := &w.system.Parts[m.Slots[0]]
 		s := &syntax.Maintenance{
 			Name:  name(w.maintenances[i].name),

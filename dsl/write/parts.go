@@ -38,7 +38,7 @@ func (w *writer) alike(p, q *model.Part) bool {
 		m.Pos, n.Pos = model.Pos{}, model.Pos{}
 		return reflect.DeepEqual(m, n)
 	}
-	// Answers holds latencies by Template, which is the name in a part's declaration.
+	// Answers maps the name of a declaration to its latency. Template is the declaration that a part comes from.
 	return p.Kind == q.Kind &&
 		p.Title == q.Title &&
 		reflect.DeepEqual(p.Static, q.Static) &&
@@ -143,7 +143,7 @@ func (w *writer) partRef(part int) *syntax.Ref {
 }
 
 // partRefs returns references to the parts in list. Where all members of an array appear in order, one reference names
-// the array. Whole reports whether list is exactly one such array.
+// the array. The result whole reports whether list is exactly one such array.
 func (w *writer) partRefs(list []int) (refs []*syntax.Ref, whole bool) {
 	for i := 0; i < len(list); {
 		a := &w.arrays[w.arrayOf[list[i]]]
@@ -189,7 +189,7 @@ func (w *writer) failsClause(m *model.Mode, part string) *syntax.Fails {
 	if m.Kind == model.FailHang {
 		return w.hangsClause(m, part)
 	}
-	if m.Readmit != nil {
+	if m.Readmit != nil { // the time for which the part stays down after its repair
 		w.reportUnwritable(m.Pos, "the readmission time of %s cannot be written without its health check", part)
 	}
 	f := &syntax.Fails{

@@ -144,9 +144,9 @@ func shares(list []float64) []syntax.Quantity {
 	return out
 }
 
-// timeExpr returns the syntax for a distribution of times, or nil if law is nil. An exponential distribution is written
-// as its mean, and a fixed time of zero as `0s`. For an empirical distribution, it records an error and returns a
-// placeholder. The error has the position at, and names owner as the user of the distribution.
+// timeExpr returns the syntax for law, a probability distribution of times, or nil if law is nil. An exponential
+// distribution is written as its mean, and a fixed time of zero as `0s`. For an empirical distribution, it records an
+// error and returns a placeholder. The arguments at and owner give the position and the name for that error.
 func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time {
 	switch l := law.(type) {
 	case nil:
@@ -201,7 +201,7 @@ func branchArgs(values []float64) []*syntax.Arg {
 	return args
 }
 
-// detectionExpr returns the syntax for a `detect` time. If by is the name of a detector, the result refers to that
+// detectionExpr returns the syntax for a `detect` time. If the argument by names a detector, the result refers to that
 // detector. Otherwise it is the result of timeExpr for the other arguments.
 func (w *writer) detectionExpr(law dist.Law, by string, at model.Pos, owner string) syntax.Time {
 	for i, d := range w.system.Detectors {

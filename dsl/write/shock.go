@@ -9,6 +9,9 @@ import (
 	"nines/model/dist"
 )
 
+// A part is one thing that can fail. It has either failure modes with rates, or only an availability, which is its
+// field Static. A shock is a recurring event that can fail several parts at once.
+
 // withoutShocks returns s with the failures of each part restored to what they were before shocks and common causes
 // were applied. It is the inverse of applyShocks in package dsl, and does not modify s.
 func withoutShocks(s *model.System) *model.System {

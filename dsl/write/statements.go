@@ -5,9 +5,12 @@ import (
 	"nines/model"
 )
 
-// targetStatements returns the declarations of the stores, services and systems, in the order of the targets (the nodes
-// that have results). A system whose node is declared elsewhere becomes an alias of it. It records an error for targets
-// that cannot be written, such as a standby or a service with service hours.
+// A system is a graph of nodes. A leaf is the node of a part, which is one thing that can fail. A target is a node
+// that gets results, such as a service.
+
+// targetStatements returns the declarations of the stores, services and systems, in the order of the targets. A system
+// whose node is declared elsewhere becomes an alias of it. It records an error for targets that cannot be written,
+// such as a standby or a service with service hours.
 func (w *writer) targetStatements() []syntax.Statement {
 	var list []syntax.Statement
 	for i, t := range w.system.Targets {
@@ -15,8 +18,8 @@ func (w *writer) targetStatements() []syntax.Statement {
 			continue
 		}
 		n := &w.system.Nodes[t.Node]
-		l := w.nodes[t.Node] // the node's name and title in the file
-		owner, owned := w.owner[t.Node]
+		l := w.nodes[t.Node]               // the node's name and title in the file
+		owner, owned := w.owner[t.Node]    // the target whose statement defines the node
 		definesNode := owned && owner == i // otherwise another statement defines the node
 		definesService := definesNode && n.Kind == model.Service
 		store := w.system.StoreOf(t) // nil unless t is a store
@@ -52,13 +55,13 @@ func (w *writer) targetStatements() []syntax.Statement {
 	return list
 }
 
-// storeStatement returns the declaration of the store st, whose node is n. called is its name. st.K is the number of
-// members that must hold the data for it to survive. If that is more than 1, the store is written with `fragments`, and
-// `read` and `write` are left out where they equal st.K.
-func (w *writer) storeStatement(st *model.Store, n *model.Node, called string) syntax.Statement {
+// storeStatement returns the declaration of the store st, whose node is n, under the name declaredName. st.K is the
+// number of members that must hold the data for it to survive. If that is more than 1, the store is written with
+// `fragments`.
+func (w *writer) storeStatement(st *model.Store, n *model.Node, declaredName string) syntax.Statement {
 	read, write := &w.system.Nodes[n.Children[0]], &w.system.Nodes[n.Children[1]]
 	s := &syntax.Store{
-		Name:      name(called),
+		Name:      name(declaredName),
 		Fragments: st.K > 1, // if one fragment is enough, the store is simply replicated
 		Members:   w.groupMembers(&model.Node{Kind: model.AtLeast, Children: read.Children}),
 	}
@@ -173,7 +176,7 @@ func (w *writer) isOwnFailure(n *model.Node, service int) bool {
 // `recovers in`.
 func (w *writer) need(node int) *syntax.Need {
 	need := &syntax.Need{}
-	// Each option is a node that wraps the dependency. A node with a tail is the wrapper for `recovers in`.
+	// Each option is a node that wraps the dependency. HasTail identifies the wrapper for `recovers in`.
 	if n := &w.system.Nodes[node]; n.HasTail() {
 		need.Recovers = duration(n.Recovers)
 		node = n.Children[0]
@@ -186,10 +189,10 @@ func (w *writer) need(node int) *syntax.Need {
 	return need
 }
 
-// networkStatement returns the declaration of the network n, with its nodes, links and partitions. called is its name.
-// The delay, loss and timing are included only if they differ from the defaults.
-func (w *writer) networkStatement(n *model.Network, called string) syntax.Statement {
-	s := &syntax.Network{Name: name(called)}
+// networkStatement returns the declaration of the network n under the name declaredName. It lists the nodes, links and
+// partitions. The delay, loss and timing are included only if they differ from the defaults.
+func (w *writer) networkStatement(n *model.Network, declaredName string) syntax.Statement {
+	s := &syntax.Network{Name: name(declaredName)}
 	add := func(c syntax.Clause) { s.Clauses = append(s.Clauses, c) }
 	// end returns a reference to the part at a position in n.Nodes, such as one end of a link.
 	end := func(node int) *syntax.Ref { return w.partRef(w.system.Nodes[n.Nodes[node]].Part) }
@@ -230,9 +233,9 @@ func upAt(share float64) syntax.Quantity {
 	return probability(model.ProbOf(share))
 }
 
-// componentStatement returns the declaration of the component or domain a, with its size, failures and latency. Its
-// members are alike, so the first one represents them all. The `in` clause names their domain, or the array of domains
-// if they are spread over one.
+// componentStatement returns the declaration of a, an array of one or more identical components or domains. It takes
+// the failures and the latency from the first member. The `in` clause names the domain of the members, or the array of
+// domains if they are spread over one.
 func (w *writer) componentStatement(a *array) syntax.Statement {
 	s := w.system
 	p := &s.Parts[a.first]

@@ -7,6 +7,9 @@ import (
 	"nines/model"
 )
 
+// A system is a graph of nodes, and a leaf is the node of a part, such as a component. This file decides which nodes
+// get a statement of their own. A label holds the name and title of such a statement.
+
 // maxNesting limits the depth of an expression. A deeper subexpression is declared with `let`.
 const maxNesting = 5
 
@@ -18,7 +21,7 @@ func (w *writer) visit(node int, seen []bool) {
 	}
 	seen[node] = true
 	n := &w.system.Nodes[node]
-	below := slices.Concat(n.Children, n.Uses) // Uses are its soft dependencies
+	below := slices.Concat(n.Children, n.Uses) // n.Uses holds the soft dependencies
 	if n.Waiting != nil {                      // a standby also depends on what its failover needs
 		below = append(below, n.Waiting.Needs...)
 	}

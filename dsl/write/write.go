@@ -1,6 +1,9 @@
 // Package write converts a model.System into the text of a model file. It is the inverse of dsl.Load, and lets the
 // importers of fault trees produce models that people can edit.
 //
+// A system has parts, which are the things that can fail, and a graph of nodes that combines them. A target is a node
+// that gets results, such as a service. A shock is an event that can fail several parts at once.
+//
 // [System] first undoes the effects of shocks on the parts (shock.go). It then groups the parts into arrays (parts.go),
 // decides which nodes need a name (structure.go) and chooses the names (names.go). Finally it builds a syntax tree,
 // which dsl/syntax prints. Numbers are written so that they load to the same values (quantity.go).
