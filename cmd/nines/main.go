@@ -1,5 +1,5 @@
 // Command nines computes the availability of distributed systems from a
-// description of their parts.
+// description of their components.
 package main
 
 import (

@@ -10,6 +10,9 @@ import (
 	"nines/cmd/internal/quantity"
 )
 
+// The methods of pageData build the blocks of the HTML report. v.Answer holds the results of the evaluation, and
+// v.Declared lists the statements of the model file. chart.Clean makes text from that file safe to display.
+
 // inputs lists what the results depend on: the warnings and notes, the params and their effect, and the failure data.
 func (v *pageData) inputs() []block {
 	var blocks []block
@@ -60,7 +63,7 @@ func (v *pageData) statements() table {
 				settings = append(settings, strings.Join(words, " "))
 			}
 		}
-		// Alone is the availability without any dependencies, and Said is the text of the statement's comments.
+		// d.Alone is the availability without any dependencies, and d.Said is the text of the statement's comments.
 		t.rows = append(t.rows, []string{
 			strings.TrimSpace(head), strings.Join(settings, "\n"), d.Alone, chart.Clean(d.Said), v.Answer.place(d.Pos),
 		})

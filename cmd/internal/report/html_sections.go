@@ -10,6 +10,10 @@ import (
 	"nines/model"
 )
 
+// The methods of pageData build the sections of the HTML report from the outputs of several commands: v.Answer is from
+// eval, v.Required from check, v.explained from explain, v.Improved from improve and v.Simulated from simulate. A
+// targetView is the explanation of one service. A mission is a period that starts with everything up.
+
 // pageWidth is the width in characters for which the tables of results are laid out. Columns that do not fit go into a
 // further table.
 const pageWidth = 100
@@ -158,7 +162,7 @@ func (v *pageData) distributions(t targetView) []block {
 	if r == nil || r.Spread == nil { // Spread holds the simulated distributions
 		return nil
 	}
-	// Make a report with only this service. Selected makes it show the service in detail.
+	// Make a report with only this service. Marking it as selected shows the service in detail.
 	single := *v.Simulated
 	single.Selected = true
 	single.Results = []Result{*r}

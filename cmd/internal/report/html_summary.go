@@ -13,6 +13,9 @@ import (
 	"nines/model"
 )
 
+// In pageData, v.Answer holds the results of eval, v.Required the verdicts of check, and v.Fixes the best fixes. A
+// headline service is one that the summary is about. A mission is a period that starts with everything up.
+
 // A firstScreen is the summary at the top of the page. It is for readers who do not know the model, so it uses titles
 // instead of names, and has no line numbers, commands, cut sets or exponents.
 type firstScreen struct {
@@ -61,7 +64,7 @@ func (v *pageData) firstScreen() firstScreen {
 		s.Tiles = append(s.Tiles, t)
 	}
 	for _, d := range v.Answer.Diagnostics {
-		// Optimistic selects the notes which say that a result may be too good.
+		// summary.Optimistic selects the notes which say that a result may be too good.
 		if len(summary.Optimistic([]model.Diagnostic{d})) > 0 {
 			s.Warnings = append(s.Warnings, chart.Clean(d.Summary))
 		}
@@ -112,14 +115,14 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 
 	x := v.explanationOf(service.Target.Name)
 	total, _ := service.Find(model.Downtime)
-	// At is the length of the mission if nothing is repaired. Otherwise x describes the steady state, which is of no
-	// interest if the headline is about surviving a mission.
+	// If nothing is repaired, x describes a mission of x.At seconds. Otherwise it describes the steady state, which is
+	// of no interest if the headline is about surviving a mission.
 	explainsMission := x != nil && x.At > 0
 	if measure == model.Reliability && !explainsMission {
 		return
 	}
 	var causes *htmlTable
-	// Budget lists the causes of downtime. Spread holds the results of a simulation.
+	// The field Budget lists the causes of downtime. The field Spread holds the results of a simulation.
 	switch {
 	case explainsMission:
 		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil)
@@ -146,7 +149,7 @@ func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model
 	if len(causes) == 0 {
 		return nil
 	}
-	rows, _ := summary.Causes(causes, false) // the largest first; causes of one kind may share a row
+	rows, _ := summary.Causes(causes, false /* limit the rows */) // the largest first; similar causes may share a row
 	rows = rows[:min(len(rows), maxScreenCauses)]
 	t := &htmlTable{Head: []cell{{Text: heading}, {}, {Text: "Share", Class: "right"}}}
 	for _, c := range rows {
@@ -201,7 +204,7 @@ func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed boo
 func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
 	t := &htmlTable{Head: []cell{{Text: "Best fixes"}, {Text: "Cuts the risk by", Class: "right"}}}
 	for _, fix := range v.Fixes.List {
-		// Saved is in seconds per year, and x.Down is the probability of being down without the fix.
+		// fix.Saved is in seconds per year, and x.Down is the probability of being down without the fix.
 		share := fix.Saved / model.Year / x.Down
 		amount := summary.Percent(share)
 		if x.At == 0 { // the steady state, not a mission

@@ -45,7 +45,7 @@ func (v *pageData) titleOf(name string, numbered bool) string {
 		title += " " + strings.TrimSuffix(index, "]")
 	}
 	if dot > 0 {
-		title += " in " + v.titleOf(name[:dot], true) // the container always keeps its index
+		title += " in " + v.titleOf(name[:dot], true /* numbered */) // the container always keeps its index
 	}
 	return title
 }
@@ -60,7 +60,7 @@ func (v *pageData) causeTitle(c summary.Cause) string {
 		}
 		return chart.Clean(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))
 	}
-	title := v.titleOf(c.Name(), true)
+	title := v.titleOf(c.Name(), true /* numbered */)
 	switch {
 	case title == c.Name(): // it has no title
 		return chart.Clean(c.Label())
@@ -75,8 +75,8 @@ func (v *pageData) fixTitle(fix model.Improvement) string {
 	// The title has an index only if the fix changes one particular component and does not add another.
 	numbered := fix.Parts == 1 && !fix.Change.Adds()
 	fix.Subject.Name = v.titleOf(fix.Subject.Name, numbered)
-	if fix.Where != "" {
-		fix.Where = v.titleOf(fix.Where, true)
+	if fix.Where != "" { // the failure domain, or the array of domains, that the fix uses
+		fix.Where = v.titleOf(fix.Where, true /* numbered */)
 	}
 	return upperFirst(chart.Clean(fix.String()))
 }

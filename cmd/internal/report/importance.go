@@ -79,7 +79,7 @@ func (v targetView) importance() table {
 	for _, i := range v.Importance {
 		row := []string{chart.Clean(i.Label())}
 		if i.Mode { // a failure mode is indented below its component
-			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // How identifies the mode, and Detail words it
+			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
 		}
 		for _, name := range v.Columns {
 			switch x := importanceOf(name).of(&i); {

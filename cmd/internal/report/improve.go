@@ -14,12 +14,12 @@ import (
 )
 
 // A plan (model.Plan) is a list of changes, or steps, that take a service to a goal. This file uses these fields:
-//   - Before and After are the unavailability without and with the steps. Their method Most returns the upper bound.
-//   - Allowed is the unavailability that the goal allows, and Reached says whether the steps get there.
-//   - Proven means that the search was exhaustive, and Priced that it minimized cost.
+//   - Before and After are the unavailability without and with the steps. Before.Most() is the upper bound of Before.
+//   - Allowed is the unavailability that the goal allows. Reached is true if the steps get there.
+//   - Proven is true if the search was exhaustive. Priced is true if it minimized cost.
 //   - Breaks lists the requirements that are met now, but that reaching the goal would break.
 
-// An Improved is the output of improve.
+// An Improved is the output of the command `nines improve`.
 type Improved struct {
 	Report
 	Plans   []model.Plan
@@ -317,7 +317,7 @@ func (r *Report) currency() string {
 // downtime per year. It is "" if they are unknown.
 func remainingCauses(p *model.Plan) string {
 	const maxListed = 3
-	rows, _ := summary.Causes(p.Left, false) // Left holds the causes of the remaining downtime
+	rows, _ := summary.Causes(p.Left, false /* limit the rows */) // p.Left holds the causes of the remaining downtime
 	var causes []string
 	for _, c := range rows[:min(len(rows), maxListed)] {
 		causes = append(causes, yearlyDowntime(p, c.Share*p.After.Most())+" from "+causeLabel(c))
@@ -376,7 +376,7 @@ func (r *Improved) steps(p *model.Plan) table {
 		t.after = append(t.after, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
 	}
 	if r.Command == "improve" { // other commands show plans too, but these flags are only suggested here
-		assumptions := adviceAssumptions(changes, " (--takeover)")
+		assumptions := adviceAssumptions(changes, " (--takeover)") // names the flag that sets the failover time
 		assumptions = append(assumptions, "--keep NAME excludes a component that you cannot change.")
 		t.after = append(t.after, strings.Join(assumptions, " "))
 	} else {

@@ -44,14 +44,15 @@ func (r *Report) notesAbout(
 	return ranked
 }
 
-// notesOn returns the notes for an output that has the same measures for every result. shown selects those measures.
+// notesOn returns the notes for an output that has the same measures for every result. The function shown selects
+// those measures. Missing causes of downtime always get a note.
 func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
 	var values []summary.Shown
 	for i := range r.Results {
 		res := &r.Results[i]
 		measures := res.shownMeasures()
 		for _, v := range measures.values() {
-			// negligible is true for a share of wrong or degraded responses that is 0 except for a numerical error.
+			// Skip a share of wrong or degraded responses that is 0 except for a numerical error.
 			if shown(v.Measure) && !negligible(v, measures) {
 				values = append(values, summary.Shown{Service: res.Name, Value: v})
 			}

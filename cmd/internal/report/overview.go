@@ -29,8 +29,8 @@ func (r *Report) SetHeadline(selected []string) {
 	chosen := summary.Choose(r.System, selected)
 	r.Headline = nil
 	for _, t := range r.System.Targets {
-		// A view shows one aspect of another target, such as its reads or its long outages.
-		// A target with Over counts only the outages that last longer than that many seconds.
+		// A target is anything that has results. A view is a target that shows one aspect of another, such as its reads
+		// or its long outages. If t.Over is set, t counts only the outages that last longer than that many seconds.
 		mayBeView := t.Over > 0 || t.Kind == "store"
 		if mayBeView {
 			if res := r.ResultOf(t.Name); res != nil {
@@ -106,7 +106,7 @@ func (r *Report) overview(width int, terminal bool) *document {
 	blocks = append(blocks, o.distributions()...)
 	blocks = append(blocks, notesBlock(o.notes(), maxNotes), nextBlock(o.nextStep()))
 
-	// Sampled means that the summary shows a likely range, which is approximate.
+	// o.summary.Sampled is true if the summary shows a likely range, which is approximate.
 	about, legend := r.heading(o.values, o.summary.Sampled)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
 	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
@@ -156,7 +156,7 @@ func (o *overview) requirements() table {
 			slo = append(slo, row)
 		}
 	}
-	missed = foldRequirements(missed)
+	missed = foldRequirements(missed) // merges the equal rows of replicas
 	t := table{kind: verdictsKind, caption: []string{"Requirements:", countVerdicts(o.Requirements)}}
 	if more := len(missed) - maxMissed; more > 0 {
 		t.after = []string{fmt.Sprintf("and %d more missed", more)}
@@ -263,7 +263,7 @@ func (o *overview) causes() []table {
 			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
 			limit = maxComparedCauses
 		}
-		// Budget lists the causes of downtime. rest adds up those that get no row.
+		// s.Budget lists the causes of downtime. Those that get no row are added up in rest.
 		rows, rest := summary.MainCauses(s.Budget, limit)
 		if o.Each { // the user wants causes of the same kind listed one by one
 			rows, rest = summary.Causes(s.Budget, o.Each)

@@ -25,8 +25,8 @@ func (r *Report) rangeSummary() (t table) {
 }
 
 // sensitivity lists the params whose ranges affect the downtime the most, with the downtime at each end of the range.
-// It leaves out effects below minGain of the largest, and has at most summary.MaxCauses rows without --all. It is
-// empty if no param has a range.
+// It leaves out effects that are less than the fraction minGain of the largest effect. Without --all, it has at most
+// summary.MaxCauses rows. It is empty if no param has a range.
 func (v targetView) sensitivity() table {
 	t := table{align: "llrr", head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
 	// Low and High are the unavailability with one param at each end of its range. The largest effect comes first.

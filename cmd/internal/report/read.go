@@ -108,7 +108,7 @@ func decode(text []byte, into any, strict bool) error {
 type readable interface {
 	Output
 	upgrade()        // converts the output from version 1 of the format
-	validate() error // rejects content that some format could not write
+	validate() error // rejects content that an output format could not render
 }
 
 // validateAll calls validate on each element of list, and returns the first error.
@@ -182,7 +182,7 @@ func (r *Report) validate() error {
 	}
 	return validateAll(r.Results, func(res *Result) error {
 		switch {
-		case res.Verified != nil && r.verification() == nil:
+		case res.Verified != nil && r.verification() == nil: // cross-checked values without their simulation
 			return errors.New("an older version of nines wrote it with --verify, and did not save the simulation")
 		case res.Spread != nil && r.resultSimulation() == nil:
 			return fmt.Errorf("%s has distributions, but there is no simulation", res.Name)

@@ -61,8 +61,8 @@ type Report struct {
 // New returns a report for a command that ran on sys. It has no results yet.
 // It sets Unrepaired if some component that can fail is never repaired.
 func New(command string, in Input, sys *model.System) Report {
-	// A Static component has a fixed probability of being down, and so needs no repair. For any other component,
-	// Automaton holds the states and the transitions between them.
+	// A component with p.Static has a fixed probability of being down, and so needs no repair. For any other
+	// component, p.Automaton holds the states and the transitions between them.
 	neverRepaired := func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() }
 	return Report{
 		Header:     newHeader(command),
@@ -155,7 +155,7 @@ func (in Input) words() []string {
 func (r *Report) text(style Style) string { return r.layout(style.width-1, style.Terminal).text(style) }
 
 // document lays out the report for the given width in columns, without shortening its tables as for a terminal.
-func (r *Report) document(width int) *document { return r.layout(width, false) }
+func (r *Report) document(width int) *document { return r.layout(width, false /* not a terminal */) }
 
 // layout returns the report as a document for the given width. The document is the short overview, unless --all was
 // given or the report has no headline service to summarize.
@@ -168,7 +168,8 @@ func (r *Report) layout(width int, terminal bool) *document {
 
 // complete returns a document with every table and note of the report, as shown by --all.
 func (r *Report) complete(width int) *document {
-	about, legend := r.heading(r.tabulated(), false) // the tables have no approximations besides their values
+	// about holds the phrases of the header, and legend explains the marks beside the values in the tables.
+	about, legend := r.heading(r.tabulated(), false /* nothing else is approximate */)
 	blocks := slices.Concat([]table{legendBlock(legend)}, r.results(width), []table{r.rangeSummary()}, r.verified())
 	o := &overview{Report: r} // the requirements look the same as in the short output
 	blocks = append(blocks, o.requirements())

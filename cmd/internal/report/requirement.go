@@ -18,6 +18,8 @@ import (
 //
 // A requirement may limit the downtime in a share of all windows, such as 95 % of months. Value and Bound are then
 // shares of windows, and Limit is the downtime that a window may have.
+//
+// A `survives` requirement has no threshold. It says that a service must stay up through certain failures.
 type requirement struct {
 	Text string `json:"text"`
 	Name string `json:"name"` // the name of the service or system that the requirement applies to
@@ -219,7 +221,7 @@ func newRemedy(v *model.Verdict) *remedy {
 }
 
 // measure returns the measure that the requirement limits, such as availability. For a limit on the downtime in a
-// window, it returns Met, the share of the windows that stay within the limit.
+// window, it returns the measure model.Met, which is the share of the windows that stay within the limit.
 func (r *requirement) measure() model.Measure {
 	if r.Limit != nil {
 		return model.Met

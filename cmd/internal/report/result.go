@@ -34,7 +34,7 @@ type absence struct {
 // newAbsence converts a to its JSON form.
 func newAbsence(a model.Absence) absence {
 	out := absence{Code: a.Reason.Code(), Reason: a.Reason, Subjects: a.Subjects}
-	if !a.Limit { // Limit means that a solver limit was reached, so all measures are absent and none is listed
+	if !a.Limit { // if a solver limit was reached, all measures are absent and none is listed
 		out.Measures = a.Measures
 	}
 	return out
@@ -303,8 +303,8 @@ func (v value) of(m model.Measure) model.Value {
 			High:  orElse(v.ComplementHigh, 0),
 		},
 	}
-	// Estimated means that Low and High are an error estimate, not guaranteed bounds. Results before version 2.2
-	// have no note code that says which they are, so their approximate values count as estimated.
+	// out.Estimated says that the bounds are an error estimate, and are not guaranteed. Results before version 2.2
+	// have no note code to tell the two apart, so their approximate values count as estimated.
 	out.Estimated = v.NoteCode == model.EstimateCode || (v.NoteCode == "" && v.Method == model.Approximate)
 	out.Simplified = v.NoteCode == model.SimplifiedCode
 	if v.Range != nil {

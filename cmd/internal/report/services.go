@@ -70,11 +70,12 @@ func (o *overview) listedResults() []Result {
 // columnGroups returns the columns of each table of services, starting with those of the summary's main measure. The
 // time to failure joins the steady-state columns if there is room, or if those have to be split anyway.
 func (o *overview) columnGroups(listed *Report) [][]column {
+	// Each group keeps only the columns that have something to show.
 	data := listed.informativeColumns(columnsOf(model.Data)) // the measures of data loss
 	mttf := listed.informativeColumns([]column{columnOf(model.MTTF)})
 	steady := listed.informativeColumns(columnsOf(model.LongRun))
 	if o.summary.Measure == model.Reliability {
-		// FromNew is the table of measures that start with everything up, such as the chance of surviving a mission.
+		// model.FromNew has the measures that start with everything up, such as the chance of surviving a mission.
 		groups := [][]column{listed.informativeColumns(columnsOf(model.FromNew)), data}
 		if !o.terminal {
 			groups = append(groups, steady)

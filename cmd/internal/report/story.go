@@ -25,7 +25,7 @@ type (
 		Results    []storySum  `json:"results"`
 		Happenings []happening `json:"happenings"`
 	}
-	// A storySum holds the totals of the run for one target.
+	// A storySum holds the totals of the run for one target, which is a service or system.
 	storySum struct {
 		Name     string  `json:"name"`
 		Kind     string  `json:"kind" schema:"kind"`
@@ -174,7 +174,7 @@ func (r *Story) totals() (lines []string) {
 		text := "never down"
 		if s.Outages > 0 || s.Downtime > 0 {
 			outages := plural(s.Outages, "1 outage", "%d outages")
-			// Not gives the complement of the share of time down.
+			// The method Not returns 1 minus the share of time down.
 			availability := quantity.Share(model.ProbOf(s.Downtime / r.Length).Not())
 			text = fmt.Sprintf("%s, %s of downtime, %s available", outages, quantity.Duration(s.Downtime), availability)
 		}

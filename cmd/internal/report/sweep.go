@@ -12,7 +12,7 @@ import (
 	"nines/model"
 )
 
-// A Sweep is the output of sweep: measures at each combination of the values of one or two params.
+// A Sweep is the output of the command `nines sweep`: measures at each combination of the values of one or two params.
 type Sweep struct {
 	Header
 	Input

@@ -52,7 +52,7 @@ var chartWords = map[model.Measure]struct{ name, meaning string }{
 func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 	m := s.Measures[0]
 	twoParams := len(s.Varied) > 1
-	// Ordered colors the lines along a gradient. Dotted marks each point with a dot.
+	// An ordered chart colors its lines along a gradient. A dotted chart marks each point with a dot.
 	g := &chart.Curves{X: s.Varied[0].Axis, Y: axisOf(m), Ordered: twoParams, Dotted: true}
 	var values []model.Value
 	var services []target
@@ -77,6 +77,7 @@ func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 			}
 			values = append(values, v)
 			q := onAxis(v)
+			// Places holds the position of each value on the axis.
 			point := chart.Point{X: s.Varied[0].Places[choice[0]], Y: q.Value, Low: q.Low, High: q.High}
 			g.Lines[at].Points = append(g.Lines[at].Points, point)
 		}

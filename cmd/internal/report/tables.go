@@ -182,8 +182,8 @@ func (c column) cell(r Measures) string {
 	return quantity.Shown(quantity.InNines(v.Not()))
 }
 
-// informativeColumns returns the columns in which at least one result of r has a value that says something new, as
-// opposed to repeating another measure (see informative). The heading of a measure at a given time includes that time.
+// informativeColumns returns the columns in which at least one result of r has a value that does not just repeat
+// another measure. The heading of a measure at a given time includes that time.
 func (r *Report) informativeColumns(columns []column) []column {
 	var kept []column
 	for _, c := range columns {

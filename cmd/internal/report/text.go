@@ -120,7 +120,7 @@ func padLeft(s string, width int) string {
 // bar returns block characters that fill a fraction of width columns, to the nearest eighth of a column. Any positive
 // fraction gives a visible bar.
 func bar(fraction float64, width int) string {
-	if !(fraction > 0) || width <= 0 { // the negation also catches NaN
+	if !(fraction > 0) || width <= 0 { // unlike fraction <= 0, this is also true for NaN
 		return ""
 	}
 	eighths := max(1, int(math.Round(min(fraction, 1)*float64(8*width))))

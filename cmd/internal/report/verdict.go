@@ -10,7 +10,8 @@ import (
 )
 
 // The measure model.Met is the share of time windows, such as months, that meet a limit on downtime. Requirements with
-// a confidence level, as in "with 95%", are judged by it.
+// a confidence level, as in "with 95%", are judged by it. A `survives` requirement has no value. It says that a service
+// must stay up through certain failures.
 
 // A verdictWriter puts the values of one verdict into words.
 type verdictWriter struct {
@@ -157,7 +158,8 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 	x := w.inUnitOfBound(v)
 	bound := w.threshold(v.Measure)
 	unit := ""
-	// NearOne holds for probabilities such as availability. A complement of 0 would be infinitely many nines.
+	// A measure near one is a probability such as availability. Its complement is 1 minus the value, and a complement
+	// of 0 would be infinitely many nines.
 	if x.Measure.NearOne() && x.Complement.Value > 0 && strings.HasSuffix(w.Requirement.Text, " nines") {
 		x = quantity.InNines(x)
 		bound = quantity.InNines(bound)
@@ -187,8 +189,8 @@ const maxVerdictDigits = 13
 // extraDigits returns how many digits beyond the usual number show that the threshold is outside the bounds of x. It
 // returns 0 if the usual number is enough, or if no number is.
 func extraDigits(x, threshold model.Value) int {
-	// Between writes the digits on which the bounds of a value agree. If including the threshold in the bounds changes
-	// that text, the reader can see that the threshold is outside them.
+	// quantity.Between writes the digits on which the bounds of a value agree. Widen the bounds to include the
+	// threshold. If that changes the text, the reader can see that the threshold is outside them.
 	widened := widenedTo(x, threshold)
 	for extra := range maxVerdictDigits {
 		if quantity.Between(x, extra) != quantity.Between(widened, extra) {

@@ -15,6 +15,9 @@ import (
 	"nines/model"
 )
 
+// A verdictWriter puts the verdict on one requirement into words. w.Value is the predicted value, and w.threshold
+// returns the limit that it is compared with.
+
 // details returns the lines that say why a requirement is undecided, how likely it is to be met, or by how much it is
 // missed.
 func (w *verdictWriter) details() []string {
@@ -25,8 +28,8 @@ func (w *verdictWriter) details() []string {
 		return []string{"undecided: " + w.Reason}
 	}
 	var lines []string
-	// Cases is the chance that the requirement is met, given the ranges of the params. Wanted is the chance that --sure
-	// asks for, or 0.
+	// w.Cases is the chance that the requirement is met, given the ranges of the params. w.Wanted is the chance that
+	// the flag --sure asks for, or 0.
 	if w.Cases != nil {
 		text := summary.Percent(*w.Cases) + " chance of being met, given the param ranges"
 		if w.Wanted > 0 {
@@ -177,10 +180,11 @@ func (w *verdictWriter) derived(formatAs model.Measure, convert conversion) stri
 	return w.write(amount)
 }
 
-// survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". If requests still
-// succeed in every case, it gives the largest share that fails, and the `up at` setting that would allow that.
+// survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". Such a requirement
+// says that a service must stay up through certain failures. If some requests still succeed in every case, the text
+// gives the largest share that fails. It then suggests a value for `up at`, the share of requests that must succeed.
 func survivalFailure(v model.Verdict) string {
-	// Broken lists sets of failures that break the requirement. An empty set means that it is broken with everything up.
+	// v.Broken lists the sets of failures that break the requirement. An empty set breaks it with everything up.
 	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
 	when := "even when every component is up"
 	if !always {

@@ -42,8 +42,8 @@ func (w *verdictWriter) fix() *fix {
 			changes = append(changes, step.Improvement)
 		}
 	}
-	// With --sure, the requirement must be met with the probability Wanted, given the ranges of the params. The advice
-	// is only for their typical values, so it can predict nothing.
+	// With --sure, the requirement must be met with the probability w.Wanted, given the ranges of the params. The
+	// advice is only for their typical values, so it can predict nothing.
 	if w.Wanted > 0 {
 		f.Enough = false
 		f.Result = ""
@@ -93,7 +93,8 @@ func (w *verdictWriter) resultAfterFix() string {
 // quantity.Plain.
 func (w *verdictWriter) resultOf(unavailability float64, form quantity.Form) string {
 	q := w.Requirement
-	if math.IsNaN(unavailability) || q.Confidence.P > 0 { // a Confidence is about single windows, not the average
+	// A requirement with a confidence, as in "with 95%", is about single time windows, not about the average.
+	if math.IsNaN(unavailability) || q.Confidence.P > 0 {
 		return ""
 	}
 	v := model.Value{Measure: q.Measure}

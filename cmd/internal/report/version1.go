@@ -52,7 +52,7 @@ func (r *Report) upgrade() {
 // are removed, or recalculated from `served` where possible.
 func (m Measures) upgrade() (differs bool) {
 	for name, v := range m {
-		if name.NearOne() || name == version1Served {
+		if name.NearOne() || name == version1Served { // probabilities that are usually near 1
 			m[name] = v.withComplement()
 		}
 	}

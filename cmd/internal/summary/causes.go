@@ -23,7 +23,8 @@ const (
 // A Cause is one row in a list of the causes of downtime. It is a single cause, the replicas of a component that have
 // equal shares, or all the causes of one kind.
 //
-// An entry is a model.Cost, which is the downtime from one cause. Its field Cause is the kind, such as "deploys".
+// An entry is a model.Cost, which is the downtime from one cause. Its field Cause is the kind, such as "deploys". Down
+// is the downtime per year, and Share is its share of the total.
 type Cause struct {
 	model.Cost              // the first entry, with the share and the downtime of all entries
 	Entries    []model.Cost // the entries that the row adds up; empty in a row for the rest if no cause is left over
@@ -47,7 +48,7 @@ var countedNouns = map[string]string{
 // If listAll is set, the number of rows has no limit. Otherwise there are at most MaxCauses rows, or one more if that
 // completes the list. Causes of one kind then share a row if the list would be too long.
 func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
-	rows = group(causes, false)
+	rows = group(causes, false /* not by kind */)
 	// One row over the limit is allowed, because a row for the rest would take its place anyway.
 	if !listAll && countAbove(rows, minShare) > MaxCauses+1 {
 		if byKind := group(causes, true); countAbove(byKind, minShare) > 1 { // a single row would say too little
@@ -69,7 +70,7 @@ func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 // causes. There are at most limit rows, or one more if that completes the list. Rows below 1 % move into rest,
 // provided that it then holds at least two causes.
 func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
-	rows, rest = Causes(causes, false)
+	rows, rest = Causes(causes, false /* limit the rows */)
 	listed := len(rows)
 	// Move the small rows into the rest only if it then adds up at least two causes.
 	if large := countAbove(rows, smallShare); listed-large+len(rest.Entries) >= 2 {
@@ -112,7 +113,8 @@ func group(causes []model.Cost, byKind bool) []Cause {
 		perKind[key{own: c.Own, kind: c.Cause}]++
 		replicas[replicaKey(c)] = append(replicas[replicaKey(c)], c)
 	}
-	// Causes with the same rowKey share a row. A key without a name stands for a whole kind.
+	// Causes with the same rowKey share a row. A key without a name stands for a whole kind. The field share separates
+	// replicas whose shares differ.
 	rowKey := func(c model.Cost) key {
 		kind := key{own: c.Own, kind: c.Cause}
 		if byKind && countedNouns[c.Cause] != "" && perKind[kind] >= minGrouped {
@@ -273,7 +275,8 @@ func (c Cause) Kind() string {
 	return kindOf(model.Cost{Name: name, Cause: c.Cause})
 }
 
-// waitsForOneDependency reports whether all entries of the row are waits for the same start dependency.
+// waitsForOneDependency reports whether all entries of the row are components that wait for the same dependency
+// before they can start.
 func (c Cause) waitsForOneDependency() bool {
 	differs := func(entry model.Cost) bool { return kindOf(entry) != kindOf(c.Cost) }
 	return c.Cause == "start" && !slices.ContainsFunc(c.Entries, differs)

@@ -32,7 +32,7 @@ func ninesOfData(s *Service) (model.Value, bool) {
 // They count as unknown if the service is never down.
 func ninesOverMission(s *Service) (model.Value, bool) {
 	v, known := s.value(model.IntervalAvailability)
-	return quantity.InNines(v), known && v.Complement.Value > 0
+	return quantity.InNines(v), known && v.Complement.Value > 0 // the complement is 1 - v
 }
 
 // compare returns the summary of several services, with the lowest and highest value of each measure. The headline is

@@ -1,8 +1,11 @@
 // Package summary decides what a reader sees first, in the same way for every command and for the page of nines watch.
 //
-// Choose picks the headline service of a model. Describe joins a result with the facts about the model that are needed
-// to explain it. Of turns such services into a Summary: a headline and a few labeled lines. Causes groups and names the
-// causes of downtime. The package returns plain text, and callers escape it for their output.
+//   - [Choose] picks the headline service of a model.
+//   - [Describe] joins a result with the facts about the model that are needed to explain it.
+//   - [Of] turns such services into a [Summary]: a headline and a few labeled lines.
+//   - [Causes] groups and names the causes of downtime.
+//
+// The package returns plain text, and callers escape it for their output.
 package summary
 
 import (
@@ -14,8 +17,9 @@ import (
 // Choose returns the names of the services or systems that get the headline, in the order of the file. A single name
 // is the headline service. Several names are a comparison, in which none is preferred.
 //
-// The candidates are the systems of the model or, if it has none, its services and stores. A target is at the top of a
-// set if no other target in the set depends on it. The first of these rules that applies decides:
+// A target is anything that has results, such as a system, service or store. The candidates are the systems of the
+// model or, if it has none, its services and stores. A target is at the top of a set if no other target in the set
+// depends on it. The first of these rules that applies decides:
 //  1. If selected is not empty, Choose returns the targets that it names.
 //  2. If exactly one target is at the top of the candidates that have a requirement, it gets the headline.
 //  3. If no candidate has a requirement and requiredOutside finds exactly one target, that target gets the headline.
@@ -67,7 +71,7 @@ func candidates(sys *model.System) []model.Target {
 func requiredOutside(sys *model.System, candidates []model.Target) []model.Target {
 	var nodes []int
 	for _, t := range candidates {
-		nodes = append(nodes, t.Node)
+		nodes = append(nodes, t.Node) // its index in the model's dependency graph
 	}
 	covered := sys.Below(nodes...) // by node: it is a candidate, or a candidate depends on it
 	outside := keep(sys.Targets, func(t model.Target) bool {

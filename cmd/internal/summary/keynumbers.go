@@ -15,7 +15,7 @@ type KeyNumber struct {
 }
 
 // KeyNumbers are the main results of one service. The likely range is the 90 % interval of a result, given the
-// uncertainty of the params.
+// uncertainty of the params. The headline measure is the one that a summary leads with, usually the availability.
 type KeyNumbers struct {
 	// Numbers starts with the headline measure. All services have the same labels for the same measure, so they can
 	// share a table.
@@ -82,7 +82,7 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 	return k
 }
 
-// ninesOf returns the number of nines of a probability near 1.
+// ninesOf returns the number of nines of a probability v near 1, which is -log10(1 - v).
 func ninesOf(v model.Value) float64 { return math.Abs(math.Log10(v.Complement.Value)) }
 
 // Times beyond these limits, in seconds, are not given in digits.
@@ -92,7 +92,7 @@ const (
 )
 
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
-// huge time as "over 999 billion y". It formats any other value with write.
+// huge time as "over 999 billion y". Any other value gets the usual format of a summary.
 func Plainly(v model.Value) string {
 	// A value counts as beyond a limit only if its bounds, if it has any, are beyond it too.
 	if v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime {

@@ -68,7 +68,8 @@ func (s *Summary) Caveats(diagnostics []model.Diagnostic) []string {
 	return slices.DeleteFunc(codes, func(code string) bool { return code == IndependenceCode })
 }
 
-// Believable is the smallest unavailability or yearly chance of data loss that gets no note: nine nines.
+// Believable is the smallest unavailability or yearly chance of data loss that is taken at face value: nine nines.
+// A smaller one gets a note that it relies on independent failures.
 const Believable = 1e-9
 
 // ExceedsNineNines reports whether the unavailability or the chance of data loss of r is above zero, but too small to
@@ -111,8 +112,8 @@ func ValueNotes(shown []Shown) []model.Diagnostic {
 	var explained []Shown
 	for _, v := range shown {
 		// The form Plain means that the error of the approximation does not affect the printed digits.
-		certain := v.Method == model.Approximate && quantity.FormOf(v.Value) == quantity.Plain
-		if v.NoteCode() != "" && !certain {
+		digitsAreCorrect := v.Method == model.Approximate && quantity.FormOf(v.Value) == quantity.Plain
+		if v.NoteCode() != "" && !digitsAreCorrect {
 			explained = append(explained, v)
 		}
 	}

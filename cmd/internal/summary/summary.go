@@ -11,6 +11,10 @@ import (
 	"nines/model"
 )
 
+// A mission is a period that starts with everything up. The likely range of a result is its 90 % interval, given the
+// uncertainty of the params. In a model.Value, Complement is 1 minus a probability, and Bounded says that Low and High
+// hold an interval.
+
 // A Summary answers the first questions about a service, or about several that are compared.
 type Summary struct {
 	Subject string // "shop (Browse and buy)" or "7 systems"
@@ -178,7 +182,7 @@ func (b *builder) availability() string {
 // survival writes the summary of a service whose failures are permanent. The headline is the chance of surviving the
 // mission. The lines give the MTTF, the availability over the mission, and the reason why there is no yearly downtime.
 func (b *builder) survival() {
-	// The mission is a period of v.At seconds that starts with everything up.
+	// The mission lasts v.At seconds.
 	v, _ := b.service.value(model.Reliability)
 	b.Answer = b.show(b.service, v) + " chance of surviving the " + quantity.Period(v.At) + " mission"
 	b.timeToFailure()
@@ -215,7 +219,7 @@ func (b *builder) earlyLife() {
 // missingDurability adds a line that calls the durability unknown if the solver could not calculate it but a simulation
 // might. It adds nothing if the result has no values at all.
 func (b *builder) missingDurability() {
-	// Open means that a simulation may be able to estimate the value. Limit means that the result has no values at all.
+	// a.Open says that a simulation may estimate the value. a.Limit says that the result has no values at all.
 	if a := b.service.AbsenceOf(model.Durability); a != nil && a.Open && !a.Limit {
 		b.add("Durability", b.unknown(b.service, model.Durability))
 	}

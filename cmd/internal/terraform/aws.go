@@ -94,6 +94,8 @@ func aws() *provider {
 			"data.aws_ecs_task_definition":                         {settings: "task_definition"},
 			"data.cloudinit_config data.template_cloudinit_config": {settings: "part.content"},
 		},
+		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
+		// An omitted end is the resource of the listed type itself. So a load balancer leads to its listener.
 		forwards: []link{
 			{types: "aws_lb_listener aws_alb_listener", from: "load_balancer_arn"},
 			{types: "aws_lb_listener aws_alb_listener", to: "default_action.target_group_arn default_action.forward"},
@@ -164,11 +166,16 @@ func aws() *provider {
 // launchPaths lists where an Auto Scaling group refers to the description of its machines.
 const launchPaths = "launch_template launch_configuration mixed_instances_policy.launch_template"
 
+// The functions below fill in a node, which holds what the generated model says about the resource n.resource.
+// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
+// n.assume records a guess for a warning. It takes the unknown values that forced the guess, and a clause in which
+// "%s" is the name of the node.
+
 // readTargetGroups sets the detection time of n from the fastest health check of the target groups and classic load
 // balancers that forward to it.
 func (n *node) readTargetGroups() {
-	const interval, checks = 30, 3 // the defaults of the provider
-	for _, group := range n.sources[n.resource] {
+	const interval, checks = 30, 3                // the defaults of the provider
+	for _, group := range n.sources[n.resource] { // the resources that forward requests to n
 		if group.Type == "aws_elb" || slices.Contains(strings.Fields(targetGroups), group.Type) {
 			n.setDetection(
 				n.number(group, "health_check.interval", interval),
@@ -230,7 +237,7 @@ func containersOf(definitions tfconfig.Value) []tfconfig.Value {
 // replaces a hung machine only if it uses the health check of the load balancer. A group that hosts the containers of
 // ECS or EKS is left out of the model.
 func readAutoscalingGroup(n *node) {
-	n.setSize(n.resource, "min_size", nil, "")
+	n.setSize(n.resource, "min_size", nil, "") // no separate autoscaler overrides this size
 	n.setZones(n.members, "vpc_zone_identifier availability_zones")
 	n.readTargetGroups()
 	if !strings.Contains(n.text(n.resource, "health_check_type", "EC2"), "ELB") {
@@ -261,7 +268,7 @@ func readEKS(n *node) {
 func readRDS(n *node) {
 	n.leaveOutReplica(isSet(n.resource, "replicate_source_db"))
 	if n.flag(n.resource, "multi_az") {
-		n.setStandby(2, 2)
+		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }
 
@@ -271,8 +278,8 @@ func readDatabaseCluster(n *node) {
 	n.leaveOutReplica(isSet(n.resource, "replication_source_identifier"))
 	if isSet(n.resource, "db_cluster_instance_class") { // only a Multi-AZ cluster of RDS has this argument
 		n.Title = "RDS"
-		n.Figure = "aws.rds.cluster-failover"
-		n.setStandby(3, 3)
+		n.Figure = "aws.rds.cluster-failover" // the key of its failover time in the catalog of published figures
+		n.setStandby(3 /* instances */, 3 /* zones */)
 		return
 	}
 	instances := n.referring(n.resource.Type+"_instance", "cluster_identifier")
@@ -331,9 +338,9 @@ func readCacheCluster(n *node) {
 func readMQ(n *node) {
 	switch n.text(n.resource, "deployment_mode", "SINGLE_INSTANCE") {
 	case "ACTIVE_STANDBY_MULTI_AZ":
-		n.setStandby(2, 2)
+		n.setStandby(2 /* instances */, 2 /* zones */)
 	case "CLUSTER_MULTI_AZ":
-		n.setQuorum(3, 3)
+		n.setQuorum(3 /* members */, 3 /* zones */)
 	}
 }
 

@@ -74,6 +74,8 @@ func azure() *provider {
 
 			"azurerm_key_vault_secret": {settings: "value"},
 		},
+		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
+		// An omitted end is the resource of the listed type itself. So a SQL server leads to its database.
 		forwards: []link{
 			{types: "azurerm_application_gateway", to: "backend_address_pool"},
 			{types: "azurerm_cdn_frontdoor_endpoint", to: "cdn_frontdoor_profile_id"},
@@ -101,6 +103,10 @@ func azure() *provider {
 			azurerm_orchestrated_virtual_machine_scale_set azurerm_spring_cloud_app azurerm_windows_virtual_machine`,
 	}
 }
+
+// The functions below fill in a node, which holds what the generated model says about the resource n.resource.
+// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
+// n.assume records a guess for a warning, in which "%s" is the name of the node.
 
 // setAzureSize sets the number of instances of a workload to the minimum of the autoscale setting of r. Without such a
 // setting, it uses the number that r has at the path.
@@ -137,7 +143,7 @@ func readWebApp(n *node) {
 // its environment, and its detection time from its liveness probe.
 func readContainerApp(n *node) {
 	r := n.resource
-	n.setSize(r, "template.min_replicas", nil, "")
+	n.setSize(r, "template.min_replicas", nil, "") // no separate autoscaler overrides this size
 	for _, environment := range referenced(r, "container_app_environment_id") {
 		n.Region = regionOf(environment)
 		if n.flag(environment, "zone_redundancy_enabled") {
@@ -177,15 +183,15 @@ func readFlexibleServer(n *node) {
 	n.leaveOutReplica(mode == "Replica")
 	switch n.text(n.resource, "high_availability.mode", "") {
 	case "ZoneRedundant":
-		n.setStandby(2, 2)
+		n.setStandby(2 /* instances */, 2 /* zones */)
 	case "SameZone":
-		n.setStandby(2, 1)
+		n.setStandby(2 /* instances */, 1 /* zone */)
 	}
 }
 
 // readAzureRedis gives a cache of Azure Cache for Redis a standby, unless its tier is Basic.
 func readAzureRedis(n *node) {
 	if n.text(n.resource, "sku_name", "Basic") != "Basic" {
-		n.setStandby(2, len(zonesOf(n.members, "zones").names))
+		n.setStandby(2 /* instances */, len(zonesOf(n.members, "zones").names))
 	}
 }

@@ -11,6 +11,9 @@ import (
 // This file finds dependencies in settings. A setting is a value that a program gets, such as an environment variable
 // or a startup script. It is resolved once we can tell what it refers to, even if that is nothing.
 //
+// A node is a resource that can appear in the generated model. node.assume records a guess about it for a warning, in
+// which "%s" is its name. The graph importer.forwards says where a request to each resource goes next.
+//
 // Config.Spend counts work against the limit of the import, and returns false if the import must stop.
 
 // A call is a dependency of a node. It is on another node, or else on the host in To.
@@ -22,7 +25,7 @@ type call struct {
 // addCall records that n needs callee, and marks callee as called. A doubt that is not empty says why the call may not
 // exist. A certain call replaces a doubtful one. A call to n itself is ignored.
 func (n *node) addCall(callee *node, doubt string) {
-	// Charge the search of n.calls below to the work limit of the import.
+	// Charge the search of n.calls below to the work limit of the import, at one step for ten comparisons.
 	if callee == n || !n.config.Spend(len(n.calls)/10) {
 		return
 	}
@@ -37,7 +40,7 @@ func (n *node) addCall(callee *node, doubt string) {
 
 // findCalls finds the dependencies of all services in their settings, their sources of events and their permissions.
 func (im *importer) findCalls() {
-	consumed := im.graphOf(func(p *provider) []link { return p.consumers })
+	consumed := im.graphOf(func(p *provider) []link { return p.consumers }) // by resource: its sources of events
 	// Events for an alias or a URL of a Lambda function are consumed by the function itself.
 	for _, r := range im.ofTypes("aws_lambda_alias aws_lambda_function_url") {
 		for _, n := range im.reach(im.forwards, r) {
@@ -61,7 +64,8 @@ func (im *importer) findCalls() {
 			}
 		}
 	}
-	// A service without dependencies is plausible behind another service, but rarely at the top of a system.
+	// A service without dependencies is plausible behind another service, but rarely at the top of a system. Warn
+	// about it there.
 	for _, n := range im.nodes {
 		isDependency := func(c call) bool { return c.callee == nil || c.callee.kind.role != gateway }
 		if n.runsCode() && !n.called && !n.hasUnresolved && !slices.ContainsFunc(n.calls, isDependency) {
@@ -227,7 +231,7 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if isNotAddress(name) {
 		return true
 	}
-	text := value.Spell(placeholder)
+	text := value.Spell(placeholder) // the text, with a fixed word in place of each unknown part
 	refs := value.Refs()
 	// A text without references counts as resolved, unless it is an ARN or a reference to a secret.
 	found := len(refs) == 0 && !strings.HasPrefix(text, "arn:") && !strings.HasPrefix(text, "@Microsoft.KeyVault")
@@ -261,8 +265,8 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 }
 
 // readHosts adds the hosts in the text of the named setting as dependencies of the scanned service. hasRefs says
-// whether the text is derived from references to other resources. It returns true if it recognized a host, and
-// otherwise found, which says whether the setting's destination was known already.
+// whether the text is derived from references to other resources. found says whether the setting is already resolved.
+// readHosts returns true if it was, or if a host was recognized.
 func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
 	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == ""
 	for _, a := range topology.Addresses(name, text) {
@@ -315,11 +319,11 @@ func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource
 	}
 	// A data source for a product or a database stands for one that is managed elsewhere.
 	if k := kindOf(strings.TrimPrefix(r.Type, "data.")); k.role == hosted || k.role == store {
-		if k.role == store {
+		if k.role == store { // its redundancy is unknown, so model it by an SLA, like a hosted product
 			k = kind{role: hosted, title: k.title, noun: k.noun}
 		}
 		n := s.newNode(r, k)
-		if k.figure == "" {
+		if k.figure == "" { // the catalog has no SLA for it
 			n.assume(nil, "%s has a typical SLA, because it is managed elsewhere")
 		}
 		s.addCall(n, "")
@@ -348,6 +352,7 @@ var neverCalled = strings.Fields("aws_ecr_repository aws_prometheus_workspace az
 
 // isOwnAddress reports whether the name of a setting suggests that it holds the address of the program itself.
 func isOwnAddress(name string) bool {
+	// With a dummy URL, only the name of the setting decides whether the address is certainly a dependency.
 	addresses := topology.Addresses(name, "http://any-host")
 	return len(addresses) > 0 && !addresses[0].Certain
 }

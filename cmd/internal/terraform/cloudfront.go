@@ -7,7 +7,8 @@ import (
 )
 
 // addOriginGroups adds a router for each origin group of CloudFront, which tries its second origin if the first fails.
-// The distribution then forwards to the router instead of the origins in the group.
+// A router is a node (an element of the generated model) that sends each request along one of several routes. The
+// distribution then forwards to the router instead of the origins in the group.
 func (im *importer) addOriginGroups() {
 	for _, r := range im.ofTypes("aws_cloudfront_distribution") {
 		distribution := im.nodeOf[r]
@@ -18,11 +19,11 @@ func (im *importer) addOriginGroups() {
 			}
 			n := im.newNode(r, kind{role: router, noun: "site"})
 			im.nodeOf[r] = distribution // undo newNode's change: r must still map to the distribution, not to the router
-			n.Region = ""
+			n.Region = ""               // a router belongs to no region
 			n.routes = routes
 			for _, route := range routes {
 				for _, target := range route.targets {
-					target.called = true
+					target.called = true // keeps the target in the model
 				}
 			}
 			// The graph im.forwards connects resources, not nodes, so make up a resource for the router.
@@ -49,6 +50,7 @@ func (im *importer) routesOfGroup(distribution *tfconfig.Resource, group tfconfi
 				}
 			}
 		}
+		// Follow the requests to this origin through any gateways, to the nodes that finally serve them.
 		if targets := im.behind(im.reach(im.forwards, resources...)); len(targets) > 0 {
 			routes = append(routes, route{rank: rank, targets: targets})
 			all = append(all, resources...)

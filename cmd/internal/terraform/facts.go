@@ -9,8 +9,9 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file has the helpers with which the functions in kind.read get facts. Where the files leave a fact open, they
-// use the provider's default, and record an assumption.
+// This file has the helpers that read facts, such as sizes and zones, from Terraform resources into nodes. A node is a
+// resource that can appear in the generated model. A path is the dotted name of an argument, such as "settings.tier".
+// Where the files leave a fact open, the helpers use the provider's default, and record an assumption.
 
 // An assumption is something that the import had to guess about a node.
 type assumption struct {
@@ -173,6 +174,7 @@ func (z *zoneSet) add(value tfconfig.Value, depth int) {
 // zoneLetter returns the last letter of the name of a zone whose region is unknown, as in "${var.region}a". It returns
 // "" for any other value.
 func zoneLetter(zone tfconfig.Value) string {
+	// Spell writes the text with placeholder in place of each unknown part, so the text must begin with such a part.
 	rest, found := strings.CutPrefix(zone.Spell(placeholder), placeholder)
 	letter := strings.TrimPrefix(rest, "-")
 	if !found || len(letter) != 1 {
@@ -255,8 +257,8 @@ func (n *node) leaveOutReplica(isReplica bool) {
 	}
 }
 
-// figureIf returns a function that reads a resource into its node (kind.read). It sets the node's catalog key to
-// figure if the resource has a block at the path, or a known value other than false.
+// figureIf returns a function that reads a resource into its node (kind.read). figure is a key in the catalog of
+// published SLAs. The node gets that key if the resource has a block at the path, or a known value other than false.
 func figureIf(path, figure string) func(*node) {
 	return func(n *node) {
 		if n.resource.Get(path).IsObject() {

@@ -6,6 +6,10 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
+// A node is a resource that can appear in the generated model. A gateway is a node that passes requests on, such as a
+// load balancer. A router is a node that chooses among alternative destinations, which are called origins. The graph
+// im.forwards says where a request to each resource goes next, and im.reach follows it to the nearest nodes.
+
 // A route is one of the places to which a router can send a request.
 type route struct {
 	rank    int     // lower ranks are preferred
@@ -65,7 +69,8 @@ func originGroupKey(o origin, r *tfconfig.Resource) any {
 // The router has a route for each origin that is switched on and leads to a node. With fewer than two routes, it adds
 // no router, and lets the group's gateways forward to the origin instead.
 func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
-	owner := referenced(group[0], o.group)[0] // the resource of the group, or the first DNS record
+	// The owner is the resource of the group. For DNS records, o.group is "", and referenced returns the record itself.
+	owner := referenced(group[0], o.group)[0]
 	var gateways []*tfconfig.Resource
 	if o.group != "" {
 		gateways = referenced(owner, o.gateway)
@@ -90,7 +95,7 @@ func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
 		return
 	}
 	n := im.newNode(owner, kind{role: router, noun: "site"})
-	n.Region = ""
+	n.Region = "" // a router belongs to no region
 	n.routes = routes
 	for i, r := range origins {
 		im.nodeOf[r] = n
@@ -98,7 +103,7 @@ func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
 			n.assume(rank.Unknowns(), "the origins of %s have the same priority")
 		}
 		for _, target := range routes[i].targets {
-			target.called = true
+			target.called = true // keeps the target in the model
 		}
 	}
 	for _, g := range im.reach(nil, gateways...) { // without a graph, reach returns the gateways' own nodes
@@ -120,7 +125,7 @@ func (im *importer) behind(nodes []*node) []*node {
 	var targets []*node
 	seen := map[*node]bool{}
 	queue := slices.Clone(nodes)
-	for i := 0; i < len(queue) && im.config.Spend(1); i++ {
+	for i := 0; i < len(queue) && im.config.Spend(1); i++ { // Spend enforces the work limit of the import
 		n := queue[i]
 		if seen[n] {
 			continue

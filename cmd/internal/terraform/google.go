@@ -60,6 +60,8 @@ func google() *provider {
 			"google_compute_instance_template google_compute_region_instance_template": {settings: startup},
 			"google_secret_manager_secret_version":                                     {settings: "secret_data"},
 		},
+		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
+		// An omitted end is the resource of the listed type itself. So a secret leads to its version.
 		forwards: []link{
 			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", to: "target backend_service"},
 			{
@@ -93,6 +95,9 @@ func google() *provider {
 func isGoogleZone(location string) bool {
 	return strings.Count(location, "-") == 2 && strings.LastIndexByte(location, '-') == len(location)-2
 }
+
+// Each function below fills in a node, which holds what the generated model says about the resource n.resource.
+// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
 
 // readInstanceGroup sets the size and the zones of a managed instance group, and its detection time from the health
 // check for auto-healing. A regional group that lists no zones has 3 (googleZones).
@@ -129,7 +134,7 @@ func readGKE(n *node) {
 		n.Zones = len(z.names)
 	case known:
 		n.Zones = googleZones
-	default:
+	default: // the location is unknown, so let setZones guess the number of zones and record that assumption
 		n.setZones(n.members, "location")
 	}
 }
@@ -138,13 +143,13 @@ func readGKE(n *node) {
 func readCloudSQL(n *node) {
 	n.leaveOutReplica(isSet(n.resource, "master_instance_name"))
 	if n.text(n.resource, "settings.availability_type", "ZONAL") == "REGIONAL" {
-		n.setStandby(2, 2)
+		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }
 
 // readMemorystore gives an instance of Memorystore for Redis a standby in a second zone if its tier is STANDARD_HA.
 func readMemorystore(n *node) {
 	if n.text(n.resource, "tier", "BASIC") == "STANDARD_HA" {
-		n.setStandby(2, 2)
+		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
+// A node is a resource that can appear in the generated model. A path is the dotted name of an argument, such as
+// "settings.tier". Config.Spend counts work against the limit of the import, and returns false if the import must stop.
+
 // A graph gives the resources that each resource leads to.
 type graph map[*tfconfig.Resource][]*tfconfig.Resource
 
@@ -26,7 +29,7 @@ func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 		return []*tfconfig.Resource{r}
 	}
 	var list []*tfconfig.Resource
-	seen := map[*tfconfig.Resource]bool{r: true, nil: true}
+	seen := map[*tfconfig.Resource]bool{r: true, nil: true} // skip r itself, and references that are not to a resource
 	for path := range strings.FieldsSeq(paths) {
 		for _, ref := range r.Get(path).Refs() {
 			if !seen[ref.Resource] {
@@ -114,7 +117,7 @@ func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfc
 }
 
 // reach returns the distinct nodes that g leads to from the resources. The search stops at each resource that has a
-// node. It ends early if the import exceeds its work limit, which Spend counts against.
+// node. It ends early if the import exceeds its work limit.
 func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 	var nodes []*node
 	seen := map[*tfconfig.Resource]bool{}

@@ -9,8 +9,11 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// placeholder replaces the unknown parts of a text in which host names are looked for. It can be part of a host name,
-// so that two names with the same known parts still match.
+// A node is a resource that can appear in the generated model. im.reach(im.forwards, r) returns the nodes that a
+// request to the resource r reaches first.
+
+// placeholder is the word that Value.Spell writes for each unknown part of a text. It is valid in a host name, so two
+// names with the same known parts still match.
 const placeholder = "x0unknown0x"
 
 // recordName returns the full name of a DNS record, in lower case and without a final dot.
@@ -107,7 +110,7 @@ func (im *importer) resolve(host string) []*tfconfig.Resource {
 	var best []*tfconfig.Resource
 	longest := 0
 	for _, n := range im.nodes {
-		if !im.config.Spend(1) {
+		if !im.config.Spend(1) { // the import has failed, or has exceeded its work limit
 			break
 		}
 		for _, pattern := range n.hostPatterns() {
@@ -127,7 +130,7 @@ func (im *importer) hostsByNode() map[*node][]string {
 		hosts[n] = n.hostPatterns()
 	}
 	for _, host := range slices.Sorted(maps.Keys(im.hosts)) {
-		targets := im.behind(im.reach(im.forwards, im.hosts[host]...))
+		targets := im.behind(im.reach(im.forwards, im.hosts[host]...)) // looks past gateways, such as load balancers
 		pattern := strings.ReplaceAll(host, placeholder, "*")
 		if len(targets) == 1 && strings.Contains(host, ".") && isHostPattern(pattern) {
 			hosts[targets[0]] = append(hosts[targets[0]], pattern)

@@ -10,7 +10,8 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file finds the resources whose names a setting repeats, without referring to them.
+// This file finds the resources whose names a setting repeats, without referring to them. A setting is a value that a
+// program gets, such as an environment variable. A node is a resource that can appear in the generated model.
 
 // storeNamed returns the node of the hosted product, such as a table or a bucket, whose name is the value of a setting.
 // The name of the setting must contain the noun for that kind of product, as TABLE_NAME = "orders" does. storeNamed
@@ -30,14 +31,16 @@ func (im *importer) storeNamed(setting string, value tfconfig.Value) *node {
 		}
 	}
 	for _, n := range im.byName[text] {
-		if im.config.Spend(1) && slices.Contains(words, n.kind.noun) {
+		if im.config.Spend(1) && slices.Contains(words, n.kind.noun) { // Spend enforces the work limit of the import
 			return n
 		}
 	}
 	return nil
 }
 
-// secretReference matches the ARN of a parameter or a secret, or a reference to Key Vault. It captures the name.
+// secretReference captures the name that follows one of these prefixes:
+//   - "arn:...:parameter/" or "arn:...:secret:" on AWS
+//   - "@Microsoft.KeyVault(...SecretName=" or "@Microsoft.KeyVault(.../secrets/" on Azure
 var secretReference = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(?:arn:.*?:(?:parameter/|secret:)|@Microsoft\.KeyVault\(.*(?:SecretName=|/secrets/))` +
 		`([\w./-]+)`)
@@ -58,7 +61,7 @@ func (im *importer) secretNamed(setting string, value tfconfig.Value) *tfconfig.
 		}
 		delete(im.secrets, "")
 	}
-	name := value.Spell(placeholder)
+	name := value.Spell(placeholder) // the text, with a fixed word in place of each unknown part
 	isAboutSecret := func(word string) bool { return slices.Contains(secretWords, word) }
 	if match := secretReference().FindStringSubmatch(name); match != nil {
 		name = match[1]

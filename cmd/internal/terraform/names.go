@@ -9,6 +9,9 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
+// This file names the nodes, which are the Terraform resources that can appear in the generated model. n.kind.noun is
+// a general word for the type of a node, such as "db" or "bucket".
+
 // genericNames are the names that say nothing about a resource or a module.
 var genericNames = strings.Fields("_ default example main resource self this")
 
@@ -26,6 +29,7 @@ func (n *node) namesIn() []string {
 		isLast := i == len(path)-1
 		isModule := !isLast || n.resource.Type == tfconfig.UnreadModule
 		keyReplacesName := isModule && step.Key != ""
+		// A name is foreign if the authors of a downloaded module chose it.
 		isMeaningful := !step.Foreign && !slices.Contains(genericNames, step.Name)
 		if isMeaningful && !keyReplacesName {
 			words = append(words, step.Name)
@@ -59,9 +63,8 @@ func (n *node) shortName() string {
 // candidateCount is the number of names that are tried for a node before it gets a number.
 const candidateCount = 5
 
-// candidates returns the possible names of n in the model, in order of preference. They are its short name, the name
-// before that in its Terraform address, the short name with the noun for its kind, all meaningful names in the
-// address, and the path of its modules with that noun.
+// candidates returns the possible names of n in the model, in order of preference. For a database at
+// module.shop.aws_db_instance.orders, they are "orders", "shop", "orders-db", "shop-orders" and "shop-db".
 func (n *node) candidates() [candidateCount]string {
 	names := n.namesIn()
 	short := n.shortName()
@@ -112,6 +115,7 @@ func (im *importer) assignNames() {
 		}
 		for _, n := range unnamed {
 			n.Name = n.shortName()
+			// Spend ends the loop if the import exceeds its work limit.
 			for number := 2; taken[n.Name] && im.config.Spend(1); number++ {
 				n.Name = fmt.Sprintf("%s-%d", n.shortName(), number)
 			}

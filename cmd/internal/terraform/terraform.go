@@ -35,10 +35,10 @@ type importer struct {
 // A node is a resource that can appear in the model. Machines that back each other up share one node.
 type node struct {
 	*importer
-	topology.Part
-	resource *tfconfig.Resource
-	members  []*tfconfig.Resource // all resources of the node, starting with resource
-	kind     kind
+	topology.Part // what the model says about it, such as its name, instances and zones
+	resource      *tfconfig.Resource
+	members       []*tfconfig.Resource // all resources of the node, starting with resource
+	kind          kind                 // how its type of resource is modeled
 
 	leftOut       string // why the node is left out of the model, or ""; ignored if called is set
 	called        bool   // another node needs it or routes to it
@@ -130,7 +130,7 @@ func (im *importer) groupOf(r *tfconfig.Resource, k kind) any {
 			return "behind " + source.Block() + source.Path[len(source.Path)-1].String()
 		}
 	}
-	if step := r.Path[len(r.Path)-1]; step.Repeated && step.Key == "" {
+	if step := r.Path[len(r.Path)-1]; step.Repeated && step.Key == "" { // repeated by count, not by for_each
 		return r.Block()
 	}
 	return r
@@ -153,7 +153,7 @@ func (im *importer) newNode(r *tfconfig.Resource, k kind) *node {
 	if k.role == hosted || k.role == gateway {
 		n.leftOut = "no service is known to use it"
 	}
-	if len(r.Doubts) > 0 {
+	if len(r.Doubts) > 0 { // unknown values decide whether r exists
 		n.assume(r.Doubts, "%s exists")
 	}
 	im.nodes = append(im.nodes, n)

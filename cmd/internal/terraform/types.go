@@ -10,7 +10,7 @@ import (
 )
 
 // A provider holds the tables for the resource types of one cloud. In all tables, a path is a dotted name of an
-// argument, such as "settings.tier". Several paths or types in one cell are separated by spaces.
+// argument, such as "settings.tier". Several paths or types in one string are separated by spaces.
 type provider struct {
 	kinds     map[string]kind // by resource type
 	forwards  []link          // a request to the first resource goes on to the second
@@ -66,9 +66,9 @@ type kind struct {
 	role     role
 	title    string // the product, as reports show it
 	noun     string // the name in the model, if the resource has a generic name such as "main"
-	figure   string // a key in the catalog: the failover time of a store, and otherwise the SLA
-	shared   bool   // as in topology.Part
-	instance string // as in topology.Part
+	figure   string // a key in the catalog of published figures: the failover time of a store, or else the SLA
+	shared   bool   // all resources of this product in a region fail together, like the queues of SQS
+	instance string // what an instance of a workload is called: "task", "vm" or "worker"
 	machine  bool   // each resource is a single machine, so that several of them can form one workload
 
 	// settings lists the paths at which the program that runs in a workload or a function gets addresses. For a

@@ -12,6 +12,10 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// A node is a Terraform resource that can appear in the generated model. An assumption is a guess about a node. Its
+// claim is a clause in which "%s" is the node's name, and its causes are the unknown values that forced the guess.
+// Problems.Report takes a severity, a code, a position, the help text, and then the message as a format.
+
 // warnings returns the warnings about what the Terraform files leave open: assumed values, unread modules and data
 // stores that nothing calls. Each Kubernetes cluster gets a note that its workloads are not read. It also adds the
 // assumptions to the cloud, so that every evaluation of the model can repeat them.
@@ -37,7 +41,7 @@ func (im *importer) warnings(cloud *topology.Cloud) []model.Diagnostic {
 	return problems.Diagnostics
 }
 
-// modeled returns the nodes (Terraform resources) that appear in the generated model.
+// modeled returns the nodes that appear in the generated model.
 func (im *importer) modeled() []*node {
 	return slices.DeleteFunc(slices.Clone(im.nodes), func(n *node) bool { return !n.isInModel() })
 }
@@ -110,7 +114,7 @@ func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.
 }
 
 // reportModules gives one warning for the modules whose source is not available. It adds an entry to cloud.Assumed for
-// each of them that may run code but has no node (a resource that can appear in the model).
+// each of them that may run code but has no node.
 func (im *importer) reportModules(problems *model.Problems, cloud *topology.Cloud) {
 	unread := im.unreadModules()
 	if unread == nil {

@@ -5,7 +5,8 @@
 // every resource, which only the providers have, and it cannot limit its work. The evaluation is lazy: an argument is
 // evaluated when somebody asks for it.
 //
-// A value that only the cloud knows, such as the address of a database, is a token. See token.go.
+// A value that only the cloud knows, such as the address of a database, is represented by a token. A token is a
+// private-use Unicode character in a string. See token.go.
 package tfconfig
 
 import (
@@ -51,9 +52,9 @@ type Config struct {
 	refs   []Ref       // the meaning of each token
 	tokens map[Ref]int // the inverse of refs
 
-	steps     int
-	instances int
-	depth     int
+	steps     int       // the work so far, limited by MaxSteps
+	instances int       // the instances so far, limited by MaxInstances
+	depth     int       // the current nesting of expressions, limited by maxDepth
 	current   hcl.Range // the expression or block that is being evaluated, for the error about a limit
 }
 

@@ -10,22 +10,22 @@ import (
 
 // A token is a special character in a string; see token.go. An unknown token replaces a value that is not known. An
 // origin token follows a known value, and only marks the resource that it comes from.
+//
+// A failure is the result of an invalid operation. c.Spend counts work, and returns false if evaluation must stop.
 
-// encodeJSON returns the JSON text of a value. The text keeps the value's tokens, the special characters that stand
-// for unknown values or mark where a value comes from.
+// encodeJSON returns the JSON text of a value. The text keeps the value's tokens.
 func (c *Config) encodeJSON(value any) string {
 	text, _ := json.Marshal(c.toJSON(value)) // all numbers are finite, so this cannot fail
 	return string(text)
 }
 
-// fingerprint returns a text that is the same for equal values. It is the JSON text of the value without origin
-// tokens, the special characters that only mark which resource a value comes from.
+// fingerprint returns a text that is the same for equal values. It is the JSON text of the value without origin tokens.
 func (c *Config) fingerprint(value any) string {
 	return without(c.encodeJSON(value), isOrigin)
 }
 
 // toJSON converts a value to the types of package json. A value that JSON cannot hold, such as a resource, becomes a
-// string of tokens, the special characters that record what the value refers to.
+// string of the tokens that it refers to.
 func (c *Config) toJSON(value any) any {
 	if !c.Spend(1) {
 		return nil
@@ -52,8 +52,8 @@ func (c *Config) toJSON(value any) any {
 	return c.tokensIn(value)
 }
 
-// decodeJSON parses JSON text, and returns a failure if it is not valid. The text may have unknown tokens, the special
-// characters that stand for unknown values, in place of whole values.
+// decodeJSON parses JSON text, and returns a failure if it is not valid. The text may have unknown tokens in place of
+// whole values.
 func (c *Config) decodeJSON(text string) any {
 	var decoded any
 	if !c.Spend(len(text)/bytesPerStep) || json.Unmarshal([]byte(quoteBareTokens(text)), &decoded) != nil {
@@ -62,9 +62,8 @@ func (c *Config) decodeJSON(text string) any {
 	return c.fromJSON(decoded)
 }
 
-// quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts quotes around each run of
-// unknown tokens, the special characters that stand for unknown values. It removes origin tokens there, which only
-// mark where a value comes from.
+// quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts quotes around each run of unknown
+// tokens, and removes origin tokens.
 func quoteBareTokens(text string) string {
 	var repaired strings.Builder
 	inString := false
@@ -109,7 +108,7 @@ func (c *Config) fromJSON(decoded any) any {
 	case int:
 		return float64(v)
 	case float64:
-		return c.settle(finite(v))
+		return c.settle(finite(v)) // an infinity or NaN becomes unknown
 	case []any:
 		items := make([]any, len(v))
 		for i, item := range v {

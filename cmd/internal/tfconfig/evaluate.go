@@ -16,7 +16,8 @@ import (
 //   - An unknown value is a string with tokens, which are special characters that say what the value depends on.
 //     c.unknown makes one from its operands.
 //   - A failure is the result of an invalid operation. Terraform's function try can catch it.
-//   - A value of the type more is an item of a collection that stands for an unknown number of further items.
+//   - A value of the type `more` is an item of a collection that stands for an unknown number of further items. An
+//     object holds it under moreKey.
 //
 // c.settle converts the last two to unknown values. c.Spend counts work, and returns false if evaluation must stop.
 
@@ -39,7 +40,7 @@ const splatItem = "*"
 // A namespace is the value of the start of a dotted name, such as "var", "data.aws_subnet" or "aws_lb".
 type namespace string
 
-// with returns a copy of s in which name has the given value. A scope gives the names in an expression their values.
+// with returns a copy of s in which name has the given value.
 func (s scope) with(name string, value any) scope {
 	return scope{module: s.module, bindings: &binding{name: name, value: value, outer: s.bindings}}
 }
@@ -98,7 +99,7 @@ func (s scope) body(b *block) object {
 }
 
 // dynamicBlocks evaluates the blocks that the dynamic block b generates, one for each entry of its for_each. Unknown
-// entries give a value of the type more, a placeholder for an unknown number of further blocks.
+// entries give a value of the type `more`.
 func (s scope) dynamicBlocks(b *block) []any {
 	c := s.module.config
 	iterator := literalText(b.attributes["iterator"])
@@ -146,10 +147,10 @@ func entriesOf(collection any) []entry {
 }
 
 // entriesOrUnknown returns the keys and values of a list, a set or an object. An unknown collection gives one entry
-// whose key and value have the type more, a placeholder for an unknown number of items. Other values give nil.
+// whose key and value have the type `more`. Other values give nil.
 func (c *Config) entriesOrUnknown(collection any) []entry {
 	switch collection.(type) {
-	case string, *Resource, *module:
+	case string, *Resource, *module: // an unknown value is a string; the attributes of the other two cannot be listed
 		rest := more(c.unknown(collection))
 		return []entry{{key: rest, value: rest}}
 	}
@@ -171,7 +172,7 @@ func (s scope) evaluate(e hclsyntax.Expression) any {
 	// Finding the range of a chain of operators takes time, so only these two kinds of expression keep the position.
 	switch e.(type) {
 	case *hclsyntax.ScopeTraversalExpr, *hclsyntax.FunctionCallExpr:
-		if !s.module.folder.isStandIn {
+		if !s.module.folder.isStandIn { // a position in a built-in module would not help the user
 			c.current = e.Range()
 		}
 	}
@@ -397,7 +398,7 @@ func (s scope) object(e *hclsyntax.ObjectConsExpr) any {
 }
 
 // comprehension evaluates a `for` expression to a list or an object. An item whose condition is unknown is kept. The
-// result then also has an item of the type more, to show that its size is uncertain.
+// result then also has an item of the type `more`, to show that its size is uncertain.
 func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 	c := s.module.config
 	collection := s.evaluate(e.CollExpr)
@@ -590,7 +591,7 @@ func (c *Config) equal(a, b any) any {
 			return a == nil && b == nil
 		case !isUnknownText(text):
 			return a == without(text, isOrigin)
-		case c.isPresent(text):
+		case c.isPresent(text): // certainly neither null nor empty
 			return false
 		}
 	}

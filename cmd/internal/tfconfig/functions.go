@@ -14,8 +14,11 @@ import (
 // stdlib of go-cty provides the others. See library.go.
 //
 // An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
-// is the result of an invalid operation. A value of the type more stands for an unknown number of further items in a
+// is the result of an invalid operation. A value of the type `more` stands for an unknown number of further items in a
 // collection, and an object has it under moreKey. See value.go and token.go.
+//
+// c.settle turns a failure or a `more` into an unknown value. c.undecided returns an unknown value if one of its
+// arguments is unknown, and otherwise a failure. c.Spend counts work, and returns false if evaluation must stop.
 
 // call evaluates a call of a Terraform function. The result is a failure if the arguments do not fit, or if one of them
 // fails outside try and can. It is unknown if unknown arguments leave it open, or if the function is not supported.
@@ -188,8 +191,8 @@ func (c *Config) merge(args []any) (any, bool) {
 	return merged, true
 }
 
-// concat joins lists. An unknown argument becomes one item of the type more, a placeholder for an unknown number of
-// items. It returns false if any other argument is not a list.
+// concat joins lists. An unknown argument becomes one item of the type `more`. It returns false if any other argument
+// is not a list.
 func (c *Config) concat(args []any) (any, bool) {
 	joined := []any{}
 	for _, arg := range args {
@@ -242,7 +245,7 @@ func keysOrValues(value any, keys bool) (any, bool) {
 	list := []any{}
 	_, ok := value.(object)
 	for _, e := range entriesOf(value) {
-		if keys && !isMore(e.value) {
+		if keys && !isMore(e.value) { // unknown further fields stay a placeholder in both lists
 			list = append(list, e.key)
 		} else {
 			list = append(list, e.value)
@@ -340,7 +343,7 @@ func (c *Config) contains(items, args []any) (any, bool) {
 	for _, item := range items {
 		comparisons = append(comparisons, c.equal(c.settle(item), args[0]))
 	}
-	return decide(comparisons, true)
+	return decide(comparisons, true) // like anytrue
 }
 
 // position returns the index of the first item that equals the single argument, and false if there is none.

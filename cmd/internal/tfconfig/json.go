@@ -12,7 +12,7 @@ import (
 // This file converts Terraform's JSON syntax to the form of the native syntax. JSON does not distinguish nested blocks
 // from objects, so they become objects. Value.Get treats both alike.
 
-// These are the values of the argument templates of jsonExpression.
+// These constants tell jsonExpression how to read strings.
 const (
 	literalStrings  = false // "${x}" is plain text
 	templateStrings = true  // "${x}" is an interpolation
@@ -32,7 +32,7 @@ func (c *Config) parseJSON(name string, text []byte) *block {
 	for _, p := range properties(root) {
 		if !IsConfigFile(filepath.Base(name)) {
 			file.attributes[p.name] = c.jsonExpression(p.value, literalStrings)
-		} else if labels, matters := labelCounts[p.name]; matters {
+		} else if labels, matters := labelCounts[p.name]; matters { // labels is how many labels such a block has
 			file.blocks = append(file.blocks, c.jsonBlocks(p, nil, p.name, labels)...)
 		}
 	}
@@ -60,7 +60,7 @@ func properties(e hcl.Expression) []property {
 	for _, item := range objectsOf(e) {
 		pairs, _ := hcl.ExprMap(item)
 		for _, pair := range pairs {
-			key, _ := pair.Key.Value(nil)
+			key, _ := pair.Key.Value(nil) // without a context, HCL reads the key as literal text
 			if name := key.AsString(); name != "//" {
 				list = append(list, property{name: name, at: pair.Key.Range(), value: pair.Value})
 			}
@@ -104,9 +104,9 @@ func (c *Config) addJSONArgument(b *block, p property) {
 	case b.kind == "locals":
 		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)
 	case p.name == "dynamic":
-		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 1)...)
+		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 1)...) // a dynamic block has one label
 	case (b.isDynamic() && p.name == "content") || hasDynamic(p.value):
-		// Only blocks can contain dynamic blocks, so these objects must become blocks too.
+		// Only blocks can contain dynamic blocks, so these objects must become blocks too. They have no labels.
 		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 0)...)
 	default:
 		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)

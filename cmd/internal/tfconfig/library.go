@@ -13,6 +13,9 @@ import (
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 )
 
+// A failure is the result of an invalid operation. c.undecided returns an unknown value if one of its arguments is
+// unknown, and otherwise a failure. c.Spend counts work in steps, and returns false if evaluation must stop.
+
 // A libraryFunction is a function of Terraform that go-cty provides.
 type libraryFunction struct {
 	function.Function
@@ -71,7 +74,7 @@ var replaceFunction = function.New(&function.Spec{
 	},
 })
 
-// hugeWidth matches a verb of format that would produce a very long text.
+// hugeWidth matches a format verb whose width or precision has four or more digits, such as %9999d.
 var hugeWidth = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`%[-+# .\d]*\d{4}`) })
 
 // callLibrary converts the arguments, calls a function of go-cty, and converts its result. The result is unknown if
@@ -102,7 +105,7 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 		items, _ := itemsOf(arg)
 		text, _ := arg.(string)
 		longest = max(longest, len(items))
-		if f.multiplies {
+		if f.multiplies { // four bytes of text count as one item, and the cap prevents an overflow
 			size = min(MaxSteps+1, size*max(1, len(items), len(text)/4))
 		}
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
+// An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
+// is the result of an invalid operation. See token.go and value.go.
+
 // A module is one instance of a module. If the source of a common registry module is not available, a small built-in
 // module replaces it. That is called a stand-in; see standIns.
 type module struct {
@@ -135,9 +138,10 @@ func instancesIn(value any) []any {
 }
 
 // expand returns the instances of a resource or a module call: one for each index of its count or key of its for_each,
-// and a single one if it has neither. If that argument is unknown, the block has one instance with doubts. Instances
-// also inherit the doubts of the call of m. expand returns nil after an error, such as exceeding MaxInstances.
-// Doubts are the unknown values that leave open how many instances exist.
+// and a single one if it has neither. It returns nil after an error, such as exceeding MaxInstances.
+//
+// If count or for_each is unknown, the block gets one instance, and the unknown values become its doubts. Instances
+// also inherit the doubts of the call of m.
 func (m *module) expand(b *block) []*instance {
 	c := m.config
 	inside := scope{module: m}
@@ -190,7 +194,7 @@ func (c *Config) forEachEntries(collection any) (entries []entry, unknown any) {
 	if items, isList := itemsOf(collection); isList {
 		collection = c.toSet(items)
 	} else if _, isObject := collection.(object); !isObject && collection != nil {
-		// The whole collection is unknown. An item of the type more stands for any number of items.
+		// The whole collection is unknown. An item of the type `more` stands for any number of items.
 		collection = []any{more(c.unknown(collection))}
 	}
 	for _, e := range entriesOf(collection) {
@@ -348,7 +352,7 @@ func (c *Config) standIn(source string) *folder {
 	if c.folders[source] == nil {
 		f := newFolder(c.source.Root)
 		f.isStandIn = true
-		c.declare(f, c.parse(file, text), false)
+		c.declare(f, c.parse(file, text), false /* not an override file */)
 		c.folders[source] = f
 	}
 	return c.folders[source]

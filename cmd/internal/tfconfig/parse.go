@@ -173,7 +173,7 @@ func (c *Config) readFile(file string) ([]byte, error) {
 		return nil, fmt.Errorf("it is larger than %d MiB", MaxFileSize>>20)
 	}
 	data, err := fs.ReadFile(c.source.FS, file)
-	c.Spend(len(data) / bytesPerStep)
+	c.Spend(len(data) / bytesPerStep) // count the file against the work limit
 	text, _ := textfile.Read(data)
 	return textfile.FromWindows(text), reason(err)
 }

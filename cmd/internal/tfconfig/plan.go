@@ -19,6 +19,8 @@ import (
 // A plan holds plain values, which do not say where they come from. This file adds that in the form of tokens, which
 // are special characters in a string (see token.go). An unknown token replaces a value that is not known yet. An origin
 // token follows a known value, and marks the resource that it identifies.
+//
+// Config.Spend counts work, and returns false if the import must stop.
 
 // A plan is the output of `terraform show -json` for a saved plan.
 type plan struct {
@@ -107,11 +109,11 @@ type planReader struct {
 type planName struct {
 	in   *planModule
 	name string
-	step Step // the instance whose expression it is, if the expression uses count.index or each.key
+	step Step // the instance that the expression belongs to; set only if it uses count.index or each.key
 }
 
-// LoadPlan reads the JSON form of a plan, and adds tokens (special characters) to its values to show which resources
-// they refer to. The name of the file is used only in diagnostics. Errors are reported in the Err of the result.
+// LoadPlan reads the JSON form of a plan, and records which resources its values refer to. The name of the file is
+// used only in diagnostics. Errors are reported in the Err of the result.
 func LoadPlan(file string, text []byte) *Config {
 	p := &planReader{
 		Config:   newConfig(),
@@ -165,8 +167,10 @@ func addressOf(r *Resource) string {
 	return strings.TrimSuffix(r.Block(), last.Name) + last.String()
 }
 
-// namePart matches one part of a dotted name, such as `app["web"]` or `web[0]`. It captures the name and its first
-// index, if it has one, and skips any further indexes.
+// namePart matches one part of a dotted name, such as `app["web"]` or `web[0]`. The pattern has three pieces:
+//   - The name, which is captured. It has no dots, brackets or quotes.
+//   - An optional index in brackets, which is also captured. It is a number, or a quoted string with escapes.
+//   - Any further indexes, which are skipped.
 var namePart = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`([^.\[\]"]+)(?:\[(\d+|"(?:\\.|[^"\\])*")\])?(?:\[[^\]]*\])*`)
 })
@@ -284,8 +288,7 @@ func (p *planReader) indexValues(r *Resource) {
 }
 
 // addOrigins finds the ARNs, IDs and endpoints of other resources in value, a planned value of r. It returns value
-// with an origin token after each, a special character that marks the resource. It changes lists and objects in
-// place.
+// with an origin token after each. It changes lists and objects in place.
 func (p *planReader) addOrigins(r *Resource, value any) any {
 	switch v := value.(type) {
 	case string:
@@ -316,8 +319,7 @@ func (p *planReader) addOrigins(r *Resource, value any) any {
 }
 
 // addUnknowns returns value, a planned value of r, with an unknown token in each null that the plan marks as unknown.
-// That token is a special character that stands for an unknown value of r. marks has the same shape as value, and is
-// true in those places. Lists and objects are changed in place.
+// marks has the same shape as value, and is true in those places. Lists and objects are changed in place.
 func (p *planReader) addUnknowns(r *Resource, value, marks any) any {
 	switch m := marks.(type) {
 	case bool:
@@ -358,8 +360,7 @@ func referencesOf(expression any) (names []string, isExpression bool) {
 }
 
 // addReferences returns value, a planned value of r in the module m, with tokens added for the names that its
-// expression refers to. A token is a special character that records such a reference. The expression may also be a
-// block or a list of blocks, with the same shape as the value.
+// expression refers to. The expression may also be a block or a list of blocks, with the same shape as the value.
 func (p *planReader) addReferences(m *planModule, r *Resource, value, expression any) any {
 	if names, ok := referencesOf(expression); ok {
 		return p.withTokens(value, p.resolveAll(m, names, r.Path[len(r.Path)-1]))
@@ -407,8 +408,7 @@ func hasSameName(values, expressions any) bool {
 }
 
 // withTokens adds tokens to a planned value. tokens holds an unknown token for each name in the value's expression. A
-// missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource. A
-// token is a special character that stands for an unknown value or marks where a value comes from.
+// missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource.
 //
 // A text that already has a token is left alone. That token identifies one instance, whereas a name can refer to all
 // instances of a block.
@@ -439,7 +439,7 @@ func (p *planReader) withTokens(value any, tokens string) any {
 		}
 	case object:
 		if origins != "" {
-			v[moreKey] = origins
+			v[moreKey] = origins // the plan does not say which field uses the names, so use the key for unknown fields
 		}
 	}
 	return value
@@ -453,9 +453,9 @@ func firstOf(items []any) any {
 	return items[0]
 }
 
-// resolveAll returns one string with a token (a special character) for each resource attribute or local that the
-// names lead to. The names come from an expression in the module m. step gives the index or key of the instance that
-// the expression belongs to, which matters only if it uses count.index or each.
+// resolveAll returns one string with a token for each resource attribute or local that the names lead to. The names
+// come from an expression in the module m. step gives the index or key of the instance that the expression belongs
+// to, which matters only if it uses count.index or each.
 func (p *planReader) resolveAll(m *planModule, names []string, step Step) string {
 	usesKey := func(name string) bool { return name == "count.index" || strings.HasPrefix(name, "each.") }
 	if !slices.ContainsFunc(names, usesKey) {
@@ -473,9 +473,8 @@ func (p *planReader) resolveAll(m *planModule, names []string, step Step) string
 	return p.tokensIn(tokens)
 }
 
-// resolve returns an unknown token, a special character that stands for an unknown value, for each resource attribute
-// or local that the name n refers to. It follows the inputs and outputs of modules. It returns "" for a variable of
-// the root module and for a name that it cannot find.
+// resolve returns an unknown token for each resource attribute or local that the name n refers to. It follows the
+// inputs and outputs of modules. It returns "" for a variable of the root module and for a name that it cannot find.
 func (p *planReader) resolve(n planName) string {
 	steps := stepsOf(n.name)
 	// Make "data.TYPE" one step, so that every name has the form KIND.NAME.ATTRIBUTE.

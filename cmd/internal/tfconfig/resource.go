@@ -61,7 +61,7 @@ func (r *Resource) Block() string {
 	return address.String() + r.Type + "." + r.Path[last].Name
 }
 
-// Get returns the configured values at a path. See Value.Get.
+// Get returns the configured values at a dotted path of arguments, such as "settings.tier". See Value.Get.
 func (r *Resource) Get(path string) Value {
 	return Value{config: r.config, items: []any{r}}.Get(path)
 }
@@ -123,6 +123,7 @@ func (r *Resource) builtInAttribute(name string) any {
 	case "data.aws_region.name", "data.aws_region.region", "data.aws_region.id":
 		return r.ProviderRegion().first()
 	case "data.template_file.rendered":
+		// settle turns a template that fails into an unknown value.
 		return r.config.settle(r.scope.render(r.argument("template"), r.argument("vars")))
 	}
 	return nil

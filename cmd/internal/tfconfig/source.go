@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// sourcePrefix matches the start of a module's source that only says how to reach it, such as "git::ssh://git@".
+// sourcePrefix matches the start of a module's source that only says how to reach it. Its four optional parts are a
+// download method ("git::"), a scheme ("ssh://"), a user ("git@") and the host of a default registry.
 var sourcePrefix = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(\w+::)?(\w+://)?([^/]*@)?(registry\.terraform\.io/|registry\.opentofu\.org/)?`)
 })
@@ -17,6 +18,7 @@ var sourcePrefix = sync.OnceValue(func() *regexp.Regexp {
 func normalSource(source string) string {
 	address, query, _ := strings.Cut(sourcePrefix().ReplaceAllString(source, ""), "?")
 	repository, folder, _ := strings.Cut(address, "//")
+	// The colon comes from the SSH form "github.com:shop/db".
 	normal := strings.Replace(strings.TrimSuffix(repository, ".git"), ":", "/", 1)
 	if folder != "" {
 		normal += "//" + folder

@@ -80,12 +80,11 @@ func without(text string, drop func(rune) bool) string {
 
 // tokensIn returns the distinct tokens anywhere in the values as one string, in a fixed order. A resource or a module
 // among the values counts as an unknown token.
-// Tokens are the special characters that stand for unknown values or mark where a known value comes from.
 func (c *Config) tokensIn(values ...any) string {
 	var tokens []rune
 	seen := map[rune]bool{}
 	add := func(text string) {
-		c.Spend(len(text) / bytesPerStep)
+		c.Spend(len(text) / bytesPerStep) // count the text against the work limit
 		for _, r := range text {
 			if isToken(r) && !seen[r] {
 				seen[r] = true
@@ -101,9 +100,9 @@ func (c *Config) tokensIn(values ...any) string {
 		switch v := value.(type) {
 		case string:
 			add(v)
-		case failure:
+		case failure: // the result of an invalid operation
 			add(string(v))
-		case more:
+		case more: // a placeholder for an unknown number of items
 			add(string(v))
 		case *Resource:
 			add(c.token(firstUnknown, Ref{Resource: v}))
@@ -126,8 +125,7 @@ func (c *Config) tokensIn(values ...any) string {
 }
 
 // unknown returns an unknown value, as the result of an operation that cannot be carried out on the values. The
-// result is a string of tokens (special characters). It includes those of the values, so it still shows what it
-// depends on.
+// result includes the tokens of the values, so it still shows what it depends on.
 func (c *Config) unknown(values ...any) string {
 	return c.tokensIn(unknownValue, values)
 }
@@ -144,7 +142,7 @@ func isUnknownText(value any) bool {
 }
 
 // isPresent reports whether a partly unknown text is certainly neither null nor empty. That is the case if it has a
-// known part, or if every token (placeholder character) in it stands for a resource or an attribute of one.
+// known part, or if every token in it stands for a resource or an attribute of one.
 func (c *Config) isPresent(text string) bool {
 	if without(text, isToken) != "" {
 		return true

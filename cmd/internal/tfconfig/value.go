@@ -21,12 +21,12 @@ type (
 	// Otherwise it becomes an unknown value. It holds the tokens of the operands.
 	failure string
 
-	// A value of the type more is a placeholder in a list or an object. It stands for an unknown number of further
+	// A value of the type `more` is a placeholder in a list or an object. It stands for an unknown number of further
 	// items, and holds their tokens.
 	more string
 )
 
-// moreKey is the key under which an object holds its placeholder of the type more.
+// moreKey is the key under which an object holds its placeholder of the type `more`.
 const moreKey = unknownValue
 
 // itemsOf returns the items of a list or a set, and false for any other value.
@@ -107,7 +107,7 @@ type Value struct {
 
 // add appends a value to the items of v. It flattens lists, drops nulls, and turns a failure into an unknown value.
 func (v *Value) add(value any) {
-	if value == nil || !v.config.Spend(1) {
+	if value == nil || !v.config.Spend(1) { // Spend returns false if the evaluation must stop
 		return
 	}
 	if items, ok := itemsOf(value); ok {
@@ -235,8 +235,8 @@ func (v Value) Refs() []Ref { return v.config.refsIn(v.items, isToken) }
 // Unknowns returns the unknown values that v is derived from.
 func (v Value) Unknowns() []Ref { return v.config.refsIn(v.items, isUnknown) }
 
-// refsIn returns the resource attributes and named values that a value is derived from. Special characters in the
-// value, its tokens, record them. Only the tokens for which wanted is true count.
+// refsIn returns the resource attributes and named values that the tokens in a value stand for. Only the tokens for
+// which wanted is true count.
 func (c *Config) refsIn(value any, wanted func(token rune) bool) []Ref {
 	var refs []Ref
 	for _, token := range c.tokensIn(value) {

@@ -59,6 +59,7 @@ func (c *Config) applyFile(name string, file *block) {
 	}
 	for _, variable := range slices.Sorted(maps.Keys(file.attributes)) {
 		if e := file.attributes[variable]; c.root.folder.byAddress["variable."+variable] != nil {
+			// A scope evaluates expressions with the names of a module.
 			c.give(variable, scope{module: c.root}.value(e), e.Range())
 		}
 	}
@@ -120,7 +121,7 @@ func (m *module) variable(name string) any {
 		if m.folder.isStandIn { // a built-in replacement for a registry module need not declare its variables
 			return value
 		}
-		return failure("")
+		return failure("") // an invalid operation, which Terraform's function try can catch
 	}
 	inside := scope{module: m}
 	// With nullable = false, a null selects the default.

@@ -1,4 +1,4 @@
-// Package uncertainty propagates the ranges of a model's params to its results.
+// Package uncertainty propagates the ranges of a model's params (its named inputs) to its results.
 //
 // The caller evaluates the model once for each of the Choices, and Spread turns those results into a likely range for
 // each value. The choices are points of a scrambled Halton sequence (A. B. Owen, A randomized Halton algorithm in R,
@@ -46,8 +46,8 @@ func Params(systems ...*model.System) []string {
 }
 
 // Quick reports whether a model is small enough to be evaluated for all 1,024 samples of its uncertain params in
-// about a second. It may have at most 130 parts and nodes together, and an estimated 130 states. A model with
-// latencies or scheduled maintenance is never quick.
+// about a second. It may have at most 130 components and nodes of its dependency graph together, and an estimated 130
+// Markov states. A model with latencies or scheduled maintenance is never quick.
 func Quick(s *model.System) bool {
 	const maxSize, maxStates = 130, 130
 	hasLatencies := len(s.Answers) > 0

@@ -1,6 +1,9 @@
 // Package verdict decides whether a model meets its requirements. Every command and the watch page get their verdicts
 // from Decide, so they cannot contradict each other.
 //
+// Most requirements compare a value with a threshold. A `survives` requirement instead says that a service must stay
+// up through certain failures, and only the solver can decide it.
+//
 // Decide tries these steps in turn, each on the requirements that are still undecided:
 //
 //  1. It compares the requirement with a result that the caller has calculated already.
@@ -131,8 +134,10 @@ func (d *decider) targetOf(v *model.Verdict) string {
 }
 
 // judgeKnown updates d.Verdicts from Options.Known, the results that the caller has already calculated. It returns
-// the verdicts for which the solver must run: those on `survives` requirements, those whose target or measure has not
-// been calculated yet, and those whose known value was calculated, but not simulated, for another period.
+// the verdicts for which the solver must still run, for one of these reasons:
+//   - The requirement is a `survives` requirement.
+//   - Its target or measure has not been calculated yet.
+//   - The solver calculated the known value for another period.
 func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 	known := d.checkedKnown(ctx)
 	for i := range d.Verdicts {
@@ -153,7 +158,7 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 			continue
 		}
 		*v = q.Judge(r)
-		// A result that explains why it lacks the value (AbsenceOf) would lack it again.
+		// If the result records why it lacks the value, another run of the solver would not help.
 		neverCalculated := !hasValue && r.AbsenceOf(q.Measure) == nil
 		if v.Status == model.Undecided && v.Value == nil && neverCalculated {
 			unsolved = append(unsolved, v)
@@ -296,7 +301,7 @@ func (d *decider) solverOptions(verdicts []*model.Verdict) analytic.Options {
 }
 
 // crossCheck removes from results the bounds that a verdict must not rely on. It tests them with a short simulation,
-// unless the effort is SolverOnly. solved.At is the period of the results, and solved.Measures are the required measures.
+// unless the effort is SolverOnly. solved gives the period of the results and the required measures.
 func (d *decider) crossCheck(ctx context.Context, results []model.Result, solved analytic.Options) error {
 	if d.opts.Effort == SolverOnly {
 		removeUncheckedBounds(results)

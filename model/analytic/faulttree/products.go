@@ -11,13 +11,17 @@ import (
 // variables gives the probability of a conjunction (an AND gate) of a fault tree. This is an alternative to factorize,
 // which has a variable for the value of every gate.
 //
-// Each conjunction below the root has a binary selector variable. If the selector is 1, the tables of the conjunction
-// give the probability that all its arguments hold. If it is 0, they give the sum over all values of the arguments,
-// which is 1. The probability that the conjunction is false is then the second result minus the first. A gate with
-// several parents also has a variable for its value, so that all parents see the same value.
+// The method rests on P(false) = 1 - P(true). Each conjunction below the root has a binary variable, its selector,
+// that picks one term on the right side:
+//   - With selector 0, the tables of the conjunction contribute the constant 1.
+//   - With selector 1, they contribute P(true), the probability that all its arguments are true.
 //
-// Each argument is thus tied to one selector by a table of its own, so the tables have far fewer variables than those
-// of factorize. The price is entries of -1. The subtractions lose digits, so the tables carry bounds on their errors.
+// A parent that needs the conjunction to be true gives these two terms the weights 0 and 1. A parent that needs it to
+// be false gives them the weights 1 and -1. A gate with several parents also has a variable for its value, so that all
+// parents see the same value.
+//
+// No table has more than two variables, which is fewer than factorize needs. The price is the negative weights.
+// Subtractions lose digits, so the tables carry bounds on their errors.
 type products struct {
 	variables int     // the number of variables
 	scopes    [][]int // by table: its variables
@@ -83,8 +87,11 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		if n > 1 {
 			p.value[i] = p.newVariable()
 			if g.op == opAnd {
-				// The value 1 counts the term with selector 1. The value 0 counts selector 0 minus selector 1.
-				p.add([]float64{1, 0, -1, 1}, p.value[i], selector[i])
+				// With these weights, the value 0 gets 1 - P(true), and the value 1 gets P(true).
+				p.add([]float64{
+					1, 0, // selector 0: the weight of the term 1, for the values 0 and 1
+					-1, 1, // selector 1: the weight of the term P(true), for the values 0 and 1
+				}, p.value[i], selector[i])
 			} else {
 				// An input is false with the probability Q, and true with the probability P.
 				p.add([]float64{inputs[g.basicEvent].Q, inputs[g.basicEvent].P}, p.value[i])
@@ -119,7 +126,11 @@ func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector [
 		zeroMinusOne = [2]float64{1, -1} // the difference of the two terms
 		both         = [2]float64{1, 1}  // their sum
 	)
-	privateInputsHold := 1.0 // the probability that all arguments hold that are inputs used only by this gate
+	// An argument is private if gate i is its only parent. Private inputs need no variables, so their probabilities
+	// are just multiplied.
+	privateInputsHold := 1.0
+	// If gate i is unselected, each argument must contribute 1. For a private conjunction, that is the term in which
+	// its own selector is 0. For a shared argument, it is the sum over both of its values.
 	for _, a := range t.gates[i].args {
 		b := a.gate()
 		private := parents[b] == 1 // a private argument has no value variable

@@ -24,7 +24,10 @@ const (
 // Failures returns the expected number of outages of target from time 0 to time at, in seconds. This is the integral of
 // the failure intensity, which for a single part is the renewal function.
 //
-// A block is an independent component, or a group of interacting components. known is true only if all of these hold:
+// A block is an independent component, or a group of interacting components. Its values are the numbered conditions
+// that it can be in, and value 0 is fully operational. A move is a transition between two values.
+//
+// known is true only if all of these hold:
 //   - Every outage begins with the failure of a block that was fully operational.
 //   - Every block has an exact transient solution, and every time to failure has a density.
 //   - The target depends on at most maxParts components.
@@ -35,45 +38,47 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	if len(parts) > maxParts || hasDiscreteLifetime(sys, parts) {
 		return v, false
 	}
-	s, t, err := structure.BuildExact(ctx, sys, target, limits, false)
+	// Build a binary decision diagram over the blocks. In it, root.Up is the Boolean function "the target is up".
+	diagram, root, err := structure.BuildExact(ctx, sys, target, limits, false /* ignore degraded states */)
 	if err != nil {
 		return v, false
 	}
 	// The blocks that decide whether the target is up, without those that never change.
-	blocks := slices.DeleteFunc(t.Deciding, (*structure.Block).IsStatic)
+	blocks := slices.DeleteFunc(root.Deciding, (*structure.Block).IsStatic)
 	laterMoves := map[*structure.Block][]renewal.Move{} // the moves of each block after its first failure
-	// fastest is the highest rate, per second, that the quadrature must resolve. It starts at one change in a
-	// millionth of the time.
+	// fastest is the highest rate, per second, that the quadrature must resolve. The first subinterval ends at
+	// 1/fastest, so this initial value keeps it within the first millionth of the period.
 	fastest := 1e6 / at
 	var kinks []float64 // the times at which the solution of some block is not smooth
 	for _, b := range blocks {
-		c := s.ChainOf(b)
+		c := diagram.ChainOf(b)
 		// The block must have a Markov chain, and must not be a population of identical components.
 		if c == nil || c.Chain == nil || b.Population != nil {
 			return v, false
 		}
-		more, _ := s.ProcessOf(b).Kinks(at)
-		// Changes are the possible moves between the values of the block. Value 0 is fully operational.
+		more, _ := diagram.ProcessOf(b).Kinks(at)
+		// c.Changes lists all moves of the block. Drop the first failures, which are the moves out of value 0.
 		laterMoves[b] = slices.DeleteFunc(slices.Clone(c.Changes), func(m renewal.Move) bool { return m.From == 0 })
 		fastest = max(fastest, c.Fastest)
 		kinks = append(kinks, more...)
 	}
-	// Give up if a move other than a first failure can take the target down. t.Up is the function "the target is up",
-	// and Preserved reports whether the moves keep it true.
-	if !s.Preserved(t.Up, laterMoves) {
+	// The integral counts only first failures. Give up unless the target stays up through all later moves.
+	if !diagram.Preserved(root.Up, laterMoves) {
 		return v, false
 	}
 
-	// Integrate twice. The difference between the two results estimates the error.
+	// Integrate twice. The difference between the two results estimates the error. The subintervals of the coarse
+	// quadrature grow by the factor 3 (OscillatingRatio), which is twice fineRatio.
 	coarseSchedule := renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks))
-	coarse := at * meanFailureIntensity(s, t, blocks, coarseSchedule)
-	fine := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, fineRatio, kinks))
+	coarse := at * meanFailureIntensity(diagram, root, blocks, coarseSchedule)
+	fine := at * meanFailureIntensity(diagram, root, blocks, renewal.NewSchedule(at, fastest, fineRatio, kinks))
 	v = model.Value{Measure: model.Failures, At: at, Value: fine, Method: model.Exact}
 	difference := math.Abs(fine - coarse)
 	if difference > exactTolerance*fine {
 		v = result.Widened(v, 2*difference, "the outage rate was integrated numerically over time")
 	}
-	return v, difference <= usefulTolerance*fine && s.M.Err() == nil
+	// M is the manager of the diagram's nodes. If it has an error, the results are invalid.
+	return v, difference <= usefulTolerance*fine && diagram.M.Err() == nil
 }
 
 // hasDiscreteLifetime reports whether any of parts has a time to failure with a discrete distribution.
@@ -88,26 +93,27 @@ func hasDiscreteLifetime(sys *model.System, parts []int) bool {
 	return false
 }
 
-// meanFailureIntensity returns the failure intensity of t, in outages per second, averaged over the times of the
+// meanFailureIntensity returns the failure intensity of root, in outages per second, averaged over the times of the
 // quadrature schedule. It returns NaN if any of blocks has no exact transient solution.
-func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block,
+func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, blocks []*structure.Block,
 	schedule renewal.Schedule) (mean float64) {
 	processes := make([]process.Process, len(blocks))
 	for i, b := range blocks {
-		processes[i] = s.ProcessOf(b)
+		processes[i] = diagram.ProcessOf(b) // the stochastic process that the block follows over time
 	}
 	// A course is the transient solution of a block. The argument true asks for its field Leaving, which holds the
 	// frequencies of the moves out of value 0 at each time. Not every solution provides them.
-	courses := process.Courses(s.Ctx, processes, schedule.Times, true)
+	courses := process.Courses(diagram.Ctx, processes, schedule.Times, true)
 	unusable := func(c *process.Course) bool { return !c.Exact || len(c.Leaving) != len(schedule.Times) }
 	if courses == nil || slices.ContainsFunc(courses, unusable) {
 		return math.NaN()
 	}
 	for k, weight := range schedule.Weights {
-		// stateOf returns the distribution of b and its failure frequencies at the k-th time.
+		// stateOf returns a snapshot of b at the k-th time. In a renewal.Process, Pi holds the probability of each
+		// value, and Moves holds the frequency of each move.
 		stateOf := func(b *structure.Block) renewal.Process {
 			i := slices.Index(blocks, b)
-			if i < 0 { // b is static, or does not decide whether t is up
+			if i < 0 { // b is static, or does not decide whether root is up
 				return renewal.Process{Pi: b.Pi}
 			}
 			moves := make([]renewal.Move, len(courses[i].Leaving[k]))
@@ -116,9 +122,9 @@ func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []
 			}
 			return renewal.Process{Pi: courses[i].Values[k], Moves: moves}
 		}
-		// exits(f) is how often per second the function f turns false.
-		_, exits := s.Under(stateOf)
-		mean += weight * exits(t.Up)
+		// Evaluate the diagram with these snapshots. exitRate(f) is how often per second the function f turns false.
+		_, exitRate := diagram.Under(stateOf)
+		mean += weight * exitRate(root.Up)
 	}
 	return mean
 }
