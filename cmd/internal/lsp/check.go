@@ -45,7 +45,7 @@ type evaluation struct {
 	failure string                     // why there are no results, if there are none
 }
 
-// A downtimeShare is a fraction of the downtime of a target.
+// A downtimeShare is a fraction of the downtime of a target, which is a service or system that has results.
 type downtimeShare struct {
 	target string
 	share  float64

@@ -18,9 +18,11 @@ func lazyRegexp(pattern string) func() *regexp.Regexp {
 var (
 	// trailingName matches a partly typed name at the end of a text.
 	trailingName = lazyRegexp(`[\pL_][\pL\pN\pM_-]*$`)
-	// trailingPath matches a qualifier such as "eu.zone[1]." at the end of a text.
+	// trailingPath matches a qualifier such as "eu.zone[1]." at the end of a text. That is one or more names, each
+	// followed by an optional index in brackets and a dot.
 	trailingPath = lazyRegexp(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`)
-	// afterRequire matches a line that ends where the measure of a requirement goes.
+	// afterRequire matches a line that ends where the measure of a requirement goes: after "require " or
+	// "require shop.".
 	afterRequire = lazyRegexp(`\brequire\s+(?:[^\s()]*\.)?$`)
 	// indexes matches an index such as "[1]".
 	indexes = lazyRegexp(`\[[^\]]*\]`)

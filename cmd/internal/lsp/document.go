@@ -20,7 +20,7 @@ type document struct {
 	uri, path string
 	version   int
 	text      string
-	open      opener
+	open      opener // reads the files that it imports
 
 	// These functions compute their result on first use.
 	lines  func() []string

@@ -48,7 +48,7 @@ func (s *server) publish(d *document, diagnostics []model.Diagnostic) {
 		at := diag.Pos
 		if at.File != d.path {
 			message = diag.Pos.String() + ": " + message
-			at = d.index().Used(diag.Pos.File)
+			at = d.index().Used(diag.Pos.File) // the position of the `use` statement
 		}
 		if diag.Help != "" {
 			message += "\n" + diag.Help

@@ -90,7 +90,8 @@ func (e *evaluation) describe(name *dsl.Name) string {
 		return describeParam(name, p)
 	}
 	result := e.results[name.Full]
-	scope := ""        // follows "available" in the first sentence
+	// The first sentence gives the availability, and the second the downtime that the name causes.
+	scope := ""        // follows the word "available"
 	cause := "Causes " // begins the second sentence
 	if result != nil {
 		scope = instanceSuffix(name, result.Target.Name)
@@ -151,8 +152,8 @@ func describeShares(shares []downtimeShare) []string {
 	return phrases
 }
 
-// evaluateAlone returns the availability of a part from its own failures alone. It returns nil if the solver fails or
-// takes longer than 50 ms.
+// evaluateAlone returns the availability of a component or failure domain, counting only its own failures. It returns
+// nil if the solver fails or takes longer than 50 ms.
 func evaluateAlone(part *model.Part) *model.Result {
 	// Build a model that contains only this part, and report it as the only result.
 	var b model.Builder

@@ -39,7 +39,8 @@ func (s *server) definition(d *document, params *requestParams) (any, error) {
 	return nil, nil
 }
 
-// locator returns a function that converts a range in any file of index x to a protocol location.
+// locator returns a function that converts a range in any file of x to a protocol location. An index such as x records
+// where each name is declared and used, in one model file and its imports.
 func (s *server) locator(x *dsl.Index) func(model.Pos) location {
 	lines := map[string][]string{}
 	return func(at model.Pos) location {
@@ -172,7 +173,7 @@ func (s *server) rename(d *document, params *requestParams) (any, error) {
 			return nil, errorf(requestFailed, "The name %s is already used by the %s on line %d.",
 				params.NewName, other.Kind, other.Places[0].Line)
 		}
-		if file := x.Broken(); file != "" {
+		if file := x.Broken(); file != "" { // a file with syntax errors
 			return nil, errorf(requestFailed, "%s has syntax errors. Fix them before renaming.", filepath.Base(file))
 		}
 	}

@@ -99,7 +99,8 @@ func dividedGroups(sys *model.System) map[string]bool {
 	return divided
 }
 
-// An ambiguityCheck evaluates other meanings of the groups of one system.
+// An ambiguityCheck evaluates other meanings of the groups of one system. The system is a graph of nodes, and a group
+// is a node whose children are its members. A leaf node refers to a part, such as a component or a failure domain.
 type ambiguityCheck struct {
 	ctx   context.Context
 	sys   *model.System
@@ -146,6 +147,7 @@ func (c *ambiguityCheck) isDetectedSlowly(node int) bool {
 		return false
 	}
 	p := &c.sys.Parts[n.Part]
+	// Health holds the health check and timeouts that apply to p. They can also belong to a standby group.
 	if isBehindBalancer := p.Health != nil && !p.Health.Standby; isBehindBalancer {
 		return false
 	}
@@ -205,7 +207,7 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 }
 
 // sharedParts returns the components whose failure alone takes down too many members of a redundant group. It leaves
-// out replicas, and components that a shock or a common cause hits.
+// out replicas, and components that a shock or a common cause hits. Both are events that fail several at once.
 //
 // It returns nil if all components of the group qualify, because warning W136 already reports that.
 // It also returns nil once more than maxPartsChecked components have been examined.
@@ -260,20 +262,21 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	if n.Kind != model.Standby {
 		return nil
 	}
+	// Waiting describes the failover of a standby, and its field Switch is the time to promote a member.
 	failsBack := n.Waiting.Returns
 	switchesInstantly := n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0
 	if failsBack || switchesInstantly {
 		return nil
 	}
-	kinds := map[string]bool{} // the declared names of the members
+	declaredNames := map[string]bool{} // the declared names of the members
 	for _, child := range n.Children {
 		if member := &c.sys.Nodes[child]; member.Kind == model.Leaf {
-			kinds[c.sys.Parts[member.Part].Template] = true
+			declaredNames[c.sys.Parts[member.Part].Template] = true
 		} else {
-			kinds[model.Unindexed(member.Name)] = true
+			declaredNames[model.Unindexed(member.Name)] = true
 		}
 	}
-	if len(kinds) == 1 {
+	if len(declaredNames) == 1 {
 		return nil
 	}
 	written, changed := c.downtimeWith(node, func(sys *model.System) {

@@ -18,6 +18,7 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 		return nil
 	}
 	for _, s := range c.System.Shocks {
+		// A shock is an event that takes down several components (Parts). Common marks a `common cause`.
 		if !s.Common || len(s.Parts) < 2 {
 			continue
 		}
@@ -30,14 +31,15 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 		// exponential ones, the first of n components is back after a time that is n times shorter.
 		rate := 0.0 // common failures per second
 		for _, strike := range s.Strikes {
-			rate += 1 / strike.Every.Mean()
+			rate += 1 / strike.Every.Mean() // Every is the time between failures of this kind
 		}
 		added := rate * repair * (1 - 1/float64(len(s.Parts))) // the unavailability that fixed times would add
-		for _, t := range c.topsAffectedBy(s.Parts) {
-			written, known := c.asWritten(t)
+		for _, t := range c.topsAffectedBy(s.Parts) {          // the top-level services that depend on those components
+			written, known := c.asWritten(t)                      // the unavailability in the unchanged model
 			if !known || added < (mediumFactor-1)*written.Value { // too little to raise the downtime by that factor
 				continue
 			}
+			// Evaluate t with fixed repair times. found is nil unless the downtime changes by mediumFactor.
 			found := c.compare(t, mediumFactor, maySimulate, func(sys *model.System) {
 				for _, part := range s.Parts {
 					editModes(&sys.Parts[part], func(m *model.Mode) { m.Repair = fixed(m.Repair) })

@@ -18,8 +18,8 @@ const (
 )
 
 // FirstYear returns notes on the results whose downtime in the first year certainly differs from the steady state by a
-// factor of 1.5 (firstYearRatio). That happens when components age, because all of them start new. It returns at most
-// maxFirstYearNotes notes, and none if the mission is shorter than a year.
+// factor of 1.5 (firstYearRatio). That happens when components age, because all of them start new. seed is for any
+// simulation that it needs. It returns at most maxFirstYearNotes notes, and none if the mission is shorter than a year.
 func FirstYear(ctx context.Context, sys *model.System, results []model.Result, seed uint64) []model.Diagnostic {
 	if sys.Mission < model.Year {
 		return nil
@@ -40,14 +40,15 @@ func FirstYear(ctx context.Context, sys *model.System, results []model.Result, s
 	return notes
 }
 
-// agingResults returns the results that depend on aging components and have a usable steady-state unavailability, which
-// is above zero and has a small, known error. It leaves out targets that count only long outages.
+// agingResults returns the results that depend on aging components and have a usable steady-state unavailability. A
+// usable value is above zero and has a small, known error. Each result is about a target, which is a service or system.
+// Targets that count only long outages are left out.
 func agingResults(sys *model.System, results []model.Result) []model.Result {
 	var targets []model.Target
 	for _, r := range results {
 		targets = append(targets, r.Target)
 	}
-	ages := sys.Ageing(targets)
+	ages := sys.Ageing(targets) // by name: the target depends on an aging component
 	var aging []model.Result
 	for _, r := range results {
 		steady, known := r.Find(model.Unavailability)

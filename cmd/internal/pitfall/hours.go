@@ -22,7 +22,8 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 			continue
 		}
 		for _, t := range c.System.Targets {
-			// The hours must belong to a service that is declared at or above that line, and that contains the crew's parts.
+			// The hours must belong to a service t that is declared at or above that line. It must contain the
+			// components that the crew repairs (Parts).
 			if t.Hours == nil || t.Pos.File != crew.Pos.File || t.Pos.Line > crew.Pos.Line {
 				continue
 			}
@@ -47,10 +48,10 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 				Help: "For working hours, replace `hours` with `during`, " +
 					"and move it after the `repair` time of each component.",
 			}
-			if found == nil {
+			if found == nil { // the downtime is too hard to calculate
 				return note
 			}
-			if differ(found.written, found.changed, smallFactor) {
+			if differ(found.written, found.changed, smallFactor) { // at least 15 % apart
 				note.Summary += fmt.Sprintf(" If these are the crew's hours, %s.", found)
 				return note
 			}
@@ -61,7 +62,7 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 
 // deployHoursNote returns a note for a service whose downtime counts only during its service hours, but whose deploys
 // are spread over the whole week. Most of those deploys then do not count.
-// It returns nil unless counting all deploys clearly changes the downtime.
+// It returns nil unless counting all deploys changes the downtime by a factor of 1.5 (mediumFactor).
 func (c *misreadingCheck) deployHoursNote() *model.Diagnostic {
 	for _, t := range c.System.Targets {
 		if t.Hours == nil || t.Over > 0 { // Over is set for a target that counts only long outages.

@@ -45,12 +45,13 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 	}}
 }
 
-// assumedIndependent returns the parts on whose independence a result above nine nines rests. Those are the parts that
-// cause at least 5 % of the downtime and have fewer than nine nines by themselves. If only the durability is above nine
-// nines, they are the parts that can lose data.
+// assumedIndependent returns the parts on whose independence a result above nine nines rests. A part is something that
+// can fail, such as a component or a failure domain. It counts if it causes at least 5 % of the downtime and has fewer
+// than nine nines by itself. If only the durability is above nine nines, the parts that can lose data count instead.
 func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 	var parts []*model.Part
 	down, _ := r.Find(model.Unavailability)
+	// Believable is an unavailability of one billionth, which is nine nines.
 	if onlyDurability := down.Value >= summary.Believable; onlyDurability {
 		for _, part := range sys.Inside(r.Target.Node) {
 			if p := &sys.Parts[part]; slices.ContainsFunc(p.Modes, losesData) {
@@ -73,7 +74,7 @@ func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 }
 
 // losesData reports whether a failure can destroy the data of its component.
-func losesData(m model.Mode) bool { return m.Loses.P > 0 }
+func losesData(m model.Mode) bool { return m.Loses.P > 0 } // the probability that it does
 
 // commonCauseHelp says how to declare that the replicas of p can fail together: with a `common cause` statement of its
 // own if p is a failure domain, and otherwise with a clause in the declaration of p.

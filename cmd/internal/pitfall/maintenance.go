@@ -10,6 +10,10 @@ import (
 	"nines/model"
 )
 
+// A maintenance works on the components in Takes, and takes at most Together of them out of service at a time. It
+// repeats in rounds. The first round begins at the time First, and Every is the interval between rounds. Times are in
+// seconds since a Monday at 00:00. The `hours` of a service are the times of the week at which its downtime counts.
+
 // sharedWindowNote returns a note for a maintenance that takes several components out together for an exponential
 // time. Each component then gets a random time of its own, so the last one returns later than the stated time. It
 // returns nil unless a fixed time changes the downtime by at least 15 %. It skips inspections, announced maintenance,
@@ -51,7 +55,8 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 	return nil
 }
 
-// statedStart matches the options that say when a maintenance starts: a time of day, a weekday or `from`.
+// statedStart matches the options that say when a maintenance starts. One alternative is a time of day such as 2:00.
+// The other is the word `from` or a weekday, as in "tue" or "Tuesday".
 var statedStart = regexp.MustCompile(`(?i)\d:\d\d|\b(from|mon|tue|wed|thu|fri|sat|sun)(\b|[a-z]*day)`)
 
 // untimedMaintenanceNote returns a note for a maintenance without a start time, if a service has `hours` that the
@@ -107,6 +112,7 @@ func startsInHours(m model.Maintenance, hours *model.Hours) bool {
 	if math.Mod(m.Every, day) != 0 {
 		return true // the rounds move through the day
 	}
+	// The interval is a whole number of days, so seven rounds reach every weekday on which a round ever starts.
 	const daysPerWeek = 7
 	for round := range daysPerWeek {
 		if hours.Open(m.First + float64(round)*m.Every) {
@@ -128,7 +134,7 @@ func timeOfDay(seconds float64) string {
 // affects reports whether t depends on any of parts.
 func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
 	isListed := func(part int) bool { return slices.Contains(parts, part) }
-	return slices.ContainsFunc(c.System.Around(t.Node), isListed)
+	return slices.ContainsFunc(c.System.Around(t.Node), isListed) // Around lists the parts that can affect t
 }
 
 // topsAffectedBy returns the top-level services and systems that depend on any of parts.

@@ -8,9 +8,9 @@ import (
 	"nines/model"
 )
 
-// This file has the checks of Misreadings on the members of groups. In a group node, K is the number of members that
-// must be up. Each check evaluates what the author may have meant instead, and returns nil unless that changes the
-// downtime enough. compareAbove compares the downtimes of the top-level services that depend on a node.
+// This file has the checks of Misreadings on the members of groups. A group is a node whose children are its members,
+// and K of them must be up. Each check evaluates what the author may have meant instead. It returns nil unless that
+// changes the downtime by a given factor. compareAbove does this for the top-level services that depend on a node.
 
 // noRedundancyCode is the code of the warning about a group that needs all its members.
 const noRedundancyCode = "W119"
@@ -51,7 +51,7 @@ func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 		name = name[strings.LastIndexByte(name, '.')+1:]
 		help := fmt.Sprintf("For equal shares, move `%s` and its own dependencies into `domain shares[%d] { ... }`, "+
 			"and write `needs mix(shares.%[1]s)`.", name, size)
-		if replicasOf(sys, n) != nil {
+		if replicasOf(sys, n) != nil { // the members are single components
 			help = fmt.Sprintf("For equal shares, give `%s` a `capacity` of %.4g%%, and write `runs 1 of %[1]s x %[3]d`.",
 				name, 100/float64(size), size)
 		}
@@ -176,6 +176,7 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 			continue
 		}
 		failsBack := n.Waiting.Returns
+		// Else is the time for a manual failover, after the automatic one has failed.
 		hasManualFailover := n.Waiting.Else != nil
 		if !failsBack || !hasManualFailover || sys.Stacked(node) { // Stacked: some member is a whole service
 			continue

@@ -103,7 +103,8 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 	return notes
 }
 
-// A misreadingCheck evaluates other meanings of one model. Each of its checks returns at most one note.
+// A misreadingCheck evaluates other meanings of one model. Each of its checks returns at most one note. In the model, a
+// target is a service or system that has results, and a part is something that can fail, such as a component.
 type misreadingCheck struct {
 	Subject
 	ctx         context.Context
@@ -258,8 +259,9 @@ func (c *misreadingCheck) simulate(sys *model.System) (model.Value, bool) {
 	return v, isPrecise(v)
 }
 
-// shortSimulation simulates the unavailability of the only target of sys, with windows of the given lengths in seconds.
-// It returns nil if the target depends on more than maxSimulatedParts parts, or after an error or an interrupt.
+// shortSimulation simulates the unavailability of the only target of sys. For each length in windows, in seconds, the
+// result also has the distribution of the downtime in a period of that length. It returns nil if the target depends on
+// more than maxSimulatedParts parts, or after an error or an interrupt.
 func (c *misreadingCheck) shortSimulation(sys *model.System, windows []float64) *model.Result {
 	if len(sys.Relevant(sys.Targets)) > maxSimulatedParts { // Relevant lists the parts that can affect the target
 		return nil

@@ -10,9 +10,9 @@ import (
 	"nines/model/analytic"
 )
 
-// dataPeriodNote returns a note for a requirement on durability or data loss in a model whose mission is clearly longer
-// than a year. Unlike reliability, these measures refer to a year and not to the mission. It returns nil if any
-// requirement names its period, as in durability(10y).
+// dataPeriodNote returns a note for a requirement on durability or data loss, if the model's mission is clearly longer
+// than a year. The mission is the period for which reliability is calculated. These two measures refer to one year
+// instead. It returns nil if any requirement on data loss or durability names its period, as in durability(10y).
 func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	sys := c.System
 	namesPeriod := func(q model.Requirement) bool {
@@ -30,6 +30,7 @@ func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	}
 	q := &sys.Requirements[i]
 	t := sys.Targets[q.Target]
+	// Calculate the chance of data loss over the whole mission, in a copy of the model that reports only on t.
 	results, _, err := analytic.Evaluate(c.ctx, editableCopy(sys, t), analytic.Options{
 		DataPeriod: sys.Mission,
 		MaxNodes:   maxNodes,

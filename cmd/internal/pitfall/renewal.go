@@ -21,6 +21,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 			continue
 		}
 		p := &sys.Parts[m.Takes[0]]
+		// m.Every is the interval between maintenances. The Every of a failure mode is its time to failure.
 		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, m.Every) })
 		// A slot is an artificial part that represents the maintenance of p. Its repair time is the length of the work.
 		slot := &sys.Parts[m.Slots[0]]

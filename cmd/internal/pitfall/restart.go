@@ -23,7 +23,7 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
-		needsAll := n.K == len(n.Children)
+		needsAll := n.K == len(n.Children)                         // K is the number of members that must be up
 		hasCapacity := n.Loads != nil
 		if !isGroup || needsAll || hasCapacity {
 			continue
@@ -38,7 +38,7 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 		if p.Place == model.None || slices.ContainsFunc(replicas, isElsewhere) {
 			continue
 		}
-		// `needs X` makes X the failure domain (Place) of the replicas.
+		// `needs X` makes X that failure domain.
 		dependency := &sys.Parts[p.Place]
 		name := declaredName(dependency)
 		// precedesNeeds reports whether the source has `needs X` right after a failure mode with a repair time.
@@ -64,7 +64,7 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 		// matters is nil unless the downtime changes clearly when the replicas no longer depend on X.
 		matters := c.compareAbove(node, mediumFactor, func(sys *model.System) {
 			for _, part := range replicas {
-				sys.Parts[part].Place = dependency.Place
+				sys.Parts[part].Place = dependency.Place // the domain around X, if there is one
 			}
 		})
 		if written < largeFactor*blocked || matters == nil {
@@ -112,9 +112,9 @@ func meanOf(law dist.Law) float64 {
 // groupUnavailability returns the steady-state probability that fewer than k of n replicas are up, if their repairs
 // pause while a dependency is down.
 //
-// Let up[i] and down[i] be the weights of the states with i failed replicas, while the dependency is up and down. The
-// balance of the state down[i] gives its weight from up[i] and down[i-1]. The balance of the flows between i and i+1
-// failed replicas then gives up[i+1]. Neither needs a subtraction.
+// It solves the balance equations of a Markov chain, one level at a time. Level i has two states with i failed
+// replicas: up[i], in which the dependency is up, and down[i]. The flow into down[i] comes from up[i] and down[i-1],
+// which gives its weight. The flows between levels i and i+1 are equal, which gives the weight of up[i+1].
 func groupUnavailability(k, n int, replica, dependency rates) float64 {
 	up := 1.0       // up[0]; the weights are probabilities up to a common factor
 	arriving := 0.0 // the flow from down[i-1] to down[i]

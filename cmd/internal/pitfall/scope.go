@@ -12,6 +12,9 @@ import (
 
 // This file finds clauses and measures that cover more, or less, than their author probably expects.
 
+// With `needs db tolerates 2h`, a service stays up during the first two hours of each outage of db. The model
+// represents that as a Tolerant node between the service and its dependency.
+
 // toleratedList matches a `needs` clause with a list of plain names, of which only the last has `tolerates`. It
 // captures the earlier names and the last one.
 var toleratedList = regexp.MustCompile(`\bneeds +((?:[\w.-]+ *, *)+)([\w.-]+) +tolerates\b`)
@@ -26,7 +29,8 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 		}
 		for _, tolerant := range sys.Nodes[service].Children {
 			n := sys.Nodes[tolerant]
-			if n.Kind != model.Tolerant || n.HasTail() { // A node with a tail prolongs outages instead of hiding them.
+			// With a tail, the node prolongs outages instead of hiding them.
+			if n.Kind != model.Tolerant || n.HasTail() {
 				continue
 			}
 			match := toleratedList.FindStringSubmatch(string(c.line(n.Pos.File, n.Pos.Line)))
@@ -79,6 +83,7 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	const upAt = 0.5
 	for _, q := range c.System.Requirements {
 		t := c.System.Targets[q.Target]
+		// Look for an upper limit on outages. AtLeast marks a lower limit, and Bound.P is the limit itself.
 		if q.Measure != model.Outages || q.AtLeast || c.mentions("up at") {
 			continue
 		}

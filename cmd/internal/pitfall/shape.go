@@ -143,7 +143,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 // fixed. All components that the shock hits then stay down until the same moment, which can only add downtime. The
 // estimate is based on the share of time spent repairing a shock that has hit two given components.
 func shockEffect(s model.Shock) shapeEffect {
-	hitsBoth := s.Each.P * s.Each.P
+	hitsBoth := s.Each.P * s.Each.P // Each.P is the probability that the shock hits one given component
 	timeBetweenShocks := s.Strikes[0].Every.Mean()
 	added := hitsBoth * s.Repair.Mean() / timeBetweenShocks
 	return shapeEffect{

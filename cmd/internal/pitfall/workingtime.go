@@ -11,7 +11,7 @@ import (
 	"nines/model/dist"
 )
 
-// repairInDays matches a plain repair time that is written in days or weeks.
+// repairInDays matches a plain repair time that is written in days or weeks, such as "repair 2d" or "mttr 1 week".
 var repairInDays = regexp.MustCompile(`\b(repair|mttr) +[\d.]+ ?(d|w|days?|weeks?)\b`)
 
 // workingDaysNote returns a note for a repair time that is written in days, although the repair advances only in
@@ -22,11 +22,13 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 	for part := range c.System.Parts {
 		p := &c.System.Parts[part]
 		for _, m := range p.DeclaredModes() {
+			// Shift holds the working hours of the repairers.
 			pausesAfterHours := m.Shift != nil && !m.Shift.OnCall
 			if !pausesAfterHours || !isExponential(m.Repair) || m.Repair.Mean() < day {
 				continue
 			}
 			workingDay := meanWorkingDay(m.Shift.Hours)
+			// day/mediumFactor is 16 hours.
 			if workingDay > day/mediumFactor || !repairInDays.MatchString(string(c.line(m.Pos.File, m.Pos.Line))) {
 				continue
 			}
@@ -39,7 +41,7 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 					declaredName(p), literal(written), written/workingDay),
 				Help: fmt.Sprintf("For %.3g working days, write `repair %s`.", written/day, literal(meant)),
 			}
-			tops := c.topsAffectedBy([]int{part})
+			tops := c.topsAffectedBy([]int{part}) // the top-level services that depend on the component
 			if len(tops) == 0 {
 				continue
 			}
@@ -52,7 +54,7 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 					})
 				}
 			})
-			if found == nil {
+			if found == nil { // the downtime is too hard to calculate
 				return note
 			}
 			if differ(found.written, found.changed, smallFactor) {
@@ -67,6 +69,7 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 // meanWorkingDay returns the mean length of a working day in seconds. It divides the weekly total of hours by the
 // number of days that have any working time.
 func meanWorkingDay(hours *model.Hours) float64 {
+	// Until(t) is the working time between the start of the week and t.
 	days := 0.0
 	for start := 0.0; start < model.Week; start += day {
 		if hours.Until(start+day) > hours.Until(start) {
@@ -83,7 +86,7 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 	sys := c.System
 	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
 		hours := sys.Targets[q.Target].Hours
-		isShort := q.At > 0 && q.At < model.Week
+		isShort := q.At > 0 && q.At < model.Week // At is the period, as in reliability(8h)
 		return q.Measure == model.Reliability && isShort && hours != nil && !hours.Open(0)
 	})
 	if i < 0 {

@@ -14,8 +14,8 @@ import (
 )
 
 // Diff compares two versions of a model: their statements, their results, and the likely range of each change in
-// downtime. It also returns the report on each version. before is nil if the model is new, and every statement then
-// counts as added.
+// downtime. It also returns the reports on the old version (was) and the new one (is). before is nil if the model is
+// new, and every statement then counts as added.
 func Diff(ctx context.Context, before, after *analyze.Version) (d *report.Diff, was, is *report.Side) {
 	is = newSide(after)
 	declarations := after.Files.Declarations(after.Paths[0])
@@ -48,7 +48,7 @@ func newSide(v *analyze.Version) *report.Side {
 	setDecision(&s.Check, v.Decision)
 	s.SetResults(v.Results)
 	if !s.FaultTree {
-		s.SetHeadline(v.Targets)
+		s.SetHeadline(v.Targets) // chooses the main services, which the summary describes
 		s.SetSimulatedMTTF(v.SimulatedMTTF, v.Seed)
 	}
 	return s

@@ -34,8 +34,8 @@ type GraphOptions struct {
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
-// evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name, or if the blocks view
-// is asked for without exactly one headline service.
+// evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name. The blocks view also
+// fails unless there is exactly one headline service, which is a main service that the summary describes.
 func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.Graph, chart.Caption, error) {
 	if opts.View == BlocksView {
 		name, err := analyze.OnlyHeadline(a.System, a.Targets, "The blocks view")
@@ -73,9 +73,8 @@ func withTargets(a *analyze.Analyzer, targets []string) *analyze.Analyzer {
 	return &changed
 }
 
-// graphSubject calculates what a graph shows. For the headline services, that is their causes of downtime. For the
-// other services, it is their availability. The headline services are the main ones, which a summary describes.
-// If the causes are too expensive to find, omission is a sentence that says so.
+// graphSubject calculates what a graph shows: the causes of downtime of the headline services, and the availability of
+// the other services. If the causes are too expensive to find, omission is a sentence that says so.
 func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (s *graph.Subject, omission string, err error) {
 	sys := a.System
 	s = &graph.Subject{System: sys}
@@ -93,8 +92,8 @@ func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (
 
 	headline := a.Headline()
 	solver := a.Solver(headline)
-	solver.LongRun = true // only the steady-state measures
-	solver.Work = answer.Work(sys)
+	solver.LongRun = true          // only the steady-state measures
+	solver.Work = answer.Work(sys) // the usual limit on the solver's work
 	if explainsAll(opts.explanations, headline) {
 		s.Explanations = opts.explanations
 	} else {

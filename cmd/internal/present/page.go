@@ -34,7 +34,7 @@ type PageOptions struct {
 // Limits on the content of the HTML report.
 const (
 	maxExplained       = 8         // services whose causes of downtime are listed
-	maxPlans           = 2         // services that get a plan
+	maxPlans           = 2         // services that get a plan: a list of changes that reach an availability goal
 	maxGraphNodes      = 2000      // nodes of an architecture diagram
 	maxOverviewTargets = 60        // services in the chart that compares all services and scenarios
 	maxSourceShown     = 256 << 10 // bytes of a model whose text is included
@@ -104,7 +104,8 @@ func (b *pageBuilder) omitIfUnknown(err error, consequence string) error {
 	return err
 }
 
-// How much a service interests the reader of a report. The most interesting come first.
+// How much a service interests the reader of a report. The most interesting come first. The summary at the top of the
+// report describes the main services, which are called headline services.
 const (
 	firstService      = iota // the main service of the summary
 	headlineService          // the other services that the summary compares
@@ -136,9 +137,9 @@ func (b *pageBuilder) byInterest() map[string]int {
 	return ranks
 }
 
-// addResults evaluates every service, and puts the results on the page with the most interesting first. For a fault
-// tree, that is all. For other models it also does what eval does for its summary: it adds the note on independent
-// failures, chooses the headline services, and simulates times to failure.
+// addResults evaluates every service, and puts the results on the page with the most interesting first. Unless the
+// model is a fault tree, it also adds the note on independent failures, chooses the headline services, and simulates
+// times to failure.
 func (b *pageBuilder) addResults(ctx context.Context) error {
 	e, err := b.Measures(ctx, analyze.EvaluateOptions{})
 	if err != nil {
@@ -178,9 +179,9 @@ func (b *pageBuilder) addVerdicts(ctx context.Context) error {
 	return nil
 }
 
-// addCauses adds the causes of downtime and the likely ranges of the first maxExplained services, leaving out those
-// that are only dependencies. The page gets a note if some services are left out, or if the causes cannot be
-// calculated within the limits.
+// addCauses adds the causes of downtime of the first maxExplained services, with the likely range of each result given
+// the uncertain params. It skips services that are only dependencies. The page gets a note if some services are left
+// out, or if the causes cannot be calculated within the limits.
 func (b *pageBuilder) addCauses(ctx context.Context) error {
 	ranks := b.byInterest()
 	var names []string
@@ -416,7 +417,7 @@ func (b *pageBuilder) addOverview(ctx context.Context) error {
 	if len(variants) == 1 && len(results) < 2 {
 		return nil
 	}
-	picture, err := b.newPlot(b.Targets, variants...).nines(ctx)
+	picture, err := b.newPlot(b.Targets, variants...).nines(ctx) // the chart of availabilities
 	if err != nil {
 		return b.omitIfUnknown(err, "The chart of all services is missing")
 	}

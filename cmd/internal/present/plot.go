@@ -91,8 +91,8 @@ func newVariant(name string, r report.Report) report.Variant {
 	return report.Variant{Name: name, Explained: &report.Explained{Report: r}}
 }
 
-// onlyTarget returns the headline service of sys, for a kind of chart that shows only one. It returns an error unless
-// there is exactly one.
+// onlyTarget returns the main service of sys, for a kind of chart that shows only one. It returns an error unless the
+// user's selection or the model gives exactly one.
 func (p *plot) onlyTarget(sys *model.System) (string, error) {
 	return analyze.OnlyHeadline(sys, p.Targets, fmt.Sprintf("`--kind %s`", p.Kind))
 }
@@ -167,7 +167,7 @@ func (p *plot) causes(ctx context.Context) (chart.Picture, error) {
 			return err
 		}
 		opts := analytic.ExplainOptions{Options: p.Solver([]string{target})}
-		opts.LongRun = true
+		opts.LongRun = true                   // only the steady-state measures
 		opts.Work = 2 * answer.Work(v.System) // twice the solver's usual limit
 		if p.Kind == importanceKind {         // Only the solver has importance measures.
 			v.Explanations, _, err = analytic.Explain(ctx, v.System, opts)
@@ -239,7 +239,7 @@ func (p *plot) distribution(ctx context.Context) (chart.Picture, error) {
 			Confidence: plotConfidence,
 			Windows:    []float64{p.Window},
 			Targets:    []string{target},
-			Progress:   p.Progress().BeginSimulation(0, 0),
+			Progress:   p.Progress().BeginSimulation(0, 0), // no precision to reach, and no time limit
 		})
 		if err != nil {
 			return nil, err

@@ -44,14 +44,14 @@ func (p *plot) availability(ctx context.Context) (chart.Picture, error) {
 	return p.overTime(ctx, model.PointAvailability)
 }
 
-// overTime draws a measure over the mission for the main services of each variant (a model or scenario). If there are
-// too many services, it draws the least available ones.
+// overTime draws a measure over time for the main services of each variant (a model or scenario). If there are too
+// many services, it draws the least available ones.
 func (p *plot) overTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
 	most := report.MaxLines // curves for each variant
 	if p.Targets == nil {   // unless the user named the services, the variants share that limit
 		most = max(1, most/len(p.variants))
 	}
-	var curves []report.Course // A Course is the curve of one target.
+	var curves []report.Course // A Course is the curve of one target, which is a service or system.
 	omitted := 0
 	for i, v := range p.variants {
 		names := summary.Choose(v.System, p.Targets)
@@ -79,9 +79,9 @@ func (p *plot) overTime(ctx context.Context, m model.Measure) (chart.Picture, er
 	return picture, nil
 }
 
-// curvesOf returns a measure over time for some targets of a variant. The curves cover the mission or, if the user gave
-// none, end where they have settled. It simulates if the options ask for that, or if the solver has no precise answer,
-// and then records the simulation in v.
+// curvesOf returns a measure over time for some targets of a variant. The curves cover the mission, which is the period
+// that the user asked about. Without one, they end where they have settled. curvesOf simulates if the options ask for
+// that, or if the solver has no precise answer. It records any simulation in v.
 func (p *plot) curvesOf(ctx context.Context, v report.Variant, targets []string, m model.Measure) ([]report.Course, error) {
 	opts := p.Solver(targets)
 	opts.At = v.System.Mission // the end of the curve
@@ -126,7 +126,7 @@ func simulationMayHelp(ctx context.Context, err error) bool {
 // leastAvailable returns the n least available of opts.Targets, the worst first. It compares their steady state. Targets
 // that are never repaired come first, and are compared by their reliability over the mission.
 func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Options, n int) ([]string, error) {
-	opts.LongRun = true
+	opts.LongRun = true // only the steady-state measures
 	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: opts})
 	if err != nil {
 		return nil, err
@@ -162,9 +162,8 @@ func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Option
 // An engine evaluates one system at the time opts.At, with the solver or with the simulator.
 type engine func(ctx context.Context, opts analytic.Options) ([]model.Result, error)
 
-// solverOf returns an engine, a function that evaluates sys at one time, which uses the solver. If the solver has only
-// an estimate for a value, the engine reports that a limit was reached. The caller can then simulate, which gives a
-// curve faster.
+// solverOf returns an engine that evaluates sys with the solver. If the solver has only an estimate for a value, the
+// engine reports that a limit was reached. The caller can then simulate, which gives a curve faster.
 func solverOf(sys *model.System) engine {
 	return func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
@@ -179,8 +178,8 @@ func solverOf(sys *model.System) engine {
 	}
 }
 
-// simulatorOf returns an engine, a function that evaluates sys at one time, which uses the simulator. It uses the same
-// random numbers for every time, so that curves are smooth.
+// simulatorOf returns an engine that evaluates sys with the simulator. It uses the same random numbers for every time,
+// so that curves are smooth.
 func (p *plot) simulatorOf(sys *model.System) engine {
 	return func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 		found, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{

@@ -54,9 +54,9 @@ func setSimulation(r *report.Report, s *analyze.Simulation) {
 	}
 }
 
-// Evaluation returns the report of eval, with the results and diagnostics of e. If e is a summary, the report also has
-// the headline services, simulated times to failure and verdicts. If v is not nil, it has the comparison with the
-// verifying simulation.
+// Evaluation returns the report of the `eval` command, with the results and diagnostics of e. If e is a summary, the
+// report also has the main (headline) services, simulated times to failure, and verdicts on the requirements. v is a
+// simulation that checks the solver's results, or nil. The report compares the two.
 func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verification) *report.Report {
 	r := newSelectedReport("eval", a)
 	r.SetResults(e.Results)
@@ -75,7 +75,7 @@ func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verificat
 	return &r
 }
 
-// Simulated returns the report of simulate and merge.
+// Simulated returns the report of the `simulate` and `merge` commands.
 func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	r := newSelectedReport("simulate", a)
 	r.SetResults(s.Results)
@@ -88,8 +88,8 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	return &r
 }
 
-// Check returns the report of check on one model, with its diagnostics, results and verdicts. If the model could not be
-// loaded, the report is on an empty system.
+// Check returns the report of the `check` command on one model, with its diagnostics, results and verdicts. If the
+// model could not be loaded, the report is on an empty system.
 func Check(m *load.Model, c *analyze.Check) report.Check {
 	sys := m.System
 	// Invalid is set if the model loaded but the solver cannot evaluate it. Other errors come from loading the
@@ -112,11 +112,12 @@ func setDecision(r *report.Check, d *analyze.Decision) {
 	r.SetVerdicts(d.Verdicts)
 }
 
-// Explained returns the report of explain.
+// Explained returns the report of the `explain` command.
 func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
 	r := &report.Explained{Report: newReport("explain", a.Model)}
 	r.Selected = len(a.Targets) > 0
-	r.Timed = e.Chosen != nil && a.Timed() // Timed affects only a summary, and Chosen is nil without one.
+	// Timed says that the user asked about a period. It affects only a summary, and Chosen is nil without one.
+	r.Timed = e.Chosen != nil && a.Timed()
 	r.Diagnostics = slices.Concat(a.Diagnostics, e.Notes)
 	setExplanations(r, e)
 	return r
@@ -134,7 +135,7 @@ func setExplanations(r *report.Explained, e *analyze.Explained) {
 	r.SetSimulatedMTTF(e.SimulatedMTTF, analyze.ExplainSeed)
 }
 
-// Improved returns the report of improve.
+// Improved returns the report of the `improve` command.
 func Improved(a *analyze.Analyzer, improved *analyze.Improved) *report.Improved {
 	r := &report.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans}
 	r.Selected = len(a.Targets) > 0

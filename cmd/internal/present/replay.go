@@ -17,9 +17,10 @@ import (
 	"nines/model"
 )
 
-// Replay returns the report of a replay with the given seed: the predicted and observed totals, the outages, and the
-// diagnoses. The report lists the model's errors and warnings, then the diagnostics in read, which are about the input
-// tables, and then the notes of the replay.
+// Replay returns the report of a replay, which runs a log of real faults through a model. The report has the predicted
+// and observed totals, the outages, and the diagnoses. seed is the seed that the replay used, and read holds the
+// diagnostics from reading the input tables. Those come after the model's errors and warnings, and before the notes
+// of the replay.
 func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Diagnostic) *report.Replay {
 	out := report.NewReplay(report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System), a.System)
 	out.Seed = &seed
@@ -114,8 +115,8 @@ func ReplayTimeline(a *analyze.Analyzer, r *replay.Result) *chart.Timeline {
 	return t
 }
 
-// faultLanes returns a lane for each component with faults, in order of their names. If there are too many, replicas
-// share a lane. If there are still too many, the components with the fewest faults share the last lane.
+// faultLanes returns a lane, or row of the chart, for each component with faults, in order of their names. If there are
+// too many, replicas share a lane. If there are still too many, the components with the fewest faults share the last.
 func faultLanes(r *replay.Result) []chart.Lane {
 	const mostLanes = 24
 	nameOf := func(f replay.Fault) string { return f.Name }
@@ -153,8 +154,8 @@ func sortingName(name string) string {
 	return digitRuns().ReplaceAllStringFunc(name, func(number string) string { return fmt.Sprintf("%020s", number) })
 }
 
-// outageLane returns the intervals of some outages as a lane. If there are so many that their shades would fill the
-// chart, it keeps those with the most downtime, and says so in the name.
+// outageLane returns the intervals of some outages, which the chart shades. If there are so many that they would fill
+// the chart, it keeps those with the most downtime, and says so in the name.
 func outageLane(name string, outages []replay.Outage) chart.Lane {
 	const mostShades = 25
 	if len(outages) > mostShades {

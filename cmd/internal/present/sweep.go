@@ -27,8 +27,8 @@ type SweptParam struct {
 	Log    bool     // the values are evenly spaced on a logarithmic scale
 }
 
-// NewSweep returns a sweep of some measures over all combinations of the params' values, without results. It returns an
-// error if the model does not declare one of the params.
+// NewSweep returns a sweep without results. A sweep evaluates the measures for each combination of the params' values,
+// which is called a point. NewSweep returns an error if the model does not declare one of the params.
 func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
 	r := newReport("sweep", m)
 	s := &report.Sweep{Header: r.Header, Input: r.Input, Diagnostics: m.Diagnostics, System: m.System, Measures: measures}
@@ -58,7 +58,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 	solver := a.Solver(a.Targets)
 	solver.At = a.At
 	solver.Measures = s.Measures
-	systems := make([]*model.System, s.Size()) // one for each point, which is a combination of values
+	systems := make([]*model.System, s.Size()) // one for each point
 	answers := make([]*answer.Answer, s.Size())
 	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) (err error) {
 		systems[i], err = compilePoint(ctx, a.Model, params, s.Choice(i))
@@ -131,6 +131,7 @@ func hasMeasure(results []report.Result, m model.Measure) bool {
 
 // setAxis sets the chart axis of a param, and v.Places, the positions of its values on that axis. If all values are
 // durations, it is a time axis. If all have another unit in common, the axis is in that unit. Otherwise it has no unit.
+// log makes the axis logarithmic.
 func setAxis(v *report.Varied, log bool) {
 	v.Axis = chart.Axis{Label: v.Name, Log: log}
 	v.Places = v.Values
@@ -154,7 +155,8 @@ func setAxis(v *report.Varied, log bool) {
 	}
 }
 
-// NumberAndUnit matches a number with an optional unit, and captures each.
+// NumberAndUnit matches a number with an optional unit. The first group is the number, which may have an exponent. The
+// second is the rest of the text, including any space before the unit.
 var NumberAndUnit = regexp.MustCompile(`^([0-9.]+(?:[eE][+-]?[0-9]+)?)(\s*[^0-9.].*)?$`)
 
 // ParseSameUnit returns the numbers in texts and their unit. It returns nil unless all are numbers with the same unit.

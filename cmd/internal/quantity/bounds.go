@@ -67,12 +67,12 @@ func writeComplement(q float64, digits int) string {
 }
 
 // Between formats a value that is known to lie between v.Low and v.High, using the digits on which the bounds agree.
-// The argument more is the number of extra digits that it may show beyond the usual number.
-func Between(v model.Value, more int) string { return between(v, more, inTables).text }
+// It may show up to extraDigits more digits than usual.
+func Between(v model.Value, extraDigits int) string { return between(v, extraDigits, inTables).text }
 
-// FormBetween returns the form of the text that Between(v, more) writes, such as a plain number, a rounded number, a
-// range or a single bound.
-func FormBetween(v model.Value, more int) Form { return between(v, more, inTables).form }
+// FormBetween returns the form of the text that Between(v, extraDigits) writes, such as a plain number, a rounded
+// number, a range or a single bound.
+func FormBetween(v model.Value, extraDigits int) Form { return between(v, extraDigits, inTables).form }
 
 // between implements Between. It picks the format that suits the measure of v. n says whether times are written for a
 // table or for a sentence.
@@ -157,8 +157,7 @@ func lowerBound(text string) written { return written{text: "> " + text, form: L
 func (s scale) bound(x float64, digits int, dir direction) string {
 	digits = max(digits, minDigits)
 	places := placesFor(x, digits)
-	// If rounding to nearest would carry x up to a power of ten, as from 0.0999 to 0.10, places is one too few for
-	// rounding down to 0.099.
+	// placesFor rounds to nearest, so for 0.0999 it gives the 2 places of 0.10. Rounding down to 0.099 needs one more.
 	if dir == roundDown && digitsAt(x, places) < digits {
 		places++
 	}

@@ -18,7 +18,7 @@ func Loose(v model.Value) bool {
 // A Side says which bound of the true value a number is.
 type Side string
 
-// NoSide means that the number is exact or an estimate, not a bound.
+// The possible sides. NoSide means that the number is exact or an estimate, not a bound.
 const (
 	NoSide Side = ""
 	Upper  Side = "upper" // the true value is at most the number

@@ -16,8 +16,8 @@ import (
 )
 
 // This file writes the advice of a diagnosis, which is an edit of the model. A suspect is a component or service that a
-// diagnosis is about, with its logged faults. Its members are the parts and nodes that represent it in the model. The
-// target is the service whose outages are replayed.
+// diagnosis is about, with its logged faults. Its members represent it in the model. Each member has a part, which is
+// something that can fail, or nodes of the dependency graph, or both. The target is the service that is replayed.
 
 // dependencyAdvice returns why the model considers the faults of a suspect harmless, as a clause of a sentence. It also
 // returns the edit that makes the suspect a hard dependency. There are four cases, in this order:
@@ -29,7 +29,7 @@ import (
 func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	if s.members == nil {
 		name := syntax.NameFor(s.name)
-		clause := failsClause(l.length/float64(len(s.faults)), meanLength(s.faults))
+		clause := failsClause(l.length/float64(len(s.faults)), meanLength(s.faults)) // l.length is the replayed time
 		return fmt.Sprintf("the model has no `%s`", s.name),
 			fmt.Sprintf("Declare `component %s { %s }`, and %s.", name, clause, l.addDependency(name))
 	}
@@ -50,7 +50,7 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 		}
 		return false
 	}
-	needed := below(hard, l.target.Node)
+	needed := below(hard, l.target.Node) // by node: it is the target or one of its hard dependencies
 	if reaches(l.target.Node) {
 		return "the model expects it to survive them",
 			fmt.Sprintf("Check the capacity, health checks, retries and fallbacks that should hide a fault of `%s`. "+
@@ -81,13 +81,13 @@ func (l *faultLog) addDependency(name string) string {
 	return fmt.Sprintf("make `%s` depend on `%s`", l.target.Name, name)
 }
 
-// nameOf returns the name of a node or of its part, without indexes. It returns other for a node without a name.
-func (l *faultLog) nameOf(node int, other string) string {
+// nameOf returns the name of a node or of its part, without indexes. For a node without a name, it returns fallback.
+func (l *faultLog) nameOf(node int, fallback string) string {
 	n := &l.sys.Nodes[node]
 	if n.Kind == model.Leaf {
 		return model.Unindexed(l.sys.Parts[n.Part].Name)
 	}
-	return model.Unindexed(cmp.Or(n.Name, other))
+	return model.Unindexed(cmp.Or(n.Name, fallback))
 }
 
 // commonCauseAdvice returns the edit that makes some suspects fail together. If they are identical components, it

@@ -19,7 +19,7 @@ import (
 type detector struct {
 	detect dist.Law
 	repair dist.Law // nil if the length of a fault also includes other times, such as a wait for a repairer
-	tables sync.Map // by the length of a fault: its []detectionCell
+	tables sync.Map // caches the result of cells, by the length of the fault
 }
 
 // A detectionCell is a range of detection times that begins where the previous cell ends, or at 0.
@@ -28,9 +28,9 @@ type detectionCell struct {
 	total float64 // the weight of this cell and all earlier ones
 }
 
-// newDetector returns a detector, which draws how long a logged fault of the hidden failure mode m goes undetected.
-// crewed says whether its repairs can wait for a crew. The detector ignores the repair time if a fault can also wait
-// for a crew, for working hours or for an inspection.
+// newDetector returns a detector, which draws how long a logged fault of the failure mode m goes undetected. crewed
+// says whether the repair can wait for a crew. If it can wait for a crew, for working hours (Shift) or for an
+// inspection, the length of a fault includes that wait. The detector then ignores the repair time.
 func newDetector(m model.Mode, crewed bool) *detector {
 	d := &detector{detect: m.Detect}
 	if !crewed && m.Shift == nil && m.Inspection == nil {
@@ -92,7 +92,7 @@ func (d *detector) cells(length float64) []detectionCell {
 		previous = detectionCell{end: end, total: previous.total + weight}
 		cells = append(cells, previous)
 	}
-	if !(previous.total > 0) {
+	if !(previous.total > 0) { // 0 or NaN
 		cells = nil
 	}
 	d.tables.Store(length, cells)
@@ -112,6 +112,7 @@ func (d *detector) cellEnds(length float64) []float64 {
 	for _, tail := range tails {
 		ends = append(ends, d.detect.SurvivalQuantile(tail), length-d.repair.SurvivalQuantile(tail))
 	}
+	// Drop the times that are out of range or NaN.
 	ends = slices.DeleteFunc(ends, func(end float64) bool { return !(end > 0 && end <= length) })
 	slices.Sort(ends)
 	return slices.Compact(ends)

@@ -19,6 +19,8 @@ import (
 //   - The target is the service whose outages are replayed.
 //   - A subject is the component, service or array of replicas that a name in the log refers to.
 //   - The slack is the tolerance in seconds within which two events count as simultaneous.
+//   - The period is the stretch of time that is replayed. Times count from its start, and m.log.length is its length.
+//     m.exposure.covered holds the parts of it in which the target was observed.
 
 // The kinds of Diagnosis.
 const (
@@ -118,7 +120,8 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 		if overlapsTooRarely || reported[model.Unindexed(s.name)] {
 			continue
 		}
-		// The chance of at least count overlaps, by the binomial distribution.
+		// The chance of at least count overlaps. The incomplete beta function gives this tail of the binomial
+		// distribution.
 		chance := mathext.RegIncBeta(float64(count), float64(n-count+1), min(1, expected/float64(n)))
 		if chance*float64(len(candidates)) >= significance {
 			continue
@@ -175,6 +178,7 @@ func (m *matcher) commonCauses() []Diagnosis {
 	frequent, candidates := m.frequentPairs(all)
 
 	// Test the frequent pairs again, now allowing for shared failure domains and for the number of candidates.
+	// sets joins the suspects of each significant pair, so that connected pairs get one diagnosis.
 	sets := model.NewDisjointSets(len(all))
 	var significant []coincidence
 	for _, c := range frequent {

@@ -12,13 +12,14 @@ import (
 	"nines/montecarlo"
 )
 
-// An exposure says when the target was observed, and how many requests it received. Predicted and observed failures are
-// both measured against it. Gaps in a time series and the times outside the target's service hours are not observed.
+// An exposure says when the target was observed, and how many requests it received. The target is the service whose
+// outages are replayed. Predicted and observed failures are both measured against its exposure. Gaps in a time series
+// and the times outside the target's service hours are not observed.
 type exposure struct {
 	windows timeline // intervals with constant traffic, weighted by that traffic
 	covered timeline // the observed time, with adjacent windows joined and all weights 1
 
-	length    float64 // of the period
+	length    float64 // of the replayed period, in seconds
 	week      float64 // the time of the week at which the period begins
 	threshold float64 // the share of failed requests that an outage exceeds
 	slack     float64 // outages that are at most this many seconds apart count as one
@@ -90,6 +91,7 @@ func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 //
 // threshold is the share of failed requests that an outage exceeds. Outages at most slack seconds apart count as one.
 func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
+	// l.compares is set if there are observations. They are either a time series (l.series) or a list of outages.
 	e := &exposure{
 		length:      l.length,
 		week:        timeOfWeek(l.from),
@@ -120,8 +122,10 @@ func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 	return e, nil
 }
 
-// timeOfWeek returns the seconds since the last Monday at 0:00 in the zone of t. Plain seconds count from such a Monday.
+// timeOfWeek returns the seconds since the last Monday at 0:00 in the zone of t.
 func timeOfWeek(t time.Time) float64 {
+	// A log can give its times as numbers of seconds instead of dates. They are stored as Unix times, and second 0
+	// is taken to be a Monday at 0:00.
 	if quantity.IsPlainSeconds(t) {
 		return math.Mod(t.Sub(time.Unix(0, 0)).Seconds(), model.Week)
 	}
@@ -143,6 +147,7 @@ func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 		traffic := 1.0
 		if t := target.Traffic; t != nil && !e.counts {
 			next = min(next, t.Hours.Next(at))
+			// The pattern has one weight within its hours, and another outside them.
 			traffic = t.Outside
 			if t.Hours.Open(at) {
 				traffic = t.Within
@@ -212,7 +217,7 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 		if m.outagesOnly {
 			s.Failing = s.ByFaults
 		}
-		if s.ByFaults > model.UpTolerance {
+		if s.ByFaults > model.UpTolerance { // more than a rounding error
 			m.faulty = append(m.faulty, *s)
 		}
 	}
@@ -233,22 +238,23 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 // aboveThreshold returns the spans that belong to outages, because faults fail more than m.threshold of their requests.
 // It may overwrite spans.
 //
-// A time series shows only the mean share of each sample. To match that, a threshold above 0 is then compared with the
-// mean share of each window, and the spans of a window are kept or dropped together.
+// A time series shows only the mean share of each window. So if the observations are a time series and the threshold
+// is above 0, the mean share of each window is compared with the threshold. Its spans are kept or dropped together.
 func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	limit := m.threshold + model.UpTolerance
 	if !m.sampled || m.threshold == 0 {
 		return slices.DeleteFunc(spans, func(s montecarlo.Span) bool { return s.ByFaults <= limit })
 	}
 	m.pieces = m.windows.clip(m.pieces[:0], spans)
+	// Filter the pieces in place: kept never grows beyond the pieces that have been read.
 	kept := m.pieces[:0]
 	at := 0 // an index of m.windows
 	for rest := m.pieces; len(rest) > 0; {
-		// Find the window of the first remaining piece. It is usually the next one, which saves a binary search.
+		// Find the window of the first remaining piece. It is usually the next one, so try that first.
 		if m.windows[at].end <= rest[0].Start {
 			at++
 		}
-		if m.windows[at].end <= rest[0].Start {
+		if m.windows[at].end <= rest[0].Start { // it is further ahead, so search for it
 			at = m.windows.firstAfter(rest[0].Start)
 		}
 		w := &m.windows[at]

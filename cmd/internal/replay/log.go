@@ -17,12 +17,13 @@ import (
 )
 
 // A faultLog holds the faults and observations of a replay, matched with a model. The period is the stretch of time
-// that is replayed. The target is the service whose outages are predicted and observed.
+// that is replayed. The target is the service whose outages are predicted and observed. A subject is what a name in the
+// log refers to. Its members are the components or services of the model that the name can mean.
 type faultLog struct {
 	model.Problems
 	sys       *model.System
 	target    model.Target
-	directory *directory
+	directory *directory          // finds members by name
 	allNames  func() []string     // returns directory.names, calculated once
 	subjects  map[string]*subject // by the name in the log; nil for a name that is ambiguous
 
@@ -41,9 +42,9 @@ type faultLog struct {
 type fault struct {
 	Fault
 	subject *subject
-	hits    float64 // the share of the subject's requests that fail
-	at      model.Pos
-	modeAt  model.Pos
+	hits    float64   // the share of the subject's requests that fail
+	at      model.Pos // of its row in the log
+	modeAt  model.Pos // of the failure mode in that row
 }
 
 // newLog matches the tables of o with a model, determines the period, and collects the faults and the observed failures
@@ -71,7 +72,7 @@ func newLog(sys *model.System, target model.Target, o Options) (*faultLog, error
 			return nil, err
 		}
 	}
-	if l.Failed {
+	if l.Failed { // an error has been reported
 		return nil, l.invalidRows()
 	}
 	if !slices.ContainsFunc(faults, func(i history.Incident) bool { return l.subjects[i.Component].members != nil }) {
@@ -292,6 +293,8 @@ func (l *faultLog) observeSeries() {
 	offset := l.series.Origin.Sub(l.from).Seconds()
 	for _, s := range l.series.Samples {
 		if s.Failed > 0 {
+			// Failing is the share of requests that fail, and ByFaults is the share that fail because of faults. An
+			// observation cannot tell them apart.
 			span := montecarlo.Span{Start: offset + s.Start, End: offset + s.End, Failing: s.Failed, ByFaults: s.Failed}
 			l.observed = append(l.observed, span)
 		}
@@ -348,7 +351,7 @@ func (l *faultLog) noteOmissions() {
 	hasRow := func(isMode func(mode string) bool) bool {
 		return slices.ContainsFunc(l.rows, func(f fault) bool { return isMode(f.Mode) })
 	}
-	// Given one target, Divide returns one subsystem. It has what the target needs through hard dependencies.
+	// Divide splits a model by targets, so one target gives one subsystem. Hard leaves out the soft dependencies.
 	relevant := l.sys.Hard().Divide([]model.Target{l.target}, 0)[0]
 	takesOut := slices.ContainsFunc(relevant.Maintenances, func(m model.Maintenance) bool { return !m.Inspects })
 	if takesOut && !hasRow(l.isMaintenance) {

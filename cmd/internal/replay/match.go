@@ -17,6 +17,7 @@ const leastFailures = 3
 
 // A matcher compares the outages of the runs with the observed outages. A run is one simulation of the logged faults.
 // Two outages are near each other if the gap between them is at most the slack, a tolerance in seconds.
+// The exposure holds the slack, and says when the service was observed and how much traffic it had.
 type matcher struct {
 	log      *faultLog
 	exposure *exposure
@@ -33,7 +34,7 @@ type matcher struct {
 func (m *matcher) match(r *Result) {
 	certain := m.certainOutages()
 	r.Certain = m.describe(certain)
-	if !m.log.compares {
+	if !m.log.compares { // there are no observations
 		return
 	}
 	observed := (&meter{exposure: m.exposure}).measure(m.log.observed)
@@ -178,6 +179,7 @@ func (m *matcher) describe(outages []stretch) []Outage {
 	slack := m.exposure.slack
 	hasLeader := m.log.subjectsWithLeader()
 	var described []Outage
+	// Sweep through the faults in order of their start. current holds those near the outage, and later the rest.
 	var current []fault
 	later := m.log.inPeriod
 	for _, o := range outages {
@@ -202,9 +204,11 @@ func (m *matcher) describe(outages []stretch) []Outage {
 }
 
 // subjectsWithLeader returns the subjects whose faults matter more or less depending on which member of a standby or
-// quorum is active.
+// quorum is active. A subject is a component or service that the log names.
 func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 	inGroup := map[int]bool{} // by part
+	// Couplings returns the sets of interacting parts. Their Groups are the standbys and quorums among them, and Around
+	// lists the parts that can affect such a group.
 	for _, set := range model.Couplings(l.sys.Hard(), []model.Target{l.target}) {
 		for _, node := range set.Groups {
 			for _, part := range l.sys.Around(node) {

@@ -26,7 +26,7 @@ var modeWords = []struct {
 }
 
 // matchingModes returns the failure modes that a word from the mode column can mean. It considers only the declared
-// modes that begin by themselves, and applies the first rule that gives a result:
+// modes that begin by themselves, unlike a failure to start. It applies the first rule that gives a result:
 //
 //  1. A word matches the modes with that name. An empty word matches all modes.
 //  2. A word in modeWords matches the modes of the kinds that are listed there. An empty word counts as "stop".
@@ -48,6 +48,7 @@ func matchingModes(declared []model.Mode, word string) []model.Mode {
 				return found
 			}
 		}
+		// Only the log triggers the new mode, so its times are placeholders.
 		return []model.Mode{{Kind: w.kinds[0][0], Every: never, Detect: never}}
 	}
 	return nil
@@ -111,7 +112,7 @@ func drawFailing(all []failing, random *rand.Rand) *failing {
 	}
 	total := 0.0
 	for i := range all {
-		total += 1 / all[i].declared.Every.Mean()
+		total += 1 / all[i].declared.Every.Mean() // Every is the time to failure
 	}
 	left := random.Float64() * total
 	for i := range all {
@@ -134,5 +135,6 @@ func (f *failing) respond(duration, removed float64, random *rand.Rand) (undetec
 		fault.Silent = true
 		fault.Noticed = f.detector.draw(duration, random)
 	}
+	// Respond applies the health check and timeouts, which decide when the part is taken out and put back.
 	return f.health.Respond(fault, random)
 }

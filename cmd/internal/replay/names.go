@@ -18,7 +18,8 @@ type subject struct {
 	members []member // several for replicas; none if the model has no such name
 }
 
-// A member is a named part or node of the model. A service that has failures of its own is both.
+// A member is a named part or node of the model. A part is something that can fail, such as a component. A node belongs
+// to the dependency graph. A service that has failures of its own is both.
 type member struct {
 	name  string
 	part  int   // an index of System.Parts, or model.None
@@ -96,8 +97,8 @@ func (d *directory) add(name, title string) {
 		}
 	}
 	enter(matchFullName, name)
-	enter(matchArray, model.Array(name))
-	enter(matchArray, model.Unindexed(name))
+	enter(matchArray, model.Array(name))     // without the last index
+	enter(matchArray, model.Unindexed(name)) // without any index
 	_, suffix, found := strings.Cut(name, ".")
 	for found {
 		enter(matchNameSuffix, suffix)
@@ -154,9 +155,9 @@ func newSubject(members []member) *subject {
 // numberedName matches a name that ends in a number, such as pg-0, pg2 or pg[7]. Its group is the rest of the name.
 var numberedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(.+?)[-_ \[]?\d+\]?$`) })
 
-// renameHelp returns the help for a name that the model lacks, which suggests a `--map` flag. For a numbered name such
-// as pg-0, it names the replicas that may be meant. Otherwise it names the most similar name, if there is one. logged
-// is the name before it was renamed.
+// renameHelp returns the help for a name that the model lacks, which suggests a `--map` flag. logged is the name as the
+// log has it, and name is the same after any renaming. For a numbered name such as pg-0, the help names the replicas
+// that may be meant. Otherwise it names the most similar name, if there is one.
 func (l *faultLog) renameHelp(logged, name string) string {
 	if match := numberedName().FindStringSubmatch(name); match != nil {
 		// Logs often count replicas from 0, so the number does not say which one is meant.

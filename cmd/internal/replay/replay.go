@@ -12,7 +12,8 @@
 //   - match.go pairs the predicted outages with the observed ones.
 //   - diagnose.go looks for patterns in the outages that the model does not explain.
 //
-// All times are in seconds since the start of the replayed period, so a fault before the period has a negative time.
+// The target is the service or system whose outages are compared. All times are in seconds since the start of the
+// replayed period, so a fault before the period has a negative time.
 package replay
 
 import (
@@ -144,7 +145,7 @@ func Run(ctx context.Context, sys *model.System, target model.Target, o Options)
 }
 
 // allowedShare returns the share of a target's requests that may fail while it counts as up.
-// That is 1 minus its UpAt, or 0 if it has none.
+// That is 1 minus UpAt, the share that must succeed. It is 0 if UpAt is not set.
 func allowedShare(target model.Target) float64 {
 	if target.UpAt == 0 {
 		return 0

@@ -12,8 +12,8 @@ import (
 	"nines/montecarlo"
 )
 
-// runAll replays the log count times on all cores, and returns the measurement of each run. The results do not depend on
-// the number of cores.
+// runAll simulates the log of faults count times on all cores. It returns the downtime and outages of each run, counted
+// over the observed time that e describes. The results do not depend on the number of cores.
 func (s *scriptedSystem) runAll(ctx context.Context, e *exposure, count int, seed uint64) ([]*measurement, error) {
 	runs := make([]*measurement, count)
 	errs := make([]error, min(count, runtime.GOMAXPROCS(0)))
@@ -36,20 +36,22 @@ func (s *scriptedSystem) runEvery(ctx context.Context, e *exposure, seed uint64,
 	if err != nil {
 		return err
 	}
-	// A run begins before the period if there are earlier faults, because they decide which members are active.
+	// A run begins before the replayed period if there are earlier faults, because they decide which members of a
+	// standby are active. Such faults have negative times, and rows is sorted by time.
 	early := max(0, -s.log.rows[0].Start)
 	// Find the time of the week at which a run begins. math.Mod can return a negative number, so wrap it around.
 	weekOffset := math.Mod(e.week-early, model.Week)
 	week := math.Mod(weekOffset+model.Week, model.Week)
-	script := newScript(s, early)
+	script := newScript(s, early) // turns the logged faults into steps for the simulator
 	meter := &meter{exposure: e}
-	var spans []montecarlo.Span
+	var spans []montecarlo.Span // the intervals in which requests fail
 	for run := first; run < len(runs); run += stride {
 		steps := script.draw(replayer.Seed(seed, run))
 		spans, err = replayer.Run(ctx, steps, week, early+e.length, spans)
 		if err != nil {
 			return err
 		}
+		// The simulator counts time from the start of the run. Count from the start of the period instead.
 		for i := range spans {
 			spans[i].Start -= early
 			spans[i].End -= early
@@ -65,7 +67,7 @@ func (r *Result) summarize(runs []*measurement, e *exposure) {
 	r.Predicted = e.totals(runs...)
 	var shares []float64
 	for _, run := range runs {
-		shares = append(shares, min(1, run.downtime/e.covered.total()))
+		shares = append(shares, min(1, run.downtime/e.covered.total())) // divided by the observed time
 	}
 	slices.Sort(shares)
 	tail := int(rareShare * float64(len(runs))) // the 5 % of the runs that are left out at each end

@@ -9,7 +9,8 @@ import (
 )
 
 // A script turns the rows of a fault log into the steps of a simulated run. Each fault happens at a site, which is
-// either a part of the model or the deploys of a service. A part has one site for each kind of logged fault.
+// either a part of the model, such as a component, or the deploys of a service. A part has one site for each kind of
+// logged fault. The embedded system holds all sites (known), and the candidate sites of each row (sites).
 //
 // A script reuses its storage, so each goroutine needs its own.
 type script struct {
@@ -25,7 +26,7 @@ type script struct {
 // An episode is one fault of one site in a run.
 type episode struct {
 	site       *site
-	failing    *failing // nil for a bad deploy
+	failing    *failing // the way in which the part fails; nil for a bad deploy
 	start, end float64  // of the fault
 	previous   int      // the index of the previous episode in the same place, or model.None
 
@@ -62,6 +63,7 @@ func (c *script) draw(random *rand.Rand) []montecarlo.Step {
 	c.steps = c.steps[:0]
 	for _, s := range c.alwaysDown {
 		if s.part != model.None {
+			// The run begins at the time -c.early. known is the mode for a failure that is detected at once.
 			c.addStep(montecarlo.Step{Part: s.part, Mode: s.failures[0].known}, -c.early, model.Down)
 		}
 	}
@@ -87,7 +89,7 @@ func (c *script) drawEpisodes(random *rand.Rand) {
 		}
 		row := &c.log.rows[i]
 		e := episode{site: c.drawSite(sites, row.Start, random), start: row.Start, end: row.End, extends: model.None}
-		if e.site.isDeploy { // bad deploys add up
+		if e.site.isDeploy { // the effects of overlapping bad deploys add up
 			e.previous = model.None
 			c.episodes = append(c.episodes, e)
 			continue
@@ -142,7 +144,7 @@ func (c *script) drawResponse(i int, random *rand.Rand) {
 		e.extends = removal
 		return
 	}
-	undetected, down := e.failing.respond(e.end-e.start, 0, random)
+	undetected, down := e.failing.respond(e.end-e.start, 0, random) // 0: the part is in service
 	e.removedAt = e.start + undetected
 	e.returnsAt = e.removedAt + down
 }
@@ -180,7 +182,8 @@ func (c *script) addSteps(e *episode) {
 		c.addStep(step, e.start, model.Lost)
 		step.Active = false // a spare may have become active by the time of the detection
 	}
-	// A part waits for its start dependencies only after it was Down, so it then needs that step, however short.
+	// A part can need other components in order to restart. The simulator applies that only after a Down step, so add
+	// the step even if it lasts no time.
 	mustRestart := e.failing != nil && e.failing.endsInStart
 	if e.returnsAt > e.removedAt || mustRestart {
 		c.addStep(step, e.removedAt, model.Down)

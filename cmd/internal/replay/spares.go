@@ -6,7 +6,8 @@ import (
 	"nines/model"
 )
 
-// This file finds out what a fault says about which member of a standby was active.
+// This file finds out what a fault says about which member of a standby was active. A standby is a group with active
+// members and waiting spares. A run is one simulation of the logged faults.
 //
 // A log does not record failovers, so a run can end up on another member than the real system did. With hot spares
 // that evens out, because faults hit all members alike. But if spares fail less often, the logged faults follow the
@@ -80,7 +81,7 @@ func memberParts(sys *model.System, group *model.Node) []int {
 }
 
 // strikesAlone reports whether a shock or a common cause can take down a part but leave another member of its standby
-// up. Shocks also strike cold spares.
+// up. Both are events that can fail several parts at once, including cold spares.
 func strikesAlone(sys *model.System, part int, standby *model.Node) bool {
 	for _, shock := range sys.Shocks {
 		if !slices.Contains(shock.Parts, part) {
@@ -99,6 +100,7 @@ func strikesAlone(sys *model.System, part int, standby *model.Node) bool {
 // prove which member that was.
 func (s *scriptedSystem) noteUnknownActive() {
 	noted := map[*model.Node]bool{}
+	// A site is a place in the model where a logged fault can happen. s.sites has the candidates for each row.
 	for _, sites := range s.sites {
 		for _, site := range sites {
 			standby := site.evidence.suggests

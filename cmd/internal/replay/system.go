@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// never is the distribution of a clock that only the script fires. Every clock needs a distribution, so this one has a
-// mean that is too long to matter.
+// never is a placeholder distribution for a transition that happens only when the log says so. Every transition needs a
+// distribution, so this one has a mean that is too long to matter.
 var never = dist.Exponential{MeanTime: 1e40}
 
 // A scriptedSystem is a copy of a model in which only the logged faults happen.
@@ -26,11 +26,13 @@ type scriptedSystem struct {
 	known map[siteKey]*site // the sites created so far
 	added map[string]int    // the indexes of the parts that were added to the copy, by name
 
-	alwaysDown []*site      // the parts with an availability of 0, which are down without being in the log
-	startsSome map[int]bool // by part: after its faults, it or a part within it must wait for a start dependency
+	alwaysDown []*site // the parts with an availability of 0, which are down without being in the log
+	// startsSome holds the parts whose faults force a component to restart, if that component has start dependencies.
+	// Those are other components that must be up before it can start.
+	startsSome map[int]bool
 }
 
-// A site is one place in which a fault can happen: a part, or the deploys of a service.
+// A site is one place in which a fault can happen: a part, such as a component, or the deploys of a service.
 type site struct {
 	name     string    // of the part or service
 	part     int       // an index of the parts of scriptedSystem.sys, or model.None
@@ -70,7 +72,7 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 		return nil, l.invalidRows()
 	}
 	for i := range l.sys.Parts {
-		if p := &l.sys.Parts[i]; p.Static != nil && p.Static.P == 0 {
+		if p := &l.sys.Parts[i]; p.Static != nil && p.Static.P == 0 { // a fixed availability of 0
 			failure := s.addFailing(i, model.Mode{Every: never}, nil)
 			s.alwaysDown = append(s.alwaysDown, &site{name: p.Name, failures: []failing{failure}})
 		}
@@ -81,7 +83,7 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 		}
 	}
 	// Soft dependencies cannot make requests fail, so keep only the hard dependencies of the target.
-	submodels := s.sys.Hard().Divide([]model.Target{l.target}, 0)
+	submodels := s.sys.Hard().Divide([]model.Target{l.target}, 0) // one target gives one submodel
 	s.sys = submodels[0]
 	s.locateSites()
 	return s, nil
@@ -103,7 +105,7 @@ func partsBeforeStarts(sys *model.System) map[int]bool {
 
 // quiet returns a copy of sys in which nothing fails by itself. It has no maintenance, crews, shocks, stores, false
 // positives or spontaneous failure modes, and bad deploys never start. The fixed availability of a standby member
-// becomes its probability of starting. The automata of the parts are out of date.
+// becomes its probability of starting. The caller must rebuild each part's Automaton, the state machine of its modes.
 func quiet(sys *model.System) *model.System {
 	q := *sys.WithoutMaintenances(func(*model.Maintenance) bool { return true })
 	q.Crews = nil
@@ -156,6 +158,7 @@ func scriptedAutomaton(modes []model.Mode) model.Automaton {
 	for i := range a.States {
 		if state := &a.States[i]; state.Condition.Hidden() {
 			const healthy = 0 // the index of the state in which the part works
+			// A clock is a transition to another state.
 			state.Clocks = append(state.Clocks, model.Clock{Law: never, To: healthy})
 		}
 	}
@@ -203,7 +206,8 @@ func (s *scriptedSystem) hasDeploys(node int) bool {
 // addFailing gives a part two scripted modes that imitate a declared mode: one for a failure that is known at once,
 // and one for a failure that is hidden at first. It returns their indexes, with what is needed to draw the detection.
 func (s *scriptedSystem) addFailing(part int, declared model.Mode, health *model.Health) failing {
-	// Every scripted mode ends like a repair, so that a start dependency delays only the return of the part.
+	// Each mode has a repair, so that a start dependency delays only the return of the part. Resync is the time to catch
+	// up after a restart, and Loses is the probability of losing data.
 	known := model.Mode{Kind: model.FailStop, Every: never, Repair: never, Resync: declared.Resync, Loses: model.ProbOf(0)}
 	hidden := known
 	hidden.Kind = model.FailSilent
@@ -232,7 +236,7 @@ func (s *scriptedSystem) maintenanceSite(part int) *site {
 	name := s.sys.Parts[part].Name + " (maintenance)"
 	work, isNew := s.addPart(name)
 	if isNew {
-		round := &model.Round{Together: 1, Anyway: true}
+		round := &model.Round{Together: 1, Anyway: true} // Anyway: even while other parts are down
 		s.sys.Parts[work].Modes = []model.Mode{{Every: never, Repair: never, Round: round, Loses: model.ProbOf(0)}}
 		s.sys.Parts[part].Causes = append(slices.Clone(s.sys.Parts[part].Causes), work)
 	}
@@ -276,9 +280,9 @@ func (s *scriptedSystem) addDependencyOn(part int, share float64) int {
 		healthy, _ := s.addPart("(healthy)")
 		fallback := s.addNode(model.Node{Kind: model.Leaf, Part: healthy})
 		dependency = s.addNode(model.Node{
-			Kind:     model.Else,
+			Kind:     model.Else, // the first child, with the second as its fallback
 			Children: []int{dependency, fallback},
-			Covers:   model.ProbOf(share).Not(),
+			Covers:   model.ProbOf(share).Not(), // the share of requests that can use the fallback
 		})
 	}
 	return dependency
@@ -294,8 +298,8 @@ func (s *scriptedSystem) requireNode(node, dependency int) {
 	s.sys.Nodes[node].Children = append(slices.Clone(s.sys.Nodes[node].Children), dependency)
 }
 
-// plainLeaves returns the leaves of a component that is only ever called directly. It returns nil for any other part,
-// such as a member of a group, a failure domain or a part of a network.
+// plainLeaves returns the nodes that refer to a component, if it is only ever called directly. It returns nil for any
+// other part, such as a member of a group, a failure domain or a part of a network.
 func (l *faultLog) plainLeaves(part int) []int {
 	isLeaf := func(node int) bool { return l.sys.Nodes[node].Kind == model.Leaf && l.sys.Nodes[node].Part == part }
 	onNetwork := func(n model.Network) bool { return slices.ContainsFunc(n.Leaves(), isLeaf) }

@@ -6,8 +6,9 @@ import (
 	"nines/model"
 )
 
-// A subject is what a name in the fault log refers to: a part, a service, a group, or any one of some replicas.
-// This file finds out how the model connects the failures of two subjects.
+// This file finds out how the model connects the failures of two subjects. A subject is what a name in the fault log
+// refers to: a part, a service, a group, or any one of some replicas. A part is something that can fail, such as a
+// component or a failure domain. A shock is an event that can take down several parts at once.
 
 // below returns the nodes that some nodes depend on, directly or not, including those nodes themselves.
 func below(sys *model.System, nodes ...int) map[int]bool {
@@ -23,7 +24,7 @@ func below(sys *model.System, nodes ...int) map[int]bool {
 	return found
 }
 
-// callers returns the subjects that depend on the target. Their faults can be effects of its outages.
+// callers returns the subjects that depend on the replayed service. Their faults can be effects of its outages.
 func (l *faultLog) callers() map[*subject]bool {
 	found := map[*subject]bool{}
 	for _, s := range l.subjects {
@@ -77,6 +78,7 @@ func (t *ties) reachOf(s *subject) *reach {
 // addAround adds the failure domain of part and the other causes that take it down to the set r.around, recursively.
 func (t *ties) addAround(r *reach, part int) {
 	p := &t.sys.Parts[part]
+	// Place is the failure domain. Causes are other parts that take p down, such as its maintenance.
 	for _, outer := range append([]int{p.Place}, p.Causes...) {
 		if outer != model.None && !r.around[outer] {
 			r.around[outer] = true
@@ -115,7 +117,7 @@ func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 			return 0, false
 		}
 		for _, mode := range p.DeclaredModes() {
-			rate += 1 / mode.Every.Mean()
+			rate += 1 / mode.Every.Mean() // Every is the time to failure
 		}
 	}
 	return rate, true

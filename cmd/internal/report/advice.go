@@ -13,6 +13,9 @@ import (
 	"nines/model"
 )
 
+// A targetView is the explanation of one service. Its Improvements are fixes: changes to the model, each with the
+// downtime that it saves. Down is the probability that the service is down.
+
 // Limits on the tables of fixes.
 const (
 	maxSameChange = 2    // other components that one row of fixes names
@@ -146,8 +149,8 @@ func leftOutText(open []model.Improvement) string {
 // the unavailability, v.Down. A simulated amount includes its confidence interval.
 func (v targetView) effectText(i model.Improvement, share float64) string {
 	if isSimulated(i) {
-		// i.Saved and its bounds are in seconds per full year. scale converts them to the amount to show, which is
-		// positive and covers only the service hours. For a harmful change, scale is negative and swaps the bounds.
+		// i.Saved and its bounds are in seconds per full year. The amount to show is positive, and covers only the
+		// hours in which the service's downtime counts. For a harmful change, scale is negative and swaps the bounds.
 		shown := share * v.Down * v.Target.Year()
 		scale := shown / i.Saved
 		return quantity.InProse(model.Value{

@@ -8,14 +8,15 @@ import (
 	"nines/model"
 )
 
-// A blockKind says how a block of a document is laid out. Most blocks are tables.
+// A blockKind says how a block of a document is laid out. Most blocks are tables, and the type table represents all.
+// A table can have a horizontal bar beside each row, as in a bar chart.
 type blockKind uint8
 
 const (
 	tableKind    blockKind = iota
-	inlineKind             // a table whose caption takes the place of the first heading, with short bars
+	inlineKind             // a table whose caption is the heading of its first column
 	listKind               // each row is a label followed by phrases; a row without a label continues the one above
-	verdictsKind           // a caption and requirements
+	verdictsKind           // a caption, and requirements with whether they are met
 	notesKind              // notes with their codes
 	legendKind             // a line that is added to the header of the document
 	nextKind               // a suggestion of what to run next
@@ -90,8 +91,8 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 	for _, row := range t.rows {
 		merged.rows = append(merged.rows, append([]string{indent + row[0]}, row[1:]...))
 	}
-	room := style.width - 1 // every line starts with a space
-	merged, widths := merged.fitted(room)
+	room := style.width - 1               // every line starts with a space
+	merged, widths := merged.fitted(room) // widths has the width of each column
 	b.WriteString("\n")
 	caption := merged.head[0]
 	for i, line := range merged.lines(merged.head, widths) {

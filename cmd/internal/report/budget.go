@@ -48,6 +48,7 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 	}
 	for i := range r.Results {
 		res := &r.Results[i]
+		// Unless r.Each is set, causes of the same kind share a row. rest sums up those that get no row.
 		rows, rest := summary.Causes(res.costs(), r.Each)
 		if len(rows) < 2 { // nothing to compare
 			continue
@@ -107,7 +108,7 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 // detailed reports whether a result is shown in full. A system always is. So is a service that was asked for by name,
 // that is one of only a few results, or that is the only service in the summary.
 func (r *Report) detailed(res *Result) bool {
-	onlyHeadline := len(r.Headline) == 1 && r.inHeadline(res.Name)
+	onlyHeadline := len(r.Headline) == 1 && r.inHeadline(res.Name) // Headline lists the services in the summary
 	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || onlyHeadline
 }
 

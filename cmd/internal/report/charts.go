@@ -14,6 +14,9 @@ import (
 	"nines/model"
 )
 
+// The caption of a chart has a title (Head), a subtitle (Below), and a last line that names its source (Source). A
+// chart's function More writes the note about the rows that do not fit.
+
 // A Variant is one of the models that a chart compares: a file, or one of its scenarios.
 type Variant struct {
 	Name string
@@ -106,8 +109,8 @@ func longRunSource(list []Variant) string {
 }
 
 // NinesChart returns a dot plot of the availability of every system and service, with one dot for each variant.
-// Each row also marks the strictest requirement of the first variant. A sole headline service comes first, and copies
-// of a service with the same results share a row.
+// Each row also marks the strictest requirement of the first variant. If the summary is about one service, that service
+// comes first. Copies of a service with the same results share a row.
 func NinesChart(list []Variant) *chart.Dots {
 	// An axis of chart.Down takes unavailabilities, and labels them as availabilities.
 	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: variantNames(list), More: omittedServices}
@@ -303,7 +306,7 @@ func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 	return g
 }
 
-// Legend of the charts of causes and importance.
+// The legend of the charts of causes and importance. A row with Alarm set is highlighted as a single point of failure.
 const (
 	singleLegend   = "single point of failure"
 	combinedLegend = "only in combination with other failures"
@@ -461,9 +464,9 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 			if i.Mode || !quantity.Finite(worth) || worth <= 0 { // Mode marks the entry for a single failure mode
 				continue
 			}
-			row := rows.row(i.Label(), 1)
+			row := rows.row(i.Label(), 1) // 1: there is only one row with each name
 			row.Bars[k] = chart.Bar{Length: worth, Text: quantity.Number(worth)}
-			_, single := s.failing(i.Name, i.Cause)
+			_, single := s.failing(i.Name, i.Cause) // whether it is a single point of failure
 			row.Alarm = row.Alarm || single
 		}
 	}

@@ -12,7 +12,8 @@ import (
 	"nines/model"
 )
 
-// A Check is the outcome of check for one model, as written or in one scenario.
+// A Check is the outcome of the `check` command for one model, as written or in one scenario. It has a verdict on each
+// requirement: met, missed or undecided.
 type Check struct {
 	Report
 	Requirements []requirement `json:"requirements"`
@@ -69,6 +70,7 @@ func (c *Check) undecidedHelp(v *model.Verdict) string {
 // availability or data loss.
 func needsOutageLengths(v *model.Verdict) bool {
 	q := v.Requirement
+	// Confidence.P is the share of time windows that must meet the requirement, or 0 if it is about an average.
 	if q.Confidence.P > 0 {
 		return true
 	}
@@ -88,7 +90,7 @@ func absenceHelp(absent model.Absence) string {
 // A Rule describes one kind of finding for code scanners. Its Text is Markdown.
 type Rule struct{ ID, Title, Text string }
 
-// Checks is the output of check for several models.
+// Checks is the output of the `check` command for several models.
 type Checks struct {
 	Header
 	Reports []Check `json:"reports"`
@@ -96,7 +98,7 @@ type Checks struct {
 	rules []Rule
 }
 
-// NewChecks returns the output of check. Rules describe the kinds of diagnostics, for the formats that explain them.
+// NewChecks combines the checks in list. rules describes the kinds of diagnostics, for the formats that explain them.
 func NewChecks(list []Check, rules []Rule) *Checks {
 	return &Checks{Header: newHeader("check"), Reports: list, rules: rules}
 }

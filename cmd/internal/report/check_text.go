@@ -110,7 +110,8 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 	return notes
 }
 
-// assumptions returns a sentence with the assumptions behind the fixes, or "".
+// assumptions returns a sentence with the assumptions behind the fixes, or "". A fix is a change to the model that is
+// suggested for a missed requirement.
 func (c *Check) assumptions() string {
 	var list []*requirement
 	for i := range c.Requirements {
@@ -150,7 +151,7 @@ func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow 
 		hasDetails := len(row.Answer) > 1
 		if q.Fix != nil && hasDetails {
 			withoutFix := row.Answer[:len(row.Answer)-1]
-			row.Answer = append(withoutFix, q.Fix.lines("", width)...)
+			row.Answer = append(withoutFix, q.Fix.lines("", width)...) // "": the fix is for this row only
 		}
 		if mixed && q.Method == model.Simulated {
 			row.Answer[0] += simulatedLabel

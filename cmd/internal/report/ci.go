@@ -81,7 +81,8 @@ func (r *requirement) finding(scenario string) finding {
 		f.rule = undecidedRule.ID
 		f.severity = model.Warning
 	}
-	// Code scanners have stored fingerprints that were made from the subject, so do not change how it is built.
+	// Code scanners recognize a finding by a hash of its subject (see fingerprints). They have stored such hashes, so
+	// do not change how the subject is built.
 	if scenario != "" {
 		f.subject = "in scenario " + chart.Clean(scenario)
 	}
@@ -175,7 +176,7 @@ func fingerprints(findings []finding) []string {
 		key := strings.Join([]string{f.rule, f.pos.File, f.subject}, "\x00")
 		seen[key]++ // findings with the same key are told apart by their order
 		sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", key, seen[key]))
-		prints[k] = hex.EncodeToString(sum[:16])
+		prints[k] = hex.EncodeToString(sum[:16]) // the first 128 bits
 	}
 	return prints
 }

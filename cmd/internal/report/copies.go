@@ -61,8 +61,8 @@ func foldRequirements(list []requirementRow) []requirementRow {
 	})
 }
 
-// foldCopies returns a copy of r in which copies of a service with the same explanation appear only once. The title of
-// the remaining explanation names the other copies.
+// foldCopies returns a copy of r in which instances of a service, such as shop[1] and shop[2], appear only once if they
+// have the same explanation. The title of the remaining explanation names the others.
 func (r *Explained) foldCopies() *Explained {
 	folded := *r
 	folded.Explanations = nil

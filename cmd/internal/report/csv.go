@@ -10,8 +10,8 @@ import (
 	"nines/model"
 )
 
-// csv returns the report as CSV, with one row for each target and measure, and more rows for simulated distributions.
-// Values are in base units, and unknown cells are empty.
+// csv returns the report as CSV, with one row for each measure of each target (a service or system). Simulated
+// distributions get more rows. Values are in base units, such as seconds, and unknown cells are empty.
 func (r *Report) csv() string {
 	rows := [][]string{{
 		"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at",

@@ -16,12 +16,13 @@ import (
 // A minimal cut set is a smallest set of events that together make requests fail. A set of one event is a single point
 // of failure. If Cuts.Order is not 0, only sets of up to that many events were counted.
 //
-// In a targetView, Down is the probability that the service is down, and Singles lists its single points of failure.
-// Cuts.Listed holds the likeliest cut sets, and Cuts.Joint the likeliest that have two or more events.
+// A targetView is the explanation of one service. Down is the probability that the service is down, and Singles lists
+// its single points of failure. Cuts.Listed holds the likeliest cut sets, and Cuts.Joint the likeliest that have two or
+// more events. Cuts.Count is the number of all cut sets, or nil if there are too many to count.
 
 // jointCutSets lists the likeliest cut sets of two or more events, with similar ones in one row. If none of them is
 // worth a row, the table has only a caption that counts them. The table is empty if the service is never or always
-// down. An ordinary model without such sets also gets an empty table, unless the user asked for cut sets.
+// down. It is also empty without such sets, unless the model is a fault tree or the user asked for cut sets.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
@@ -116,6 +117,7 @@ func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
 	if math.IsNaN(k.probability) || v.endsDown() {
 		return row
 	}
+	// atLeast marks an exact amount as a lower bound if the group may be incomplete.
 	atLeast := func(text string) string {
 		if k.more && text != "" && !v.isRough() {
 			return "> " + text

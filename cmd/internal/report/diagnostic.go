@@ -173,8 +173,9 @@ func newView(runes []rune, pos model.Pos, room int) view {
 		to = min(max(pos.EndColumn-1, from), len(runes))
 	}
 	before, marked, after := runes[:from], runes[from:to], runes[to:]
-	var lead, tail string                                 // ellipses
-	if len(runes) > 10*room || runesWidth(runes) > room { // the first test avoids measuring a huge line
+	var lead, tail string // ellipses
+	// Cut a line that is too wide. The first test only avoids measuring a huge line.
+	if len(runes) > 10*room || runesWidth(runes) > room {
 		before = lastColumns(before, min(leadColumns, room/3))
 		if len(before) < from {
 			lead = "…"

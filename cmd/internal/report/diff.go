@@ -26,7 +26,7 @@ type Change struct {
 	Lines []string `json:"lines" schema:"line"` // the lines that differ, prefixed with - if removed or + if added
 }
 
-// A Diff is the output of diff: the difference between two versions of a model.
+// A Diff is the output of the `diff` command: the difference between two versions of a model.
 type Diff struct {
 	Header
 	Old          diffSide            `json:"old"`
@@ -94,8 +94,8 @@ type (
 // ShowAll makes a diff that was read from JSON show every service, measure and cut set.
 func (d *Diff) ShowAll() { d.Complete = true }
 
-// AddRange sets the range of the change of a target's downtime over the sampled params. It does nothing if the change
-// is unknown or zero.
+// AddRange records r as the likely range of the change in downtime, given the uncertainty of the params. target names
+// the service or system. AddRange does nothing if the change is unknown or zero.
 func (d *Diff) AddRange(target string, r *model.Range) {
 	for i := range d.Results {
 		if c := &d.Results[i]; c.Name == target && c.Downtime != nil && *c.Downtime != 0 {
@@ -127,7 +127,7 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 	}
 }
 
-// NewDiff compares two versions of a model. changes lists the statements that differ between them. It lists the
+// NewDiff compares two versions of a model. changes lists the statements that differ between them. The result has the
 // services of the new version in their order, and then those that were removed. Requirements are matched by their
 // text. The headline services, which the summary is about, come from the new version.
 func NewDiff(before, after *Side, changes []Change) *Diff {
@@ -219,8 +219,8 @@ func (c *resultChange) compare(was, is Measures, edited bool) {
 // sameTolerance is the relative difference up to which two values count as equal.
 const sameTolerance = 1e-9
 
-// Moved reports whether the measure m has changed by more than its error, or is known in only one version. For a
-// probability near 1, a change of the complement counts too.
+// Moved reports whether the measure m has changed by more than its error between the old values (was) and the new ones
+// (is), or is known in only one of them. For a probability near 1, a change of the complement counts too.
 func Moved(was, is Measures, m model.Measure) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
@@ -286,6 +286,7 @@ func wideBounds(v model.Value) bool { return quantity.Bounded(v) && v.High-v.Low
 // requirements come last. A requirement "breaks" if it was met and is now missed or undecided, and is "repaired" in
 // the opposite case.
 func (d *Diff) addRequirements(before, after []requirement) {
+	// required returns the text of a requirement, which serves as its key.
 	old := map[string]*requirement{}
 	var gone []*requirement // the old requirements that have not been found in the new version so far
 	for i := range before {

@@ -14,6 +14,10 @@ import (
 
 // A cut set is a set of events that together make requests fail. A set of one event is a single point of failure.
 // A set without events means that requests fail even when every component is up.
+//
+// A cutChange describes a cut set that differs between two versions of a model. Name is the service, and How is
+// "appears", "vanishes", "worsens" or "improves". Failing is the share of requests that the set makes fail. Before is
+// the old share, and is set only if both versions have the set.
 
 // maxCutChanges is the number of changed single points of failure that are listed without --all. The same limit applies
 // to the larger cut sets, for each service and kind of change.
@@ -40,7 +44,7 @@ func (d *Diff) singlePoints() table {
 		if len(c.Events) == 0 && c.How == "appears" {
 			alwaysFails[c.Name] = true
 		}
-		// Beside a new empty set, the other cut sets are no longer minimal and so vanish. That is no gain.
+		// A new empty set makes all other cut sets non-minimal, so they vanish. That is not an improvement.
 		superseded := alwaysFails[c.Name] && c.How == "vanishes"
 		if len(c.Events) <= 1 && !superseded {
 			singles = append(singles, c)
@@ -55,7 +59,7 @@ func (d *Diff) singlePoints() table {
 		}
 		scope := " for " + model.JoinNames(names)
 		if len(d.Headline) == 1 && slices.Contains(names, d.Headline[0]) {
-			scope = "" // the headline service is implied
+			scope = "" // the summary is about this service, so it need not be named
 		}
 		text := chart.Clean(d.singlePointText(same[0], scope))
 		if how := same[0].How; how == "appears" || how == "worsens" {

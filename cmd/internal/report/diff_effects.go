@@ -14,6 +14,10 @@ import (
 	"nines/model"
 )
 
+// A diff compares two versions of a model. A service whose results change gets a block, which is a table of its
+// measures before and after. The headline services are those that the summary is about, and the headline measure is the
+// one that the summary compares, such as availability. d.Complete is set by --all.
+
 // Limits on the services that a diff shows without --all.
 const (
 	maxEffectBlocks = 3  // groups of services that get a block with several measures
@@ -39,8 +43,8 @@ type sortedEffects struct {
 	unchanged []string
 }
 
-// mainMeasures returns the measures that a block shows without --all. They start with the headline measure, which
-// decides the others: none for a fault tree, the MTTF for a mission, and measures of outages and data loss otherwise.
+// mainMeasures returns the measures that a block shows without --all. The headline measure comes first, and decides
+// which others follow.
 func (d *Diff) mainMeasures() []model.Measure {
 	switch d.headlineMeasure() {
 	case model.Unavailability:
@@ -56,7 +60,7 @@ func (d *Diff) mainMeasures() []model.Measure {
 }
 
 // effects classifies the services by how their results change, and groups those whose results are identical. The
-// headline service, which the summary is about, comes first. The others follow from the largest change down.
+// headline services come first. The others follow from the largest change down.
 // A service gets a block if a main measure changes visibly, up to maxEffectBlocks blocks without --all. Further such
 // services, and those that were added or removed, get a row. The remaining services are only named.
 func (d *Diff) effects() sortedEffects {
@@ -102,9 +106,8 @@ func (d *Diff) deservesBlock(c *resultChange) bool {
 	return d.Complete && len(d.otherRows(c)) > 0
 }
 
-// addWithoutBlock files the service c, which gets no before-and-after table of its own, in one of the lists of e. An
-// added or removed service goes to e.rest. Any other is named in e.unchanged, e.unknown, e.slight (no measure changes
-// visibly) or e.minor (only measures other than the main ones change).
+// addWithoutBlock adds the service c, which gets no block, to the list of e that describes its change. An added or
+// removed service goes to e.rest.
 func (d *Diff) addWithoutBlock(e *sortedEffects, c *resultChange) {
 	name := chart.Clean(c.Name)
 	switch {
@@ -362,8 +365,8 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	return blocks
 }
 
-// block returns the table "Effect on NAME", with the measures before and after for the services that share the change
-// e. If their names do not fit into the caption, a footnote lists up to limit of the others. It leaves out the sizes
+// block returns the table "Effect on NAME", with the measures before and after for the services in e. If their names do
+// not fit into the caption, it names the first, and a footnote lists up to limit of the others. It leaves out the sizes
 // of the changes if the table would be wider than width columns.
 func (e *sharedEffect) block(limit, width int) table {
 	const (

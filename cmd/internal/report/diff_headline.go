@@ -20,9 +20,9 @@ const (
 	worse
 )
 
-// headline returns the first lines of a diff: the change of the headline service, of the cost and of the verdicts.
-// The headline service is the one that the summary is about. A change that is wider than width continues on a second
-// line. overall is worse if any service or verdict in these lines gets worse, else better if any improves.
+// headline returns the first lines of a diff between two versions of a model. They describe the change of the headline
+// service, which is the main one, and then of the cost and the requirements. A line that is wider than width is split
+// in two. overall is worse if any service or requirement in these lines gets worse, and else better if any improves.
 func (d *Diff) headline(width int) (lines []string, overall trend) {
 	lines, overall = d.serviceHeadlines(width)
 	if cost := d.costChange(); cost != "" {
@@ -61,7 +61,7 @@ func (d *Diff) inHeadline(name string) bool {
 }
 
 // serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
-// first is about the headline service, which the summary is about. A second service is described in two cases:
+// first is about the headline service. A second service is described in two cases:
 //
 //   - It gets worse, and the headline service does not.
 //   - It gets better, and the headline service does not change.
@@ -129,7 +129,7 @@ func (d *Diff) loss(c *resultChange) float64 {
 	case c.Downtime == nil || !c.notable():
 		return 0
 	}
-	return *c.Downtime
+	return *c.Downtime // the new downtime minus the old
 }
 
 // largestChange returns the service with the largest loss or, if none gets worse, the largest gain. Among nearly equal

@@ -10,7 +10,8 @@ import (
 	"nines/model"
 )
 
-// verdictChanges holds the requirements of a diff, classified by how their verdicts change.
+// verdictChanges holds the requirements of a diff, classified by how their verdicts change between two versions of a
+// model. A verdict says whether a requirement is met, missed or undecided.
 type verdictChanges struct {
 	missed, undecided    []requirementChange // were met before
 	met                  []requirementChange // were not met before
@@ -50,7 +51,7 @@ func (d *Diff) verdictChanges() verdictChanges {
 
 // requirementBlocks returns a block each for the requirements that are now missed, now undecided, new, now met and
 // removed. With --all, it also lists those whose verdict stays. Otherwise it only counts those that are still not met.
-// width is the room for a fix, in columns.
+// A requirement can come with a fix, which is a suggested change to the model. width is the room for it, in columns.
 func (d *Diff) requirementBlocks(width int) []table {
 	v := d.verdictChanges()
 	blocks := []table{
@@ -122,7 +123,7 @@ func (c requirementChange) row() requirementRow {
 	}
 	row.Mark = sign(is.Status)
 	row.Answer = []string{chart.Clean(text)}
-	// Results that an earlier version of nines saved have no Fix. They keep their advice in the details.
+	// Results that an earlier version of nines saved have a Remedy instead of a Fix. Their advice is in the details.
 	adviceInDetails := is.Fix == nil && is.Remedy != nil
 	if is.Status == model.Undecided || adviceInDetails {
 		details := is.answer()[1:] // the first line is the value

@@ -12,7 +12,8 @@ import (
 	"nines/model"
 )
 
-// text writes the diff for a terminal: the headline, the edited statements, their effect, and the requirements.
+// text returns the diff for a terminal: a headline that sums up the change, the edited statements, their effect, and
+// the requirements.
 func (d *Diff) text(style Style) string {
 	var b strings.Builder
 	style.paragraph(&b, "", d.names(), style.title)
@@ -52,7 +53,7 @@ func (d *Diff) names() string {
 // failedText returns the line that reports a true condition of --fail-if.
 func failedText(condition string) string { return "Failed on --fail-if: " + chart.Clean(condition) }
 
-// noteBlock returns the note for a result of format version 1, if there is one.
+// noteBlock returns a block with the advice on a result that an earlier version of nines saved, if there is any.
 func (d *Diff) noteBlock() table {
 	if d.Note == "" {
 		return table{}
@@ -66,8 +67,8 @@ func (d *Diff) noteBlock() table {
 	return notesBlock([]model.Diagnostic{note}, 0) // 0: no limit on the number of notes
 }
 
-// nextStep suggests --fail-if when a requirement is newly missed, or is new and not met, and the command has no
-// condition. Otherwise it returns an empty block.
+// nextStep suggests --fail-if when a requirement is newly missed, or is new and not met. It returns an empty block if
+// there is no such requirement, or if --fail-if was already given.
 func (d *Diff) nextStep() table {
 	v := d.verdictChanges()
 	switch {

@@ -8,6 +8,9 @@ import (
 	"nines/model"
 )
 
+// A Variant is a model, or a scenario of one, that a chart shows. The Spread of a Result holds its simulated
+// distributions.
+
 // simulationNote returns a phrase with the number of runs, the seed and the confidence level of the simulation of v,
 // for the last line of a chart.
 func simulationNote(v Variant) string {
@@ -80,7 +83,8 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 	high := func(q model.Quantile) float64 { return q.High }
 	value := func(q model.Quantile) float64 { return q.Value }
 
-	// The band around the survival function comes from the curves through the quantiles' lower and upper bounds.
+	// The confidence band comes from the curves through the quantiles' lower and upper bounds. The lower bounds leave
+	// a smaller share above x, so they give its lower edge.
 	for i, q := range curve {
 		nextIsZero := i+1 < len(curve) && curve[i+1].Value == 0
 		if !nextIsZero { // of several zero quantiles, draw only the last

@@ -13,7 +13,7 @@ import (
 	"nines/model"
 )
 
-// distributions holds the simulated distributions of a target: how its downtime and outages vary around their means.
+// distributions holds the simulated distributions of a service or system: how its downtime and outages vary.
 type distributions struct {
 	Windows      []windows `json:"windows"`
 	Outage       *spread   `json:"outage,omitempty"`        // the length of an outage, in seconds; absent if no outage was observed
@@ -214,7 +214,8 @@ func byFrequency(causes []cause) []cause {
 	})
 }
 
-// seenShare returns an estimated share of the outages, or 0 if it is only an upper bound because no outage was seen.
+// seenShare returns an estimated share of the outages. If its lower bound is 0, no such outage was seen and the
+// estimate is only an upper bound, so seenShare returns 0.
 func seenShare(p estimate) float64 {
 	if e := p.numbers(); e.Low > 0 {
 		return e.Value
@@ -308,5 +309,6 @@ func withoutInterval(e model.Estimate, write func(float64) string) (string, bool
 // shareEstimate formats a simulated probability, which is usually near 0, with its confidence interval.
 func shareEstimate(p estimate) string {
 	e := p.numbers()
+	// quantity.Low is the formatter for low probabilities.
 	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
 }

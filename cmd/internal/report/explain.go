@@ -14,13 +14,13 @@ import (
 	"nines/model"
 )
 
-// An Explained is the output of explain. It shows why each service goes down, and which fixes would help.
+// An Explained is the output of the `explain` command. It shows why each service goes down, and which fixes would help.
 type Explained struct {
 	Report
 	Explanations []model.Explanation
 	Chosen       []string        // the services that the text explains without --all; nil means all of them
 	Helpers      []string        // services that are not explained, because they are only dependencies of others
-	Verdicts     []model.Verdict // on the `survives` requirements
+	Verdicts     []model.Verdict // on the `survives` requirements, which name failures that a service must survive
 	Columns      []string        // the importance measures to show
 	Rows         int             // the most rows in a list of cut sets
 	CutsAsked    bool            // the user asked for cut sets, so those that hardly matter are listed too
@@ -36,12 +36,12 @@ const (
 	maxNames    = 5     // names in one sentence or cell
 )
 
-// document returns the explanation of each service that is shown, followed by what concerns the whole model.
-// That is the calls, the detectors, the `survives` requirements, the notes and a suggested next command. A service
-// with the same results as an earlier one only refers to that one.
+// document returns the explanation of each service that is shown. The calls, the detectors, the `survives`
+// requirements, the notes and a suggested next command follow. A service with the same results as an earlier one only
+// refers to that one. The layout does not depend on the width, so the argument is unused.
 func (r *Explained) document(int) *document {
 	shown, hidden := r.shown()
-	shown = shown.foldCopies()
+	shown = shown.foldCopies() // identical instances of a service appear once
 	var blocks []table
 	var values, missing []summary.Shown // the values that the text shows, and those that it reports as unknown
 	approximate := false                // the header must mention approximations
@@ -58,7 +58,8 @@ func (r *Explained) document(int) *document {
 		s := v.describe()
 		values = append(values, s.Shown...)
 		missing = append(missing, s.Missing...)
-		approximate = approximate || s.Sampled || v.marksApproximations() // Sampled: the summary has a likely range
+		// Sampled is set if the summary has a range that was estimated by sampling the uncertain params.
+		approximate = approximate || s.Sampled || v.marksApproximations()
 		blocks = append(blocks, v.blocks()...)
 	}
 	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
@@ -178,9 +179,9 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	return aboutShown || !aboutHidden
 }
 
-// nextStep suggests the command to run next. That is nines improve if a service has a fix that can be written into the
-// model, and either an SLO is missed or a further nine makes sense. Otherwise it is --importance, if that applies and
-// was not given, or else nines eval --all.
+// nextStep suggests the command to run next. It suggests `nines improve` if a service has a fix that can be written
+// into the model, and either misses an SLO or has fewer than nine nines. Otherwise it suggests --importance, if that
+// applies and was not given. The last choice is `nines eval --all`.
 func (r *Explained) nextStep() string {
 	for i := range r.Explanations {
 		v := targetView{Explained: r, Explanation: &r.Explanations[i]}
@@ -223,10 +224,10 @@ func shellWord(name string) string {
 	return name
 }
 
-// minGoal is the unavailability below which no better target is suggested.
+// minGoal is the unavailability of nine nines. Below it, no further nine is suggested.
 const minGoal = 1e-9
 
-// nextNine returns the next whole number of nines above an unavailability as the value of a flag, such as "99.99%".
+// nextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
 func nextNine(down float64) string {
 	// -log10(down) is the current number of nines. Adding 1e-9 keeps a rounding error from turning 3 into 2.999...
 	nines := int(math.Floor(1e-9-math.Log10(down))) + 1
@@ -308,7 +309,7 @@ func (v targetView) blocks() []table {
 // summary returns the headline of the service and the lines below it.
 func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagnostics) }
 
-// describe returns the summary that eval gives of the service, with the additions of explain. In three cases it returns
+// describe returns the summary that `nines eval` gives of the service, with some more lines. In three cases it returns
 // only a single line:
 //   - The model is a fault tree.
 //   - The service is never down.

@@ -12,6 +12,9 @@ import (
 	"nines/model"
 )
 
+// A targetView is the explanation of one service. Down is the probability that it is down, and Singles lists its single
+// points of failure. In a cause or an event, Name says what fails, and the field Cause says what kind of thing that is.
+
 const (
 	singleMark   = "●" // in front of a single point of failure
 	intervalHead = "95 % INTERVAL"
@@ -138,9 +141,9 @@ func (v targetView) outagesOf(c summary.Cause) string {
 
 // starterOf returns the name of the event whose outages are counted in the row of a cause.
 //
-// That is usually the name of the cause itself. The exception is a cause that represents the time until the failures of
-// a component are detected. Its Subject is that component. If the component has no row of its own, its outages are
-// counted in the row of the detection time.
+// That is usually the name of the cause itself. But a cause can also be the time until a component's failures are
+// detected, and Subject then returns that component. If the component has no row of its own, its outages are counted
+// in the row of the detection time.
 func (v targetView) starterOf(cause model.Cost) string {
 	hasOwnRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
 		return c.Name == cause.Subject() && c.Cause == cause.Cause
@@ -268,8 +271,8 @@ func (v targetView) alwaysDown() bool {
 	return len(v.Cuts.Listed) == 1 && len(v.Cuts.Listed[0].Events) == 0
 }
 
-// failing returns the share of the requests that fail in the worst failure mode of the named cause, and
-// whether that cause is a single point of failure at all.
+// failing looks up the event with the given name and kind of cause among the single points of failure. It returns the
+// share of requests that fail in its worst failure mode, and whether it was found.
 func (v targetView) failing(name, cause string) (share float64, single bool) {
 	for _, s := range v.Singles {
 		if strings.TrimSuffix(s.Name, model.DetectionSuffix) == name && s.Cause == cause {
@@ -280,8 +283,8 @@ func (v targetView) failing(name, cause string) (share float64, single bool) {
 	return share, single
 }
 
-// failsAlone returns the largest share of the requests that one of the causes that c sums up makes fail, and whether
-// each of them is a single point of failure. If one is not, the share is 0.
+// failsAlone reports whether each of the causes that c sums up is a single point of failure. If so, share is the
+// largest share of requests that one of them makes fail. Otherwise it is 0.
 func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
 	for _, entry := range c.Entries {
 		failing, single := v.failing(entry.Subject(), entry.Cause)

@@ -11,7 +11,8 @@ import (
 // calls lists each call that can fail at random, with the number of tries that its retries cause.
 func (r *Explained) calls() table {
 	t := table{align: "lrrrr", head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
-	chains := r.System.Chains() // for each call, the sequence of callers whose retries multiply it the most
+	// Retries multiply along a chain of callers. For each call, Chains returns the chain that causes the most tries.
+	chains := r.System.Chains()
 	anyTimeout := false
 	for i, c := range chains {
 		call := r.System.Nodes[c.Call].Call

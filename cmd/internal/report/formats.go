@@ -30,8 +30,8 @@ type format struct {
 // documented is an output that consists of tables and notes, laid out for a width.
 type documented interface{ document(width int) *document }
 
-// formats is the table of all formats. Of several rows with one name, the first that accepts an output writes it.
-// The first argument of each function is the type of output that its row accepts.
+// formats is the table of all formats. Each row accepts the type of output that its function takes as its receiver or
+// first argument. If several rows have the same name, the first that accepts an output writes it.
 var formats = []format{
 	styled("text", (*Report).text),
 	styled("text", (*Checks).text),

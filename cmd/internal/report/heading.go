@@ -12,9 +12,9 @@ import (
 
 // heading returns the header for an output that shows the given values.
 //
-// The result about is a list of phrases. They name the input, and then say how exact the values are. They mention a
-// mark, such as "≈" or "±", only if it appears in the output. The legend explains the mark of simulated values, and is
-// "" if there are none. Set approximate if the output has an approximate number that is not in shown.
+// It returns the header as a list of phrases, about. They name the input, and then say how exact the values are. They
+// mention a mark, such as "≈" or "±", only if it appears in the output. The legend explains the mark of simulated
+// values, and is "" if there are none. Set approximate if the output has an approximate number that is not in shown.
 func (r *Report) heading(shown []summary.Shown, approximate bool) (about []string, legend string) {
 	var exact, bounded bool
 	var simulated []summary.Shown
@@ -34,7 +34,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (about []strin
 	onlySimulated := len(simulated) > 0 && !exact && !approximate && !bounded
 	if s != nil && (r.Command == "simulate" || onlySimulated) {
 		words := fmt.Sprintf("simulated, %s, seed %d", plural(s.Runs, "1 run", "%d runs"), s.Seed)
-		return append(r.words(), words), intervalLegend(s.Confidence)
+		return append(r.words(), words), intervalLegend(s.Confidence) // r.words() names the input
 	}
 	var marks []string
 	if approximate {

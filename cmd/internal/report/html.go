@@ -14,6 +14,7 @@ import (
 )
 
 // A Page is the content of the HTML report on one model. The page that it writes needs no network, script or font.
+// The headline services are the main ones, which the summary at the top describes.
 type Page struct {
 	Answer     *Report         // the results of every service and system, with a headline unless it is a fault tree
 	Required   *Checks         // the verdicts on the requirements
@@ -31,7 +32,7 @@ type Page struct {
 	Command    string          // the command line that reproduces the page
 }
 
-// MaxFixes is the number of fixes on the first screen.
+// MaxFixes is the number of fixes in the summary at the top of the page.
 const MaxFixes = 3
 
 // Fixes are the changes that help one service most.
@@ -163,9 +164,9 @@ func (v *pageData) fill() {
 	v.add("appendix", "Appendix", v.appendix())
 }
 
-// setTitle names the page after the model and its headline service, which is the service that the summary is about.
-// The title is "Model: service". If the model has no title or no single headline service, the page is named after the
-// other one, or else "Reliability report". The subtitle names the file, the scenario and the params that were set.
+// setTitle names the page "Model: service", after the model's title and its only headline service. If one of the two is
+// missing, it uses the other. If both are, the title is "Reliability report". The subtitle names the file, the scenario
+// and the params that were set.
 func (v *pageData) setTitle() {
 	v.Subtitle = strings.Join(v.Answer.words(), " · ")
 	title := chart.Clean(v.Answer.Model)
