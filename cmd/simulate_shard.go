@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// A shard is the value of --shard: index counts from 1, and count is 0 if the flag is not set.
+// A shard is one of several jobs among which a simulation is split, as given by --shard. index counts from 1, and
+// count is 0 if the flag is not set.
 type shard struct{ index, count int }
 
 // Set parses the value of --shard. It is either I/N, with I from 1 to N, or else auto or auto/N, which take the missing
@@ -93,17 +94,18 @@ func environmentInt(name string) (int, error) {
 	return n, nil
 }
 
-// writeShard runs one shard of a simulation, writes its part file, and prints the name of that file. Without -o, the
-// name is like shop.3-of-10.part.
+// writeShard runs one shard of a simulation and saves its state in a part file, which `nines merge` later combines with
+// those of the other shards. It prints the name of that file. Without -o, the name is like shop.3-of-10.part.
 func (s *simulation) writeShard() error {
 	opts := s.options(s.analyzer.System)
+	// The empty stoppingRule means that there is no precision goal or time limit to show progress toward.
 	opts.Progress = s.simulationProgress(s.simulateFlags.progress.value, stoppingRule{})
 	state, err := s.analyzer.SimulateShard(s.ctx, opts, s.shard.index-1, s.shard.count) // counts shards from 0
 	if err != nil {
 		return err
 	}
 	file := s.file
-	if file == stdio {
+	if file == stdio { // -o names no file
 		base := filepath.Base(s.analyzer.Paths[0])
 		file = fmt.Sprintf("%s.%d-of-%d.part", strings.TrimSuffix(base, filepath.Ext(base)), s.shard.index, s.shard.count)
 	}

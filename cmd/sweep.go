@@ -12,7 +12,8 @@ import (
 	"nines/model"
 )
 
-// sweepFlags holds the flags of `nines sweep`.
+// sweepFlags holds the flags of `nines sweep`. A sweep evaluates a model for many values of one or two params, which
+// are the named inputs of the model.
 type sweepFlags struct {
 	modelFlags
 	outputFlags
@@ -27,6 +28,7 @@ const maxPoints = 10_000
 
 // sweepCommand defines `nines sweep`.
 func (p *program) sweepCommand() *cobra.Command {
+	// among lists the names that --measure accepts, and former covers outdated names.
 	f := &sweepFlags{measures: wordList{among: measureNames(), former: oldAvailability}}
 	c := &cobra.Command{
 		Use:   "sweep FILE",
@@ -84,7 +86,7 @@ func (p *program) sweep(files []string, f *sweepFlags) error {
 	if err := f.check(files); err != nil {
 		return err
 	}
-	if _, err := p.files.Read(files[0]); err != nil {
+	if _, err := p.files.Read(files[0]); err != nil { // RequireParams needs the text to recognize the format
 		return err
 	}
 	if err := p.files.RequireParams("`nines sweep`", files[0]); err != nil {

@@ -36,6 +36,7 @@ The file changes only when you click Save. The page is served to this machine
 only, until you press Ctrl-C.`,
 		Example: `  nines watch shop.nines
   nines watch shop.nines --terminal`,
+		// The command takes at least 1 and at most 1 argument.
 		Args: arguments(1, 1, "one model file", "Run `nines watch FILE`, or create a first model with `nines init`."),
 	}
 	c.Flags().BoolVar(&noBrowser, "no-browser", false, "print the page's address without opening a browser")
@@ -76,7 +77,7 @@ func (p *program) checkWatchable(file string) error {
 func (p *program) rerunEval(watched *watchedModel) {
 	const clearScreen = "\x1b[H\x1b[2J\x1b[3J" // moves the cursor home, then erases the screen and the scrollback
 	fmt.Fprint(p.stdout, clearScreen)
-	fresh := newProgram(nil, p.stdout, p.stderr) // It has not read any file yet.
+	fresh := newProgram(nil, p.stdout, p.stderr) // A new program has no cached files, so it reads the current ones.
 	fresh.ctx = p.ctx
 	fresh.noColor = p.noColor
 	c := fresh.evalCommand()

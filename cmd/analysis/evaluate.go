@@ -89,7 +89,7 @@ func newEvaluation(a *analyze.Analyzer, found *analyze.Evaluation) *Evaluation {
 		Diagnostics: slices.Concat(found.Diagnostics, found.Notes),
 		Simulation:  newSimulation(found.Simulation),
 	}
-	if found.Summarized {
+	if found.Summarized { // false for a fault tree
 		e.Headline = slices.Clone(a.Headline())
 	}
 	for i := range e.Results {

@@ -50,8 +50,8 @@ func complement(p float64) float64 {
 	return q
 }
 
-// softenings converts Options.Soften to a list that is sorted by name. Each duration is given in seconds and, if it is
-// above zero, also as model text such as "1800s".
+// softenings converts Options.Soften, the hard dependencies that a plan may weaken, to a list that is sorted by name.
+// Each duration is the length of outage to tolerate, or 0 to make the dependency optional.
 func softenings(allowed map[string]time.Duration) []analyze.Softening {
 	var list []analyze.Softening
 	for _, name := range slices.Sorted(maps.Keys(allowed)) {

@@ -16,6 +16,10 @@ import (
 	"nines/montecarlo"
 )
 
+// This file decides whether a model meets its requirements. A target is a service or system that has results. The
+// solver calculates values without simulating. A param is a named input of the model, and has a range if it is
+// uncertain.
+
 // DecideOptions control how requirements are decided. The zero value works.
 type DecideOptions struct {
 	Quick       bool          // do not simulate requirements or look for fixes, which can leave some undecided
@@ -104,8 +108,8 @@ type Check struct {
 	BySure      bool               // the verdicts compare each requirement's chance with CheckOptions.Sure
 }
 
-// CheckDiagnostics returns the diagnostics of a model as a check sees them, and whether they rule out a check. Unlike
-// other operations, a check treats an invalid requirement as an error. The model need not have a System.
+// CheckDiagnostics returns the diagnostics of a model, and whether they include an error that prevents a check. Unlike
+// other operations, a check treats an invalid requirement as an error. m.System may be nil.
 func CheckDiagnostics(m *load.Model) (diagnostics []model.Diagnostic, hasErrors bool) {
 	diagnostics = slices.Clone(m.Diagnostics)
 	hasErrors = load.PromoteErrors(diagnostics) || m.System == nil

@@ -11,6 +11,9 @@ import (
 	"nines/montecarlo"
 )
 
+// This file compares two versions of a model. A target is a service or system that has results, and the headline
+// services are those that a report shows first. An uncertain param is an input of the model that has a range.
+
 // A Version holds what a comparison needs to know about one version of a model.
 type Version struct {
 	*Analyzer
@@ -62,9 +65,11 @@ type ChangeRange struct {
 	Range  *model.Range
 }
 
-// ChangeRanges evaluates both versions for the same samples of the uncertain params, and returns the likely range of
-// each change in downtime. It leaves out a target that is new, or whose downtime is unknown or has only wide bounds in
-// some sample. It returns nil if no param has a range, or if sampling is slow or fails.
+// ChangeRanges evaluates both versions for the same samples of the uncertain params. For each target, it returns the
+// likely range of the change in downtime, which holds the middle 90 % of the samples.
+//
+// It leaves out a target that is new, or whose downtime is unknown or has only wide bounds in some sample. It returns
+// nil if no param has a range, or if sampling is slow or fails.
 func ChangeRanges(ctx context.Context, before, after *Version) []ChangeRange {
 	params := uncertainty.Params(before.System, after.System)
 	if params == nil || !uncertainty.Quick(before.System) || !uncertainty.Quick(after.System) {

@@ -15,6 +15,9 @@ import (
 	"nines/montecarlo"
 )
 
+// This file evaluates the targets of a model, which are its services and systems. The headline services are those that
+// a report shows first. A param is a named input of the model. If params are uncertain, each result has a likely range.
+
 // A Method says which kinds of results an evaluation may give.
 type Method string
 
@@ -123,7 +126,7 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	default:
 		// Most models need no simulation, so call BeginSimulation only when the first progress report arrives.
 		beginOnce := sync.OnceValue(func() func(SimulationProgress) {
-			return a.Progress().BeginSimulation(opts.Until, 0)
+			return a.Progress().BeginSimulation(opts.Until, 0) // 0 means no time limit
 		})
 		found, err = answer.Evaluate(ctx, a.System, answer.Options{
 			Options: solver,
@@ -175,14 +178,15 @@ func removeInexact(results []model.Result) (removed int) {
 const quickNodes = 1_000_000
 
 // quickVerdicts decides the requirements from the results of an evaluation. The results do not cover every requirement,
-// such as one about another period. For those, the solver runs with a quarter of its usual limit on work. Only the
-// method Auto allows a short simulation that cross-checks estimates. With Exact, a requirement whose value is not
-// exact stays undecided.
+// such as one about another period. For those, the solver runs with a quarter of its usual limit on work.
+//
+// If method is Auto, a short simulation may cross-check the solver's estimates. If it is Exact, a requirement whose
+// value is not exact stays undecided.
 func (a *Analyzer) quickVerdicts(ctx context.Context, results []model.Result, method Method) ([]model.Verdict, error) {
 	opts := verdict.Options{
 		Effort:      verdict.Quick,
 		Known:       results,
-		Solver:      a.Solver(nil),
+		Solver:      a.Solver(nil), // nil does not restrict the targets
 		Simulation:  montecarlo.Options{Seed: a.Seed},
 		RoughValues: true, // stop narrowing the bounds of a value as soon as they decide its requirement
 		Timeout:     a.Timeout,

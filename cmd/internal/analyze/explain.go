@@ -11,6 +11,9 @@ import (
 	"nines/model/analytic"
 )
 
+// This file explains the downtime of targets, which are the services and systems of a model. The summary is the short
+// overview at the top of a report, and the headline services are the targets that it is about.
+
 // DefaultCuts is the usual number of minimal cut sets to list. A cut set is a combination of failures that causes an
 // outage.
 const DefaultCuts = 5
@@ -66,8 +69,8 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	return e, nil
 }
 
-// Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of the targets that
-// explainedTargets names, with those that have a requirement first. It also decides the `survives` requirements on the
+// Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of the targets (see
+// explainedTargets). Targets that have a requirement come first. It also decides the `survives` requirements on the
 // selected targets. It adds no uncertainty and no summary.
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
@@ -84,7 +87,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 	explanations, notes, simulated, err := answer.Explain(ctx, a.System, analytic.ExplainOptions{
 		Options: solver,
 		Cuts:    opts.Cuts,
-		Joint:   maxAlikeCuts * opts.Cuts, // the cut sets of two or more failures: enough to fill every row
+		Joint:   maxAlikeCuts * opts.Cuts, // how many cut sets of two or more failures to find; enough to fill every row
 		Order:   opts.Order,
 		Paths:   opts.Paths,
 		Advise:  true,                        // also find fixes
@@ -299,8 +302,8 @@ func copyMeasures(to, from *model.Result, measures []model.Measure) {
 			continue
 		}
 		reason := absence.Reason
-		// An absence with Limit set would mark all of to as having no values, although only m is missing.
-		// TooManyStates also says that the solver gave up, but it applies only to the listed measure.
+		// The flag Limit says that a result has no values at all, but here only m is missing. So use the reason
+		// TooManyStates instead. It also says that the solver gave up, but only for the listed measure.
 		if absence.Limit {
 			reason = model.TooManyStates
 		}

@@ -18,6 +18,9 @@ import (
 	"nines/model"
 )
 
+// This file makes plans. A plan is a list of changes to a model that together bring one service or system (a target) to
+// an availability goal. To soften a hard dependency is to make it optional, or to tolerate its short outages.
+
 // ImproveOptions control Improve. The zero value works.
 type ImproveOptions struct {
 	Allowed    float64     // the unavailability to reach; 0 means that the model's requirements set the goals
@@ -101,7 +104,8 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 			return improved, nil
 		}
 	}
-	goalsFromRequirements := opts.Allowed == 0 // If so, the notes also mention the services that got no plan.
+	// If the goals came from the requirements, the notes also mention the services that got no plan.
+	goalsFromRequirements := opts.Allowed == 0
 	improved.Notes = a.windowNotes(ctx, improved, goalsFromRequirements)
 	return improved, nil
 }
@@ -155,6 +159,7 @@ func (a *Analyzer) checkKeep(keep []string) error {
 	}
 	for _, name := range keep {
 		unindexed := model.Unindexed(name)
+		// Keeps reports whether the first name is the second one, or that of something that contains it.
 		isKept := func(other string) bool { return other == name || improve.Keeps(unindexed, other) }
 		if slices.ContainsFunc(known, isKept) {
 			continue
@@ -223,9 +228,10 @@ func (a *Analyzer) noGoalError(names []string) error {
 		model.JoinNames(names))
 }
 
-// windowNotes returns notes on the requirements that plans do not aim for. These ask for a share of time windows to be
-// good, as `in 30d with 95%` does. The notes cover the services that have a plan. With includeUnplanned they cover all
-// selected services.
+// windowNotes returns notes on the requirements that plans do not aim for. Such a requirement limits the downtime in
+// most periods rather than on average. For example, `in 30d with 95%` asks for 95 % of all 30-day windows to be good.
+//
+// The notes cover the services that have a plan or, if includeUnplanned is set, all selected services.
 func (a *Analyzer) windowNotes(ctx context.Context, improved *Improved, includeUnplanned bool) []model.Diagnostic {
 	var notes []model.Diagnostic
 	for _, t := range a.System.Targets {
@@ -255,9 +261,11 @@ func (im *Improved) Reached() bool {
 }
 
 // ChangedModel returns the text of the model with the changes of a plan, to be saved as the file destination. The text
-// includes the overridden params and the scenario. It is an error if the plan also changes another file, if a model
-// with `use` statements would move to another folder, or if the params or the scenario cannot be written into the
-// text.
+// includes the overridden params and the scenario. It returns an error in these cases:
+//
+//   - The plan also changes another file.
+//   - A model with `use` statements would move to another folder.
+//   - The params or the scenario cannot be written into the text.
 func (im *Improved) ChangedModel(plan *model.Plan, destination string) ([]byte, error) {
 	file := im.model.Paths[0]
 	source := im.model.Text()

@@ -8,6 +8,9 @@ import (
 	"nines/model/analytic"
 )
 
+// This file finds what an edit of a model has changed for a target, which is a service or system. A model is a graph of
+// nodes, whose leaves refer to parts. A part is anything that can fail, such as a component or a failure domain.
+
 // A causeKey identifies a cause of downtime across two versions of a model: by its name without indexes, and its kind.
 type causeKey struct{ name, cause string }
 
@@ -59,7 +62,8 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 	add := func(name, cause string, facts ...any) {
 		descriptions[keyOf(model.Event{Name: name, Cause: cause})] += fmt.Sprintln(facts...)
 	}
-	// Visit the target's node and its direct and indirect hard dependencies.
+	// Visit the target's node and its direct and indirect hard dependencies. Hard drops the soft dependencies, and Below
+	// returns a flag for each node.
 	for node, needed := range sys.Hard().Below(sys.Targets[t].Node) {
 		n := &sys.Nodes[node]
 		if !needed {
@@ -87,8 +91,8 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 				add(placementKey.name, placementKey.cause, sys.Parts[part.Place].Name)
 			}
 		}
-		// A standby group may serve only a share of its requests (Covers) for some time after a failover. A
-		// part that acts as a timer represents that time.
+		// After a failover, a standby group may serve only a share of its requests for some time. The node share holds
+		// that fraction in Covers. Its first child refers to a part that acts as the timer.
 		if share := sys.ReducedShare(node); share != nil {
 			timer := &sys.Parts[sys.Nodes[share.Children[0]].Part]
 			add(timer.Name, timer.Kind.Cause(), share.Covers)
@@ -96,7 +100,7 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 		switch {
 		case n.HasTail(): // The node needs time to recover after an outage.
 			add(sys.RecoveryEvent(node).Name, model.RecoveryCause, n.Recovers)
-		case n.Waiting != nil: // a standby group and its failover
+		case n.Waiting != nil: // a standby group; "takeover" is the kind of cause for its failovers
 			// the times to detect and to promote, the chance that the promotion works, and the time for a manual one
 			add(n.Name, "takeover", n.Waiting.Detect, n.Waiting.Switch, n.Waiting.Succeeds, n.Waiting.Else)
 		case n.Elect != nil: // a quorum and its leader election

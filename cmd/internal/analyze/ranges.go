@@ -18,8 +18,9 @@ import (
 	"nines/model/analytic"
 )
 
-// This file propagates the uncertainty of params that have a range. It evaluates the model for many samples of their
-// values, which package uncertainty chooses. The likely range of a result holds the middle 90 % of those evaluations.
+// This file propagates the uncertainty of params, the named inputs of a model, that have a range of values. A choice
+// picks one value for each such param. A sample holds the results of the targets (services and systems) for one choice.
+// The likely range of a result holds the middle 90 % of the samples.
 
 // rangesCode is the code of the notes that say why a likely range is missing.
 const rangesCode = "N224"
@@ -111,7 +112,7 @@ func (a *Analyzer) addSensitivity(
 			if !lowKnown || !highKnown || low.Value == high.Value {
 				continue
 			}
-			// Declared is the name of a param with a range, without the indexes of replicas.
+			// name has no indexes of replicas, so compare it with the name in the param's declaration.
 			i := slices.IndexFunc(a.System.Params, func(p model.Param) bool { return p.Declared == name })
 			r.Sensitivity = append(r.Sensitivity, model.Sensitivity{
 				Param: a.System.Params[i],
@@ -174,7 +175,8 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 			v.Remedy = nil
 			v.Together = nil
 		}
-		// The solver cannot decide a requirement on a share of windows, as in `in 30d with 95%`.
+		// The solver cannot decide a requirement such as `in 30d with 95%`, which must hold in a share of all time
+		// windows. Confidence.P is that share, or 0 for any other requirement.
 		if onWindows := q.Confidence.P != 0; !onWindows {
 			byPeriod[q.At] = append(byPeriod[q.At], v)
 		}

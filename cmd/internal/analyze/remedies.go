@@ -15,6 +15,9 @@ import (
 	"nines/montecarlo"
 )
 
+// This file adds fixes to the verdicts on missed requirements. A verdict's Remedy is a single change to the model, and
+// Enough says whether that change meets the requirement. If it does not, Together may hold a plan of several changes.
+
 // Limits on the search for fixes of missed requirements.
 const (
 	maxAdvised   = 20 // requirements that get a fix
@@ -68,7 +71,7 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 			others = append(others, v)
 		}
 	}
-	// For the other requirements, search all fixes. Then put a fix for the change first, if one helps at all.
+	// For the other requirements, search all fixes. If a fix for what has changed helps at all, it still goes first.
 	a.advise(ctx, others, text, advice, opts.Confidence)
 	a.addPlans(ctx, others, text)
 	for _, v := range others {
@@ -84,8 +87,8 @@ func (a *Analyzer) targetOf(v *model.Verdict) string {
 }
 
 // advise adds the best single change to each of the missed requirements. confidence is the confidence level for fixes
-// that must be simulated. text must be the same model as advice.Text, because advise sets the failover time of added
-// replicas through it.
+// that must be simulated. text and advice.Text must refer to the same value, because advise sets text.Takeover to tell
+// the solver the failover time of added replicas.
 func (a *Analyzer) advise(
 	ctx context.Context, missed []*model.Verdict, text *edit.Text, advice analytic.ExplainOptions, confidence float64,
 ) {
@@ -114,8 +117,9 @@ func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdic
 		return nil
 	}
 	advised := map[*model.Verdict]*model.Verdict{}
-	advice.Soften = true
+	advice.Soften = true // allows fixes that make a hard dependency soft
 	for _, ofTarget := range lists.Group(missed, a.targetOf) {
+		// Only is a filter for the fixes. It is nil here if nothing has changed for this target.
 		advice.Only = introducedBy(opts.Before, a.System, a.targetOf(ofTarget[0]))
 		if advice.Only == nil {
 			continue
@@ -155,9 +159,11 @@ func startWith(v, forChange *model.Verdict, fixesChange func(model.Improvement) 
 	*v = *forChange
 }
 
-// addSimulatedRemedies looks for fixes of missed requirements by simulation, and records them in the verdicts. It
-// covers requirements on a share of time windows, and those that have no sufficient fix yet but have fixes whose
-// effect the solver could not calculate. It stops after maxSimulated requirements.
+// addSimulatedRemedies looks for fixes of up to maxSimulated missed requirements by simulation, and records them in the
+// verdicts. It covers two kinds of requirement:
+//
+//   - those that must hold in a share of all time windows, and
+//   - those that have no sufficient fix yet, but have fixes whose effect the solver could not calculate.
 func (a *Analyzer) addSimulatedRemedies(
 	ctx context.Context, missed []*model.Verdict, text *edit.Text, confidence float64,
 ) {

@@ -17,8 +17,9 @@ type Rename = replay.Rename
 // DefaultReplayRuns is the number of times that Replay runs a log by default.
 const DefaultReplayRuns = replay.DefaultRuns
 
-// Replay runs a log of real faults through the model, and compares the predicted outages of the headline service with
-// the observed ones. It returns an error unless there is exactly one such service.
+// Replay runs a log of real faults through the model, and compares the predicted outages with the observed ones. It
+// does so for the service that the user has selected, or else for the model's main one. It returns an error unless
+// there is exactly one such service.
 func (a *Analyzer) Replay(ctx context.Context, o ReplayOptions) (*replay.Result, error) {
 	name, err := OnlyHeadline(a.System, a.Targets, "A replay")
 	if err != nil {

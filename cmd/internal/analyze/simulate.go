@@ -63,8 +63,8 @@ func (a *Analyzer) Simulate(ctx context.Context, opts SimulateOptions) (*Simulat
 	return a.newSimulated(ctx, found, opts), nil
 }
 
-// SimulateShard runs one shard of a simulation that is split into count shards. It returns the shard's state for
-// MergeShards. index counts from 0.
+// SimulateShard splits a simulation into count jobs, called shards, and runs the one with the given index, counted from
+// 0. It returns the shard's state for MergeShards.
 func (a *Analyzer) SimulateShard(ctx context.Context, opts SimulateOptions, index, count int) ([]byte, error) {
 	return montecarlo.Shard(ctx, a.System, opts, index, count)
 }

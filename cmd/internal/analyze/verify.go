@@ -58,7 +58,7 @@ func (a *Analyzer) Verify(ctx context.Context, results []model.Result, runs int)
 		Confidence: 1 - FalseAlarm/float64(max(1, values)), // each value gets an equal share of FalseAlarm
 	}
 	var v *Verification
-	for range 2 {
+	for range 2 { // the second round runs only after a disagreement
 		opts.Progress = a.Progress().BeginSimulation(0, 0) // no precision goal and no time limit
 		found, err := montecarlo.Simulate(ctx, a.System, opts)
 		if err != nil {

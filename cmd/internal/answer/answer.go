@@ -133,7 +133,8 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 }
 
 // limitAbsence returns the reason why a target has no values after the solver stopped at a limit with err. The reason
-// is model.Stopped for a deadline, and otherwise model.LimitReached with the text of err.
+// is model.Stopped for a deadline, and otherwise model.LimitReached with the text of err. It names no measures (nil),
+// because all of them are missing.
 func limitAbsence(err error) model.Absence {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return model.Stopped.Absence(nil, "the time limit was reached")
@@ -166,8 +167,8 @@ func Unanswered(results []model.Result) []string {
 	return names
 }
 
-// rough reports whether v is an approximation without bounds, or has a half-width above 10 % of its value (see wider).
-// Such a value is too imprecise to be the answer if a simulation can do better.
+// rough reports whether v is too imprecise to be the answer if a simulation can do better. That is so if v is an
+// approximation without bounds, or if the half-width of its interval exceeds 10 % of its value.
 func rough(v model.Value) bool { return wider(v, wide) }
 
 // wider reports whether v is an approximation without bounds, or the half-width of its interval exceeds a share of its
@@ -197,9 +198,10 @@ func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([
 		results, err = analytic.Bounds(ctx, sys, opts)
 		return results, nil, err
 	}
-	// Otherwise only the targets that hit a limit of their own get bounds. Narrow opts to those targets, and ask again
-	// whether bounds apply, because that depends on the targets. Bounds are only an extra here, so every return below
-	// gives the error of the first attempt.
+	// Otherwise only the targets that hit a limit of their own get bounds. Whether bounds apply depends on the targets,
+	// so ask again for these alone.
+	//
+	// Failing to find bounds is not an error. Every return below gives the error of the first attempt.
 	opts.Targets = Unanswered(results)
 	if opts.Targets == nil || !analytic.HasBounds(sys, opts) {
 		return results, notes, err

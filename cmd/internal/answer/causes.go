@@ -35,11 +35,11 @@ func dividedTargets(sys *model.System, names []string) []string {
 	return chosen
 }
 
-// lacksCauses reports whether r has a downtime above zero but no causes of it (r.Budget), and everything that its
-// target depends on has a repair time, so that a simulation could find the causes.
+// lacksCauses reports whether r has a downtime above zero whose causes (r.Budget) are missing and could be simulated.
+// A simulation can find them only if everything that the target depends on has a repair time.
 func lacksCauses(sys *model.System, r *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
-	if r.Budget != nil || !known || !(down.Value > 0) {
+	if r.Budget != nil || !known || !(down.Value > 0) { // the last test holds for zero and for NaN
 		return false
 	}
 	return isRepaired(sys, r.Target)
@@ -123,9 +123,11 @@ func withoutCauses(list []model.Absence) []model.Absence {
 	return absent
 }
 
-// scaleCauses scales the solver's causes of downtime in r from the calculated unavailability before to the simulated
-// unavailability after. It is for a simulation that has no usable causes. It drops the causes if the solver had only
-// wide bounds, or was off by a factor of 3 or more, because it must then have missed the main cause.
+// scaleCauses scales the solver's causes of downtime in r to match a simulation that has no usable causes of its own.
+// before is the calculated unavailability, and after is the simulated one.
+//
+// It drops the causes instead if the solver had only wide bounds, or was off by a factor of 3 or more. The solver must
+// then have missed the main cause.
 func scaleCauses(r *model.Result, before, after model.Value) {
 	const maxRatio = 3 // between before and after, in either direction
 	scale := after.Value / before.Value

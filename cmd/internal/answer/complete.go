@@ -8,6 +8,10 @@ import (
 	"nines/montecarlo"
 )
 
+// This file simulates the measures that the solver could not supply for a target, which is a service or system. An
+// estimate is a calculated value whose range is likely, but not proven, to hold the truth. An approximation of unknown
+// error has no such range (see Unranged).
+
 // fewEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
 const fewEvents = 2_000_000
 
@@ -46,13 +50,13 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	opts.Targets = nil
 	opts.Measures = nil
 	for i := range a.Results {
-		open := missing(&a.Results[i])
+		lacking := missing(&a.Results[i])
 		if wanted != nil {
-			open = slices.DeleteFunc(open, func(m model.Measure) bool { return !slices.Contains(wanted, m) })
+			lacking = slices.DeleteFunc(lacking, func(m model.Measure) bool { return !slices.Contains(wanted, m) })
 		}
-		if len(open) > 0 {
+		if len(lacking) > 0 {
 			opts.Targets = append(opts.Targets, a.Results[i].Target.Name)
-			opts.Measures = append(opts.Measures, open...)
+			opts.Measures = append(opts.Measures, lacking...)
 		}
 	}
 	if opts.Targets == nil || ctx.Err() != nil {
@@ -72,14 +76,14 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	return nil
 }
 
-// takeMissing gives r the simulated value of each measure that it is missing, if that value is known to within 20 % and
-// is more precise than the value that r has. A simulated value of any precision may replace an approximation of unknown
-// error. It reports whether it changed any value.
+// takeMissing gives r the simulated value of each measure that it is missing, and reports whether it changed any value.
+// The simulated value must be known to within 20 %, and be more precise than the value that r has. As an exception, a
+// simulated value of any precision may replace an approximation of unknown error.
 func takeMissing(r, simulated *model.Result) bool {
-	open := missing(r)
+	lacking := missing(r)
 	replaced := replaceUnranged(r, simulated) // the measures that had an approximation of unknown error
 	took := replaced != nil
-	for _, m := range open {
+	for _, m := range lacking {
 		v, known := simulated.Find(m)
 		const maxHalfWidth = 2 * wide // 20 % of the value
 		preciseEnough := known && v.Bounded && !wider(v, maxHalfWidth)

@@ -11,7 +11,7 @@ import (
 )
 
 // This file cross-checks the solver's estimates against a short simulation. An estimate is a value whose range is
-// likely, but not proven, to hold the truth.
+// likely, but not proven, to hold the truth. A target is a service or system that has results.
 
 // Limits of the short simulation that cross-checks estimates.
 const (
@@ -118,7 +118,7 @@ func contradicts(simulated, r *model.Result) bool {
 			continue
 		}
 		s, known := simulated.Find(v.Measure)
-		hasSimulatedInterval := known && s.Bounded && s.At == v.At
+		hasSimulatedInterval := known && s.Bounded && s.At == v.At // At is the time that a value refers to
 		if !hasSimulatedInterval {
 			continue
 		}
@@ -134,9 +134,9 @@ func contradicts(simulated, r *model.Result) bool {
 	return false
 }
 
-// plausible returns the confidence interval of s with each bound twice (noiseFactor) as far from the value. If the
-// simulation saw no event, one bound equals the value, and there is no distance to widen. That bound is divided or
-// multiplied by 2*noiseFactor instead.
+// plausible widens the confidence interval of s, by moving each bound noiseFactor times as far from the value. If the
+// simulation saw no event, one bound equals the value, so there is no distance to multiply. Such a lower bound is
+// divided by 2*noiseFactor instead, and such an upper bound is multiplied by it.
 func plausible(s model.Value) (low, high float64) {
 	low = s.Value - noiseFactor*(s.Value-s.Low)
 	high = s.Value + noiseFactor*(s.High-s.Value)

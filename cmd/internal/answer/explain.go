@@ -12,6 +12,10 @@ import (
 	"nines/montecarlo"
 )
 
+// This file explains the downtime of targets, which are services and systems. To rate a fix is to find how much
+// downtime it saves. An outline is the part of an explanation that follows from the structure of the model alone, such
+// as its cut sets and its unrated fixes.
+
 // Effort limits the simulations behind an explanation. Its zero value allows a few seconds.
 type Effort struct {
 	Events       int64 // for the downtime and its causes
@@ -52,20 +56,20 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 		return nil, nil, nil, cmp.Or(err, ctx.Err())
 	}
 	wantsFixes := opts.Advise && opts.Text != nil // a fix edits Text, the source of the model
-	var open []string                             // the targets that need a simulation
+	var unresolved []string                       // the targets that need a simulation
 	for _, name := range targetNames(sys, opts.Targets) {
 		if x := explanationOf(list, name); x == nil || needsSimulation(sys, x, wantsFixes) {
-			open = append(open, name)
+			unresolved = append(unresolved, name)
 		}
 	}
 	var found *montecarlo.Report
-	if open != nil && ctx.Err() == nil {
+	if unresolved != nil && ctx.Err() == nil {
 		windows := []float64{model.Year} // asks for the distribution of the downtime per year
-		list, found, err = addSimulated(ctx, sys, list, open, opts, explainEvents, windows)
+		list, found, err = addSimulated(ctx, sys, list, unresolved, opts, explainEvents, windows)
 		if err != nil {
 			return nil, nil, nil, err
 		}
-		preferCalculated(ctx, sys, list, open, opts.Options)
+		preferCalculated(ctx, sys, list, unresolved, opts.Options)
 		notes = simulationNotes(notes, list, found)
 	}
 	for i := range list {
@@ -87,7 +91,7 @@ func explainWork(sys *model.System) int64 {
 // complex. The explanation has no time to failure.
 func SimulatedExplanation(ctx context.Context, sys *model.System, target string, opts analytic.ExplainOptions, effort Effort) (model.Explanation, error) {
 	opts.Measures = []model.Measure{model.Unavailability}
-	list, _, err := addSimulated(ctx, sys, nil, []string{target}, opts, effort.withDefaults().Events, nil)
+	list, _, err := addSimulated(ctx, sys, nil, []string{target}, opts, effort.withDefaults().Events, nil) // no windows
 	if err != nil {
 		return model.Explanation{}, err
 	}
@@ -126,7 +130,6 @@ func Outlines(ctx context.Context, sys *model.System, opts analytic.ExplainOptio
 	if opts.Targets == nil {
 		return list, nil
 	}
-	// An outline is the part of an explanation that follows from the structure alone.
 	outlines, err := analytic.Outline(ctx, sys, opts)
 	if err != nil && !IsLimit(err) {
 		return nil, err
@@ -203,7 +206,8 @@ func setResult(x *model.Explanation, r model.Result) {
 }
 
 // addSimulated simulates the named targets for at most the given number of events, and returns list with an
-// explanation of each. It asks for the distribution of the downtime over periods of each length in windows.
+// explanation of each. list may be nil. windows holds lengths of time in seconds. For each of them, the simulation also
+// finds the distribution of the downtime in a period of that length.
 //
 // An explanation that is already in list keeps its cut sets. If the simulated downtime is more reliable, it replaces
 // the result, and the fixes have to be rated again. Otherwise the simulation only supplies missing causes.
@@ -260,6 +264,7 @@ func preferCalculated(ctx context.Context, sys *model.System, list []model.Expla
 	weekly := len(sys.Changes()) > 1 // Something in the model varies over the week.
 	opts.Targets = nil
 	for _, name := range names {
+		// A timeless target counts outages of any length, and weights all times of the week equally.
 		if weekly || !explanationOf(list, name).Target.Timeless() {
 			opts.Targets = append(opts.Targets, name)
 		}
@@ -310,9 +315,9 @@ func isExact(r *model.Result) bool {
 	return down.Method == model.Exact
 }
 
-// simulationNotes updates the solver's notes after the simulation found, and returns them. It removes the notes that a
-// target has no answer, and those on aging components of a simulated target. If any explanation in list is simulated,
-// it adds the simulator's warnings and a note that names the simulated targets.
+// simulationNotes updates the solver's notes after a simulation, whose report is found, and returns them. It removes
+// the notes that the simulation has made obsolete. If any explanation in list is simulated, it adds the simulator's
+// warnings and a note that names the simulated targets.
 func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *montecarlo.Report) []model.Diagnostic {
 	var names []string
 	isSimulatedAt := map[model.Pos]bool{} // by the position of the target

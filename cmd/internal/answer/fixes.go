@@ -10,7 +10,11 @@ import (
 	"nines/montecarlo"
 )
 
-// Limits on rating the open fixes, which are those whose effect the solver has not calculated.
+// This file rates fixes, which means that it finds how much downtime they save. An explanation of a service or system
+// (its target) has three lists of fixes. Improvements and Softenings are rated. A softening makes a dependency optional
+// or tolerates its short outages. Open holds the fixes that the solver could not rate.
+
+// Limits on rating the open fixes.
 const (
 	maxSimulatedFixes = 6       // for each service, not counting softenings
 	maxSoftenings     = 2       // fixes that make a dependency optional or tolerate its short outages
@@ -23,15 +27,16 @@ const (
 	solverShare       = 20      // the solver may spend Work divided by this on one fix
 )
 
-// CompleteFixes finds the effect of the most promising fixes that x leaves open, and moves them to their rank among its
-// improvements. x explains a target of sys, and opts.Text is the source of sys. If x has too few fixes that help, further
-// candidates come from the structure of sys.
+// CompleteFixes rates the most promising open fixes of x, and moves them to their rank among its rated fixes. x
+// explains a target of sys, and opts.Text is the source of sys. If x has too few fixes that help, further candidates
+// come from the structure of sys. effort limits the simulations.
 //
 // A fix is rated by the solver if that is quick, and otherwise by simulation. If ctx ends, the fixes so far are kept.
 //
 // It does nothing unless opts asks for advice and has a Text, and x is about a steady-state downtime above zero.
 func CompleteFixes(ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions, effort Effort) {
-	// x.At is the length of the mission, or 0 for the steady state. x.Down is the unavailability, or NaN.
+	// x.At is the length of the mission, or 0 for the steady state. x.Down is the unavailability, or NaN if that is
+	// unknown. The negated comparison also returns for NaN.
 	if !opts.Advise || opts.Text == nil || x.At > 0 || !(x.Down > 0) {
 		return
 	}
@@ -39,9 +44,10 @@ func CompleteFixes(ctx context.Context, sys *model.System, x *model.Explanation,
 		x.Open = nil // it ends up down for good, with any fix
 		return
 	}
-	// Look for more fixes if the solver stopped before it had tried all that might help (Untried).
+	// Look for more fixes if the solver stopped early. Untried is the share of the downtime that the rest might save.
 	cutShort := x.Untried > 0 && countHelpful(x) < enoughFixes
-	// Do so too if no open fix is left and few help. An approximation may have had no answer for the changed models.
+	// Do so too if no open fix is left and few help. If the result is approximate, the solver may have dropped fixes
+	// because it could not evaluate the changed models.
 	exhausted := x.Open == nil && !isExact(&x.Result) && countHelpful(x) < wantedFixes
 	if cutShort || exhausted {
 		x.Open = append(x.Open, untriedFixes(ctx, sys, x, opts)...)
@@ -97,18 +103,18 @@ type rater struct {
 	solverFailed bool // the solver could not rate an earlier fix, so it is not asked again
 }
 
-// rateOpenFixes finds how much downtime each fix in r.explained.Open saves, and adds the fix to that explanation. Open
-// fixes are those whose effect is still unknown. It takes them in the order of their likely saving, and skips those
-// that are unpromising or beyond its limits. It records in Untried the most that a skipped fix might save. Only the
-// fixes that it tried and failed to rate stay open. While too few fixes help, it simulates some of those whose effect
-// is within the simulation's noise a second time.
+// rateOpenFixes rates the open fixes of r.explained in the order of their likely saving, and adds them to that
+// explanation. Only the fixes that it tried and failed to rate stay open.
+//
+// It skips the fixes that are unpromising or beyond its limits. It records in the explanation's Untried the largest
+// share of the downtime that a skipped fix is likely to save.
 func (r *rater) rateOpenFixes() {
 	x := r.explained
 	candidates := slices.Clone(x.Open)
 	model.RankByCauses(candidates, x.Budget) // Budget holds the causes of downtime
 	x.Open = nil
 	fixesLeft, softeningsLeft := r.effort.Fixes, maxSoftenings // how many more may be rated
-	var unclear []model.Improvement
+	var unclear []model.Improvement                            // fixes whose saving is within the simulation's noise
 	for i, fix := range candidates {
 		if r.opts.FixProgress != nil {
 			r.opts.FixProgress(x.Target.Name, i, len(candidates))
@@ -201,7 +207,7 @@ func (r *rater) rate(fix *model.Improvement) bool {
 // short simulation of several fixes now and then finds harm by chance, and the report would advise against the fix.
 // The second simulation is longer and independent of the first. recheckHarm reports false if it gives no result.
 func (r *rater) recheckHarm(fix *model.Improvement, changed *model.System) bool {
-	if fix.SavedHigh >= 0 {
+	if fix.SavedHigh >= 0 { // The upper bound of the saving does not show any harm.
 		return true
 	}
 	second := *fix
@@ -268,8 +274,9 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 	}
 	r.setEffect(fix, after.Value)
 	fix.Simulated = &after
-	// Each bound of the saving combines one error of each value, as the root of the sum of their squares (Zou and
-	// Donner, Statistics in Medicine 27, 2008). The shared seed can only make the true error smaller than that.
+	// The saving is a difference of two uncertain values. Each of its margins of error is the root of the sum of the
+	// squares of theirs (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may share a seed, but
+	// that can only make the true error smaller.
 	low, high := r.before.Value, r.before.Value
 	if r.before.Bounded {
 		low, high = r.before.Low, r.before.High

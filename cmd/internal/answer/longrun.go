@@ -23,7 +23,7 @@ func estimateFromLongRun(r *model.Result) {
 		v.Value = guess.P
 		v.Complement.Value = guess.Q
 		v.Method = model.Approximate
-		v.Estimated = true
+		v.Estimated = true // its range is likely, but not proven
 		// These two fields apply only to simulated values.
 		v.Confidence = 0
 		v.Runs = 0
@@ -34,9 +34,11 @@ func estimateFromLongRun(r *model.Result) {
 // isOneSided reports whether only one bound of v is known.
 func isOneSided(v model.Value) bool { return quantity.SideOf(v) != quantity.NoSide }
 
-// longRunGuess returns what the measure m would be at time at if the target behaved as in the long run from the start.
-// guess.P is that value, and guess.Q is its complement. known is false unless m is reliability or a point or interval
-// availability, and r has more than a one-sided bound to derive it from.
+// longRunGuess returns what the measure m would be after at seconds, if the service of r were in its steady state from
+// the start. guess.P is that value, and guess.Q is 1 - guess.P.
+//
+// m must be reliability, which is derived from the MTTF, or a point or interval availability, which is derived from the
+// steady-state availability. known is false for other measures, and if r lacks that input or has only one bound for it.
 func longRunGuess(r *model.Result, m model.Measure, at float64) (guess model.Prob, known bool) {
 	switch m {
 	case model.PointAvailability, model.IntervalAvailability:

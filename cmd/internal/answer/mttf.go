@@ -17,9 +17,9 @@ const (
 	mttfEvents = 3_000_000 // about a second
 )
 
-// TimeToFailure simulates the MTTF of the named targets for which results have none, or only wide bounds. It returns the
-// simulated values that are new or more precise, by the name of the target. It returns no values if ctx ends first. It
-// does not change results.
+// TimeToFailure simulates the MTTF of the named services and systems, if results has no value for them or only wide
+// bounds. It returns the simulated values that are new or more precise, by name. It returns no values if ctx ends
+// first. It does not change results.
 func TimeToFailure(ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64) (map[string]model.Value, error) {
 	calculated := map[string]*model.Result{}
 	opts := montecarlo.Options{Measures: []model.Measure{model.MTTF}, Until: mttfUntil, Events: mttfEvents, Seed: cmp.Or(seed, Seed)}

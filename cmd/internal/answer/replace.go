@@ -9,6 +9,10 @@ import (
 	"nines/montecarlo"
 )
 
+// This file replaces unreliable results of the solver with simulated ones. A target is a service or system that has a
+// result, and the result's Budget lists its causes of downtime. A value is an estimate if its range is likely, but not
+// proven, to hold the truth. It has an unknown error if it is approximate and has no usable range (see Unranged).
+
 // A doubt is a reason to simulate the long-run averages of a target. Its text is a clause of the note about it.
 type doubt string
 
@@ -48,12 +52,13 @@ func doubtAbout(r *model.Result) doubt {
 
 // ofLongRun reports whether m is a long-run average, as opposed to a measure of a new system or of data.
 func ofLongRun(m model.Measure) bool {
-	table, _ := m.Basis().Column() // the table of the report that shows the measure from which m is derived
+	// Basis is the measure from which m is derived. Reports show the measures of a new system in the table FromNew.
+	table, _ := m.Basis().Column()
 	return table != model.FromNew && !m.OfData()
 }
 
-// leadOf returns the measure that m restates, or m itself if there is none. For example, the nines restate the
-// unavailability. The values of a measure and of its lead must come from the same method.
+// leadOf returns the lead of m: the measure that m restates, or m itself if there is none. For example, the nines
+// restate the unavailability. The values of a measure and of its lead must come from the same method.
 func leadOf(m model.Measure) model.Measure {
 	switch m {
 	case model.Availability, model.Nines:
@@ -97,8 +102,8 @@ func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts m
 	if err != nil {
 		return err
 	}
-	// Finding causes takes most of a simulation's time, so the first one left them out for the suspects. It usually
-	// agrees with the solver after all. If it contradicts a suspect too, repeat it with the causes of that suspect.
+	// Finding causes takes most of a simulation's time. The simulation above left them out for the suspects, because a
+	// longer simulation usually agrees with the solver after all. If it does not, repeat it with those causes.
 	if withCauses && ctx.Err() == nil {
 		needed := a.needingCauses(dividedTargets(sys, opts.Targets), found.Results)
 		if len(needed) > len(opts.Causes) {
@@ -309,11 +314,11 @@ func onlyBrackets(s, v model.Value) bool {
 		s, v = s.Not(), v.Not()
 	}
 	low, high := s.Low, s.High
-	// wide and defaultUntil are relative half-widths, so the ratio of the bounds is about 1 plus twice as much.
-	if s.High > (1+2*wide)*s.Low {
+	// The bounds are about 1 - h and 1 + h times the value, for a relative half-width h. So their ratio is about 1 + 2h.
+	if s.High > (1+2*wide)*s.Low { // h is above wide
 		low, high = plausible(s)
 	}
-	imprecise := s.High > (1+4*defaultUntil)*s.Low
+	imprecise := s.High > (1+4*defaultUntil)*s.Low // h is above twice defaultUntil
 	agrees := low <= v.Value && v.Value <= high
 	return s.Bounded && imprecise && agrees
 }

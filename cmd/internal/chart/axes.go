@@ -7,16 +7,18 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
+// Font.Write places text by a point and a side. Left puts the text to the left of the point, so the text ends there.
+
 // A tick is a mark on an axis. Ticks without a label are drawn shorter.
 type tick struct {
-	Value float64 // axis coordinate; see Axis.coordinate
+	Value float64 // the position on a linear scale, such as the logarithm of the value on a log axis
 	Label string
 }
 
 // axes describes the two axes of a plot. The x axis is a line with ticks and labels, and is left out if it has no
 // ticks. The y axis has only labels.
 type axes struct {
-	x, y           span
+	x, y           span // the lowest and highest position on each axis
 	xTicks, yTicks []tick
 	xTitle         string // written below the x labels
 	yTitle         string // written vertically, left of the y labels
@@ -34,7 +36,9 @@ func (s span) fraction(x float64) float64 { return (x - s.low) / (s.high - s.low
 // lineMetrics returns the height of a line of text in a font, and the distance from its lower edge to its baseline.
 func lineMetrics(t Font) (height, baseline vg.Length) {
 	e := t.style().FontExtents()
-	return e.Ascent + e.Descent, t.Size + e.Descent - e.Ascent // the baseline is where gonum's text.Plain puts it
+	// The baseline is about Descent above the lower edge. The small correction Size - Ascent is the one that gonum's
+	// text.Plain adds when it draws a line, so labels sit where gonum would put them.
+	return e.Ascent + e.Descent, t.Size + e.Descent - e.Ascent
 }
 
 // labelWidth returns the width of the widest label on the y axis.
@@ -149,7 +153,7 @@ func (a *axes) draw(c draw.Canvas, theme *Theme) {
 	x += a.labelWidth(muted)
 	for _, k := range a.yTicks {
 		if k.Label != "" {
-			// The label ends at x, and is centered vertically on its tick.
+			// The label lies to the left of x, and is centered vertically on its tick.
 			muted.Write(c, vg.Point{X: x, Y: in.Y(a.y.fraction(k.Value)) + baseline - height/2}, Left, k.Label)
 		}
 	}

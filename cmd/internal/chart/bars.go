@@ -15,7 +15,7 @@ import (
 type Bars struct {
 	Caption
 	Groups  []string // what is compared: every row has one bar for each group
-	Alarm   string   // legend of the rows with Alarm set
+	Alarm   string   // legend of the highlighted rows, which have Row.Alarm set
 	Calm    string   // legend of the other rows
 	Rows    []Row
 	Omitted int                    // items that the caller has already left out of Rows
@@ -59,9 +59,10 @@ func (b *Bars) rowHeight() vg.Length {
 	return singleBarHeight + spacing
 }
 
-// limitRows returns a copy of the chart with only n rows, in their original order. It prefers rows that are marked to
-// stay (Keep), then ordinary rows, then sums of small items (Rest), and among equals the longest bar. The subtitle
-// says how many items were left out. n must not exceed the number of rows.
+// limitRows returns a copy of the chart with only n rows, in their original order. Its subtitle says how many items
+// were left out. n must not exceed the number of rows.
+//
+// Rows with Keep set are chosen first, and rows with Rest set last. Among equals, longer bars are chosen first.
 func (b *Bars) limitRows(n int) *Bars {
 	// Rows of a lower rank are kept first. Within a rank, longer bars go first.
 	rank := func(r Row) int {
@@ -143,7 +144,7 @@ func (b *Bars) Draw(c draw.Canvas, t *Theme) bool {
 	size := c.Size()
 	fitting := rowsThatFit(len(b.Rows), b.rowHeight(), size.Y, func(n int) vg.Length { return b.height(size.X, n) })
 	b = b.limitRows(fitting)
-	c, _ = b.Frame(c, t, b.legend(t))
+	c, _ = b.Frame(c, t, b.legend(t)) // draws the caption and the legend, and returns the area between them
 	// The last row needs no spacing after it.
 	if len(b.Rows) == 0 || c.Size().Y < b.rowHeight()-spacing || c.Size().X < minPlotSide {
 		return false

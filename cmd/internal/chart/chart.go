@@ -100,7 +100,7 @@ func Write(w io.Writer, p Picture, o Options) error {
 		zoom := zoomFor(p, width, height)
 		c = Zoom(c, zoom)
 		if a, ok := p.(Arranger); ok {
-			p = a.Arrange(width/zoom, height/zoom, zoom)
+			p = a.Arrange(width/zoom, height/zoom, zoom) // the picture chooses a layout that suits this size
 		}
 	}
 	if !paint(c, p, o.Theme) {

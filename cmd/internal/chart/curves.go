@@ -9,6 +9,12 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
+// An axis converts each value to a coordinate, which is linear along the axis. A span is an interval of coordinates.
+// An axis of the quantity Down is an axis of nines. Its values are unavailabilities, and its coordinates are their
+// negated logarithms, so 0.001 is at 3.
+//
+// Font.Write places text to the Left or to the Right of a point.
+
 // Curves is a line chart of measures over time or over the values of a param.
 type Curves struct {
 	Caption
@@ -134,7 +140,7 @@ func (g *Curves) spans() (x, y span) {
 	y = emptySpan()
 	for _, l := range g.Lines {
 		for _, p := range l.Points {
-			x.include(&g.X, p.X, 0, 0)
+			x.include(&g.X, p.X, 0, 0) // the bounds 0, 0 mean that the value has no interval
 			y.include(&g.Y, p.Y, p.Low, p.High)
 		}
 	}
@@ -150,7 +156,7 @@ func (g *Curves) spans() (x, y span) {
 	switch {
 	case g.Y.Of == Share:
 		y = span{low: max(y.low, 0), high: min(y.high, 1)}
-	case g.Y.Of == Complement: // its coordinates are the negated values
+	case g.Y.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
 		y = span{low: max(y.low, -1), high: min(y.high, 0)}
 	case g.Y.Of == Down: // The coordinate is the number of nines, which cannot be negative.
 		y.low = max(y.low, 0)

@@ -8,6 +8,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
+// Font.Write places text by a point and a side. Right puts the text to the right of the point, so it starts there.
+
 // A Distribution is a chart of the distribution of a time: the survival function above, a histogram below.
 type Distribution struct {
 	Caption
@@ -69,7 +71,6 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	above, below := c, c
 	above.Min.Y = split + 2*gap
 	below.Max.Y = split - labelSize*leading
-	// Right puts the text to the right of the point, so the heading starts at the left edge.
 	Font{Size: textSize, Color: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
 
 	// Move the edges so that the two data areas line up, although their labels differ in width.
@@ -85,7 +86,7 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 
 	upper := survival.drawPlot(above, t, top)
 	lower := histogram.drawPlot(below, t, bottom)
-	upper.drawBand(t, 0)
+	upper.drawBand(t, 0) // the confidence intervals of line 0, which is the only one
 	upper.drawLine(t, 0)
 	for _, b := range g.Bins {
 		from, _ := lower.point(b.From, 0)
@@ -119,7 +120,6 @@ func (g *Distribution) drawMarks(p *curvePlot, t *Theme) {
 		}
 		// Clear the background, so that the name is readable on top of the curve.
 		Box(p.Canvas, rectangle(x, y-2, x+width, y+labelSize), 0, t.Paper)
-		// The name starts just inside the box and extends to the right.
 		font.Write(p.Canvas, vg.Point{X: x + 3, Y: y}, Right, name)
 	}
 }

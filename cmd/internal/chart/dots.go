@@ -9,6 +9,11 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
+// An axis of the quantity Down is an axis of nines. It shows an unavailability at its negated logarithm, so 0.001 is at
+// the coordinate 3.
+//
+// Font.Write places text by a point and a side. Left puts the text to the left of the point, so the text ends there.
+
 // Dots is a dot plot: one row for each item, on a shared axis. If there is no room for all rows, it shows the worst
 // ones and says how many are left out.
 type Dots struct {
@@ -168,7 +173,7 @@ func (g *Dots) span() span {
 			s.include(&g.X, d.Value, d.Low, d.High)
 		}
 		if r.Required > 0 {
-			s.include(&g.X, r.Required, 0, 0)
+			s.include(&g.X, r.Required, 0, 0) // the bounds 0, 0 mean that the value has no interval
 		}
 	}
 	const padding = 0.06
@@ -332,6 +337,7 @@ func (p dotPlot) drawRow(t *Theme, r *DotRow, y vg.Length) (drawn bool) {
 		}
 		if math.IsNaN(p.chart.X.coordinate(d.Value)) { // an axis of nines cannot show an unavailability of 0
 			perfect := Font{Size: labelSize, Bold: true, Color: ink}
+			// Lowering the baseline by 0.35 of the font size centers the text on y.
 			perfect.Write(p.Canvas, vg.Point{X: p.Max.X, Y: y - labelSize*0.35}, Left, "100 %")
 			continue
 		}

@@ -9,6 +9,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
+// Font.Write places text by a point and a side. Left and Right name the side of the point on which the text goes.
+
 // A Fall is a waterfall chart: an amount that goes down step by step towards a goal.
 type Fall struct {
 	Caption
@@ -140,7 +142,8 @@ func (f *Fall) drawRows(c draw.Canvas, t *Theme, rows []fallRow, above bool) {
 		// Enlarge the names with the rows, but only as far as they stay within their share of the width.
 		growth := max(1, min(rowGrowth(pitch), maxNameShare*c.Size().X/nameWidth))
 		name.Size *= growth
-		// Names that are too long even at the normal size may take a little more. The 1 guards against rounding.
+		// Names that are too long even at the normal size may take another tenth of the width. The added 1 keeps a
+		// rounding error from shortening the longest name.
 		nameWidth = min(nameWidth*growth+1, (maxNameShare+0.1)*c.Size().X)
 		left += nameWidth + gap
 	}
@@ -165,8 +168,7 @@ func (f *Fall) drawRows(c draw.Canvas, t *Theme, rows []fallRow, above bool) {
 		Box(c, rectangle(from, middle-height/2+1, max(to, from+1), middle+height/2-1), cornerRadius, r.fill)
 		c.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.5}, goal, middle+reach, goal, middle-reach)
 
-		// Write the text after the bar if there is room, else before it, else on it. Avoid the goal line. Left and
-		// Right name the side of the point on which the text goes.
+		// Write the text after the bar if there is room, else before it, else on it. Avoid the goal line.
 		const clearance = 6 // between the text and the bar or the goal line
 		at := vg.Point{X: to + clearance, Y: amount.baseline(middle)}
 		textWidth := amount.Width(r.text) + clearance

@@ -17,7 +17,7 @@ type Caption struct {
 // Title returns the title without control characters.
 func (k Caption) Title() string { return Clean(k.Head) }
 
-// Margin is the space around a frame.
+// Margin is the space around the frame of a picture, which consists of its caption and legend.
 const Margin = 18
 
 // minPlotSide is the minimum width and height of an area in which something can be plotted.
@@ -44,7 +44,7 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 	c = draw.Crop(c, Margin, -Margin, Margin, -Margin)
 	width := c.Max.X - c.Min.X
 	y := c.Max.Y
-	// paragraph writes wrapped text below y, and moves y down past it. Right means to the right of the point.
+	// paragraph writes wrapped text below y, and moves y down past it. With Right, each line starts at the given point.
 	paragraph := func(font Font, s string) {
 		for _, line := range font.Wrap(s, width) {
 			y -= font.Size * leading

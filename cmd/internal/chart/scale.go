@@ -106,8 +106,8 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	case a.Log:
 		list = decadeTicks(s, wanted)
 	case a.Of == Time:
-		u := unitForAxis(s.high)
-		list = stepTicks(s, wanted, u.seconds, u.steps, "") // u is a unit of time, such as hours
+		u := unitForAxis(s.high) // a unit of time, such as hours
+		list = stepTicks(s, wanted, u.seconds, u.steps, "")
 		unit = u.plural
 	case a.Of == Share:
 		list = stepTicks(s, wanted, 0.01, nil, " %") // in units of one percent
@@ -185,8 +185,9 @@ func multiples(s span, step float64) []float64 {
 	return list
 }
 
-// stepTicks returns equally spaced ticks for a linear axis. Each label is a multiple of unit, followed by suffix. The
-// step is the first of the preferred steps that gives at most wanted intervals, or else comes from niceStep.
+// stepTicks returns equally spaced ticks for a linear axis. Each label gives the value divided by unit, followed by
+// suffix. preferred lists steps in that unit, and may be nil. The first of them that gives at most wanted intervals is
+// used. If there is none, the step comes from niceStep.
 func stepTicks(s span, wanted int, unit float64, preferred []float64, suffix string) []tick {
 	s = span{low: s.low / unit, high: s.high / unit}
 	step, decimals := niceStep(s.high-s.low, wanted)
@@ -243,6 +244,7 @@ func (a *Axis) ninesTicks(s span, wanted int) []tick {
 	const minTicks = 3
 	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1     // the number of integers in s
 	every := max(1, int(math.Ceil(wholeNines/float64(wanted)))) // nines from one tick to the next
+	// The three rounds give ticks such as 99 %, then also 98 % and 95 %, and then every whole percent from 91 % to 99 %.
 	for _, mantissas := range [][]float64{{1}, {1, 2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9}} {
 		list := roundNinesTicks(s, mantissas, every)
 		goodCount := minTicks <= len(list) && len(list) <= wanted+2

@@ -13,6 +13,8 @@ import (
 	"nines/model"
 )
 
+// Font.Write places text by a point and a side. Left and Right name the side of the point on which the text goes.
+
 // A Timeline shows lanes of intervals above panels of bars, all on one time axis.
 type Timeline struct {
 	Caption
@@ -93,6 +95,7 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 		nameWidth = max(nameWidth, names.Width(lane.Name))
 	}
 	nameWidth = min(nameWidth, maxNameShare*c.Size().X)
+	// Crop adds its arguments to the left, right, bottom and top edges.
 	plot := draw.Crop(c, nameWidth+gap, -1.5*gap, timeAxisHeight, 0)
 
 	l.drawTimeAxis(plot, t)
@@ -157,7 +160,7 @@ func (l *Timeline) shareTicks() []tick {
 	}
 	const rounding = 1e-9 // keeps a rounding error in largest from adding a tick
 	percent := 100 * largest * (1 - rounding)
-	step, _ := niceStep(percent, 2)
+	step, _ := niceStep(percent, 2) // a round step that gives at most 2 intervals
 	var ticks []tick
 	for i := range int(math.Ceil(percent/step)) + 1 {
 		ticks = append(ticks, tick{Value: float64(i) * step / 100, Label: formatShort(float64(i)*step) + " %"})
@@ -213,6 +216,7 @@ var dateSteps = []struct {
 func (l *Timeline) timeTicks(wanted int) []tick {
 	if !l.Dated {
 		origin := l.Start.Sub(time.Unix(0, 0)).Seconds()
+		// The ticks are at round numbers of seconds since 1970. The unit is 1 second, and no step is preferred.
 		ticks := stepTicks(span{low: origin, high: origin + l.Length}, wanted, 1, nil, " s")
 		for i := range ticks {
 			ticks[i].Value -= origin

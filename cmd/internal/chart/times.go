@@ -39,8 +39,8 @@ func unitForAxis(seconds float64) timeUnit {
 	return timeUnits[len(timeUnits)-1]
 }
 
-// logTimeTicks returns ticks at round times for a log axis, such as 10 s, 1 min and 10 min. It tries ever sparser
-// sets of multiples until at most wanted ticks lie within s.
+// logTimeTicks returns ticks at round times for a log axis, such as 10 s, 1 min and 10 min. s is the range of the axis,
+// as logarithms of seconds. It tries ever sparser sets of multiples until at most wanted ticks lie within s.
 func logTimeTicks(s span, wanted int) []tick {
 	var list []tick
 	// Each set lists the multiples of a unit that get a tick. For example, {1, 10, 100} gives 1 d, 10 d and 100 d.
@@ -70,7 +70,7 @@ func roundTimes(multiples []float64) []tick {
 		for _, factor := range factors {
 			for _, m := range multiples {
 				x := m * factor * u.seconds
-				if x >= 0.9*longerUnit {
+				if x >= 0.9*longerUnit { // too close to the first tick of the longer unit
 					break
 				}
 				label := fixedPoint(m*factor, 0)

@@ -100,7 +100,7 @@ var relations = [...]struct {
 // Draw draws the caption and the graph on c, scaling the graph to fit. It returns false if the graph is empty or there
 // is no room for it.
 func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
-	// Use the layout for phones if the canvas has the size that Narrow returns, and no size was requested.
+	// Use the layout for phones if the canvas has the phone size (see Narrow), unless the user requested that size.
 	if c.Max.X-c.Min.X == phoneWidth && !d.fills {
 		if _, height := d.Narrow(); c.Max.Y-c.Min.Y >= height {
 			d = d.forPhone()
@@ -202,8 +202,8 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
 	}
 
-	// Write the name, and the details below it. The fractions of the font sizes place the baselines: letters
-	// reach about 0.85 above a baseline, and the name's line ends 0.25 below it.
+	// Write the name, and the details below it. y is a baseline. The name reaches about 0.85 of its font size above its
+	// baseline, and 0.25 below it.
 	middle := (r.Min.X + r.Max.X) / 2
 	room := r.Max.X - r.Min.X - graph.PadX
 	y := r.Max.Y - graph.PadY - graph.NameSize*0.85
@@ -303,7 +303,7 @@ func (d *drawing) labelArea(path []graph.Point, width vg.Length, taken []vg.Rect
 	// at returns the label's area at some share of the way from path[end-1] to path[end].
 	at := func(end int, share float64) vg.Rectangle {
 		a, b := path[end-1], path[end]
-		bend := share * share * (3 - 2*share) // approximates the sideways motion of the curve
+		bend := share * share * (3 - 2*share) // the smoothstep function, which approximates the S-curve of the edge
 		middle := onCanvas(graph.Point{X: a.X + bend*(b.X-a.X), Y: a.Y + share*(b.Y-a.Y)})
 		if d.layout.Across {
 			middle = onCanvas(graph.Point{X: a.X + share*(b.X-a.X), Y: a.Y + bend*(b.Y-a.Y)})
@@ -311,7 +311,7 @@ func (d *drawing) labelArea(path []graph.Point, width vg.Length, taken []vg.Rect
 		half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
 		return vg.Rectangle{Min: middle.Sub(half), Max: middle.Add(half)}
 	}
-	// The last segment only leads into the node, so skip it. On each other one, try the middle first.
+	// The first and last segments only lead into the nodes, so skip them. On each other one, try the middle first.
 	for end := len(path) - 2; end > 1; end-- {
 		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} {
 			r := at(end, share)

@@ -22,7 +22,7 @@ func (d *drawing) Narrow() (width, height vg.Length) {
 // diagram.
 func (d *drawing) forPhone() *drawing {
 	const room = phoneWidth - 2*chart.Margin
-	if d.layout.Width <= room || d.Sideways {
+	if d.layout.Width <= room || d.Sideways { // Sideways is set for a block diagram
 		return d
 	}
 	wrap := func(text string, width float64) []string {

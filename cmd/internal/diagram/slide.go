@@ -9,10 +9,11 @@ import (
 	"nines/cmd/internal/graph"
 )
 
-// Limits of the magnification of a graph at a requested size, relative to its caption.
+// At a requested size, a picture is enlarged twice. The zoom enlarges all of it, including the caption. The scale then
+// enlarges or shrinks the graph alone, to fit the area that the caption leaves.
 const (
 	maxScale      = 2.2
-	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are 15 pixels high
+	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are then 15 pixels high
 	// maxReadableZoom is the zoom of a slide of 1920 x 1080. Larger pictures get more detail, not larger text.
 	maxReadableZoom = 2.1
 )
@@ -41,7 +42,8 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	if s.try(d.Brief(1), readable) { // one line of details for each node
 		return s.best
 	}
-	const namesOnly = graph.LineSize / graph.NameSize // names may be as small as the details would have been
+	// Without details, the names may shrink to the size that the details would have had.
+	const namesOnly = graph.LineSize / graph.NameSize
 	if s.try(d.Brief(0), readable*namesOnly) {
 		return s.best
 	}

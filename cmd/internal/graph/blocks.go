@@ -6,9 +6,9 @@ import (
 	"nines/model"
 )
 
-// Blocks returns the reliability block diagram of a target, which reads from left to right. Each named dependency is
-// one block. The target's own redundant groups appear as parallel branches. It returns an error if the system cannot
-// be evaluated with the subject's failed parts.
+// Blocks returns the reliability block diagram of target, a service or system of s. The diagram reads from left to
+// right. Each named dependency is one block. The target's own redundant groups appear as parallel branches. It returns
+// an error if the system cannot be evaluated with the failures in s.Down.
 func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	b, err := newBuilder(s)
 	if err != nil {
@@ -48,8 +48,7 @@ type blockDiagram struct {
 	drawn map[string][]int // by node ID, the indexes of the blocks that represent it
 }
 
-// add appends node n to the diagram, and connects ends to it. ends are loose ends, which are edges that have no
-// destination yet. It returns one new loose end that starts at n.
+// add appends node n to the diagram, and connects the loose ends to it. It returns one new loose end that starts at n.
 func (d *blockDiagram) add(n Node, ends []Edge) []Edge {
 	to := len(d.out.Nodes)
 	d.out.Nodes = append(d.out.Nodes, n)
@@ -60,14 +59,14 @@ func (d *blockDiagram) add(n Node, ends []Edge) []Edge {
 	return []Edge{{From: to}}
 }
 
-// junction adds a junction node with an optional label, and connects ends to it. ends are edges that have no
-// destination yet. It returns one new such edge that starts at the junction.
+// junction adds a point where branches split or join, with an optional label. It connects the loose ends to that
+// point, and returns one new loose end that starts there.
 func (d *blockDiagram) junction(label string, ends []Edge) []Edge {
 	return d.add(Node{ID: fmt.Sprintf("joint %d", len(d.out.Nodes)), Name: label, Kind: Junction, Parent: -1}, ends)
 }
 
-// block adds n to the diagram, and connects ends to it. ends are edges that have no destination yet. It returns one
-// new such edge that starts at n. If the diagram already has a block with the ID of n, the new ID gets a number.
+// block adds n to the diagram, connects the loose ends to it, and returns one new loose end that starts at n. If the
+// diagram already has a block with the ID of n, the new ID gets a number.
 func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	blocks := append(d.drawn[n.ID], len(d.out.Nodes))
 	d.drawn[n.ID] = blocks
@@ -77,8 +76,8 @@ func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	return d.add(n, ends)
 }
 
-// collapsed adds the model node with the index node as a single block, without its contents, and connects ends to it.
-// ends are edges that have no destination yet. It returns one new such edge that starts at the block.
+// collapsed adds System.Nodes[node] as a single block, without its contents. It connects the loose ends to the block,
+// and returns one new loose end that starts there.
 func (d *blockDiagram) collapsed(node int, ends []Edge) []Edge {
 	n := &d.System.Nodes[node]
 	if n.Kind != model.Leaf {
@@ -97,11 +96,10 @@ func (d *blockDiagram) collapsed(node int, ends []Edge) []Edge {
 	return d.block(g, ends)
 }
 
-// attach adds the model node with the index node to the diagram, and connects ends to it. ends are edges that have no
-// destination yet, and so is the result, at which the diagram continues. A service or a named system becomes one
-// block. Any other node is expanded into its children, in series or in parallel (see expand).
+// attach adds System.Nodes[node] to the diagram, connects the loose ends to it, and returns the new loose ends. A
+// service or a named system becomes one block. Any other node is expanded into its children, in series or in parallel.
 func (d *blockDiagram) attach(node int, ends []Edge) []Edge {
-	node = d.System.Original(node)
+	node = d.System.Original(node) // a node has a copy for each priority of requests, but is drawn only once
 	n := &d.System.Nodes[node]
 	if n.Kind == model.Service || (n.Name != "" && !isGroup(n)) {
 		return d.collapsed(node, ends)

@@ -10,7 +10,7 @@ import (
 	"nines/model"
 )
 
-// A builder holds the state that all views share while they turn a Subject into a Graph.
+// A builder turns a Subject, which is a model with its results, into a Graph. All kinds of diagram (views) share it.
 //
 // Its methods deal with two kinds of node. A model node is an index into System.Nodes, and a graph node is an index
 // into g.Nodes. A part is a component, a failure domain or anything else that can fail, as an index into System.Parts.
@@ -71,13 +71,12 @@ func newBuilder(s *Subject) (*builder, error) {
 	return b, nil
 }
 
-// buildIndexes fills the builder's lookup tables, without which building a graph would take quadratic time. They give
-// the results of each model node, the members of each array, the members that are drawn as one node, and the repair
-// crew of each part. For each cause of downtime, they give its shares and whether it is a single point of failure.
+// buildIndexes fills the builder's lookup tables, from results to singles. Without them, building a graph would take
+// quadratic time.
 func (b *builder) buildIndexes() {
 	b.results = map[int][]int{}
 	for k := range b.Results {
-		node := b.System.Original(b.Results[k].Target.Node)
+		node := b.System.Original(b.Results[k].Target.Node) // not one of its copies for each priority of requests
 		b.results[node] = append(b.results[node], k)
 	}
 
@@ -170,8 +169,8 @@ func stateOf(up, full bool) State {
 // describeResult sets the state of graph node i from a model node. Given the failed parts, it is down if no request
 // succeeds, and degraded if fewer succeed than usual or it is not at full strength.
 //
-// If the model node is a target, describeResult also adds lines with its availability and yearly downtime. For a
-// system without repair, it gives the availability at mission end.
+// If the model node is a service or system with results, describeResult also adds lines with its availability and
+// yearly downtime. For a system without repair, it gives the availability at the end of the mission.
 func (b *builder) describeResult(i, node int) {
 	g := &b.g.Nodes[i]
 	for _, k := range b.results[node] {
@@ -223,14 +222,15 @@ func (b *builder) describeParts(g *Node, parts []int) {
 	b.attribute(g, events...)
 }
 
-// describeMembers returns a text such as "vm × 3" if the parts have the same template, and otherwise lists their names.
+// describeMembers returns a text such as "vm × 3" if the parts all have the same declared name (Template).
+// Otherwise it lists their names.
 func (b *builder) describeMembers(parts []int) string {
 	templates := map[string]bool{}
 	for _, p := range parts {
 		templates[b.System.Parts[p].Template] = true
 	}
 	if len(templates) == 1 {
-		return membersText(b.System.Parts[parts[0]].Template, 0, len(parts))
+		return membersText(b.System.Parts[parts[0]].Template, 0, len(parts)) // 0 omits how many are needed
 	}
 	return strings.Join(b.partNames(parts), ", ")
 }
@@ -243,7 +243,8 @@ func (b *builder) maintenanceLines(part int) []string {
 		lines = append(lines, fmt.Sprintf("repair crew: %s × %d", c.Name, c.Size))
 	}
 	for _, m := range b.System.Maintenances {
-		if !m.Inspects && slices.Contains(m.Takes, part) { // Takes lists the parts that it works on
+		// An inspection takes nothing out of service. Takes lists the parts that the maintenance works on.
+		if !m.Inspects && slices.Contains(m.Takes, part) {
 			lines = append(lines, "maintenance: "+m.Name)
 		}
 	}

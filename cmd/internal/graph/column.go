@@ -8,18 +8,21 @@ import (
 	"nines/cmd/internal/lists"
 )
 
-// Column lays a graph out for a phone of the given width, without shrinking its text. A nested graph gets as many
-// boxes in a row as fit. Any other graph becomes one column of boxes, and its edges become lines of text in the boxes.
-// The boxes keep the reading order that they have in the given layout. The wrap function breaks the lines of text.
+// Column lays a graph out for a phone of the given width, without shrinking its text. A nested graph, whose nodes are
+// drawn inside each other, gets as many boxes in a row as fit. Any other graph becomes one column of boxes, and its
+// edges become lines of text in the boxes.
+//
+// usual is the graph's usual layout, whose reading order the boxes keep. measure returns the width of a text, and wrap
+// breaks a text into lines.
 func (g *Graph) Column(
-	in *Layout, measure Measure, wrap func(text string, width float64) []string, width float64,
+	usual *Layout, measure Measure, wrap func(text string, width float64) []string, width float64,
 ) (*Graph, *Layout) {
 	if g.Nested {
 		return g, g.nest(measure, width)
 	}
 	order := lists.Indexes(len(g.Nodes))
 	slices.SortStableFunc(order, func(i, j int) int {
-		return cmp.Or(cmp.Compare(in.Nodes[i].Y, in.Nodes[j].Y), cmp.Compare(in.Nodes[i].X, in.Nodes[j].X))
+		return cmp.Or(cmp.Compare(usual.Nodes[i].Y, usual.Nodes[j].Y), cmp.Compare(usual.Nodes[i].X, usual.Nodes[j].X))
 	})
 	needs := make([]map[Relation][]string, len(g.Nodes)) // the names of each node's dependencies
 	for i := range needs {

@@ -1,7 +1,10 @@
 package graph
 
-// assignCoordinates sets the x coordinate of every vertex in s.ranks, which are the rows of the layout. It repeatedly
-// moves each vertex toward the mean of its neighbors, without changing the order within a rank.
+// A layered layout puts its vertices in rows, called ranks. A vertex is either a node of the graph, or a dummy: a point
+// at which a long link (an edge) passes through a rank. The neighbors of a vertex are those that it is linked to.
+
+// assignCoordinates sets the x coordinate of every vertex in s.ranks. It repeatedly moves each vertex toward the mean
+// of its neighbors, without changing the order within a rank.
 func (s *layering) assignCoordinates() {
 	const rounds = 16
 	// Start with each rank packed tightly from the left.

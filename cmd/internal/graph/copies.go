@@ -11,8 +11,8 @@ import (
 // minFolded is the minimum number of identical copies that are drawn as one node. Two regions are clearer side by side.
 const minFolded = 4
 
-// fold replaces each set of at least minFolded identical copies with one node, such as twenty cells with the same
-// results and the same edges. Their indexes must have no gaps, so that the node can be named like cell[1..20]. It gets
+// fold replaces each set of at least minFolded identical copies with one node, such as twenty shards with the same
+// results and the same edges. Their indexes must have no gaps, so that the node can be named like shard[1..20]. It gets
 // the copies' total share of the downtime. The graph stays as it is if no name has an index, or if finding the
 // identical copies takes too long.
 func (g *Graph) fold() {
@@ -30,7 +30,7 @@ func (g *Graph) fold() {
 		for _, i := range members {
 			names = append(names, g.Nodes[i].Name)
 		}
-		name := model.JointName(names) // such as cell[1..20], or "" if the indexes have gaps
+		name := model.JointName(names) // such as shard[1..20], or "" if the indexes have gaps
 		if len(names) < minFolded || name == "" {
 			continue
 		}
@@ -140,8 +140,9 @@ func (g *Graph) merge(representative []int) {
 	g.Edges = edges
 }
 
-// findAlike fills b.alike. It groups the members of each array that have the same dependents, to be drawn as one node.
-// An array is a set of components whose names differ only in their index.
+// findAlike fills b.alike, which lists for each part the parts that are drawn as one node with it. A part is a
+// component or a failure domain. Parts share a node if they have the same dependents and are in the same array, which
+// means that their names differ only in the index.
 //
 // Members with different dependents stay apart. For example, a service eu needs lb[1] and a service us needs lb[2]. One
 // node for both load balancers would wrongly suggest that a single failure takes both services down.

@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// A layered layout puts its vertices in rows, called ranks. Links (edges) join only vertices in adjacent ranks. The
+// fields up and down of a vertex list its neighbors in the ranks above and below.
+
 // reduceCrossings reorders the vertices within each rank (row) so that few links cross. It alternates downward and
 // upward sweeps of the barycenter heuristic, swaps adjacent vertices where that helps, and keeps the best order.
 func (s *layering) reduceCrossings() {
@@ -141,7 +144,7 @@ func (s *layering) crossings() int {
 }
 
 // A positionCounter counts how often each position of a rank has been added. It is a binary indexed (Fenwick) tree.
-// Element k holds the total count of the k & -k positions just below k, where k & -k is the lowest set bit of k.
+// Element k holds the total count of the positions from k-b to k-1, where b = k & -k is the lowest set bit of k.
 type positionCounter []int
 
 // newPositionCounter returns an empty counter for the positions from 0 to n-1. It tells how many of the added

@@ -9,9 +9,13 @@ import (
 	"nines/model"
 )
 
-// Depends returns the dependency graph of the subject's targets. The replicas of a service appear as a line of text in
-// its node. The members of an array, such as lb[1] and lb[2], become one node. It returns an error if the system
-// cannot be evaluated with the subject's failed parts.
+// This file deals with two kinds of node. A model node is an index into System.Nodes, and is usually called node. A
+// graph node is a box of the diagram, as an index into g.Nodes, and is usually called i. A leaf is a model node that
+// refers to a part, which is a component, a failure domain or anything else that can fail.
+
+// Depends returns the dependency graph of the services and systems in s.Targets. The replicas of a service appear as a
+// line of text in its node. The members of an array, such as lb[1] and lb[2], become one node. It returns an error if
+// the system cannot be evaluated with the failures in s.Down.
 func Depends(s *Subject) (*Graph, error) {
 	b, err := newBuilder(s)
 	if err != nil {
@@ -20,22 +24,22 @@ func Depends(s *Subject) (*Graph, error) {
 	for _, t := range s.Targets {
 		b.visit(t.Node)
 	}
-	b.attributeRecoveries()
-	b.noteHidden(b.g)    // names the causes of downtime that have no node
-	b.g.fold()           // merges large sets of identical nodes
-	b.addShareLines(b.g) // writes each node's share of the downtime into it
+	b.attributeRecoveries() // adds the time that callers need to recover to the share of each dependency
+	b.noteHidden(b.g)       // names the causes of downtime that have no node
+	b.g.fold()              // merges large sets of identical nodes
+	b.addShareLines(b.g)    // writes each node's share of the downtime into it
 	return b.g, nil
 }
 
 // visit returns the index of the graph node for a model node, adding it and all its dependencies if necessary. The
 // model node must not be inline, which means an unnamed operator such as "and" or "else".
 func (b *builder) visit(node int) int {
-	node = b.System.Original(node) // the copies of a node for each priority share its box
+	node = b.System.Original(node) // a node has a copy for each priority of requests, but is drawn only once
 	n := &b.System.Nodes[node]
 	switch {
 	case n.Kind == model.Leaf:
 		return b.addPart(n.Part)
-	case b.System.ReducedShare(node) != nil:
+	case b.System.ReducedShare(node) != nil: // a standby group that serves only some requests after a failover
 		return b.addReducedStandby(node)
 	case n.Kind == model.Service:
 		return b.addService(node)
@@ -135,7 +139,7 @@ func (b *builder) addService(node int) int {
 	events = append(events, event{name: n.Name, cause: "deploys"})
 	events = append(events, withDetection(n.Name, "itself")...)
 	b.attribute(&b.g.Nodes[i], events...)
-	b.linkStartNeeds(i, ownParts)
+	b.linkStartNeeds(i, ownParts) // adds edges to what these parts need in order to start
 	return i
 }
 
@@ -230,7 +234,7 @@ func (b *builder) addPart(part int) int {
 	b.describeParts(g, alike)
 	g.Lines = append(g.Lines, b.maintenanceLines(part)...)
 	if n := len(alike); n > 1 {
-		g.Name = cmp.Or(name, membersText(array, 0, n))
+		g.Name = cmp.Or(name, membersText(array, 0, n)) // such as "lb × 3"; 0 omits how many are needed
 		if g.State != Up {
 			g.Lines = append(g.Lines, fmt.Sprintf("%d of %d down", n-b.countUp(alike), n))
 		}

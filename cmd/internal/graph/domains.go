@@ -6,16 +6,16 @@ import (
 	"nines/model"
 )
 
-// Domains returns a nested graph that shows which components are in which failure domain. Members of an array, such as
-// web[1] and web[2], become one node if they are in the same domain. It returns an error if the system cannot be
-// evaluated with the subject's failed parts.
+// Domains returns a graph of boxes within boxes that shows which components are in which failure domain. Members of an
+// array, such as web[1] and web[2], become one node if they are in the same domain. It returns an error if the system
+// cannot be evaluated with the failures in s.Down.
 func Domains(s *Subject) (*Graph, error) {
 	b, err := newBuilder(s)
 	if err != nil {
 		return nil, err
 	}
 	b.g.Nested = true
-	for i := range s.System.Parts {
+	for i := range s.System.Parts { // A part is anything that can fail, including a failure domain.
 		if s.System.Parts[i].Kind == model.Domain {
 			b.addDomain(i)
 		}

@@ -24,10 +24,9 @@ func isGroup(n *model.Node) bool { return groupNames[n.Kind] != "" }
 // a node, and links to its children instead.
 func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf && !isGroup(n) }
 
-// edgeToChild returns e, the edge that led to n, with the label and relation for continuing to child i of n. The label
-// says how n uses the child, such as "fallback", "2 of 3", a hit rate, a share of the requests or a number of retries.
-// The second child of `else` gets the relation Fallback. A cache, a member of a mix and a member of "k of n" get
-// SomeOf. Where n has nothing to add, e keeps its label and relation.
+// edgeToChild takes e, the edge that led to n, and returns the edge that continues to child i of n. Its label says how
+// n uses the child, such as "fallback" or "2 of 3". Its relation, which sets the line style, becomes Fallback for a
+// fallback and SomeOf for one of several alternatives. Where n has nothing to add, e keeps its label and relation.
 func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	label := ""
 	switch {
@@ -72,15 +71,16 @@ func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	return e
 }
 
-// expand attaches the children of a model node to the loose ends, in series or in parallel according to its kind, and
-// returns the new loose ends. Loose ends are edges that have no destination yet (see blockDiagram). A leaf, or a
-// redundant group of more than four members, becomes a single block. A service's deploys and a group's network each
-// add a block in series.
+// expand adds the children of System.Nodes[node] to a reliability block diagram, in series or in parallel according to
+// the node's kind. ends are the loose ends of the diagram so far, which are edges that have no destination yet. expand
+// connects the children to them, and returns the new loose ends.
+//
+// A single component, or a redundant group of more than four members, becomes one block.
 func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
-	const maxMembers = 4 // a larger group is drawn as one block
-	node = d.System.Original(node)
+	const maxMembers = 4           // a larger group is drawn as one block
+	node = d.System.Original(node) // a node has a copy for each priority of requests, but is drawn only once
 	n := &d.System.Nodes[node]
-	if d.System.ReducedShare(node) != nil {
+	if d.System.ReducedShare(node) != nil { // a standby group that serves only some requests after a failover
 		return d.attachReducedStandby(node, ends)
 	}
 	switch n.Kind {

@@ -5,8 +5,9 @@ import (
 	"nines/model"
 )
 
-// healthText describes how a group removes failed members, as in ", checked every 10 s". It returns "" if the group has
-// neither a health check nor ejection. h may be nil.
+// healthText describes how a redundant group stops sending requests to failed members, as in ", checked every 10 s".
+// The group may run a health check, or eject a member for the time h.Eject before it tries that member again. The
+// result is "" if it does neither, or if h is nil.
 func healthText(h *model.Health) string {
 	switch {
 	case !h.Removes():

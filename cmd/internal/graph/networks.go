@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// addNetwork returns the index of the graph node for a network. If necessary, it adds the node with an edge to each of
-// the network's nodes. The links appear only as a count.
+// addNetwork returns the index of the diagram's box for System.Networks[index]. If necessary, it adds that box, with an
+// edge to each component that the network connects. The links between those components appear only as a count.
 func (b *builder) addNetwork(index int) int {
 	net := &b.System.Networks[index]
 	i, created := b.node("network "+net.Name, Group)
@@ -21,9 +21,12 @@ func (b *builder) addNetwork(index int) int {
 	return i
 }
 
-// describeNetwork fills node g with the name, link count, state and share of the downtime of a network. The network is
-// degraded if any link is down. Its share is the largest share that link failures and partitions have in the downtime
-// of any target that uses it. g is marked as a single point of failure if one of those causes is one.
+// describeNetwork fills g with the name, link count, state and share of the downtime of System.Networks[index]. The
+// network is degraded if any link is down.
+//
+// Its causes of downtime are link failures and partitions. Each service or system that uses the network loses some
+// share of its downtime to them, and g gets the largest such share. g is marked as a single point of failure if one of
+// these causes is.
 func (b *builder) describeNetwork(g *Node, index int) {
 	net := &b.System.Networks[index]
 	var links []int
@@ -36,7 +39,7 @@ func (b *builder) describeNetwork(g *Node, index int) {
 		text = "network, 1 link"
 	}
 	g.Lines = []string{text + b.downText(links)}
-	g.State = stateOf(true, b.countUp(b.partsOf(links)) == len(links)) // a network is at worst degraded
+	g.State = stateOf(true, b.countUp(b.partsOf(links)) == len(links)) // true: the network itself always counts as up
 
 	// Links in different networks can have the same name, so count only the targets that use this network.
 	for i := range b.Explanations {

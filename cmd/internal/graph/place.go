@@ -54,7 +54,7 @@ func (n *Node) extent(measure Measure) size {
 	if n.Kind == Junction && n.Name == "" {
 		return size{width: 6, height: 6}
 	}
-	width := measure(n.Name, NameSize, true)
+	width := measure(n.Name, NameSize, true) // the name is bold, and the details are not
 	for _, l := range n.Lines {
 		width = max(width, measure(l, LineSize, false))
 	}

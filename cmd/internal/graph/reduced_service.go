@@ -18,7 +18,7 @@ func (b *builder) addReducedStandby(node int) int {
 	if i, exists := b.index[n.Name]; exists {
 		return i
 	}
-	i := b.visit(n.Children[0])
+	i := b.visit(n.Children[0]) // adds the box of the standby itself
 	g := &b.g.Nodes[i]
 	// Put the lines with the availability first, before the lines about the members.
 	members := g.Lines
@@ -26,13 +26,13 @@ func (b *builder) addReducedStandby(node int) int {
 	b.describeResult(i, node)
 	g.Lines = append(g.Lines, members...)
 	g.Lines = append(g.Lines, servedText(b.System.ReducedShare(node)))
-	b.reattribute(g, append(g.events, b.reducedServiceEvent(node)))
+	b.reattribute(g, append(g.events, b.reducedServiceEvent(node))) // adds this cause to its share of the downtime
 	return i
 }
 
-// attachReducedStandby draws a standby group that serves only a share of the requests after a failover. It connects
-// the group to ends, which are edges without a destination yet, and adds a block for the reduced service after it.
-// node is the model's series node that combines the two. It returns a new such edge that starts at that block.
+// attachReducedStandby adds two blocks in series to a block diagram: a standby group, and its reduced service. node is
+// the model's series node that combines the two. ends are the diagram's edges that have no destination yet, and are
+// connected to the group. The result is a new such edge that starts at the second block.
 func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	ends = d.expand(d.System.Nodes[node].Children[0], ends)
 	e := d.reducedServiceEvent(node)
@@ -53,5 +53,5 @@ func (b *builder) reducedServiceEvent(node int) event {
 
 // servedText returns a label such as "serves 60% after a failover" for a result of model.System.ReducedShare.
 func servedText(share *model.Node) string {
-	return fmt.Sprintf("serves %.4g%% after a failover", 100*share.Covers.P)
+	return fmt.Sprintf("serves %.4g%% after a failover", 100*share.Covers.P) // the fraction that is served
 }

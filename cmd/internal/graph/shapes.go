@@ -10,10 +10,12 @@ func (l *Layout) Scale(width, height float64) float64 {
 	return min(width/l.Width, height/l.Height)
 }
 
-// PlaceIn tries several ways to lay out the graph, and returns the one that can be drawn largest in an area. It tries
-// several aspect ratios for a nested graph, wraps a sideways graph into bands, and tries both directions for any other.
-// Unless the graph is nested, an alternative must be more than 10 % larger to win. PlaceIn returns ErrLarge if the
-// graph is too large.
+// PlaceIn tries several ways to lay out the graph, and returns the one that can be drawn largest in an area. It returns
+// ErrLarge if the graph is too large. What it tries depends on the kind of graph:
+//
+//   - A nested graph has boxes within boxes. It is tried with several aspect ratios.
+//   - A sideways graph is a block diagram that reads from left to right. It is tried wrapped into several bands.
+//   - Any other graph has its nodes in layers, called ranks. It is tried with the ranks as rows and as columns.
 func (g *Graph) PlaceIn(measure Measure, width, height float64) (*Layout, error) {
 	// The high weight makes matching the area's aspect ratio more important than a compact layout.
 	shape := proportion{aspect: width / height, weight: 3, tight: true}

@@ -9,9 +9,9 @@ import (
 	"nines/model"
 )
 
-// attribute assigns causes of downtime, which are called events, to node g. The node's share is the largest share of
-// any target's downtime that these causes make up. attribute also marks the node if one of the causes is a single
-// point of failure.
+// attribute assigns causes of downtime, which are called events, to node g. b.Explanations has one element for each
+// target, which is a service or system. The events make up some share of each target's downtime, and g gets the largest
+// of these shares. attribute also marks g if one of the events is a single point of failure.
 func (b *builder) attribute(g *Node, events ...event) {
 	for i := range b.Explanations {
 		share := 0.0
@@ -65,7 +65,7 @@ const minShare = 0.001
 // hiddenCauses returns the causes of downtime that no node of g represents, largest first, and their total share. With
 // several targets, it returns the largest total. It returns nothing unless the colors of the graph show the shares.
 func (b *builder) hiddenCauses(g *Graph) (list []model.Cost, share float64) {
-	if !b.g.Heat {
+	if !b.g.Heat { // The graph is not a heat map of the shares.
 		return nil, 0
 	}
 	shown := map[event]bool{}

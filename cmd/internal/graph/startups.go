@@ -2,9 +2,9 @@ package graph
 
 import "nines/model"
 
-// linkStartNeeds adds an edge from graph node i to each start dependency of the given parts, which is something that
-// they need in order to start. The time that the parts spend waiting, and their cold starts, count toward the node's
-// share of the downtime.
+// linkStartNeeds adds an edge from box i of the diagram to everything that the given components (parts) need in order
+// to start. It also adds two kinds of event, or cause of downtime, to the share of the downtime that the box shows: the
+// time that the components wait for those dependencies, and their cold starts.
 func (b *builder) linkStartNeeds(i int, parts []int) {
 	var events []event
 	linked := map[int]bool{} // by node
@@ -24,7 +24,7 @@ func (b *builder) linkStartNeeds(i int, parts []int) {
 				b.linkTo(i, node, Edge{Relation: Starts, Label: "to start"})
 			}
 		}
-		for _, timer := range p.ColdStarts {
+		for _, timer := range p.ColdStarts { // The model represents each cold start by a part that acts as a timer.
 			add(b.System.PartEvent(timer))
 		}
 	}

@@ -10,13 +10,16 @@ import (
 	"nines/montecarlo"
 )
 
-// Best returns up to limit of the fixes in an explanation: those that save the most on their own, concern different
-// components, and can be applied together. A fix is left out if the savings would add up to more than the downtime,
-// because it then removes downtime that an earlier fix has removed already. Best also leaves out the hypothetical
-// change model.Perfect, and fixes whose saving is below 0.1 % of the downtime or within the simulation's noise.
+// Best returns up to limit of the fixes in an explanation. It picks those that save the most on their own, concern
+// different components, and can be applied together.
+//
+// It leaves out a fix whose saving is below 0.1 % of the downtime, or is within the simulation's noise. It also leaves
+// out a fix if the savings would add up to more than the downtime. Such a fix removes downtime that an earlier one has
+// removed already.
 func Best(x *model.Explanation, limit int) []model.Improvement {
 	var best []model.Improvement
-	left := x.Down * (1 + negligible) // the unavailability that the fixes so far have not removed, with some slack
+	// x.Down is the unavailability. left is what the fixes so far have not removed, with some slack.
+	left := x.Down * (1 + negligible)
 	for _, fix := range x.Improvements {
 		saved := fix.Saved / model.Year // from seconds per year to unavailability
 		significant := saved > 0 && saved >= negligible*x.Down && !fix.WithinNoise()

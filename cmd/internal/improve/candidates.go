@@ -13,6 +13,11 @@ import (
 	"nines/model/analytic"
 )
 
+// This file collects the changes among which a plan is chosen. A plan lowers the unavailability of one service or
+// system, its target. Each change is a list of edits to the model's source, and its saving is the unavailability that
+// it removes. p.untried adds up the most that the changes outside the search could save. The budget limits the work of
+// the search.
+
 const (
 	maxCandidates  = 24   // changes that the search combines
 	maxConflicting = 4    // candidates that are kept although they conflict with better ones
@@ -44,11 +49,12 @@ func (p *planner) selectCandidates(before float64) error {
 
 	// A component that shares a failure domain with others saves little alone, but much once the others are redundant
 	// too. So also measure what such a change saves as the last of all.
-	withAll := p.outcomeOf(editsOf(together)).down
+	withAll := p.outcomeOf(editsOf(together)).down // the unavailability with all of them; +Inf if it is unknown
 	for i := range together {
 		c := &together[i]
-		namesDomain := c.Where != ""
-		// Each measurement costs an evaluation, so other changes get one only in the first quarter of the budget.
+		namesDomain := c.Where != "" // the change puts something into a failure domain
+		// Each measurement costs an evaluation. So other changes are measured only if they add a component, and only
+		// during the first quarter of the budget.
 		if namesDomain || (c.Change.Adds() && p.budgetUsed() < 0.25) {
 			others := slices.Concat(together[:i], together[i+1:])
 			saves := p.outcomeOf(editsOf(others)).down - withAll
@@ -147,7 +153,7 @@ func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated 
 		rated = false
 	case err != nil:
 		return nil, false, err
-	case math.IsNaN(found[0].Down): // components age, so explain has no fixes
+	case math.IsNaN(found[0].Down): // Components age, so the solver has no downtime and no fixes.
 		found[0].Untried = 1
 		rated = false
 	}
@@ -167,7 +173,8 @@ func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated 
 // propose returns the possible changes with their savings. before is the unavailability without changes. The changes
 // come from two sources:
 //
-//   - The allowed softenings, the model's scenarios and the bulk changes are included if they save something.
+//   - The allowed softenings, the model's scenarios and the changes to all services at once (bulkChanges) are included
+//     if they save something.
 //   - A fix from the solver is included unless a bulk change or a scenario already makes it.
 //
 // Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.open instead.
@@ -284,7 +291,7 @@ func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
 }
 
 // explainable returns the system without tolerated outages, minimum outage lengths, opening hours and weekly traffic.
-// Explain cannot attribute downtime to components in a model that has these. If there are none, it returns p.sys itself.
+// The solver cannot attribute downtime to components in a model that has these. If there are none, it returns p.sys.
 func (p *planner) explainable() *model.System {
 	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
 	// Over is the length that an outage must exceed to count.
@@ -364,7 +371,7 @@ func (p *planner) changesKept(edits []model.Edit) bool {
 // their share of bad deploys. Each is returned only if it has more than maxCandidates edits, too many to try one by
 // one. Services that Options.Keep covers are left alone, and so are the recovery times of third-party services.
 func (p *planner) bulkChanges() (list []model.Improvement) {
-	var modes, deploys []model.Pos // positions of the services' own failure modes and of their deploys
+	var modes, deploys []model.Pos // source positions of the services' own failure modes and of their deploys
 	services := map[string]bool{}
 	for _, i := range p.sys.Relevant([]model.Target{p.target}) {
 		part := &p.sys.Parts[i]
@@ -383,13 +390,13 @@ func (p *planner) bulkChanges() (list []model.Improvement) {
 			deploys = append(deploys, d.Pos)
 		}
 	}
-	// add appends the change that applies how at all the places in the source, which belong to n services.
+	// add appends a change of the kind how, which edits all the given places in the source. They belong to n services.
 	add := func(how model.Change, cause string, n int, places []model.Pos) {
 		edits := p.opts.Text.Edits(how, lists.Unique(places))
 		if len(edits) > maxCandidates {
 			list = append(list, model.Improvement{
 				Subject: model.Event{Name: fmt.Sprintf("%d services", n), Cause: cause},
-				Parts:   1,
+				Parts:   1, // the Subject already gives the number
 				Change:  how,
 				Edits:   edits,
 			})

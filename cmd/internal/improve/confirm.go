@@ -7,8 +7,9 @@ import (
 	"nines/model"
 )
 
-// Approximations of unknown error are fast and rank changes well enough, so the search uses them. They can be off by a
-// factor of three, though. Every result that a plan reports or relies on is therefore simulated.
+// A planner searches for a set of changes that lowers the unavailability of a service. For some models, the solver has
+// only an approximation of unknown error. Such values are fast and rank changes well enough, so the search uses them.
+// They can be off by a factor of three, though. Every result that a plan reports or relies on is therefore simulated.
 
 // A confirmation is the simulated unavailability with a set of changes.
 type confirmation struct {

@@ -1,6 +1,6 @@
-// Package improve finds the fewest or cheapest changes to a model that together reach an availability goal. Each change
-// is a few edits of the model's source, a [Text]. A combination of changes is evaluated by loading the source with all
-// of their edits and solving the resulting model.
+// Package improve finds the fewest or cheapest changes to a model that bring a service or system, the target, to an
+// availability goal. Each change is a few edits of the model's source, a [Text]. A combination of changes is evaluated
+// by loading the source with all of their edits and solving the resulting model.
 //
 // [Find] returns a [model.Plan] in three steps:
 //
@@ -230,9 +230,10 @@ func Find(ctx context.Context, sys *model.System, target string, opts Options) (
 }
 
 // plan evaluates the unchanged model, chooses changes that reach the goal, and returns them as steps with their
-// effect. The plan has no steps if the goal is met already, or cannot be met within Options.Most changes. If the solver
-// has no usable result, it returns simulatedPlan instead. It returns ErrUnrepaired for a target that ends up down for
-// good. The result is incomplete if p.ctx has ended, which the caller must check.
+// effect. The plan has no steps if the goal is met already, or cannot be met within Options.Most changes.
+//
+// If the solver has no usable result, the plan comes from a search by simulation. The error is ErrUnrepaired for a
+// target that ends up down for good. The result is incomplete if p.ctx has ended, which the caller must check.
 func (p *planner) plan() (*model.Plan, error) {
 	before, err := p.calculate(p.sys)
 	// If the solver has no result or only bounds, give it the whole work limit for each set from now on.
@@ -249,8 +250,9 @@ func (p *planner) plan() (*model.Plan, error) {
 	if before.Value == 1 {
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Savings are measured from baseline, so it must come from the same method as the outcomes.
-	baseline := before.Most()    // the upper bound, or the value if it has no bounds
+	// Savings are measured from baseline, so it must come from the solver, as the outcomes do. The method Most returns
+	// the upper bound of a value, or the value itself if it has no bounds. It is unrelated to Options.Most.
+	baseline := before.Most()
 	if answer.Unranged(before) { // an approximation of unknown error
 		if before, err = p.simulate(p.sys); err != nil {
 			return nil, err
@@ -292,7 +294,7 @@ func (p *planner) plan() (*model.Plan, error) {
 	if p.costs != nil {
 		plan.Priced = true
 		plan.Cost = p.outcomeOf(p.edits(best)).cost
-		plan.Bought = p.unavailability(p.priced()) // with every change that money can buy
+		plan.Bought = p.unavailability(p.priced()) // the unavailability with every change that has a price
 	}
 	if !plan.Reached && plan.Breaks == nil {
 		// The goal is out of reach, and not because of another requirement. Report what causes the remaining downtime.
@@ -301,9 +303,10 @@ func (p *planner) plan() (*model.Plan, error) {
 	return plan, nil
 }
 
-// choose returns the changes that reach the goal, or all compatible ones if none do, and sets Reached, Proven and
-// Breaks of the plan. If the goal can be reached only by breaking a requirement, it returns the changes that do so,
-// and Reached is false.
+// choose returns the changes that reach the goal or, if none do, all compatible ones. It sets three fields of the plan:
+// whether the goal is Reached, whether that outcome is Proven, and the requirements that the plan Breaks.
+//
+// If the goal can be reached only by breaking a requirement, it returns the changes that do so, and Reached is false.
 func (p *planner) choose(plan *model.Plan) (best set) {
 	best, plan.Reached, plan.Proven = p.run()
 	acceptable := func(chosen set) bool { return p.surelyReaches(chosen) && p.keepsRequirements(chosen) }
@@ -438,15 +441,17 @@ func compareEdits(a, b model.Edit) int {
 }
 
 // outcomeOf returns the unavailability and added cost of the model with some edits, and caches them. The unavailability
-// is an upper bound, and is +Inf if the edited model is invalid or cannot be evaluated, or if the planner has stopped.
-// outcomeOf reports progress to Options.Tried, and stops a quick search that has run out of its budget with ErrLong.
+// is an upper bound. It is +Inf if the edited model is invalid or cannot be evaluated, or if the planner has stopped.
+//
+// outcomeOf also reports progress to Options.Tried. If a quick search is out of budget, it stops it with ErrLong.
 func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	edits = slices.SortedFunc(slices.Values(edits), compareEdits)
 	key := fmt.Sprint(edits)
 	if cached, known := p.outcomes[key]; known {
 		return cached
 	}
-	// The search itself stops when the budget is spent. A quick one fails if the other stages take it to twice that.
+	// The search itself stops when the budget is spent, but choosing candidates and ordering steps do not. So a quick
+	// plan fails once it has used all of its sets, or twice its budget.
 	if p.opts.Quick && (len(p.outcomes) >= p.sets || p.budgetUsed() > 2) {
 		p.stop(ErrLong)
 	}
@@ -496,7 +501,7 @@ func (p *planner) keepsRequirements(chosen set) bool {
 // which a simulation shows no saving.
 func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 	outOfReach := !plan.Reached && plan.Breaks == nil
-	saves := slices.Clone(p.maxSavings)
+	saves := slices.Clone(p.maxSavings) // the last known saving of each candidate, which bestAddition updates
 	for done != chosen {
 		best := p.bestAddition(done, chosen, saves, func(i int) float64 { return saves[i] })
 		with := done | 1<<best                                 // adds candidate best to the bit set
@@ -532,8 +537,8 @@ func (p *planner) isNoticeablyBetter(a, b set) bool {
 
 // indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or not.
 func (p *planner) indispensable(i int) bool {
-	// First estimate the most unavailability without candidate i. The factor synergy allows for changes that save more
-	// together than apart. If the untried changes could bring even that down to the goal, no evaluation is needed.
+	// First try to answer without an evaluation. Leaving out candidate i loses at most its largest saving times synergy,
+	// a factor for changes that save more together than apart. The untried changes may make up for even that loss.
 	worstWithout := p.unavailability(p.all()) + synergy*p.maxSavings[i]
 	if worstWithout-p.untried <= p.goal && p.untried > 0 {
 		return false

@@ -8,8 +8,11 @@ import (
 	"nines/model"
 )
 
-// setPrices sets what the search minimizes. Without prices, or with Options.Fewest or Options.Most, that is the number
-// of changes. Otherwise it is first the number of unpriced changes, then the money, then the number of changes.
+// setPrices sets p.prices, which has one weight for each candidate change. The search looks for the set of changes with
+// the lowest total weight.
+//
+// If the model has no prices, or the options ask for few changes, every weight is 1. Otherwise the weights rank sets
+// first by their number of changes without a price, then by their monthly cost, then by their number of changes.
 func (p *planner) setPrices() {
 	p.prices = slices.Repeat([]float64{1}, len(p.changes))
 	// Money holds the cost of the whole model. Fewest and Most ask for few changes rather than cheap ones.
@@ -70,7 +73,8 @@ func (p *planner) extraCost(changed *model.System) float64 {
 }
 
 // monthlyCost returns the added cost per month of one change, or NaN if the change has no price. A change that leaves
-// the model's cost the same has no price if it takes only engineering effort, or adds components that have no price.
+// the model's cost the same counts as free only if it adds components that have a price. Any other such change has no
+// price. For example, it may take only engineering effort.
 func (p *planner) monthlyCost(change model.Improvement) float64 {
 	extra := p.outcomeOf(change.Edits).cost
 	// Money.Unknown lists the declarations that have no price.

@@ -14,6 +14,9 @@ import (
 // This file finds the fix for a missed requirement when the solver cannot rate the changes. That happens in two cases.
 // The solver may have only wide bounds. Or the requirement is on the share of good windows, such as an SLO that must
 // be met in 95 % of all months. Each change is rated by a short simulation of the required measure.
+//
+// The fix is recorded in the requirement's verdict. Remedy is a single change, and Enough says whether it meets the
+// requirement. If it does not, Together may hold a plan of several changes.
 
 // Limits on the simulations for one requirement.
 const (
@@ -53,7 +56,7 @@ func RemedyWindows(
 	ctx context.Context, sys *model.System, v *model.Verdict, opts Options, simulation montecarlo.Options,
 ) {
 	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: opts.Text, simulation: simulation}
-	before, known := s.rate(nil)
+	before, known := s.rate(nil) // without any change
 	if !known {
 		return
 	}
@@ -114,12 +117,12 @@ func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text T
 	}
 	s.sort(attempts)
 	if t := s.firstThatMeets(attempts); t != nil {
-		s.recommend(t.changes[0], &t.value, true)
+		s.recommend(t.changes[0], &t.value, true) // it is enough
 		return
 	}
 	for _, fix := range unrated { // outages may have become too rare to measure, but the verdict can still be clear
 		if value, met := s.decide([]model.Improvement{fix}); met {
-			s.recommend(fix, value, true)
+			s.recommend(fix, value, true) // it is enough
 			return
 		}
 	}
@@ -132,7 +135,7 @@ func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text T
 	}
 	best := attempts[0]
 	if rival, known := s.rate(current); known && s.clearlyBetter(best.value, rival.value) {
-		s.recommend(best.changes[0], &best.value, false)
+		s.recommend(best.changes[0], &best.value, false) // it helps, but is not enough
 	}
 }
 
@@ -158,7 +161,7 @@ func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvemen
 	p := newPlanner(s.ctx, s.sys, s.target().Name, opts)
 	defer p.stop(nil)
 	explain := p.explainOptions()
-	explain.Soften = false
+	explain.Soften = false // no fixes that weaken a hard dependency
 	var all []model.Improvement
 	if found, _, err := analytic.Explain(p.ctx, p.explainable(), explain); err == nil && len(found) > 0 {
 		all = slices.Concat(found[0].Open, found[0].Improvements) // the fixes of unknown and of known effect
@@ -246,7 +249,7 @@ func (s *remedySearch) setPlan(before, after attempt) {
 			}
 		}
 		s.setEffect(&change, previous, t)
-		plan.Steps = append(plan.Steps, model.Step{Improvement: change, Cost: math.NaN()})
+		plan.Steps = append(plan.Steps, model.Step{Improvement: change, Cost: math.NaN()}) // NaN means no price
 		previous = t
 	}
 	v.Remedy = &plan.Steps[0].Improvement
@@ -413,7 +416,7 @@ func (s *remedySearch) decide(changes []model.Improvement) (value *model.Value, 
 		return nil, false
 	}
 	opts := s.simulation
-	opts.Seed++
+	opts.Seed++ // other random numbers than those by which the changes were chosen
 	opts.Events = confirmEvents
 	decision, err := decideBySimulation(s.ctx, sys, []*model.Requirement{q}, opts)
 	if err != nil {

@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// A set is a bit set of changes. Bit i is set if change i is made.
+// A set is a bit set of changes to a model. Bit i is set if change i is made. The saving of a change is the
+// unavailability that it removes. Two changes conflict if their edits overlap, and a compatible set has no conflicts.
 type set uint64
 
 // has reports whether change i is in the set.
@@ -154,7 +155,8 @@ func (s *search) run() (best set, found, proven bool) {
 	}
 	first := s.greedy()
 	withAll := s.unavailability(s.all())
-	// If the greedy set misses the goal, so do all changes together. That is a proof if they could be evaluated.
+	// The greedy search falls back on all changes. So if its set misses the goal, all changes together miss it too. That
+	// proves the goal to be out of reach, provided that they could be evaluated.
 	if !s.reaches(first) && !math.IsInf(withAll, 1) {
 		return s.resolveConflicts(s.all()), false, true
 	}
@@ -173,7 +175,7 @@ func (s *search) run() (best set, found, proven bool) {
 	if !proven {
 		s.heuristic = true
 		s.exhausted = false
-		s.branch(0, order, 1)
+		s.branch(0, order, 1) // starts from the empty set, and may use the whole budget
 	}
 	return s.breakTies(s.best), s.found, proven
 }
@@ -213,7 +215,7 @@ func (s *search) greedy() set {
 		missing := s.unavailability(chosen) - s.goal // the gap to the goal; saving more than this is worth nothing
 		worth := func(i int) float64 { return min(saves[i], missing) / s.prices[i] }
 		i := s.bestAddition(chosen, s.all(), saves, worth)
-		if !(saves[i] > 0) { // no single change helps, though several together may
+		if !(saves[i] > 0) { // No single change helps, though several together may. An unknown saving can be NaN.
 			break
 		}
 		chosen |= 1 << i

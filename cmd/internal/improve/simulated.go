@@ -244,8 +244,7 @@ func (s *greedySearch) addStep(c *prospect) {
 	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return overlap(other.Edits, c.Edits) })
 }
 
-// loadWith returns the model with the steps of the plan and one more change, or nil if that is not valid. That change
-// is c.
+// loadWith returns the model with the steps of the plan and the change c, or nil if that model is not valid.
 func (s *greedySearch) loadWith(c *prospect) *model.System {
 	return s.opts.Text.Load(mergeEdits([][]model.Edit{s.plan.Edits(), c.Edits}))
 }

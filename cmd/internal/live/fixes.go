@@ -29,9 +29,9 @@ const (
 	fixEvents   = 300_000 // simulated for each fix
 )
 
-// quickFixes returns the fixes that save the shown service the most downtime, among those that the solver finds quickly.
-// It reports whether a longer search could find more. If the downtime is simulated or the solver fails, the list is
-// empty and pending is true.
+// quickFixes returns the best fixes that the solver finds quickly for e.shown, the service that the page of
+// `nines watch` shows. pending reports whether a longer search could find more. If the downtime is simulated or the
+// solver fails, the list is empty and pending is true.
 func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool) {
 	if downtime, _ := e.shown.Find(model.Downtime); downtime.Method == model.Simulated {
 		return []Fix{}, true
@@ -42,8 +42,8 @@ func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool)
 	}
 	fixes = e.bestFixes(&explained[0])
 	x := &explained[0]
-	hasUnratedFixes := x.Open != nil // the solver could not calculate their effect
-	hasRoomForSkipped := x.Untried > 0 && len(fixes) < maxFixes
+	hasUnratedFixes := x.Open != nil                            // the solver could not calculate their effect
+	hasRoomForSkipped := x.Untried > 0 && len(fixes) < maxFixes // Untried is what the skipped fixes might save
 	return fixes, hasUnratedFixes || hasRoomForSkipped
 }
 
@@ -52,6 +52,7 @@ func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool)
 func (e *evaluation) allFixes(ctx context.Context) []Fix {
 	options := e.fixOptions(ctx)
 	options.MaxStates = maxStates
+	// Outlines explains a result that is already known, and CompleteFixes then rates the remaining fixes.
 	explained, err := answer.Outlines(ctx, e.sys, options, []model.Result{*e.shown})
 	if err != nil || len(explained) == 0 {
 		return []Fix{}

@@ -10,7 +10,7 @@ import (
 	"nines/model/analytic"
 )
 
-// A Graph is the dependency diagram. It is already laid out, so the page only draws it.
+// A Graph is the dependency diagram on the page of `nines watch`. It is already laid out, so the page only draws it.
 type Graph struct {
 	Of     string  `json:"of"` // the service whose downtime determines the colors
 	Width  float64 `json:"width"`
@@ -63,7 +63,8 @@ const maxGraphNodes = 150
 func (e *evaluation) layOut(ctx context.Context) *Graph {
 	options := e.options
 	options.Targets = []string{e.shown.Target.Name}
-	// The colors need the causes of downtime. Without those, the diagram shows only the result.
+	// The colors need the causes of downtime. Without those, the diagram shows only the result. Order limits the cut
+	// sets to single failures, because the diagram marks only single points of failure.
 	explained, err := answer.Outlines(ctx, e.sys, analytic.ExplainOptions{Options: options, Order: 1}, e.results)
 	if err != nil || len(explained) == 0 {
 		explained = []model.Explanation{{Result: *e.shown}}

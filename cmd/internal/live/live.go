@@ -20,8 +20,8 @@ import (
 type Request struct {
 	File    string
 	Text    []byte
-	Service string                                    // if the model has no such service, the headline service is shown
-	Open    func(from, name string) (dsl.File, error) // as in dsl.Options
+	Service string                                    // if the model has no such service, its main service is shown
+	Open    func(from, name string) (dsl.File, error) // reads the file name, which the file from includes with `use`
 
 	// MoreNotes may return further notes about the results. It can be nil.
 	MoreNotes func(*model.System, []model.Result) []model.Diagnostic
@@ -113,7 +113,7 @@ func Complete(ctx context.Context, request Request) Answer {
 		e.solveFully(ctx)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		e.simulateTimeToFailure(ctx)
-		a.Summary = e.summarize(false)
+		a.Summary = e.summarize(false) // nothing is pending any more
 		a.Fixes = e.allFixes(ctx)
 	})
 }

@@ -11,6 +11,10 @@ import (
 	"nines/model/analytic"
 )
 
+// This file finds the time to failure for e.shown, the result of the service that the page of `nines watch` shows. A
+// quick attempt follows every keystroke, and a full one comes later. For a measure that has no value, a result lists
+// the reason in Absent.
+
 // Limits on solving the time to failure after every keystroke. They allow about 20 ms.
 const (
 	quickStates = 5000
@@ -100,6 +104,7 @@ func (e *evaluation) hasMission() bool { return e.sys.Mission != model.Year }
 // solveFully evaluates the shown service again, with all its measures and the solver limits of `nines eval`. If that
 // fails, the quick result stays, and solveTimeToFailure adds what it can.
 func (e *evaluation) solveFully(ctx context.Context) {
+	// Budget asks for the causes of downtime.
 	options := analytic.Options{Targets: []string{e.shown.Target.Name}, MaxNodes: maxNodes, Budget: true}
 	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: options, Events: fullEvents})
 	if err != nil || len(answer.Unanswered(found.Results)) > 0 {

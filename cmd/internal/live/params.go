@@ -19,7 +19,7 @@ type Param struct {
 	Range    string  `json:"range"`    // "10m to 90m"; "" if the model gives none
 	Keyword  string  `json:"keyword"`  // the word that introduces the number, such as "repair"; "" for a param
 	Declared bool    `json:"declared"` // it is the value of a `param` statement
-	Share    float64 `json:"share"`    // the page lists the largest first
+	Share    float64 `json:"share"`    // of the downtime, plus 1 for a param; the page lists the largest first
 
 	statement model.Pos // of the statement that contains the number
 }
@@ -28,12 +28,19 @@ type Param struct {
 const maxParams = 60
 
 var (
-	// tokens matches a comment, a string, a name, or a number with its unit. A number that follows "[" is an index.
-	// Its match includes the bracket, so that it can be told from other numbers.
+	// tokens matches one of four things:
+	//
+	//   - a comment, from # to the end of the line
+	//   - a string, whose closing quote may be missing
+	//   - a name
+	//   - a number, which may be followed by an exponent (e-3), a unit (m or %) and the period of a rate (/w or /30d)
+	//
+	// A number that follows "[" is an index. Its match includes the bracket, so that it can be told from other numbers.
 	tokens = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`#.*|"[^"]*"?|[\pL_][\pL\pN_-]*|\[?\d[\d.]*(?:e-?\d+)?[a-z%]*(?:/\d*[a-z]+)?`)
 	})
-	// literal matches the rest of a param such as `= 30m (10m to 90m)`. It captures the value and the range.
+	// literal matches the rest of a param statement, such as `= 30m (10m to 90m)`. That is an equals sign, a number
+	// with its unit, an optional range in parentheses, and an optional comment. It captures the number and range.
 	literal = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
 	})
@@ -122,8 +129,10 @@ func (l statementLine) paramValue(name string) (Param, bool) {
 // may be "", and the word before the number, as in "db: repair".
 func (l statementLine) inputs(statementName string) []Param {
 	var found []Param
-	word := ""    // describes the next number, such as "fails every"
-	keyword := "" // introduces the next number, such as "fails"
+	// Both variables come from the words before the next number. For `fails every 30d`, the label is "fails every" and
+	// the keyword is "fails". For `pod x 3`, they are "number of pod" and "x".
+	label := ""   // what the user reads beside the slider
+	keyword := "" // a single word of the model, for Param.Keyword
 	for _, at := range tokens().FindAllStringIndex(l.text, -1) {
 		token := l.text[at[0]:at[1]]
 		if strings.ContainsAny(token[:1], `#"[`) { // a comment, a string or an index
@@ -131,18 +140,18 @@ func (l statementLine) inputs(statementName string) []Param {
 		}
 		switch {
 		case simple().MatchString(token):
-			name := word
+			name := label
 			if statementName != "" {
-				name = statementName + ": " + word
+				name = statementName + ": " + label
 			}
 			found = append(found, l.locate(Param{Name: name, Value: token, Keyword: keyword}, at[0]))
 		case token == "x": // a replica count, as in `pod x 3`
-			word = "number of " + word
+			label = "number of " + label
 			keyword = token
 		case token == "every":
-			word += " every"
+			label += " every"
 		default:
-			word = token
+			label = token
 			keyword = token
 		}
 	}

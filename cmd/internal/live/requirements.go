@@ -59,7 +59,8 @@ func (e *evaluation) decide(ctx context.Context) []model.Verdict {
 }
 
 // outcome says in a few words how a requirement came out, such as "stays up" or "uses 53 % of the error budget".
-// If a finite value decided the requirement, outcome also adds it to e.values, so that the legend explains its marks.
+// If a finite value decided the requirement, outcome also adds it to e.values. The page's legend explains the signs
+// that mark those values as approximate or simulated.
 func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
 	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
@@ -84,7 +85,7 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
 	case value.Measure == model.Met: // the share of time windows that meet the threshold
 		return "met in " + quantity.InProse(value) + " of the windows"
-	case value.Measure.Unit() == "s/y":
+	case value.Measure.Unit() == "s/y": // seconds per year
 		return quantity.InProse(value) + " per year"
 	}
 	return quantity.InProse(value)

@@ -39,9 +39,9 @@ type Cause struct {
 	Share    float64 `json:"share"`
 }
 
-// summarize returns the page's summary of the service that it shows: the headline, the result lines, the causes of
-// downtime, the legend and the notes. pending says that a slower evaluation will follow. A missing time to failure
-// that it may still find then reads "calculating…".
+// summarize returns the summary of e.shown, the service that the page of `nines watch` shows. pending says that a
+// slower evaluation will follow. If that evaluation may still find a missing time to failure, its line reads
+// "calculating…".
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
 	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
@@ -69,7 +69,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 		}
 		missing = append(missing, v.Measure)
 	}
-	if text.Measure == model.Availability {
+	if text.Measure == model.Availability { // the measure in the headline
 		s.Causes = causes(e.shown)
 	}
 
@@ -79,7 +79,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 	for _, note := range notes {
 		s.Notes = append(s.Notes, newDiagnostic(e.File, note))
 	}
-	if codes := text.Caveats(notes); len(codes) > 0 {
+	if codes := text.Caveats(notes); len(codes) > 0 { // the codes of the notes that make the result look too good
 		s.Caveat = "May be optimistic: see " + strings.Join(codes, ", ") + "."
 	}
 	return s
@@ -106,7 +106,7 @@ func timeToFailureLine(s summary.Summary) int {
 func causes(r *model.Result) []Cause {
 	list := []Cause{}
 	total, _ := r.Find(model.Downtime)
-	if !(total.Value > 0) { // zero or NaN
+	if !(total.Value > 0) { // unlike <= 0, this also holds for NaN
 		return list
 	}
 	add := func(name string, c summary.Cause) {
@@ -151,8 +151,8 @@ func legend(values []summary.Shown) string {
 }
 
 // notesAbout returns the notes for the summary, the most important first. They come from loading and solving the model,
-// and from e.MoreNotes. Further notes explain the values that are shown, the measures that are missing, and that the
-// page does not sample the ranges of params.
+// and from e.MoreNotes. Further notes explain the values that are shown and the measures that are missing. If the model
+// has uncertain params, one more says that the page ignores their ranges.
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	var notes []model.Diagnostic
 	simulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })

@@ -44,9 +44,9 @@ type Files struct {
 
 	stdin          io.Reader
 	parsed         map[string]*dsl.Source
-	importNotes    map[string][]model.Diagnostic // for each parsed file, notes on the gaps that its import left
+	importNotes    map[string][]model.Diagnostic // for each parsed file, notes on what `nines import` could not find out
 	revisions      map[string]string             // the git revision of each file that is named REVISION:FILE
-	allowedFolders map[string]string             // for each used model, the folder that it may use models from
+	allowedFolders map[string]string             // for each included model, the folder that it may include from
 }
 
 // NewFiles returns an empty set of files, which reads the input files of one operation and caches their texts. The
@@ -145,7 +145,7 @@ func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err e
 	return in, closeFile, err
 }
 
-// conflictMarkers matches what git leaves in a file after a merge conflict.
+// conflictMarkers matches the three lines that git leaves in a file after a merge conflict, with any text between them.
 var conflictMarkers = regexp.MustCompile(`(?ms)^<<<<<<< .*^=======$.*^>>>>>>> `)
 
 // Add decodes data as the content of a file, records it, and returns the text. A text with an unresolved merge conflict

@@ -44,7 +44,8 @@ type Format struct {
 	// Encode writes a system in this format. It is nil if that is not supported.
 	Encode func(w io.Writer, sys *model.System) error
 
-	// A format that describes a deployment has Topology instead of Decode. Its files can only be imported, as a draft.
+	// A format that describes a deployment has Topology instead of Decode. Its files cannot be evaluated directly.
+	// `nines import` turns them into a draft of a model.
 	Topology         func(f *Files, files []topology.File) (*topology.Topology, []model.Diagnostic)
 	Streams          bool     // its files may be too large to keep in memory
 	FolderExtensions []string // the extensions of the files to read from a folder
@@ -82,8 +83,9 @@ var Foreign = []*Format{
 		Decode:    (*Files).decodeGalileo,
 	},
 	{ // Package cmd reads Terraform, so that programs which use the Go library do not link the parser of HCL.
-		Name:      "terraform",
-		About:     "the folder of a Terraform root module, or a plan as JSON",
+		Name:  "terraform",
+		About: "the folder of a Terraform root module, or a plan as JSON",
+		// A line that starts a resource, module or variable block, or a key of a JSON plan.
 		signature: regexp.MustCompile(`(?m)^(?:resource|module|variable) +"|"planned_values"`),
 	},
 	{ // Backstage comes before Kubernetes, because its files look like manifests too.
@@ -99,7 +101,8 @@ var Foreign = []*Format{
 		Name:             "kubernetes",
 		About:            "Kubernetes manifests, or folders of them",
 		FolderExtensions: []string{".yaml", ".yml", ".json"},
-		signature:        regexp.MustCompile(`(?m)^[\s{]*["']?apiVersion["']?\s*:`),
+		// The key apiVersion at the start of a line, in YAML or JSON.
+		signature: regexp.MustCompile(`(?m)^[\s{]*["']?apiVersion["']?\s*:`),
 		Topology: func(_ *Files, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return kubernetes.Decode(files...)
 		},
@@ -117,6 +120,7 @@ var Foreign = []*Format{
 		Name:    "traces",
 		About:   "OpenTelemetry, Jaeger or Zipkin traces or service graphs,\nor Istio metrics",
 		Streams: true,
+		// A JSON key of a trace or service graph, the metric of a service graph, or a metric or label of Istio.
 		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"|traces_service_graph_request_total|` +
 			`(?:istio_requests_total|destination_workload)\b`),
 		Topology: func(_ *Files, files []topology.File) (*topology.Topology, []model.Diagnostic) {
@@ -187,7 +191,7 @@ func (f *Files) RequireParams(feature, file string) error {
 	return nil
 }
 
-// onlyComments matches a file that has nothing but comments and YAML document separators.
+// onlyComments matches a file that has nothing but white space, # comments and YAML document separators (---).
 var onlyComments = regexp.MustCompile(`^(?:\s|#[^\n]*(?:\n|$)|---\n)*$`)
 
 // ExplainWrongFormat returns a single clear error if a file is empty, binary or only comments, or if it looks like

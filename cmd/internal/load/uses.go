@@ -57,8 +57,8 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	return dsl.File{Name: file, Text: text}, nil
 }
 
-// repository returns the folder that must contain the models that file uses. That is the nearest enclosing folder with
-// .git, or else the folder of the file at which the chain of uses began.
+// repository returns the folder that must contain every model that file includes with `use`. That is the nearest
+// enclosing folder with .git. Outside a git repository, it is the folder of the outermost including file.
 func (f *Files) repository(file string) string {
 	if folder, known := f.allowedFolders[file]; known {
 		return folder
