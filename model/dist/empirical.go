@@ -47,7 +47,9 @@ func (l Empirical) Parameters() []float64 { return slices.Clone(l.Samples) }
 
 // NewEmpirical returns the distribution of the given durations in seconds. They must be finite, at least 0, and not all
 // 0. It keeps a sorted copy.
-func NewEmpirical(samples []float64) (Law, error) { return empirical.New(0, samples...) }
+func NewEmpirical(samples []float64) (Law, error) {
+	return empirical.New(0, samples...) // 0 is the index in empirical.Forms
+}
 
 // CDF returns P(T <= t).
 func (l Empirical) CDF(t float64) float64 {

@@ -7,8 +7,8 @@ import "fmt"
 //
 //	P(T > t) = e^-x Σ_{j<n} x^j/j!    x = n t/mean
 //
-// It has the methods, valid range and accuracy of Gamma. That includes the Family method, so a model file that is
-// written from it says `gamma`, with a shape and a scale. Unlike the mean, these two recreate it without rounding.
+// It has the methods, valid range and accuracy of Gamma. That includes the Family method, so an Erlang distribution is
+// written to a model file as `gamma`, with a shape and a scale. Writing the mean instead would add a rounding error.
 type Erlang struct {
 	Stages int
 	Gamma
@@ -32,4 +32,6 @@ func buildErlang(v []float64) (Law, error) {
 
 // NewErlang returns the Erlang distribution with 1 to 100,000 stages. mean is the mean of their sum in seconds, and
 // must be finite and above 0.
-func NewErlang(stages int, mean float64) (Law, error) { return erlang.New(0, float64(stages), mean) }
+func NewErlang(stages int, mean float64) (Law, error) {
+	return erlang.New(0, float64(stages), mean) // 0 is the index in erlang.Forms
+}

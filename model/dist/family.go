@@ -20,7 +20,7 @@ type Family struct {
 	About      string // describes the distribution in the manual and in editors
 	Forms      []Form // the ways to give the parameters; the last one matches Law.Parameters
 	Continuity Continuity
-	Shifted    *Family // the same family with a failure-free period first, or nil if that is not allowed
+	Shifted    *Family // the same family with an initial failure-free period, or nil if that is not allowed
 
 	// Interpolate reports whether, for the given parameters, it is faster to sample from a table of quantiles.
 	// It is nil if that is never so.
@@ -63,7 +63,7 @@ type Continuity int
 const (
 	Smooth   Continuity = iota // it is smooth from the start of the support on
 	Kinked                     // the density jumps or bends at the parameters
-	Discrete                   // there is no density: the parameters are equally likely atoms
+	Discrete                   // there is no density: the duration is one of the parameters, each equally likely
 )
 
 // The parameters that several families share.
@@ -91,7 +91,7 @@ func (f *Family) New(form int, values ...float64) (Law, error) {
 				return nil, fmt.Errorf("the %s %s must be a finite number above 0, not %g", f.Name, p.Label, v)
 			}
 		case Time:
-			if v := values[i]; !(v >= previous && v <= math.MaxFloat64) {
+			if v := values[i]; !(v >= previous && v <= math.MaxFloat64) { // also rejects NaN
 				return nil, fmt.Errorf(
 					"the times of %s must be finite and in increasing order, but %g s comes after %g s",
 					f.Name, v, previous)

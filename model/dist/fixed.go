@@ -29,7 +29,9 @@ func (l Fixed) Parameters() []float64 { return []float64{l.Time} }
 
 // NewFixed returns the distribution of a constant duration in seconds, which must be finite and at least 0. Zero is
 // useful for a detection or a failover, but not for a time to failure.
-func NewFixed(time float64) (Law, error) { return fixed.New(0, time) }
+func NewFixed(time float64) (Law, error) {
+	return fixed.New(0, time) // 0 is the index in fixed.Forms
+}
 
 // CDF returns P(T <= t).
 func (l Fixed) CDF(t float64) float64 {

@@ -116,7 +116,7 @@ func (l Gamma) Hazard(t float64) float64 {
 	return 1 / (t * gammaFraction(l.Shape, t/l.Scale))
 }
 
-// Quantile returns the smallest t with CDF(t) >= p.
+// Quantile returns the smallest t with CDF(t) >= p, or NaN if p is outside [0, 1]. It inverts the CDF numerically.
 func (l Gamma) Quantile(p float64) float64 { return invert(l, probOrNaN(p), 1-p) }
 
 // SurvivalQuantile returns the smallest t with Survival(t) <= q.

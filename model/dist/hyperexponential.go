@@ -49,7 +49,7 @@ func buildHyperexponential(v []float64) (Law, error) {
 			sum += x
 		}
 	}
-	if !(math.Abs(sum-1) <= 1e-9) {
+	if !(math.Abs(sum-1) <= 1e-9) { // also rejects NaN
 		return nil, fmt.Errorf("the probabilities must add up to 100%%, but they add up to %.12g%%", 100*sum)
 	}
 	var branches []Branch
@@ -76,6 +76,7 @@ type Branch struct{ P, MeanTime float64 }
 // NewHyperexponential returns the mixture of one or more branches. Their means, in seconds, must be finite and above 0.
 // Their probabilities must be above 0 and add up to 1 within 1e-9. They are then scaled to add up to exactly 1.
 func NewHyperexponential(branches []Branch) (Law, error) {
+	// 0 is the index in hyperexponential.Forms.
 	return hyperexponential.New(0, Hyperexponential{Branches: branches}.Parameters()...)
 }
 
@@ -91,7 +92,7 @@ func (l Hyperexponential) Survival(t float64) float64 {
 
 // LogSurvival returns the natural logarithm of P(T > t).
 func (l Hyperexponential) LogSurvival(t float64) float64 {
-	if cdf := l.CDF(t); cdf < 0.5 {
+	if cdf := l.CDF(t); cdf < 0.5 { // Survival is near 1, so the CDF has more accurate digits
 		return math.Log1p(-cdf)
 	}
 	survival, _ := l.scaledTail(t)

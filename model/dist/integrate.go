@@ -31,7 +31,7 @@ import (
 // A wide panel, such as [a+1, a+100], is integrated and bisected on a logarithmic scale, so the scale of f does not
 // matter.
 func Integrate(f func(float64) float64, a, b float64, breaks []float64) (value, errEstimate float64) {
-	if !(a <= b) || math.IsInf(a, 0) {
+	if !(a <= b) || math.IsInf(a, 0) { // the negation also catches NaN
 		return math.NaN(), math.NaN()
 	}
 	fromA := func(s float64) float64 { return f(a + s) }
@@ -106,8 +106,9 @@ func integratePanel(f func(float64) float64, lo, hi float64) panel {
 	return p
 }
 
-// edges returns the sorted ends of the initial panels for integrating over [a, b], as distances from a. They are the
-// breaks, plus the first break divided by e, e^4, e^16, ..., and the last break multiplied by the same factors.
+// edges returns the sorted ends of the initial panels for integrating over [a, b], as distances from a. They include
+// the breaks. The scale of the integrand is unknown before the first break and after the last, so the panels grow
+// quickly there. The first break is divided by e, e^4, e^16 and so on, and the last is multiplied by the same factors.
 func edges(a, b float64, breaks []float64) []float64 {
 	width := min(b-a, math.MaxFloat64)
 	var all []float64

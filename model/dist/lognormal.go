@@ -119,7 +119,7 @@ func (l Lognormal) LogSurvival(t float64) float64 {
 	if z < millsFrom { // the tail does not underflow yet
 		return logSurvival(normalTail(-z), normalTail(z))
 	}
-	return logNormalTail(z)
+	return logNormalTail(z) // the logarithm of the standard normal tail, without underflow
 }
 
 // Density returns the probability density at t, per second.

@@ -38,7 +38,9 @@ func (l Normal) Parameters() []float64 { return []float64{l.Centre, l.Deviation}
 
 // NewNormal returns the normal distribution with the given mean and standard deviation in seconds, truncated at 0. Both
 // must be finite and above 0.
-func NewNormal(mean, sd float64) (Law, error) { return normal.New(0, mean, sd) }
+func NewNormal(mean, sd float64) (Law, error) {
+	return normal.New(0, mean, sd) // 0 is the index in normal.Forms
+}
 
 // CDF returns P(T <= t).
 func (l Normal) CDF(t float64) float64 {
@@ -102,6 +104,7 @@ func (l Normal) quantile(p, q float64) float64 {
 	if z < 0 { // in the lower half, p has the accurate digits
 		z = normalQuantile(l.cut() + p*l.kept())
 	}
+	// The sum is accurate unless it is much smaller than Centre or Deviation.
 	if t := l.Centre + l.Deviation*z; t > max(l.Centre, l.Deviation)/4 {
 		return t
 	}

@@ -56,15 +56,15 @@ func winBy(laws []Law, i int, t float64, breaks []float64) float64 {
 		return discreteWinBy(laws, i, t)
 	}
 	one := func(float64) float64 { return 1 }
-	return IntegrateFirst(laws, i, min(t, horizon(laws)), one, breaks)
+	return IntegrateFirst(laws, i, min(t, horizon(laws)), one, breaks) // with f = 1, this is the probability of winning
 }
 
 // discreteWinBy returns the probability that the duration laws[i] is the shortest of the independent durations in
 // laws, and is at most t. laws[i] must take one of several equally likely values. On a tie, the lowest index wins.
 func discreteWinBy(laws []Law, i int, t float64) float64 {
 	before, after := laws[:i], laws[i+1:]
-	times := Breaks(laws[i])
-	win := zeroOrNaN(t) // 0, unless t is NaN
+	times := Breaks(laws[i]) // for a discrete distribution, these are its values
+	win := zeroOrNaN(t)      // 0, unless t is NaN
 	for _, at := range times {
 		if at <= t {
 			// On a tie, clock i loses to the clocks before it, and beats those after it.

@@ -9,23 +9,23 @@ import (
 // Shifted is the distribution of a failure-free period, After, plus a duration drawn from Law. Textbooks call After the
 // location parameter.
 //
-// It is as accurate as Law is at t - After. The error of a time is relative to that difference, and not to t.
+// It has the accuracy that Law has at t - After. The relative error of a quantile t refers to t - After, not to t.
 type Shifted struct {
 	Law
 	After float64
 }
 
-// shiftable returns f with its Shifted family filled in. Each form of that family, which is a way to give the
-// parameters, takes the failure-free period as an extra, last parameter. A mean, median or percentile then includes
-// that period. A scale, shape, sigma or cv describes only the time after it.
+// shiftable returns f with its Shifted family filled in. A form is one way to give the parameters of a family. Each
+// form of the Shifted family takes the failure-free period as an extra, last parameter. A mean, median or percentile
+// then includes that period. A scale, shape, sigma or coefficient of variation describes only the time after it.
 func shiftable(f Family) *Family {
 	shifted := f
 	shifted.Forms = nil
 	for _, form := range f.Forms {
 		shifted.Forms = append(shifted.Forms, form.withAfter())
 	}
-	// Shifted.Parameters returns the values for the last form. They describe only the time after the failure-free
-	// period, as a scale does. So if the last form has no scale, add a form that has one.
+	// The last form must accept the values that Shifted.Parameters returns. Those values exclude the failure-free
+	// period, but a mean or median would include it. So if the last form has no scale, add a form that has one.
 	last := f.Forms[len(f.Forms)-1]
 	if !slices.Contains(last.Parameters, scaleParam) {
 		last.Parameters = slices.Clone(last.Parameters)
@@ -49,7 +49,7 @@ func (form Form) withAfter() Form {
 				continue
 			}
 			rest[i] -= after
-			if !(rest[i] > 0) {
+			if !(rest[i] > 0) { // also rejects NaN
 				return nil, fmt.Errorf("`%s` (%gs) must be longer than `after` (%gs), because it includes that time",
 					p.Label, v[i], after)
 			}

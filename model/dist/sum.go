@@ -161,7 +161,8 @@ func (c *convolution) at(laws []Law, t float64) float64 {
 	negligible := 1e-14 * c.least
 	integrand := func(x float64) float64 {
 		density := first.Density(x)
-		if len(rest) > 1 && density*x < negligible { // skip an inner integral that cannot matter
+		// Skip an inner integral that cannot matter. density*x estimates the probability of values of the order of x.
+		if len(rest) > 1 && density*x < negligible {
 			return 0
 		}
 		return density * c.at(rest, t-x)
@@ -180,9 +181,10 @@ func (c *convolution) at(laws []Law, t float64) float64 {
 // convolutionBreaks returns the values x of the duration first at which the integrand of a convolution may bend.
 // Integrate needs them as break points.
 //
-// The integrand is the density of first at x, times a tail of the sum of rest at t - x. The first factor bends at the
-// Breaks of first. The second bends where t - x is one of the Breaks of a term, alone or added to one of the Kinks of
-// an earlier term.
+// The integrand is the density of first at x, times a tail of the sum of rest at t - x. Breaks returns the break
+// points of one distribution, and Kinks returns the times at which its density jumps or bends. The first factor needs
+// the break points of first. The second factor needs each x for which t - x is a break point of a term in rest, or
+// such a break point plus a kink of an earlier term.
 func convolutionBreaks(first Law, rest []Law, t float64) []float64 {
 	breaks := Breaks(first)
 	kinks := []float64{0}

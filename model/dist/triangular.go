@@ -40,7 +40,9 @@ func (l Triangular) Parameters() []float64 { return []float64{l.Low, l.Mode, l.H
 
 // NewTriangular returns the triangular distribution with the given times in seconds. It requires
 // 0 <= low <= mode <= high < +Inf. If all three are equal, the result is a Fixed.
-func NewTriangular(low, mode, high float64) (Law, error) { return triangular.New(0, low, mode, high) }
+func NewTriangular(low, mode, high float64) (Law, error) {
+	return triangular.New(0, low, mode, high) // 0 is the index in triangular.Forms
+}
 
 // CDF returns P(T <= t).
 func (l Triangular) CDF(t float64) float64 {

@@ -32,7 +32,9 @@ func (l Uniform) Parameters() []float64 { return []float64{l.Low, l.High} }
 
 // NewUniform returns the uniform distribution from low to high seconds. It requires 0 <= low <= high < +Inf. If the
 // bounds are equal, the result is a Fixed.
-func NewUniform(low, high float64) (Law, error) { return uniform.New(0, low, high) }
+func NewUniform(low, high float64) (Law, error) {
+	return uniform.New(0, low, high) // 0 is the index in uniform.Forms
+}
 
 // CDF returns P(T <= t).
 func (l Uniform) CDF(t float64) float64 {
@@ -52,7 +54,7 @@ func (l Uniform) Density(t float64) float64 {
 	if t >= l.Low && t <= l.High {
 		return 1 / (l.High - l.Low)
 	}
-	return zeroOrNaN(t)
+	return zeroOrNaN(t) // 0, unless t is NaN
 }
 
 // Hazard returns the hazard rate at age t, per second.

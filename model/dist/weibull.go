@@ -84,7 +84,7 @@ func (l Weibull) Hazard(t float64) float64 {
 	if t >= 0 {
 		return l.Shape / l.Scale * math.Pow(t/l.Scale, l.Shape-1)
 	}
-	return zeroOrNaN(t)
+	return zeroOrNaN(t) // 0, unless t is NaN
 }
 
 // Quantile returns the smallest t with CDF(t) >= p.
@@ -127,7 +127,7 @@ func logGammaRatio(x float64) float64 {
 	}
 	sum := 0.0
 	power := -x
-	for n := 2.0; n < 26; n++ {
+	for n := 2.0; n < 26; n++ { // each term is at most a fifth of the one before, so the rest is negligible
 		power *= -x
 		sum += power * mathext.Zeta(n, 1) * (math.Exp2(n) - 2) / n
 	}

@@ -8,6 +8,9 @@ import (
 	"sync"
 )
 
+// A plan is a list of steps. Each step multiplies two tables over binary variables, its operands, and may then sum
+// out (eliminate) one variable. Its result has 2^width entries. They are calculated in blocks of up to 2^lowWidth.
+
 // A Rounded is a table whose entries have known error bounds.
 type Rounded struct {
 	Values []float64
@@ -57,7 +60,7 @@ func (p *Plan) Enclose(ctx context.Context, tables []Rounded) (Rounded, error) {
 // encloseAll fills in c, the result of the step with the operands a and b. It divides c into blocks of equal size, and
 // gives each worker an equal share of them. It stops early if ctx is canceled.
 func (s *step) encloseAll(ctx context.Context, a, b, c Rounded) {
-	blockSize := len(s.a.low)
+	blockSize := len(s.a.low) // low has one index for each entry of a block
 	blocks := len(c.Values) / blockSize
 	workers := 1
 	if len(c.Values) >= minParallelSize {

@@ -18,9 +18,9 @@ type Order struct {
 
 // A Search looks for cheap elimination orders.
 //
-// Two variables are neighbors if some table contains both. The search first eliminates the variables that are always
-// good choices: those with at most two neighbors, and those whose neighbors form a clique. The remaining variables are
-// the core, which Draw orders.
+// Two variables are neighbors if some table contains both. The search first eliminates the easy variables, which are
+// always good choices: those with at most two neighbors, and those whose neighbors form a clique. The remaining
+// variables are the core, which the method Draw puts in order.
 //
 // Eliminating a variable makes all its neighbors neighbors of each other. Its "fill-in" is the number of edges that
 // this adds.
@@ -53,15 +53,15 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 		g.updateDegree(v)
 	}
 	if kept >= 0 {
-		g.gone[kept] = true
+		g.gone[kept] = true // so that it is never chosen
 	}
 	s := &Search{all: n}
 	for {
-		v := g.next(nil)
-		if v < 0 { // no variable is left
+		v := g.next(nil) // without random tie-breaking
+		if v < 0 {       // no variable is left
 			break
 		}
-		easy := g.degree[v] <= 2 || g.fill[v] <= 0
+		easy := g.degree[v] <= 2 || g.fill[v] <= 0 // without fill-in, the neighbors form a clique
 		if !easy {
 			break
 		}

@@ -28,13 +28,13 @@ type step struct {
 //
 // The result is processed in blocks of consecutive entries. Within a block, only its first lowWidth variables change.
 type operand struct {
-	table  int      // the number of the table, or none
+	table  int      // the number of the table, or the constant none if the operand is just the number 1
 	stride []uint32 // by variable of the result: its stride in this table, or 0 if the table lacks it
 	low    []uint32 // by position in a block: the sum of the strides of the first lowWidth variables
 	summed uint32   // the stride of the variable that is eliminated
 }
 
-// lowWidth is the number of variables for which an operand precomputes its indexes.
+// lowWidth is the number of variables that change within a block. An operand precomputes its indexes for them.
 const lowWidth = 10
 
 // A scopedTable is the number of a table together with its variables, in ascending order.
@@ -103,7 +103,8 @@ func (p *Plan) multiplyDownTo(n int, tables []scopedTable) []scopedTable {
 // noVariable tells addStep to eliminate nothing.
 const noVariable = -1
 
-// addStep adds a step that multiplies a and b and sums out the variable eliminated. It returns the resulting table.
+// addStep adds a step that multiplies a and b, and returns the resulting table. eliminated is the variable that the
+// step sums out, or noVariable.
 func (p *Plan) addStep(a, b scopedTable, eliminated int) scopedTable {
 	vars := slices.Concat(a.vars, b.vars)
 	slices.Sort(vars)
@@ -160,8 +161,8 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	return values[len(values)-1], nil
 }
 
-// Slopes returns one entry of Sum's result, the one with the index entry. It also returns the partial derivative of
-// that number with respect to each entry of the first n tables. It returns the error of ctx if ctx is canceled.
+// Slopes returns the number at the index entry in the result of Sum. It also returns the partial derivatives (slopes)
+// of that number with respect to each value in the first n tables. It returns the error of ctx if ctx is canceled.
 //
 // It uses reverse-mode differentiation: it runs the plan forward, and then passes the derivatives back from the last
 // step to the first (Darwiche, "A differential approach to inference in Bayesian networks", Journal of the ACM 50,

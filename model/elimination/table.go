@@ -2,8 +2,10 @@ package elimination
 
 import "math/bits"
 
-// A step calculates its result in blocks of consecutive entries. Within a block, only the first lowWidth variables of
-// the result change. The bits of the block's number are the values of the other variables.
+// A step multiplies two tables over binary variables, its operands, and may then sum out (eliminate) one variable.
+//
+// It calculates its result in blocks of consecutive entries. Within a block, only the first lowWidth variables of the
+// result change. The bits of the block's number are the values of the other variables.
 //
 // Entry i of a block uses the entry of an operand o at o.start(block) + o.low[i]. If the step eliminates a variable,
 // that variable is 0 there. The entry in which it is 1 lies o.summed further on.
@@ -82,7 +84,7 @@ func (s *step) addSlopes(o, other *operand, resultSlopes []float64, tables, slop
 		factors := otherValues[other.start(block):]
 		if !s.summed {
 			for i, x := range from {
-				to[o.low[i]] += float64(x * factors[other.low[i]])
+				to[o.low[i]] += float64(x * factors[other.low[i]]) // the conversion prevents a fused multiply-add
 			}
 			continue
 		}

@@ -49,8 +49,9 @@ var categories = map[string]string{
 	"pulsar":    "queue",
 }
 
-// Search returns the figures that match every term. A term matches whole words of a figure's key, description or scope,
-// ignoring case, punctuation and simple plurals. Common names such as "alb" and "postgres" also match.
+// Search returns the figures (catalog entries) that match every term. A term matches whole words of a figure's key,
+// description or scope, ignoring case, punctuation and simple plurals. Common names such as "alb" and "postgres" also
+// match.
 func Search(list []Figure, terms ...string) []Figure {
 	var found []Figure
 	for _, f := range list {

@@ -2,8 +2,8 @@ package history
 
 import "nines/model/encoding/table"
 
-// columns lists the columns of an incident table. The alternative names cover spreadsheets in English,
-// German and French, and the exports of PagerDuty, Jira, Opsgenie, Statuspage and ServiceNow.
+// columns lists the columns of an incident table. The field Others holds alternative names. They cover spreadsheets in
+// English, German and French, and the exports of PagerDuty, Jira, Opsgenie, Statuspage and ServiceNow.
 var columns = []table.Column{
 	{Name: "component", Required: true, Others: []string{
 		"components", "service", "service name", "affected components", "affected component", "affected services",

@@ -22,8 +22,8 @@ type date struct {
 	clock            time.Duration  // the time since midnight
 	zone             *time.Location // nil if none is given
 
-	// problem is set if text is a plain number that is not a date. It is reported only if the table's times
-	// turn out not to be plain seconds.
+	// problem is set if text is a number that is not a date. That is allowed if the table gives all its times as plain
+	// seconds, which count from an arbitrary origin. Otherwise the problem is reported.
 	problem error
 }
 
@@ -35,28 +35,31 @@ var (
 	yearFirst = lazyRegexp(`^(\d{4})([-/.])(\d{1,2})[-/.](\d{1,2})`)         // 2026-03-14
 	yearLast  = lazyRegexp(`^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2})\b`) // 14.03.2026 or 3/14/26
 
-	// "14th March 2026" or "14/Mar/26".
+	// "14th March 2026" or "14/Mar/26". The groups capture the day, the month's name and the year.
 	dayNamed = lazyRegexp(`^(\d{1,2})(?:st|nd|rd|th|er)?[-./ ]+(\pL[\pL\pM]+)[-., /]+(\d{4}|\d{2})\b`)
-	// "March 14, 2026".
+	// "March 14, 2026". The groups capture the month's name, the day and the year.
 	monthNamed = lazyRegexp(`^(\pL[\pL\pM]+)[. ]+(\d{1,2})(?:st|nd|rd|th)?,? +(\d{4})`)
 )
 
 // weekdayPrefix matches the name of a day before a date, such as "Sat, ".
 var weekdayPrefix = lazyRegexp(`^\pL+[.,]+ *`)
 
-// timeFirst matches a time of day followed by a date, such as "3:09 pm, 14 March 2026".
+// timeFirst matches a time of day followed by a date, such as "3:09 pm, 14 March 2026". Group 1 captures the time,
+// whose seconds and "am" or "pm" are optional. Group 2 captures the rest, which must contain a digit.
 var timeFirst = lazyRegexp(`^(\d{1,2}:\d{2}(?::\d{2})?(?: ?[AaPp]\.?[Mm]\.?)?)[, ]+(.*\d.*)$`)
 
 // timeAndZone matches the text after a date: an optional time of day and an optional time zone.
 var timeAndZone = lazyRegexp(`^(?:` +
 	`(?:[Tt, ]+| (?:at|um|à) )` + // a separator
-	`(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,]\d+)?)?` + // the hour, minute and second
-	`(?: ?([AaPp])\.?[Mm]\.?)?` + // a.m. or p.m.
+	`(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,]\d+)?)?` + // groups 1 to 3: the hour, minute and second
+	`(?: ?([AaPp])\.?[Mm]\.?)?` + // group 4: the first letter of a.m. or p.m.
 	`)? ?` +
-	`(?:\(?([A-Za-z]{1,4})\)?|\(?(?:GMT|UTC)?([+-])(\d{1,2}?)(?::?(\d{2}))?\)?)?` + // the name or offset of a zone
+	// Group 5 is the name of a zone. Groups 6 to 8 are the sign, hours and minutes of an offset instead.
+	`(?:\(?([A-Za-z]{1,4})\)?|\(?(?:GMT|UTC)?([+-])(\d{1,2}?)(?::?(\d{2}))?\)?)?` +
 	`(?: \([\w ]+\))?$`) // a comment such as "(Central European Time)"
 
-// timestampPattern matches a Unix time in milliseconds or seconds, or a spreadsheet's serial day number.
+// timestampPattern matches a Unix time in milliseconds (13 digits) or seconds (10 digits), or a spreadsheet's serial
+// day number (5 digits). The last two can have a fraction.
 var timestampPattern = lazyRegexp(`^(\d{13}|(?:\d{10}|\d{5})(?:[.,]\d+)?)$`)
 
 // monthPrefixes lists how the name of each month starts in English, German and French, without accents.
@@ -227,7 +230,7 @@ func fromTimestamp(d date) date {
 		epoch := time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
 		t = epoch.Add(time.Duration(days*86400+0.5) * time.Second) // rounded to the nearest second
 	} else {
-		seconds, _ := strconv.ParseInt(d.text[:10], 10, 64) // ignore any fraction of a second
+		seconds, _ := strconv.ParseInt(d.text[:10], 10, 64) // the first 10 digits are the whole seconds
 		t = time.Unix(seconds, 0).UTC()
 		d.zone = time.UTC
 	}

@@ -22,7 +22,7 @@ type Options struct {
 	Deploys int
 	// Known holds the priors, by component name.
 	Known map[string]Prior
-	// Forecast makes the ranges of each component's Every and Repair describe the next year, instead of the
+	// Forecast makes the ranges of Component.Every and Component.Repair describe the next year, instead of the
 	// long-run means. These ranges are wider, because they allow for drift and chance.
 	Forecast bool
 }
@@ -52,7 +52,7 @@ type Component struct {
 	Repair    Estimate // the mean lost time of an outage
 	Sigma     float64  // the standard deviation of the logarithm of the lost time
 	Downtime  Estimate // the downtime of a unit per year
-	Known     bool     // the estimates include a prior
+	Known     bool     // the estimates include a Prior from Options.Known
 	Longest   float64  // the share of all lost time that the longest outage caused
 	Widened   bool     // the repair times do not look log-normal, so Repair and Downtime have wider ranges
 
@@ -66,7 +66,7 @@ type Component struct {
 // A Fit holds the estimates for a whole history.
 type Fit struct {
 	From, To   time.Time // the observed period
-	Relative   bool      // the times are plain seconds, which are counted from Origin
+	Relative   bool      // the table gave its times as seconds from an arbitrary origin, not as dates
 	Forecast   bool      // the value of Options.Forecast
 	Components []Component
 	Deploys    int
@@ -164,7 +164,7 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 	var count, length, lost float64 // their number, and the length and lost time of their outages
 
 	// One deploy can break several components, so merge the incidents of all of them.
-	for _, outage := range mergeIncidents(incidents, f.To, 1) {
+	for _, outage := range mergeIncidents(incidents, f.To, 1) { // as if they were the incidents of 1 unit
 		if outage.start().Before(f.From) {
 			continue // this deploy is not one of f.Deploys
 		}
@@ -174,7 +174,8 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 			length += outage.length()
 			lost += outage.lost
 		}
-		outage.lost = outage.length() // f.Undo is the plain length, because f.Harm has the share of failed requests
+		// rollbacks averages outage.lost. f.Undo must be the unweighted length, because f.Harm holds the weight.
+		outage.lost = outage.length()
 		rollbacks.add(outage)
 	}
 	if f.BadDeploys > f.Deploys {
@@ -200,7 +201,7 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 func estimateShare(k, n float64) Estimate {
 	posterior := distuv.Beta{Alpha: k + 0.5, Beta: n - k + 0.5}
 	e := Estimate{Value: k / n, Low: posterior.Quantile(tail), High: posterior.Quantile(1 - tail)}
-	if !(e.Low < e.Value && e.Value < e.High) { // for example if k is 0 or n
+	if !(e.Low < e.Value && e.Value < e.High) { // outside the interval, as when k is 0 or n
 		e.Value = posterior.Quantile(0.5)
 	}
 	return e
@@ -216,8 +217,8 @@ func estimateShare(k, n float64) Estimate {
 func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: float64(units) * f.To.Sub(f.From).Seconds()}
-	r := repairTimes{prior: prior.Repair}
-	shape := 0.5 // from Jeffreys' prior
+	r := repairTimes{prior: prior.Repair} // collects the lost times of the outages
+	shape := 0.5                          // from Jeffreys' prior
 	fromIsGiven := !o.From.IsZero()
 	for _, outage := range outages {
 		start := outage.start()
@@ -253,7 +254,7 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options)
 		exposure += priorExposure
 	}
 	shape += float64(c.Failures)
-	if !(exposure > 0 && shape > 0) {
+	if !(exposure > 0 && shape > 0) { // there is no such gamma distribution
 		c.Up = max(c.Up, 0)
 		return c
 	}
@@ -273,21 +274,22 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options)
 		evidence = shape // the prior counts as further failures
 	}
 	if evidence > 0 && c.Repair.Value > 0 {
-		c.forecast(evidence, r.observed(), o.Forecast)
+		c.forecast(evidence, r.observed(), o.Forecast) // forecast the next year from the observed repair times
 	}
 	return c
 }
 
-// fitRepairs sets Repair, Sigma, Longest and Downtime in c, given its repair times and the posterior of its failure
-// rate. Downtime is the posterior median, with a 90% interval. If the repair times do not look log-normal, it sets
-// Widened, calculates Downtime from Repair and Every instead, and widens the interval. It does nothing if nothing is
-// known about the repair time. The field c.Every must already be set.
+// fitRepairs sets the fields Repair, Sigma, Longest and Downtime of c, given its repair times and the posterior of its
+// failure rate. c.Every must already be set. It does nothing if nothing is known about the repair time.
+//
+// c.Downtime is the posterior median, with a 90% interval. If the repair times do not look log-normal, it is instead
+// calculated from c.Repair and c.Every, and gets a wider interval. c.Widened is then set.
 func (c *Component) fitRepairs(r *repairTimes, rate distuv.Gamma) {
 	means := r.posteriorMeans() // the posterior distribution of the mean repair time
 	if means == nil {
 		return
 	}
-	// Sigma needs only the variance of the logarithms.
+	// This is the posterior variance of the logarithms of the repair times.
 	_, _, variance, _ := r.posterior()
 	c.Sigma = math.Sqrt(variance)
 	c.Repair, c.Widened = r.estimateMean(means)
@@ -304,6 +306,7 @@ func (c *Component) fitRepairs(r *repairTimes, rate distuv.Gamma) {
 	if c.Widened {
 		x := c.Repair.Value / c.Every.Value // the ratio of downtime to uptime
 		// The uncertain failure rate adds 1/shape to the relative variance. The shape is rate.Alpha.
+		// rangeFactor converts a relative variance to the factor between an estimate and its 90% bounds.
 		factor := rangeFactor(seen.relativeVariance + 1/rate.Alpha)
 		c.Downtime = Estimate{
 			Value: yearly(x),
@@ -320,12 +323,12 @@ func yearly(ratio float64) float64 { return model.Year * ratio / (1 + ratio) }
 // seconds. The 90% interval of the distribution is from 1/p.High to 1/p.Low. A prior without a range
 // counts as one failure in the time p.Every.
 func (p Prior) gamma() (shape, exposure float64) {
-	if !(p.Low > 0 && p.High > p.Low) {
+	if !(p.Low > 0 && p.High > p.Low) { // the prior has no valid range
 		return 1, p.Every
 	}
-	// Bisect the logarithm of the shape. The ratio of the two quantiles decreases as the shape grows.
+	// Find the shape by bisecting its logarithm. The ratio of the two quantiles decreases as the shape grows.
 	low, high := math.Log(1e-2), math.Log(1e6)
-	for range 60 {
+	for range 60 { // enough halvings for the precision of a float64
 		middle := (low + high) / 2
 		g := distuv.Gamma{Alpha: math.Exp(middle), Beta: 1}
 		// The interval of g is wider than High/Low, so the shape must grow.
@@ -364,7 +367,7 @@ func (d downtimeRatio) quantile(p float64) float64 {
 	// These bounds enclose the quantile: each combines a far tail of the rate with an extreme repair time.
 	low := math.Log(d.rate.Quantile(p/1000) * d.means[0])
 	high := math.Log(d.rate.Quantile(1-(1-p)/1000) * d.means[len(d.means)-1])
-	for range 40 {
+	for range 40 { // this narrows the bounds by a factor of 1e12
 		if middle := (low + high) / 2; d.cdf(math.Exp(middle)) < p {
 			low = middle
 		} else {

@@ -26,13 +26,13 @@ import (
 	"nines/model/encoding/yaml"
 )
 
-// A decoder holds the state of one call to Decode.
+// A decoder holds the state of one call to Decode. A reference identifies an entity, as in "component:default/cart".
 type decoder struct {
 	yaml.Reader
 	entities     []entity
 	index        map[string]int    // the index in entities, by reference
 	providers    map[string][]int  // the indexes of the entities that provide an API, by its reference
-	dependencies map[string][]link // by reference: the links to the entities that list it under dependencyOf
+	dependencies map[string][]link // by reference to an entity: its links to those that list it under dependencyOf
 	steps        int               // the number of links that have been followed
 }
 
@@ -254,7 +254,7 @@ func (r *decoder) service(e *entity) topology.Service {
 		called:   map[string]bool{s.Name: true}, // so that e never calls itself
 		followed: map[*entity]bool{e: true},
 	}
-	c.follow(e, "")
+	c.follow(e, "") // "" means that these calls are not doubtful
 	// A service may use only a part of a library, so the calls that it inherits from one are doubtful.
 	// Following a library can add more libraries to the list.
 	for i := 0; i < len(c.libraries); i++ {
@@ -275,9 +275,9 @@ type callCollector struct {
 	libraries []*entity        // the libraries that have been reached, in order
 }
 
-// follow adds to c.calls a call to each dependency of the entity from, and to the dependencies of the resources among
-// them. It skips a callee that c already has. It appends the libraries among the dependencies to c.libraries, without
-// following them. doubt is the reason why these calls may not exist, or "".
+// follow adds to c.calls a call to each dependency of the given entity, unless c already has that callee. It also
+// follows the dependencies that are resources. A dependency that is a library is only appended to c.libraries.
+// doubt is the reason why these calls may not exist, or "".
 func (c *callCollector) follow(from *entity, doubt string) {
 	queue := c.links(from)
 	for i := 0; i < len(queue); i++ {

@@ -135,8 +135,8 @@ func (r *decoder) addDiscoveredRoutes(s *service) {
 //   - A link always adds a doubtful call.
 func (r *decoder) addDeclaredCalls(s *service) {
 	hasCertainCall := slices.ContainsFunc(s.Calls, func(c topology.Call) bool { return c.Doubt == "" })
-	// A known proxy forwards requests. So, probably, does a service with a published port (s.Entry) whose
-	// settings show no certain call, because it has to get its responses from somewhere.
+	// A known proxy forwards requests. A service with a published port (s.Entry) probably does too if its settings
+	// show no certain call, because it has to get its responses from somewhere.
 	forwards := s.proxy || (s.Entry != "" && !hasCertainCall)
 	for _, d := range s.dependsOn {
 		to := r.index[d.name]
@@ -172,10 +172,10 @@ func (r *decoder) readArguments(s *service, key string) {
 	if len(layers) == 0 {
 		return
 	}
-	l := layers[len(layers)-1] // the last layer replaces the others
+	l := layers[len(layers)-1] // the last definition overrides the others
 	flag := ""                 // the previous argument, if it is a flag that takes this one as its value
 	for _, item := range oneOrMany(l.Node) {
-		words := []string{r.interpolate(l.project, item)}
+		words := []string{r.interpolate(l.project, item)} // the item's text, with its variables substituted
 		if l.IsText() {
 			words = strings.Fields(words[0])
 		}
@@ -249,6 +249,7 @@ func (r *decoder) addCall(s, to *service, call topology.Call) {
 	if s == to || to.leftOut != "" {
 		return
 	}
+	// The size limit is in bytes, and overhead is the fixed number of bytes that a call counts as.
 	if withinLimit := r.spend(overhead, call.Pos); !withinLimit {
 		return
 	}
@@ -263,8 +264,8 @@ func (r *decoder) addCall(s, to *service, call topology.Call) {
 	}
 }
 
-// weakenRoutes marks the routes of a gateway as doubtful if it has three or more, because each request
-// takes only one of them.
+// weakenRoutes marks the routes of a gateway as doubtful if it has three or more, because each request takes only one
+// of them. A gateway is a known proxy, and its routes are the calls that its own configuration files show.
 //
 // A caller's setting can show which route it uses: CART_URL=http://gateway names the route to cart. A
 // named route is left unchanged. If a gateway has a named route, its unnamed routes also become optional.

@@ -47,9 +47,9 @@ func (r *decoder) joinReplicas() {
 	}
 }
 
-// replicaLeaders maps each service in the files to the first service of its group of replicas, which can
-// be itself. Two data stores are in one group if they run the same known software and one calls the other. It returns
-// nil if no service is a replica of another.
+// replicaLeaders maps each service in the files to its leader, which is the first service in its group of replicas.
+// A leader maps to itself. Two data stores are in one group if they run the same known software and one calls the
+// other. The result is nil if no service is a replica of another.
 func (r *decoder) replicaLeaders() map[*service]*service {
 	position := map[*service]int{}
 	for i, s := range r.services {

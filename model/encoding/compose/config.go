@@ -29,9 +29,11 @@ type configUse struct {
 	at model.Pos
 }
 
-// configsOf returns the configuration files of s, and counts s as a user of each. They come from its
-// "configs" entries, its bind mounts and its Dockerfile. Several Compose files can define s, so each key
-// is read from every definition (layer) that has it.
+// configsOf returns the configuration files of s, and counts s as a user of each. They come from its "configs"
+// entries, its bind mounts and its Dockerfile.
+//
+// Several Compose files can define s, and all of these definitions are read. A layer is a YAML value from one of
+// them, together with its project. The project has the variables and the base path that apply to the value.
 func (r *decoder) configsOf(s *service) []configUse {
 	var list []configUse
 	add := func(c *config, at model.Pos) {
@@ -95,7 +97,7 @@ func (r *decoder) mountPaths(entry layer) (source, target string) {
 var configLocation = regexp.MustCompile(`(?i)^/etc/|conf|setting|template|rules|routes`)
 
 // candidateFiles returns the files that may be configuration when source is mounted or copied to target in a
-// container. source is relative to the file from.
+// container. from names the file whose folder source is relative to.
 //
 // Usually the result is source itself. But if source is not named like a configuration file and target matches
 // configLocation, source is taken to be a folder, and the result lists its files. A folder outside the project cannot
@@ -121,9 +123,9 @@ func isConfigFile(file string) bool {
 	return slices.Contains(configExtensions, filepath.Ext(file)) || filepath.Base(file) == "Caddyfile"
 }
 
-// configFile reads the configuration file name, which is relative to the file from. It returns nil if
-// the name does not look like a configuration file, or if the file cannot be read. That is only a
-// warning, because the file may be created during deployment.
+// configFile reads the configuration file with the given name. from names the file whose folder that name is relative
+// to. The result is nil if the name does not look like a configuration file, or if the file cannot be read. An
+// unreadable file gives only a warning, because it may be created during deployment.
 func (r *decoder) configFile(from, name string) *config {
 	if !isConfigFile(name) {
 		return nil
@@ -164,7 +166,7 @@ func (r *decoder) readConfigs(s *service) {
 	for _, u := range s.configs {
 		addresses := u.addresses
 		// spend charges work to the size limit of the import.
-		if strings.Contains(u.text, "$") {
+		if strings.Contains(u.text, "$") { // the addresses may depend on the environment variables of s
 			if withinLimit := r.spend(len(u.text), u.at); withinLimit {
 				addresses = topology.AddressesIn(substitute(u.text, s.environment))
 			}

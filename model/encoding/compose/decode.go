@@ -58,7 +58,7 @@ type decoder struct {
 	extendedFiles map[string]*project    // the files that "extends" refers to, by name
 	envFiles      map[envFile][]variable // the contents of the files that "env_file" refers to
 	given         []variable             // the variables of the environment files that were passed in place of .env, or nil
-	declared      map[string]layer       // the top-level "configs" entries, by name
+	declared      map[string]layer       // the YAML of the top-level "configs" entries, by name
 	configs       map[string]*config     // the configuration files, by name
 	profiles      []string               // the active profiles
 
@@ -68,7 +68,7 @@ type decoder struct {
 	external []*service            // the external services
 	routed   []*service            // the services that a proxy can discover by a label or variable
 
-	expanded  int             // the number of bytes counted against maxExpanded
+	expanded  int             // the size of the input after expanding variables and shared settings, in bytes
 	seenUnset map[string]bool // the unset variables that have been looked up
 	unset     []string        // the unset variables that seem to hold an address
 	unsetAt   model.Pos       // where unset[0] is used
@@ -175,7 +175,8 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		if s.leftOut != "" {
 			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: s.Name, Why: s.leftOut})
 		} else if !s.joined { // a joined service is already counted as a replica of another
-			// Set how the replicas of a data store work together, for example as a primary with standbys.
+			// Set how the replicas of a data store work together, for example as a primary with standbys. agreement is
+			// the usual way for its software, and failsOver says whether automatic failover is configured.
 			s.Replicate(s.Name, s.agreement, s.failsOver)
 			t.Services = append(t.Services, s.Service)
 		}
@@ -194,7 +195,7 @@ func (r *decoder) leaveOutStatusPages() {
 		}
 		onlyChecksHealth := s.watched > 1 && len(s.Calls) == 0 // watched counts its addresses for health checks
 		if onlyChecksHealth && s.leftOut == "" && !slices.ContainsFunc(r.services, callsIt) {
-			s.leftOut = topology.Operators // the reason for leaving out an admin tool
+			s.leftOut = topology.Operators // this constant is the text "admin tool"
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // An image is the configuration that a Dockerfile builds into a container.
 type image struct {
-	file        string     // a path in the build context; the paths in settings are relative to it
+	file        string     // a file directly in the build context; the paths in settings are relative to its folder
 	environment []variable // the variables of ENV and ARG instructions
 	settings    []string   // the copied files that may be configuration
 }
@@ -30,6 +30,7 @@ func (r *decoder) imageOf(s *service) image {
 		return image{}
 	}
 	build := builds[len(builds)-1] // the last definition of s overrides the others
+	// interpolate returns the text of a YAML value, with the variables of its Compose project substituted.
 	var context string
 	name := "Dockerfile"
 	if build.IsText() {
@@ -98,7 +99,7 @@ func (r *decoder) readEnvInstruction(built *image, args string, at model.Pos) {
 		if !hasValue {
 			continue
 		}
-		// spend charges the variable to the size limit of the import.
+		// spend charges the variable to the size limit of the import. overhead is a fixed number of bytes for each.
 		if withinLimit := r.spend(len(value)+overhead, at); withinLimit {
 			value = substitute(strings.Trim(value, `"'`), built.environment)
 			built.environment = append(built.environment, variable{name: name, value: value, at: at})

@@ -16,8 +16,8 @@ import (
 
 // A project is the context in which the values of a Compose file are interpreted.
 //
-// Several files can define the same service, and a service can extend another. Each of these definitions
-// is a layer of the service, and later layers override earlier ones.
+// Several files can define the same service, and a service can extend another. Each of these definitions is a layer
+// of the service, and later layers override earlier ones. The type layer pairs a YAML value with its project.
 type project struct {
 	file     string     // relative paths start from the folder of this file
 	values   variables  // for interpolation
@@ -205,7 +205,7 @@ func (r *decoder) addDefinition(name *yaml.Node, l layer) {
 	if l.Tag() == "!override" {
 		s.layers = nil
 	}
-	s.layers = append(s.layers, r.withBases(l, 0)...)
+	s.layers = append(s.layers, r.withBases(l, 0)...) // the chain of "extends" starts at depth 0
 }
 
 // include adds the files in the "include" list of the project p. The list can be nil. It skips files that

@@ -52,7 +52,8 @@ type startDependency struct {
 	shared   bool // other services have the same entry, through a YAML anchor or "extends"
 }
 
-// A layer is one definition of a service, or a value within it, with the project in which it is interpreted.
+// A layer is one file's definition of a service, or a value within it. Its project has the variables and the base
+// path that apply to it. s.valuesAt returns the value at a path of keys from each layer of s that has one.
 type layer struct {
 	*yaml.Node
 	*project
@@ -161,8 +162,13 @@ func (s *service) startDependency(name string) (startDependency, bool) {
 	return s.dependsOn[i], true
 }
 
-// migration matches a command that migrates a database, such as "./migrate.sh" or "rails db:migrate". The command must
-// not be followed by another, which could start a server.
+// migration matches a command line that ends in a database migration, such as "./migrate.sh" or "rails db:migrate".
+// No other command may follow, because it could start a server. The pattern has these parts:
+//
+//   - the start of the text, a space, a slash or a colon
+//   - "migrate", "migration" or "migrations", with an optional file extension
+//   - any number of the arguments "up", "deploy" and "run", and of flags such as "--force"
+//   - an optional closing quote
 var migration = regexp.MustCompile(`(?i)(^|[\s/:])migrat(e|ions?)(\.\w+)?(\s+(up|deploy|run|--[\w=-]+))*["']?$`)
 
 // runsMigrations reports whether s seems to only migrate a database and then exit. That is so if its command ends in
@@ -182,9 +188,9 @@ func (r *decoder) runsMigrations(s *service) bool {
 	return migration.MatchString(strings.TrimSpace(strings.Join(words, " ")))
 }
 
-// shareNetworks handles "network_mode: service:NAME", with which a service shares the network of its owner
-// NAME. The ports that the owner publishes are meant for the sharing services. These services therefore take
-// over the owner's Entry, which says how users reach it.
+// shareNetworks handles "network_mode: service:NAME", with which a service uses the network of the service NAME, the
+// owner. The ports that the owner publishes are meant for the services that use its network. These services therefore
+// take over the owner's Entry, which says how users reach it.
 func (r *decoder) shareNetworks() {
 	entries := map[*service]string{}
 	for _, s := range r.services {
@@ -259,6 +265,7 @@ func (r *decoder) describe(s *service) {
 	if port := r.publishedPort(s); port != "" && !s.store {
 		s.Entry = "port " + port
 	}
+	// Compose does not restart a container by default, but Docker Swarm does.
 	byDefault := "no"
 	if r.swarm != nil {
 		byDefault = "any"
@@ -364,7 +371,7 @@ func (r *decoder) environment(s *service) []variable {
 	for _, l := range s.valuesAt("env_file") {
 		for _, n := range oneOrMany(l.Node) {
 			for _, v := range r.readEnvFile(l.project, n) {
-				// spend charges the variable to the size limit of the import.
+				// spend charges the variable to the size limit of the import. overhead is a fixed cost in bytes.
 				if r.spend(len(v.value)+overhead, v.at) {
 					set(v)
 				}
@@ -424,7 +431,7 @@ func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
 	name := r.interpolate(p, from)
 	f, err := r.open(p.file, name)
 	if err != nil {
-		if r.given != nil && path.Base(name) == ".env" {
+		if r.given != nil && path.Base(name) == ".env" { // r.given has the variables of the files passed to Decode
 			return r.given
 		}
 		optional := !n.IsText() && n.Get("required").Text() == "false"

@@ -2,8 +2,8 @@ package compose
 
 import "nines/model"
 
-// findSwarm warns if the files look like a stack for Docker Swarm. They do if a service has rules for placing replicas
-// on nodes, which it records in r.swarm, or if r.swarm already refers to an overlay network.
+// findSwarm warns if the files look like a stack for Docker Swarm. r.swarm holds the first evidence for that. It is
+// already set if the files have an overlay network. Otherwise findSwarm looks for rules that place replicas on nodes.
 func (r *decoder) findSwarm() {
 	for _, s := range r.services {
 		if rules := s.valuesAt("deploy", "placement"); rules != nil && r.swarm == nil {

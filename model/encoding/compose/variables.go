@@ -30,8 +30,7 @@ type variables map[string]string
 // variableName matches the name of a variable at the start of a text.
 var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*`)
 
-// expand returns text with its variables substituted as Compose does it. Errors are reported at the
-// position at.
+// expand returns text with its variables substituted as Compose does it. It reports errors at the given position.
 //
 //	$NAME, ${NAME}  the value
 //	${NAME-text}    the value if it is set, and otherwise text
@@ -42,7 +41,7 @@ var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*`)
 // With a colon before the operator, an empty value counts as not set.
 func (r *decoder) expand(values variables, text string, at model.Pos) string {
 	e := expansion{decoder: r, values: values, at: at}
-	e.expandText(text, 0)
+	e.expandText(text, 0) // at a nesting depth of 0
 	return e.out.String()
 }
 
@@ -164,7 +163,7 @@ func (r *decoder) lookUp(values variables, name string, at model.Pos) string {
 		return value
 	}
 	r.seenUnset[name] = true
-	// Test the name with a dummy value, to see whether the variable would hold an address.
+	// Addresses judges by the name whether a value is an address, so give it the name with a dummy value.
 	if like := topology.Addresses(name, "host"); len(like) > 0 && like[0].Certain {
 		r.unset = append(r.unset, name)
 		if len(r.unset) == 1 {

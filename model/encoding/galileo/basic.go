@@ -15,8 +15,8 @@ type basic struct {
 	failure  dist.Law // the time to failure; nil if the event has no failure rate
 	repair   dist.Law // the time to repair; nil if the failure is permanent
 	chance   float64  // the probability of being failed from the start
-	dorm     float64  // the dormancy factor from 0 (cold) to 1 (hot), or noDormancy
-	isDomain bool     // the event becomes a failure domain
+	dorm     float64  // the dormancy factor, which scales an idle spare's failure rate; from 0 to 1, or noDormancy
+	isDomain bool     // the event becomes a failure domain, which takes down the components in it
 }
 
 // noDormancy is the value of basic.dorm if the file gives none.
@@ -35,7 +35,6 @@ var otherAttributes = []string{"dorm", "repair", "mu", "cov", "res", "repl"}
 func (r *decoder) parseAttributes(e *event, list []token) {
 	values := map[string]float64{}
 	before := len(r.Diagnostics)
-	// Each attribute is three tokens: the name, "=" and the value.
 	const tokensPerAttribute = 3 // the name, "=" and the value
 	for attribute := range slices.Chunk(list, tokensPerAttribute) {
 		name := strings.ToLower(attribute[0].text)
@@ -149,9 +148,9 @@ func (b *basic) ages() bool {
 	return b.failure != nil && !dist.Memoryless(b.failure)
 }
 
-// partOf returns the element of the model for the basic event e, and creates it on the first call. That is a failure
-// domain if e.isDomain is set, a static component if e has a fixed probability, and otherwise a component with the
-// failure and repair distributions of e.
+// partOf returns the element of the model for the basic event e, and creates it on the first call. If e.isDomain is
+// set, that is a failure domain. If e has a fixed probability, it is a static component, whose state never changes.
+// Otherwise it is a component with the failure and repair distributions of e.
 func (r *decoder) partOf(e *event) model.Element {
 	if created := e.part != (model.Element{}); created {
 		return e.part

@@ -12,6 +12,10 @@ import (
 const hour = 3600.0
 
 // An event is a gate or a basic event of the fault tree.
+//
+// A fault tree describes failure, but a model describes success. Each event therefore becomes a node of the model
+// that is up until the event occurs. A standby group is a node whose spare members are idle until they are needed.
+// A failure domain is an element of the model that takes down the components in it.
 type event struct {
 	name      string
 	at        model.Pos
@@ -51,7 +55,7 @@ type decoder struct {
 	hasRepairs bool                // some basic event has a repair rate
 	effects    map[*event][]*event // the events that each event can directly cause; built on first use
 	steps      int                 // the number of events that isRedundantTrigger has visited so far
-	cycles     map[*event]*cycle   // the cycle that an event belongs to, if any
+	cycles     map[*event]*cycle   // for each event in a set of events that cause each other: that set
 	builder    model.Builder
 }
 
@@ -76,7 +80,7 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 	}
 	top := r.events[r.top.text]
 	r.findCycles(top)
-	works := r.buildNode(top, 0)
+	works := r.buildNode(top, 0) // no gates are above the top event
 	for _, g := range r.all {
 		// A gate that the top event does not reach is never built, so it could not compete for shared spares.
 		if g.standby && g.state != built && slices.ContainsFunc(g.inputs, isShared) {
@@ -89,7 +93,7 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 		return nil, r.Diagnostics
 	}
 	r.builder.Mission = cmp.Or(mission, hour)
-	r.builder.Report(top.name, works)
+	r.builder.Report(top.name, works) // make this node the target, whose results are reported
 	system, err := r.builder.System()
 	if err != nil {
 		r.errorf("E121", top.at, "", "The fault tree cannot be converted to a model: %v.", err)
@@ -280,7 +284,8 @@ func (r *decoder) placeInDomains() {
 	outermostFirst := func(a, b *event) int {
 		return cmp.Or(
 			cmp.Compare(dependents[b], dependents[a]),
-			cmp.Compare(b.state, a.state), // a trigger that is built, because the tree uses it directly, comes first
+			// The state built is the largest, so a trigger that the tree also uses directly comes first.
+			cmp.Compare(b.state, a.state),
 			cmp.Compare(a.at.Line, b.at.Line),
 			cmp.Compare(a.at.Column, b.at.Column),
 		)

@@ -6,6 +6,9 @@ import (
 	"nines/model"
 )
 
+// An event is a gate or a basic event of a fault tree. Its field gate is the gate type, or "" for a basic event. The
+// first input of an fdep (functional dependency) gate is a trigger, which causes the other inputs to occur.
+
 // convertSequences turns each seq (sequence) gate into a cold spare gate, in which each input starts to age
 // when the inputs before it have failed. If the seq gate is not used as an input or as the top event, the
 // "and" gate with the same inputs is converted instead. It reports an error if there is no such gate.
@@ -35,7 +38,7 @@ func (r *decoder) convertSequences() {
 			}
 			gate = candidates[i]
 		}
-		gate.gate = "csp"
+		gate.gate = "csp" // cold spare
 		gate.inputs = q.inputs
 		for _, x := range q.inputs[1:] {
 			x.dorm = 0 // a cold spare does not age while it is idle
@@ -58,7 +61,7 @@ func (e *event) hasSameInputs(other *event) bool {
 }
 
 // impliedEvents returns the set of events that are certain to occur with trigger: the trigger itself,
-// and the "or" gates above it.
+// and the "or" gates above it. r.effects must hold the result of directEffects.
 func (r *decoder) impliedEvents(trigger *event) map[*event]bool {
 	implied := map[*event]bool{trigger: true}
 	queue := []*event{trigger}
@@ -135,8 +138,9 @@ func (r *decoder) isRedundantTrigger(trigger, dependent *event) bool {
 type cycle struct{ members []*event }
 
 // findCycles records in r.cycles the cycles of inputs and triggers below top that can be merged into one node. Such a
-// cycle has several events, which are all "or" gates or basic events that no spare gate uses. It finds the
-// strongly connected components with Tarjan's algorithm (R. Tarjan, SIAM Journal on Computing 1, 1972).
+// cycle has several events. Each of them is an "or" gate, or a basic event that no spare gate uses.
+//
+// It finds the strongly connected components with Tarjan's algorithm (R. Tarjan, SIAM Journal on Computing 1, 1972).
 func (r *decoder) findCycles(top *event) {
 	r.cycles = map[*event]*cycle{}
 	index := map[*event]int{}   // the order of discovery, from 1
@@ -205,7 +209,7 @@ func (r *decoder) buildCycle(c *cycle, depth int) {
 	}
 	for _, m := range c.members {
 		if m.gate == "" {
-			causes = append(causes, r.partOf(m))
+			causes = append(causes, r.partOf(m)) // the component for this basic event
 		}
 		for _, below := range slices.Concat(m.inputs, m.triggers) {
 			if !known[below] {
@@ -214,7 +218,7 @@ func (r *decoder) buildCycle(c *cycle, depth int) {
 			}
 		}
 	}
-	works := r.builder.Series(causes...)
+	works := r.builder.Series(causes...) // a node that is up until any of the causes occurs
 	for _, m := range c.members {
 		m.works = works
 		m.state = built

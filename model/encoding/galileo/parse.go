@@ -16,12 +16,14 @@ var unsupportedGates = map[string]string{
 	"insp":  "Give the events a repair rate instead, such as `repair=0.1`.",
 }
 
-// votePattern matches the two spellings of a vote gate, "2of3" and "vot2".
+// votePattern matches the two spellings of a vote gate. For "2of3", groups 1 and 2 capture the threshold and the
+// number of inputs. For "vot2", group 3 captures the threshold.
 var votePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(?:(\d{1,7})of(\d{1,7})|vot(\d{1,7}))$`)
 })
 
-// unsupportedPattern matches the unsupportedGates and their variants, such as "pand-excl" and "2insp4".
+// unsupportedPattern matches the unsupportedGates and their variants, such as "pand-excl" and "2insp4". Group 1
+// captures the gate type with any number before it, and group 2 captures the suffix of the variant.
 var unsupportedPattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(pand|por|mutex|pdep|\d*insp)([-<\d].*)?$`)
 })

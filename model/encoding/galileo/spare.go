@@ -6,6 +6,10 @@ import (
 	"nines/model"
 )
 
+// The first input of a spare gate is its primary, and the other inputs are its spares. All inputs are called members.
+// A spare's dormancy factor (dorm) scales its failure rate while it is idle, from 0 (cold) to 1 (hot). A standby group
+// is the node of the model whose spares are idle until they are needed.
+
 // maxDomains limits how deeply failure domains are nested. The model language has the same limit.
 const maxDomains = 15
 
@@ -18,9 +22,8 @@ func (e *event) isSpareGate() bool {
 func isShared(m *event) bool { return len(m.spareOf) > 1 }
 
 // analyzeSpares checks the spare gates, marks those that need a standby group, and applies the triggers of their
-// members. The first input of a spare gate is its primary, and the other inputs are its spares. A gate needs a standby
-// group if a spare has a dormancy factor below 1, or if another spare gate shares one of its inputs.
-// It reports an error if an input is a gate or is listed twice.
+// members. A gate needs a standby group if a spare has a dormancy factor below 1, or if another spare gate shares one
+// of its inputs. It reports an error if an input is a gate or is listed twice.
 func (r *decoder) analyzeSpares() {
 	var gates []*event
 	for _, g := range r.all {
@@ -29,7 +32,7 @@ func (r *decoder) analyzeSpares() {
 		}
 		gates = append(gates, g)
 		for i, m := range g.inputs {
-			// If g is the last gate that has recorded m, it lists m twice.
+			// m.spareOf lists the spare gates of m so far. If it already ends with g, then g lists m twice.
 			listedTwice := len(m.spareOf) > 0 && m.spareOf[len(m.spareOf)-1] == g
 			switch {
 			case m.gate != "":
@@ -47,8 +50,7 @@ func (r *decoder) analyzeSpares() {
 		}
 	}
 	for _, g := range gates {
-		// Hot spares that no other gate uses are plain redundancy, and need no standby group. A spare is hot if its
-		// dormancy factor (dorm) is 1, which means that it fails at the full rate while it is idle.
+		// Hot spares that no other gate uses are plain redundancy, and need no standby group.
 		hasDormantSpare := slices.ContainsFunc(g.inputs[1:], func(m *event) bool { return m.dorm < 1 })
 		g.standby = hasDormantSpare || slices.ContainsFunc(g.inputs, isShared)
 		if g.standby {
@@ -115,9 +117,9 @@ func (r *decoder) checkDormancy(g, m *event) {
 //   - Another spare gate shares the primary.
 //   - An input has a fixed probability instead of a failure rate.
 //   - The spares have different dormancy factors.
-//   - A spare that ages has a dormancy factor between 0 and 1.
+//   - A spare whose failure rate changes with age has a dormancy factor between 0 and 1.
 //   - A spare is also an input of an ordinary gate.
-//   - A spare of g alone is listed after a shared spare.
+//   - A spare that only g uses is listed after a shared spare.
 //
 // It also warns if the tree has repairs.
 func (r *decoder) checkStandby(g *event) {

@@ -43,12 +43,12 @@ func (d *decoder) config(kind, name, namespace string) *config {
 	if !found {
 		return nil
 	}
-	// find has compared all objects with this kind and name.
+	// Count the work that d.find has done: it has compared all objects with this kind and name.
 	compared := len(d.byReference[reference{kind: kind, name: name}])
 	if withinLimit := d.spend(o.Pos(), compared/comparisonsPerStep); !withinLimit {
 		return nil
 	}
-	c := d.configs[o.order]
+	c := d.configs[o.order] // o.order is the object's index in the manifests
 	if c != nil {
 		return c
 	}
@@ -227,7 +227,8 @@ func (d *decoder) keepIfNotJob(p *pool) {
 var (
 	// variableReference matches a reference such as $(NAME).
 	variableReference = regexp.MustCompile(`\$\(([A-Za-z0-9_.-]+)\)`)
-	// cloudSQLInstance matches a connection name of the form project:region:instance.
+	// cloudSQLInstance matches a connection name of the form [domain:]project:region:instance, at the start of a text
+	// or after "=". It captures the instance.
 	cloudSQLInstance = regexp.MustCompile(`(?:^|=)(?:[a-z0-9.-]+:)?[a-z0-9-]+:[a-z0-9-]+:([a-z0-9-]+)`)
 )
 
@@ -305,7 +306,7 @@ func (d *decoder) readVariable(w *workload, entry *yaml.Node, env environment) {
 	}
 	env.values[name] = value
 	for _, a := range topology.Addresses(name, value) {
-		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, "")
+		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, "") // "" gives no reason for doubt
 	}
 }
 
@@ -353,6 +354,7 @@ func (d *decoder) callCloudSQL(w *workload, container *yaml.Node, argument strin
 		return
 	}
 	connection, instance := m[0], m[1]
+	// externalPool returns a slice with one pool. The empty argument selects its default remark.
 	database := d.externalPool(connection, instance, "Cloud SQL", "", at)[0]
 	d.addCall(w.pool, database.Name, topology.Call{Source: "Cloud SQL proxy", Pos: at})
 }

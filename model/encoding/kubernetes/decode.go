@@ -35,17 +35,17 @@ type decoder struct {
 	byReference map[reference][]object // the same objects, by kind and name
 	duplicates  []object               // objects that were ignored because they repeat an earlier one
 	configs     map[int]*config        // the parsed ConfigMaps and Secrets, by object.order
-	missing     []missingSetting
+	missing     []missingSetting       // address variables whose ConfigMap or Secret is not in the files
 
-	workloads []*workload
-	byOrder   map[int]*workload // by object.order
-	labels    map[string]bool   // the keys of the labels on any pod template
-	byLabel   map[label][]*workload
+	workloads []*workload           // the objects that run pods, such as Deployments
+	byOrder   map[int]*workload     // the workloads, by object.order
+	labels    map[string]bool       // the keys of the labels on any pod template
+	byLabel   map[label][]*workload // the workloads, by each label of their pods
 
 	services map[string][]*service // the Kubernetes Services, by name
 	operated []*service            // the custom resources of known operators
 	pools    []*pool               // the sets of interchangeable pods, and the external systems
-	names    map[string]*pool      // by unique name
+	names    map[string]*pool      // the pools, by their unique names
 	external map[string][]*pool    // the external pools, by host
 }
 
@@ -255,8 +255,9 @@ var harmlessKeys = []string{
 	"commonLabels", "commonAnnotations", "images", "buildMetadata", "sortOptions",
 }
 
-// needsBuild reports whether a kustomization has a key that requires `kustomize build`, such as a patch or a generator
-// (any key outside harmlessKeys), or lists a resource that is not a YAML or JSON file in its own folder.
+// needsBuild reports whether a kustomization requires `kustomize build`. It does if it has a key outside
+// harmlessKeys, such as a patch or a generator. It also does if one of its resources is anything but a YAML or JSON
+// file in the same folder.
 func needsBuild(kustomization *yaml.Node) bool {
 	for key, value := range kustomization.Entries() {
 		if !slices.Contains(harmlessKeys, key.Text()) {

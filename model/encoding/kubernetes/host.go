@@ -9,12 +9,11 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// A pool is a set of interchangeable pods, or an external system. This file finds the pools behind a host name.
+// A pool is a set of interchangeable pods, or an external service. This file finds the pools behind a host name.
 
 // resolve returns the pools that a host name refers to from a namespace, or nil if it is unknown. Like the cluster's
 // DNS, it accepts "name", "name.namespace" and "name.namespace.svc.cluster.local", each optionally after the name of a
-// pod. For the host of a managed service, it creates an external pool. A pool is a set of interchangeable pods, or an
-// external service.
+// pod. For the host of a managed cloud service, it creates an external pool.
 func (d *decoder) resolve(host, namespace string) []*pool {
 	// Drop ".svc" and everything after it. The added dot also finds ".svc" at the end of the host.
 	local, _, hasSvcSuffix := strings.Cut(host+".", ".svc.")
@@ -33,8 +32,7 @@ func (d *decoder) resolve(host, namespace string) []*pool {
 }
 
 // resolveInCluster returns the pools that a host name in the cluster refers to from a namespace, or nil if it is
-// unknown. The name is given as its dot-separated parts, without ".svc" and what follows it. A pool is a set of
-// interchangeable pods, or an external service.
+// unknown. The name is given as its dot-separated parts, without ".svc" and what follows it.
 func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
 	switch len(parts) {
 	case 1: // name
@@ -84,11 +82,11 @@ func poolOfPod(name string, pools []*pool) []*pool {
 	return nil
 }
 
-// resolveService returns the pools behind the named Service in a namespace, or nil if there are none. It follows
-// ExternalName Services, and creates external pools for those that point out of the cluster. A Service with neither a
-// selector nor an external name is also taken to be external. If there is no such Service, a name such as "db-rw"
-// refers to an operator's custom resource whose name it starts with. A pool is a set of interchangeable pods, or an
-// external service.
+// resolveService returns the pools behind the named Service in a namespace, or nil if there are none.
+//
+// It follows ExternalName Services, and creates external pools for those that point out of the cluster. A Service with
+// neither a selector nor an external name is also taken to be external. If no Service has the name, it looks for a
+// custom resource that an operator runs.
 func (d *decoder) resolveService(name, namespace string) []*pool {
 	var best *service
 	for _, s := range d.services[name] {
@@ -101,7 +99,7 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 		return d.resolveCustomResource(name, namespace)
 	}
 	spec := best.Get("spec")
-	// Whole replaces the host of one replica of a managed service with a name for the whole service.
+	// topology.Whole turns the host of one replica of a managed service into a name for the whole service.
 	target := topology.Whole(strings.ToLower(strings.TrimSuffix(spec.Get("externalName").Text(), ".")))
 	switch {
 	case best.pools != nil || spec.Get("selector") != nil:
@@ -124,9 +122,9 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 
 // resolveCustomResource returns the pools that an operator runs for the custom resource with the given name. The name
 // can have a suffix, so "db-rw" finds the resource "db". It returns nil if there is no such resource, or if the search
-// exceeds the import's work limit. A pool is a set of interchangeable pods, or an external service.
+// exceeds the import's work limit.
 func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
-	resources := d.operated
+	resources := d.operated // the custom resources of known operators
 	if len(resources) == 0 {
 		return nil
 	}
@@ -143,8 +141,8 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 }
 
 // externalPool returns the pool for an external service at host, as a slice with one element. It creates the pool on
-// the first call for that host. An empty remark defaults to the host. name, title and remark describe the service in
-// the model.
+// the first call for that host. name is the service's name in the model, and title names its software, if known.
+// remark is a comment for the model, and defaults to the host.
 func (d *decoder) externalPool(host, name, title, remark string, at model.Pos) []*pool {
 	if d.external[host] == nil {
 		p := &pool{order: len(d.objects)} // sorts after the pools that the files define

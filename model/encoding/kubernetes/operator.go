@@ -13,7 +13,7 @@ import (
 type operator struct {
 	software  string          // the name of the software's image
 	instances string          // the dotted path to the number of instances, within "spec"
-	spread    topology.Spread // the operator's default placement
+	spread    topology.Spread // how the operator keeps the instances apart by default
 }
 
 // A resourceType identifies a custom resource.
@@ -42,9 +42,9 @@ var operators = map[resourceType]operator{
 // workloadKeys are the keys in the spec of a custom resource that suggest that it runs pods.
 var workloadKeys = []string{"replicas", "instances", "size", "image", "chart", "source"}
 
-// readCustomResource handles a custom resource that has no pod template. It adds a pool for the resource
-// of a known operator. It leaves out a resource that is named after a tool, such as Prometheus, and warns
-// about an unknown resource that seems to run pods.
+// readCustomResource handles a custom resource that has no pod template. For the resource of a known operator, it adds
+// a pool, which is a set of interchangeable pods. It leaves a resource out of the model if its kind names a tool that
+// no request needs, such as Prometheus. It warns about an unknown resource that seems to run pods.
 func (d *decoder) readCustomResource(o object) {
 	if op, ok := operators[resourceType{kind: o.kind, group: o.group}]; ok {
 		d.addOperatedPool(o, op)
@@ -53,7 +53,7 @@ func (d *decoder) readCustomResource(o object) {
 	if o.kind == "Rollout" || o.kind == "KafkaNodePool" {
 		return // these are read together with the Deployment or Kafka that they belong to
 	}
-	if why := topology.SoftwareOf(o.kind, "").LeftOut; why != "" {
+	if why := topology.SoftwareOf(o.kind, "").LeftOut; why != "" { // such as "telemetry"
 		d.leaveOut(o.name, why)
 		return
 	}

@@ -13,8 +13,8 @@ import (
 // policy allows between specific pools, which are sets of interchangeable pods. It removes doubtful calls
 // that the callee's policies block.
 func (d *decoder) readPolicies() {
-	callers := map[*pool]map[*pool]bool{} // the callers that the ingress rules of each pool name
-	open := map[*pool]bool{}              // the pools with a rule that allows other callers too
+	callers := map[*pool]map[*pool]bool{} // for each pool: the callers that its ingress rules allow
+	open := map[*pool]bool{}              // the pools with a rule that also allows unlisted callers
 	for _, o := range d.objectsOf("NetworkPolicy") {
 		// The policy applies to these pools.
 		subjects := poolsOf(d.selectWorkloads(o.Get("spec", "podSelector"), o.namespace))
@@ -51,7 +51,7 @@ func (d *decoder) readPolicies() {
 			to := d.names[c.To]
 			hasAllowList := callers[to] != nil && !open[to]
 			blocked := hasAllowList && !callers[to][from]
-			doubtful := c.Doubt != ""
+			doubtful := c.Doubt != "" // Doubt is a reason why the call may not exist
 			return doubtful && blocked
 		})
 	}
@@ -69,7 +69,7 @@ func (d *decoder) peerPools(o object, peer *yaml.Node) []*pool {
 
 // addAllowedCalls adds a call from each pool in from to each pool in to, as the network policy o allows.
 // The calls are doubtful unless there is only one pair. A rule that covers more than 5 pairs adds nothing. It skips
-// calls from a pool to itself, and pools that are left out.
+// calls from a pool to itself, and pools that are left out of the model.
 func (d *decoder) addAllowedCalls(o object, from, to []*pool) {
 	const maxPairs = 5
 	if len(from)*len(to) > maxPairs {
@@ -114,9 +114,10 @@ func (d *decoder) finish() {
 			d.Report(model.Error, "E133", p.Pos, "Check its replica count.",
 				"%s has %d replicas, but the limit is %d.", p.Name, p.Instances, topology.MaxInstances)
 		}
+		// p.watched counts the addresses that p uses only for health checks.
 		if p.watched > 1 && len(p.Calls) == 0 && !p.called {
 			// This is a status page: it only checks the health of other services.
-			d.leaveOut(p.Name, topology.Operators)
+			d.leaveOut(p.Name, topology.Operators) // this constant is the text "admin tool"
 			continue
 		}
 		if p.leftOut || (p.External && !p.called) { // no request needs it

@@ -85,6 +85,7 @@ func (w *workload) stopsAllPods() bool {
 	case w.kind == "StatefulSet":
 		// A pod is deleted before its replacement is created. A percentage is rounded up.
 		limit := w.Get("spec", "updateStrategy", "rollingUpdate", "maxUnavailable")
+		// intOrPercent converts a count or a percentage to a number of pods.
 		return max(intOrPercent(limit, w.instances), 1) >= w.instances
 	case w.kind != "Deployment":
 		return false
@@ -112,9 +113,11 @@ func percentage(n *yaml.Node) (int, bool) {
 	return int(share), found && err == nil && share >= 0
 }
 
-// readScheduling sets the zone, the eviction time and the deploy behavior of p from its workloads. The slowest
-// eviction counts, and p.MovedAfter stays 0 if that is the default. p.Recreated is set only if a deploy stops all pods
-// of every workload.
+// readScheduling sets the zone, the eviction time and the deploy behavior of p, a set of interchangeable pods, from
+// its workloads.
+//
+// p.MovedAfter is the time until a pod of a failed node runs on another node, for the slowest workload. It stays 0 if
+// that time is the default. p.Recreated is set only if a deploy stops all pods of every workload.
 func (p *pool) readScheduling() {
 	zones := map[string]bool{}
 	longest := 0

@@ -15,7 +15,7 @@ import (
 // A service is a Kubernetes Service: a name for the pods that it selects, or for an external host.
 type service struct {
 	object
-	workloads []*workload
+	workloads []*workload // the objects, such as Deployments, whose pods it selects
 	pools     []*pool
 }
 
@@ -24,8 +24,8 @@ type pool struct {
 	topology.Service
 	namespace string
 	workloads []*workload
-	order     int            // the object.order of its first workload; external pools come last
-	leftOut   bool           // no request needs it
+	order     int            // the index of its first workload in decoder.objects; external pools come last
+	leftOut   bool           // the model omits it, because no request needs it
 	called    bool           // some pool calls it
 	watched   int            // the number of addresses that it only uses for health checks
 	onNodes   bool           // it is a DaemonSet without a Service
@@ -110,7 +110,7 @@ func coveringServices(services []*service, groupOf map[*workload]int, members ma
 // Service that selects fewer workloads. Then a and b may have different roles. They share a pool only if the common
 // Service is not headless and they run the same image, as a canary does.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
-	narrowest := map[*workload]int{} // for each workload, the size of the smallest selection that includes it
+	narrowest := map[*workload]int{} // for each workload: the fewest workloads that one of its Services selects
 	for _, s := range services {
 		for _, w := range s.workloads {
 			if n := narrowest[w]; n == 0 || n > len(s.workloads) {
@@ -171,9 +171,12 @@ const assumedNodes = 3
 // addPool creates a pool from one or more workloads, names it, and adds it to d.pools. The services are the
 // names of the Services that select all of the workloads.
 //
-// The instances of the workloads add up, and a DaemonSet counts as assumedNodes. The pool gets their weakest spread,
-// and is stateful if any of them is a StatefulSet or has a disk. It is left out only if all of them are. A database
-// with a primary counts as one instance, unless its pod mentions a failover tool or it consists of read replicas.
+// The instances of the workloads add up, and a DaemonSet counts as assumedNodes. A spread says whether instances are
+// kept on different nodes or in different zones. The pool gets the weakest spread among the workloads. It is stateful
+// if any of them is a StatefulSet or has a disk. It is left out only if all of them are.
+//
+// A database with a primary counts as one instance, unless its pod mentions a failover tool or it consists of read
+// replicas.
 func (d *decoder) addPool(workloads []*workload, services []string) {
 	first := workloads[0]
 	p := &pool{namespace: first.namespace, workloads: workloads, order: first.order, leftOut: true}
@@ -207,7 +210,7 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	agreement := first.software.Agreement // how the replicas of a data store work together
 	// Software with a primary fails over only if the pod's spec mentions a failover tool, such as Patroni.
 	failsOver := agreement == topology.Primary && p.Instances > 1 && mentions(first.pod, topology.Takeover())
-	p.Replicate(first.name, agreement, failsOver)
+	p.Replicate(first.name, agreement, failsOver) // sets p.Agreement, or drops standbys that cannot take over
 	if p.Instances == 1 {
 		p.Spread = topology.Anywhere
 	}
@@ -274,14 +277,14 @@ func (d *decoder) readDisruptionBudgets() {
 	}
 }
 
-// intOrPercent returns the whole number in n, or 0 if n is missing. If n is a percentage, it returns that
-// share of all, rounded up as Kubernetes does. Any other value is reported as an error.
-func intOrPercent(n *yaml.Node, all int) int {
+// intOrPercent returns the whole number in n, or 0 if n is missing. If n is a percentage, it returns that share of
+// total, rounded up as Kubernetes does. Any other value is reported as an error.
+func intOrPercent(n *yaml.Node, total int) int {
 	share, isPercent := percentage(n)
 	if !isPercent {
 		return n.Int(0)
 	}
-	return (share*all + 99) / 100
+	return (share*total + 99) / 100
 }
 
 // routeKinds are the kinds of object that route requests to Services.
@@ -340,6 +343,7 @@ func (d *decoder) addIngressController() {
 		title := w.software.Title
 		return strings.Contains(w.main.Get("image").Text(), "ingress") || title == "Traefik" || title == "Kong"
 	}
+	// p.Entry says how users reach p, as in "LoadBalancer nginx" or "Ingress shop".
 	var controllers []*pool
 	for _, p := range d.pools {
 		if strings.HasPrefix(p.Entry, "LoadBalancer") && slices.ContainsFunc(p.workloads, isController) {

@@ -13,15 +13,16 @@ import (
 // A label is a key and value on a pod.
 type label struct{ key, value string }
 
-// A workload is an object that runs identical pods, such as a Deployment.
+// A workload is an object that runs identical pods, such as a Deployment. It is "left out" of the model if no user
+// request needs it, as with a job or a monitoring tool. software.LeftOut then gives the reason.
 type workload struct {
 	object                      // its manifest: kind, API group, name, namespace and YAML
 	labels    map[string]string // the labels of its pods
 	pod       *yaml.Node        // the spec of its pods
 	main      *yaml.Node        // the container that serves requests
-	software  topology.Software
-	instances int   // the number of pods; 0 for a DaemonSet, which has one on each node
-	pool      *pool // the set of interchangeable pods that its pods belong to
+	software  topology.Software // the program in the main container
+	instances int               // the number of pods; 0 for a DaemonSet, which has one on each node
+	pool      *pool             // the set of interchangeable pods that its pods belong to
 }
 
 // isBuiltInGroup reports whether an API group is part of Kubernetes itself. Objects in these groups run
@@ -129,7 +130,7 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 		}
 	}
 	w.chooseMain(template.Get("metadata", "annotations", "kubectl.kubernetes.io/default-container").Text())
-	// software.LeftOut is the reason why no user request needs the workload, or "" if requests may need it.
+	// Treat everything in a platform namespace as cluster infrastructure, unless user requests pass through it.
 	if slices.Contains(platformNamespaces, o.namespace) && !w.isGateway() {
 		w.software.LeftOut = cmp.Or(w.software.LeftOut, topology.Cluster)
 	}
@@ -146,9 +147,9 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 	}
 }
 
-// chooseMain sets the main container of w, and the software that it runs. It prefers the container with
-// the name preferred, which can be "". Otherwise it takes the first one that is neither a sidecar nor a
-// tool that no request needs, such as a metrics exporter.
+// chooseMain sets the main container of w, and the software that it runs. If preferred is not "", the container with
+// that name has priority. Otherwise it takes the first container that is neither a sidecar nor a tool that no request
+// needs, such as a metrics exporter.
 func (w *workload) chooseMain(preferred string) {
 	containers := w.pod.Get("containers").Items()
 	for _, c := range containers {
@@ -304,9 +305,11 @@ func (w *workload) satisfies(expressions []*yaml.Node) bool {
 	return true
 }
 
-// spread returns the widest spread, over nodes or over zones, that the anti-affinity rules and topology
-// spread constraints of w ask for among its own pods. Preferred rules count like required ones. A rule for zones does
-// not count if w is pinned to one zone. A DaemonSet is always spread at least over nodes.
+// spread returns how the pods of w are kept apart: not at all, on different nodes, or in different zones. It returns
+// the strongest separation that an anti-affinity rule or topology spread constraint of w asks for among its own pods.
+//
+// Preferred rules count like required ones. A rule for zones does not count if w is pinned to one zone. A DaemonSet is
+// always spread at least over nodes.
 func (d *decoder) spread(w *workload) topology.Spread {
 	widest := topology.Anywhere
 	if w.instances == 0 { // a DaemonSet
@@ -360,9 +363,11 @@ func (d *decoder) hasDisk(w *workload) bool {
 }
 
 // dataLossRemark returns a remark for the model if w is a data store without persistent storage, and "" otherwise.
-// Storage is persistent if w has a volume claim template, or if the main container mounts a volume other than an
-// emptyDir or configuration, anywhere but at /tmp. The remark says whether the data is lost when the pod is replaced,
-// as with an emptyDir on disk, or already when the container restarts.
+// Storage is persistent if w has a volume claim template. It also is if the main container mounts a volume other than
+// an emptyDir or configuration, anywhere but at /tmp.
+//
+// The remark says when the data is lost. With an emptyDir on disk, that happens when the pod is replaced. Otherwise it
+// happens whenever the container restarts.
 func (w *workload) dataLossRemark() string {
 	if !w.software.Store || len(w.Get("spec", "volumeClaimTemplates").Items()) > 0 {
 		return ""

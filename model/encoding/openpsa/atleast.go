@@ -2,6 +2,9 @@ package openpsa
 
 import "slices"
 
+// A formula is a Boolean expression in a fault tree, and is true when something has failed. An "atleast" formula is
+// true if at least k of its arguments are. The key of a gate, basic event or constant is a string that identifies it.
+
 // fewerUp returns the formula that is true when fewer than k children are up. Each element of children
 // is the formula for the failure of one child. A child can appear more than once.
 func (e *encoder) fewerUp(k int, children []formula) formula {
@@ -33,9 +36,9 @@ type atLeastBuilder struct {
 	known     map[[2]int]formula // the results of atLeast, by its arguments
 }
 
-// rank returns the sort key of f, an argument of the "at least k" formula that c builds. It is the number of times
-// that f appears, plus one if simplification could make f constant or equal to another argument. An argument of rank 1
-// can stay in the formula. One of a higher rank is taken out, and split into its true and false cases.
+// rank returns the sort key of the argument f. It is the number of times that f appears, plus one if simplification
+// could make f constant or equal to another argument. An argument of rank 1 can stay in the formula. An argument of a
+// higher rank is taken out, and split into its true and false cases.
 func (c *atLeastBuilder) rank(f formula) int {
 	if c.entangled[f.key()] {
 		return 1 + c.times[f.key()]
@@ -48,7 +51,7 @@ func (c *atLeastBuilder) rank(f formula) int {
 func (c *atLeastBuilder) atLeast(k, from int) formula {
 	switch {
 	case k <= 0:
-		return always
+		return always // the constant formula true
 	case from == len(c.args) || c.rank(c.args[from]) == 1:
 		// The arguments are sorted by decreasing rank, so none of the rest needs decomposition.
 		return atLeastOf(k, c.args[from:])

@@ -151,14 +151,14 @@ func (r *decoder) expandGroup(g *definition) {
 			quoted(g.name), maxMembers, n)
 		return
 	}
-	body := element{children: g.body} // wrapped in an element, to use its method child
+	body := element{children: g.body} // wrap the XML elements, so that body.child can search them by name
 	distribution := body.child("distribution")
 	if distribution == nil {
 		r.errorf("E110", g.pos, "Common cause group %s has no distribution.", quoted(g.name)).
 			Help = "Add a <distribution> with the failure probability of one member."
 		return
 	}
-	x := r.arguments(distribution, 1, 1) // the value of its only child; nil after an error
+	x := r.arguments(distribution, 1, 1) // evaluate its children, of which there must be exactly 1; nil after an error
 	if x == nil || !r.checkProbability(distribution.pos, x[0], "distribution of common cause group "+quoted(g.name)) {
 		return
 	}
@@ -181,9 +181,11 @@ func (r *decoder) expandGroup(g *definition) {
 	}
 }
 
-// addCauses extends set, a sorted list of member indexes of g, in every possible way until it has
-// size elements. For each complete set, it adds a component that is down with probability q, and
-// records it as a cause of those members. It skips a set if no gate depends on any of its members.
+// addCauses adds a component for each set of members of g that has the given size. The component is down with
+// probability q, and is recorded as a cause of the failure of those members. A set is skipped if no gate depends on
+// any of its members.
+//
+// addCauses builds the sets by recursion. The argument set holds the member indexes chosen so far, in ascending order.
 func (r *decoder) addCauses(g *definition, size int, set []int, q number) {
 	if missing := size - len(set); missing > 0 {
 		next := 0
@@ -275,7 +277,7 @@ func (r *decoder) factors(g *definition) []number {
 				Help = "Remove one of them, or change its `level`."
 			return nil
 		}
-		x := r.arguments(e, 1, 1)
+		x := r.arguments(e, 1, 1) // the value of its only child; nil after an error
 		if x == nil || !r.checkProbability(e.pos, x[0], "factor") {
 			return nil
 		}

@@ -39,20 +39,20 @@ type decoder struct {
 
 	system       model.System
 	names        nameSet         // the names used in system
-	constants    map[bool]int    // the nodes for the constant events true and false
+	constants    map[bool]int    // the indexes of the nodes for the constant events true and false
 	combinations int             // the number of events that common cause groups may still add
 	noted        map[string]bool // the codes of the notes that have been reported
 }
 
-// Decode converts the fault trees in the given files to one system, with a target for each top gate. A
-// file that another file includes is read only as part of that file. The system is nil if any diagnostic
-// is an error.
+// Decode converts the fault trees in the given files to one system. Each top gate becomes a target, which is a node
+// whose results are reported. A file that another file includes is read only as part of that file. The system is nil
+// if any diagnostic is an error.
 func Decode(opts Options, list ...File) (*model.System, []model.Diagnostic) {
 	r := &decoder{
 		open:         opts.Open,
 		budget:       maxElements,
 		included:     map[string]bool{},
-		root:         newContainer("", nil),
+		root:         newContainer("", nil), // it has no name and no parent
 		public:       map[key]*definition{},
 		refers:       map[*element]*definition{},
 		missing:      map[key]bool{},
@@ -119,7 +119,7 @@ func (r *decoder) collect(parent *element, c *container) {
 	for _, e := range parent.body() {
 		harmless, known := canIgnore[e.name]
 		switch k := slices.Index(definitionElements(), e.name); {
-		case k >= 0: // a definition of the kind k
+		case k >= 0: // e is a definition, such as <define-gate>, and k is its kind
 			if name, ok := r.nameOf(e); ok {
 				d := &definition{
 					kind:   kind(k),
@@ -224,7 +224,7 @@ func (r *decoder) checkUnit(e *element) {
 func (r *decoder) assignNames() {
 	same := map[string]int{} // the number of events with each name
 	for _, d := range r.definitions {
-		if d.namespace() == events {
+		if d.namespace() == events { // d is a gate, a basic event or a house event
 			same[d.name]++
 		}
 	}

@@ -16,10 +16,12 @@ import (
 	"nines/model"
 )
 
-// Encode writes a fault tree with a top event for each target of s. The top event is that a random
-// request fails in a random state of the components. If only whole components fail, its probability is
-// the target's unavailability. A share of requests, as in a fallback, a mix or a bad deploy, becomes a
-// basic event. The model's `up at` thresholds are ignored.
+// Encode writes a fault tree with a top event for each target (reported service or system) of s. The top event is
+// that a random request fails in a random state of the components. If only whole components fail, its probability is
+// the target's unavailability.
+//
+// Some features affect only a share of the requests, such as a fallback or a bad deploy. Each such share becomes a
+// basic event. The model's `up at` thresholds, which say what share of requests must succeed, are ignored.
 //
 // Each component becomes a basic event. A static component has its own fixed probability of being down.
 // For any other component, Encode calls down to get that probability. You can pass analytic.Down. If down
@@ -60,7 +62,7 @@ func (e *encoder) checkSystem() {
 		e.refuse(c.Pos, model.Event{Name: c.Name, Cause: c.Kind()}.String(),
 			"takes down several components together, but the events of a fault tree must be independent")
 	}
-	// Timeless reports whether the result depends only on the current state of the components.
+	// s.Timeless reports whether the result depends only on the current state of the components.
 	if !s.Timeless() {
 		e.refuse(model.Pos{}, "the result",
 			"depends on outage lengths or the time of week, but a fault tree has no notion of time")
@@ -193,7 +195,7 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	for _, child := range n.Children {
 		c = append(c, e.failure[child])
 	}
-	if n.Over != nil {
+	if n.Over != nil { // the network between the children
 		e.refuse(n.Pos, n.Name, "depends on network connectivity, which the export does not support")
 		return never // the constant formula false
 	}
@@ -213,10 +215,11 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	case model.AtLeast:
 		k = n.K // without the minimum of 1
 	case model.Else:
-		// The fallback c[1] is tried when c[0] fails. Covers.Q is the share of requests that it cannot handle.
+		// The fallback c[1] is tried when c[0] fails. n.Covers is the probability that a request can use it. Here
+		// and below, the field P of a probability is its value, and the field Q is 1 - P.
 		return and(c[0], or(c[1], e.chance(name+" not covered", n.Covers.Q)))
 	case model.Called:
-		// Through(n.Call).Q is the probability that the call itself is lost.
+		// e.system.Through returns the probability that the call itself gets through, so Q is that it is lost.
 		return or(c[0], e.chance(name+" lost", e.system.Through(n.Call).Q))
 	case model.Not:
 		return negation(c[0])
@@ -228,11 +231,11 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 			c = append(c, e.chance(name+" hit by a deploy", -math.Expm1(-d.MeanLive()*d.Hits.P)))
 		}
 		return or(c...)
-	case model.Mix:
+	case model.Mix: // each request goes to one child, which is chosen at random
 		return e.mixFailure(n, name, c)
-	case model.Pool:
-		// A member is Lost while its failure is undetected. A request that reaches it tries up to n.Retry further
-		// members. Undetected failures matter only if a request can run out of retries while the pool is up.
+	case model.Pool: // members behind a load balancer
+		// model.Lost is the condition of a member whose failure is undetected. A request that reaches such a member
+		// tries up to n.Retry others. That matters only if a request can run out of retries while the pool is up.
 		mayBeDown := len(c) - k
 		if n.Retry < mayBeDown && e.anyMemberCanBe(n, model.Lost) {
 			e.refuse(n.Pos, n.Name,
@@ -257,9 +260,9 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	return e.fewerUp(k, c)
 }
 
-// mixFailure returns the formula for the failure of the mix n, given the failures of its branches. A
-// request takes the first branch with the probability of its share, and otherwise chooses among the
-// remaining branches in the same way. Each choice is a basic event named after name.
+// mixFailure returns the formula for the failure of n, a node that sends each request to one of its branches at
+// random. branches holds their failures. A request takes the first branch with the probability of its share, and
+// otherwise chooses among the remaining branches in the same way. Each choice is a basic event named after name.
 func (e *encoder) mixFailure(n *model.Node, name string, branches []formula) formula {
 	last := len(branches) - 1
 	f := branches[last]
@@ -295,7 +298,7 @@ func (e *encoder) chance(name string, q float64) formula {
 // with the condition c.
 func (e *encoder) anyMemberCanBe(n *model.Node, c model.Condition) bool {
 	for _, child := range n.Children {
-		// Place is the failure domain that directly contains a component or domain.
+		// Go outward from the child's component. A part's Place is the failure domain that directly contains it.
 		for part := e.system.Nodes[child].Part; part != model.None; part = e.system.Parts[part].Place {
 			if canBe(&e.system.Parts[part], c) {
 				return true
@@ -322,7 +325,7 @@ func (e *encoder) partFailure(part int) formula {
 		e.refuse(p.Pos, p.Name, "can return wrong results, but a fault tree only has the states up and down")
 	}
 	if p.StartNeeds != nil {
-		e.refuse(p.Pos, cmp.Or(p.Template, p.Name),
+		e.refuse(p.Pos, cmp.Or(p.Template, p.Name), // Template is the name that the replicas of a declaration share
 			"waits for a start dependency, but the events of a fault tree must be independent")
 	}
 	f := never

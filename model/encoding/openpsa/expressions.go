@@ -132,14 +132,14 @@ func (r *decoder) reportNotFinite(e *element, args []number) {
 // whose condition is true, or else the value of the last child. After an error, it returns undefined().
 func (r *decoder) evaluateSwitch(e *element) number {
 	if e.name == "ite" {
-		if !r.checkArity(e, 3, 3) {
+		if !r.checkArity(e, 3, 3) { // a condition and two values
 			return undefined()
 		}
 		// Rewrite it as a switch with one case.
 		onlyCase := &element{name: "case", children: e.children[:2]}
 		e = &element{children: []*element{onlyCase, e.children[2]}}
 	}
-	if !r.checkArity(e, 1, unlimited) {
+	if !r.checkArity(e, 1, unlimited) { // any number of cases, and the default value
 		return undefined()
 	}
 	last := len(e.children) - 1
@@ -148,7 +148,7 @@ func (r *decoder) evaluateSwitch(e *element) number {
 			r.unexpected(c, []string{"case"})
 			return undefined()
 		}
-		if !r.checkArity(c, 2, 2) {
+		if !r.checkArity(c, 2, 2) { // a condition and a value
 			return undefined()
 		}
 		condition := r.evaluate(c.children[0])
@@ -221,8 +221,8 @@ func (r *decoder) boolean(e *element) number {
 	return undefined()
 }
 
-// arguments evaluates the children of e, of which there must be from least to most. It returns nil if
-// their number is wrong, which it reports as an error, or if any of them is undefined.
+// arguments evaluates the children of e. least and most are the bounds on their number. It returns nil if the number
+// is wrong, which it reports as an error, or if any child is undefined.
 func (r *decoder) arguments(e *element, least, most int) []number {
 	if !r.checkArity(e, least, most) {
 		return nil
@@ -240,8 +240,8 @@ func (r *decoder) arguments(e *element, least, most int) []number {
 // unlimited is the maximum number of arguments for an operation that takes any number.
 const unlimited = -1
 
-// checkArity reports whether e has from least to most children, where most can be unlimited. If not, it
-// reports an error.
+// checkArity reports whether the number of children of e is within the bounds least and most. If not, it reports an
+// error. The upper bound can be the constant unlimited.
 func (r *decoder) checkArity(e *element, least, most int) bool {
 	n := len(e.children)
 	want := fmt.Sprintf("%d to %d", least, most)

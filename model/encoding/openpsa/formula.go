@@ -35,8 +35,8 @@ func (f formula) key() string {
 // is reports whether f is the same gate, basic event or constant as g, which must be one of these.
 func (f formula) is(g formula) bool { return f.key() == g.key() }
 
-// collectNames adds to set the names of the gates, events and constants that appear anywhere in f. It does not follow
-// a reference into its gate. A compound formula also adds its own name, "".
+// collectNames adds to set the names of the gates, events and constants that appear anywhere in f. It does not look
+// into the definitions of those gates. A compound formula, such as an "and", has the name "", which is added too.
 func (f formula) collectNames(set map[string]bool) {
 	set[f.name] = true
 	for _, arg := range f.args {

@@ -8,6 +8,9 @@ import (
 	"nines/model"
 )
 
+// This file converts the events and gates of a fault tree to the nodes of a system. A fault tree describes failure,
+// and a system describes success. So the node of an event or formula is up while that event or formula is false.
+
 // define processes one definition of the file. For a parameter, it stores the value of its expression in d.value. For
 // a gate, a basic or house event, or a common cause group, it adds the components and nodes to the system. The
 // definitions that d uses must have been defined first.
@@ -44,7 +47,7 @@ func (r *decoder) defineNode(d *definition, n model.Node) {
 func (r *decoder) defineBasicEvent(d *definition) {
 	if d.group != nil {
 		if d.used {
-			r.defineNode(d, series(d.causes...)) // d.causes are node indexes
+			r.defineNode(d, series(d.causes...)) // the nodes of the common causes that include d
 		}
 		return
 	}
@@ -61,7 +64,7 @@ func (r *decoder) defineBasicEvent(d *definition) {
 	}
 	q := r.evaluate(e)
 	if r.checkProbability(d.pos, q, "value of basic event "+quoted(d.name)) && d.used {
-		// The event is the component's failure: it is down with Q = q.v, and up with P = q.c = 1 - q.v.
+		// The component is down (Q) with the event's probability q.v, and up (P) with the complement q.c.
 		d.node = r.addLeaf(model.NewStaticPart(d.unique, model.Prob{P: q.c, Q: q.v}), d.title, d.pos)
 	}
 }
@@ -138,7 +141,7 @@ func (r *decoder) constantNode(value bool, pos model.Pos) int {
 
 // addLeaf adds the component p and a leaf node for it to the system, and returns the index of the node.
 func (r *decoder) addLeaf(p model.Part, title string, pos model.Pos) int {
-	p.Template = p.Name // the name in its declaration
+	p.Template = p.Name // Template is the name in the component's declaration
 	p.Title = title
 	p.Pos = pos
 	n := model.NewNode(model.Leaf)
@@ -160,7 +163,7 @@ func (r *decoder) addNode(n model.Node) int {
 func (r *decoder) nodeIndex(e *element) int {
 	// Check whether e is a reference to an event, such as <gate name="g"/>.
 	if space, refers := references[e.name]; refers && space == events {
-		if d := r.refers[e]; d != nil {
+		if d := r.refers[e]; d != nil { // the definition that e refers to
 			return d.node
 		}
 		return 0 // the undefined name has already been reported
@@ -301,8 +304,8 @@ func (r *decoder) cardinality(e *element, children []int) model.Node {
 	return atLeast(1, r.addNode(fewer), r.addNode(more))
 }
 
-// intAttribute returns the named attribute of e, which must be a whole number from least to most.
-// Otherwise it reports an error and returns least.
+// intAttribute returns the named attribute of e, which must be a whole number within the bounds least and most.
+// Otherwise it reports an error and returns the lower bound.
 func (r *decoder) intAttribute(e *element, name string, least, most int) int {
 	text, _ := e.attr(name)
 	k, err := strconv.Atoi(text)

@@ -46,8 +46,8 @@ func (r *decoder) expandIncludes(e *element, includers []string) {
 // xpointer(/opsa-mef/model-data/*). After an error, it returns nil.
 func (r *decoder) include(e *element, includers []string) []*element {
 	name, _ := e.attr("href")
-	// The only supported XPointer has the form "xpointer(/opsa-mef/" + path + "*)". Remove its prefix and
-	// suffix, which leaves a path such as "model-data/", or "" for the children of the root.
+	// The only supported XPointer has the form "xpointer(/opsa-mef/" + path + "*)". Remove its prefix and suffix.
+	// That leaves a path such as "model-data/", or "" for the children of the root.
 	path, hasPointer := e.attr("xpointer")
 	if !hasPointer {
 		path = "xpointer(/opsa-mef/*)"

@@ -119,11 +119,11 @@ type definition struct {
 	used   bool        // it is a gate, or a gate depends on it
 	group  *definition // the common cause group that a basic event is a member of, or nil
 
-	model   string        // for a group: its key in causeModels
+	model   string        // for a group: its common cause model, such as "beta-factor"
 	members []*definition // for a group: its basic events
-	causes  []int         // for a member of a group: the leaf nodes of the causes of its failure
+	causes  []int         // for a member of a group: the indexes of the nodes for the causes of its failure
 
-	unique string // for an event: its name in the system
+	unique string // for an event: its unique name in the resulting model.System
 	value  number // for a parameter: its value
 	node   int    // for an event that is used: the index of its node
 }
@@ -188,7 +188,8 @@ func (r *decoder) resolve() {
 	}
 	for _, d := range r.definitions {
 		if d.group != nil {
-			// A member depends only on its group. Any element of the group serves as the position of that use.
+			// A member depends only on its group. No XML element states that, so the group's first element supplies
+			// the position for messages.
 			d.uses = append(d.uses, use{reference: d.group.body[0], target: d.group})
 			continue
 		}
@@ -339,8 +340,8 @@ func postorder[T comparable](roots []T, children func(T) []T, cycle func(path []
 	return sorted
 }
 
-// A nameSet holds the names in use. It maps a name to the highest suffix that unique has appended to it,
-// such as 3 after "name-3". It maps a name that has needed no suffix to 1.
+// A nameSet holds the names in use. The value for a name is the highest number that has been appended to it, such as
+// 3 once "name-3" exists. The value is 1 if no number has been needed.
 type nameSet map[string]int
 
 // unique reserves and returns name. If name is taken, it reserves and returns the next free one of

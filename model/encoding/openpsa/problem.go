@@ -13,7 +13,7 @@ const maxProblems = 100
 // problems collects the diagnostics of one call to Decode.
 type problems struct {
 	list      []model.Diagnostic
-	shown     [model.Note + 1]int // the number reported, by severity, including those over the limit
+	shown     [model.Note + 1]int // by severity: the number reported, even if they were over the limit and not shown
 	failed    bool                // an error has been reported
 	discarded model.Diagnostic    // holds a diagnostic that is over the limit, and so is not in list
 }

@@ -197,8 +197,8 @@ func describeXMLError(err error) string {
 
 // checkElement counts the new element e against the limits on the number and depth of elements. It also checks that
 // the only root is <opsa-mef>, and that e has at most maxAttributes attributes, none of them repeated.
-// The open argument lists its ancestors, starting with the placeholder above the root. If e is not
-// acceptable, checkElement reports an error and returns false.
+// The slice named open lists the ancestors of e, starting with the placeholder above the root. If e is not acceptable,
+// checkElement reports an error and returns false.
 func (r *decoder) checkElement(e *element, open []*element) bool {
 	r.budget-- // the number of elements that may still be read
 	isRoot := len(open) == 1

@@ -66,7 +66,7 @@ type table struct {
 // It skips empty rows, horizontal rules, repeated headers, lines that start with #, and any title above
 // the header. Column names are compared without regard to case, accents, spaces and punctuation.
 func Read(name string, text []byte, columns []Column, row func(*Row)) []model.Diagnostic {
-	return read(name, text, columns, 1, row)
+	return read(name, text, columns, 1, row) // 1 leaves the size limits as they are
 }
 
 // ReadLong is like Read, but allows a much longer table, such as a time series.
@@ -205,16 +205,18 @@ func (t *table) newReader(comma rune) *csv.Reader {
 	return in
 }
 
-// otherFormat matches the start of a JSON, XML or HTML file.
+// otherFormat matches the start of a JSON, XML or HTML file. After any white space, that is "{", a "[" followed by "["
+// or "{", or one of "<!doctype", "<html", "<table" and "<?xml".
 var otherFormat = regexp.MustCompile(`(?i)^\s*(?:\{|\[\s*[\[{]|<(?:!doctype|html|table|\?xml))`)
 
-// hashColumn matches a line that starts with "#" but is not a comment. Its first cell is either "#", which names a
-// column of row numbers, or a spreadsheet error such as #N/A or #DIV/0!.
+// hashColumn matches a line that starts with "#" but is not a comment. Its first cell can be "#", which names a column
+// of row numbers. It can also be a spreadsheet error: #N/A, #NV, #NAME?, a code such as #DIV/0!, or a run of "#" signs.
+// A delimiter must follow the cell.
 var hashColumn = regexp.MustCompile(`(?m)^#(?:N/A|NV|NAME\?|[A-Z/0]+!|#{3,})?[,;\t|]`)
 
-// detectLayout returns the delimiter, and the number of title rows above the header. It picks the
-// delimiter with which some early row has all required columns. If there is none, it picks the one that
-// is most frequent in the first line that is neither blank nor a comment, and found is false.
+// detectLayout returns the delimiter, and the number of title rows above the header. It picks the delimiter with which
+// some early row has all required columns. If there is none, found is false. It then picks the most frequent delimiter
+// in the first line that is neither blank nor a comment.
 func (t *table) detectLayout(columns []Column) (comma rune, titleRows int, found bool) {
 	const maxTitleRows = 30
 	var first []byte

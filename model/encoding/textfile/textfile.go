@@ -58,7 +58,7 @@ func removeControlCodes(text []byte) []byte {
 	if bytes.IndexByte(text, 0x1b) >= 0 { // the escape character
 		text = bytes.ReplaceAll(colorCodes.ReplaceAll(text, nil), []byte("\x1b"), nil)
 	}
-	if !bytes.HasPrefix(text, []byte("PK\x03\x04")) { // leave a ZIP archive alone
+	if !bytes.HasPrefix(text, []byte("PK\x03\x04")) { // in a ZIP archive, such as a workbook, the last bytes are data
 		text = bytes.TrimRight(text, "\x1a")
 	}
 	if bytes.IndexByte(text, '\f') >= 0 && utf8.Valid(text) {
@@ -82,15 +82,15 @@ var spaceReplacer = strings.NewReplacer(
 
 // These patterns match HTML markup, and white space within a line.
 var (
-	lineBreak   = regexp.MustCompile(`(?i)<br ?/?>|</(?:p|div|li)>`)
-	tag         = regexp.MustCompile(`</?[a-zA-Z][^<>]*>`)
-	entity      = regexp.MustCompile(`&#?\w+;`)
-	inlineSpace = regexp.MustCompile(`[^\S\n]+`)
+	lineBreak   = regexp.MustCompile(`(?i)<br ?/?>|</(?:p|div|li)>`) // <br>, </p>, </div> or </li>
+	tag         = regexp.MustCompile(`</?[a-zA-Z][^<>]*>`)           // any opening or closing tag
+	entity      = regexp.MustCompile(`&#?\w+;`)                      // such as &amp; or &#38;
+	inlineSpace = regexp.MustCompile(`[^\S\n]+`)                     // white space other than line feeds
 )
 
-// Seen returns the visible text of an exported name or table cell. It turns <br> and the ends of paragraphs into line
-// breaks, and removes other HTML tags and terminal colors. It decodes HTML entities, collapses the white space within
-// each line, and trims both ends.
+// Seen returns the text that a reader would see in a name or table cell that another program has exported. It turns
+// <br> and the ends of paragraphs into line breaks, and removes other HTML tags and terminal colors. It decodes HTML
+// entities, collapses the white space within each line, and trims both ends.
 func Seen(text string) string {
 	// Most cells of a long table have nothing to remove, and the patterns are slow.
 	isSpecial := func(r rune) bool { return r < ' ' || r > '~' || r == '<' || r == '&' }
@@ -211,7 +211,7 @@ func utf16Order(data []byte) binary.ByteOrder {
 			oddZeros++
 		}
 	}
-	// Require that no low byte is zero, and that most high bytes are.
+	// In UTF-16, an ASCII character has a zero high byte. So most high bytes must be zero, and no low byte may be.
 	switch {
 	case pairs < 2:
 		return nil

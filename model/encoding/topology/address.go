@@ -14,8 +14,8 @@ import (
 type Address struct {
 	Host string // in lower case
 	Port int    // 0 if none is given
-	// Certain means that the text is an address even if no such host is known. An uncertain address, such as
-	// "a:80" in the middle of a text, counts only if the host exists.
+	// Certain is set if the text is an address even if no such host is known. An uncertain address, such as "a:80" in
+	// the middle of a text, counts only if the host exists.
 	Certain bool
 	For     Purpose
 	Kind    string // the software that the scheme or port implies, such as "MySQL", or ""
@@ -130,7 +130,7 @@ func (l *addressList) addItem(words []string, item string) {
 	if strings.Contains(host, ":") || lookupPrefix().MatchString(host) {
 		l.add(words, "", host, namesAddress(words))
 	} else if namesAddress(words) && !hasPath && !slices.Contains(nonHostValues, strings.ToLower(host)) {
-		l.add(words, "", host, true)
+		l.add(words, "", host, true) // of unknown kind, but certain
 	}
 }
 
@@ -150,7 +150,7 @@ func (l *addressList) add(words []string, kind, hostPort string, certain bool) {
 	if _, err := strconv.Atoi(secondPort); hasSecond && err != nil {
 		return
 	}
-	// Whole maps the host of one replica of a managed service to the name of the whole service.
+	// The function Whole turns the host of one replica of a managed service into a name for the whole service.
 	host = Whole(strings.ToLower(strings.TrimSuffix(host, ".")))
 	if !isHostName(host) || containsAny(words, ignoredWords) {
 		return
@@ -222,9 +222,9 @@ func AddressesIn(text string) []Address {
 	return found
 }
 
-// endsServerList reports whether a line of a configuration file is past the end of a list of servers. It is if the
-// line is "}", or if its indentation is less than listIndent, that of the line that opened the list. With equal
-// indentation, it is unless it starts with "-", as a YAML item does.
+// endsServerList reports whether a line of a configuration file is past the end of a list of servers. indent is the
+// indentation of the line, and listIndent is the indentation of the line that opened the list. The list ends at "}",
+// and at a line that is indented less. It also ends at an equally indented line, unless that is a YAML list item.
 func endsServerList(line string, indent, listIndent int) bool {
 	if line == "}" {
 		return true
@@ -264,16 +264,23 @@ const (
 	minPort  = 21       // lower numbers are more likely to be versions, as in postgres:16
 )
 
+// schemeSyntax is the pattern of a URL scheme, such as "https://".
 const schemeSyntax = `[a-zA-Z][a-zA-Z0-9+.-]*://`
 
 var (
 	schemePattern = lazyRegexp(schemeSyntax)
-	urlPattern    = lazyRegexp(schemeSyntax + `[^\s"'<>?#;]*`)
-	hostPattern   = lazyRegexp(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9_-]*[a-z0-9])?)*$`)
+	// urlPattern matches a URL up to its query or fragment, or up to a space, quote, angle bracket or semicolon.
+	urlPattern = lazyRegexp(schemeSyntax + `[^\s"'<>?#;]*`)
+	// hostPattern matches labels with dots between them. A label starts and ends with a lower-case letter or a digit,
+	// and can also have "_" and "-" inside.
+	hostPattern = lazyRegexp(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9_-]*[a-z0-9])?)*$`)
 )
 
-// lookupPrefix matches the text before a host name that says how to look it up: the port and protocol of a DNS SRV
-// name, such as "_http._tcp.", and a prefix such as "dns+" or "dnssrv+", which Thanos and Grafana's servers accept.
+// lookupPrefix matches the text before a host name that says how to look it up. That is one or both of these, in this
+// order:
+//
+//   - "dns+", "dnssrv+" or "dnssrvnoa+", which Thanos and Grafana's servers accept
+//   - the port and protocol of a DNS SRV name, such as "_http._tcp."
 var lookupPrefix = lazyRegexp(`^(?:(?:dns(?:srv|srvnoa)?\+)?_[\w-]+\._(?:tcp|udp)\.|dns(?:srv|srvnoa)?\+)`)
 
 // These lists classify a setting by the words in its name.

@@ -3,23 +3,26 @@ package topology
 // A Cloud is the structure of a system that is built from the products of cloud providers. Unlike a Topology, it has
 // regions and zones, and it refers to entries of the catalog in package figures.
 type Cloud struct {
-	Parts   []Part // in file order, with unique names
-	LeftOut []LeftOut
-	Inputs  []string // where the values of variables came from, other than their defaults
-	Assumed []string // one sentence for each thing that the files leave open
+	Parts   []Part    // in file order, with unique names
+	LeftOut []LeftOut // the resources that are not modeled, and why
+	Inputs  []string  // where the values of variables came from, other than their defaults
+	Assumed []string  // one sentence for each assumption that fills a gap in the files
 }
 
 // A PartKind says how a Part is modeled.
 type PartKind int
 
-// These are the kinds of parts. A part is modeled by its machines if the files choose its redundancy, and by its SLA
-// only if they do not. An SLA is far more pessimistic, so mixing the two could make added redundancy look harmful.
+// These are the kinds of parts. If the files choose a part's redundancy, the part is modeled by its machines.
+// Otherwise it is modeled by its SLA. An SLA is far more pessimistic, so mixing the two could make added redundancy
+// look harmful.
+//
+// Part.Figure names an entry in the catalog, whose meaning depends on the kind.
 const (
 	Workload     PartKind = iota // instances that run the team's own code
-	Function                     // the team's own code on a shared platform, whose SLA is Figure
-	Store                        // machines with data, whose failover time is Figure
-	Hosted                       // a product whose SLA is Figure, or a typical SLA if Figure is ""
-	Router                       // a way in for users, which only has dependencies
+	Function                     // the team's own code on a shared platform; the entry is the platform's SLA
+	Store                        // machines with data; the entry is their failover time
+	Hosted                       // a managed product; the entry is its SLA, or "" for a typical SLA
+	Router                       // an entry point for users, which fails only with its dependencies
 	ClusterNodes                 // the nodes of a Kubernetes cluster
 )
 

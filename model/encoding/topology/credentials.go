@@ -8,11 +8,14 @@ import "strings"
 var (
 	// wholeURL matches a URL up to the next space or quotation mark, whatever other characters it has.
 	wholeURL = lazyRegexp(schemeSyntax + `[^\s"']*`)
-	// userAndPassword matches a start such as "user:secret". Unlike in "host:80", the second part is not a number.
+	// userAndPassword matches a start such as "user:secret". After the colon and any digits, it needs a character
+	// that cannot follow a port. That excludes "host:80".
 	userAndPassword = lazyRegexp(`^[^/:@,\[]*:\d*[^\d/?#;,]`)
 	// urlParameter matches the start of a parameter, such as "?user=".
 	urlParameter = lazyRegexp(`[?&;][\w.-]+=`)
-	// passwordPair matches a pair such as password='a b'. It captures the separator that ends an unquoted value.
+	// passwordPair matches "password", "passwd" or "pwd", an equals sign, and a value. The value is in single quotes,
+	// in double quotes, or unquoted. An unquoted value ends with the text, at a space or semicolon, or at a comma
+	// before another key. Group 1 captures that ending.
 	passwordPair = lazyRegexp(`(?i)(?:password|passwd|pwd) *= *(?:'[^']*'|"[^"]*"|[^\s;]*?($|[\s;]|,[\w.-]+[=:]))`)
 	// keyWithSpaces matches a key of a connection string that has several words, such as ";User Id=".
 	keyWithSpaces = lazyRegexp(`(?:^|;) *\w+(?: \w+)+=`)

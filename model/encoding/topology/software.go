@@ -34,20 +34,19 @@ const (
 	Cluster   = "cluster infrastructure"
 )
 
-// Takeover returns a pattern that matches the names of images and settings that provide automatic
-// failover. PostgreSQL, MySQL and Redis do not fail over without one of these.
+// Takeover returns a pattern that matches the names of images and settings that provide automatic failover. Each
+// alternative in it is one such tool or feature. PostgreSQL, MySQL and Redis do not fail over without one of them.
 var Takeover = lazyRegexp(`(?i)patroni|spilo|stolon|repmgr|pg.?auto.?failover|sentinel|cluster-enabled|` +
 	`orchestrator|wsrep|galera|group.?replication`)
 
 // readReplicaName matches the name of a workload that consists of read replicas.
 var readReplicaName = lazyRegexp(`-(read|readonly|ro|replicas?|secondary|slaves?)$`)
 
-// Replicate sets how the instances of a data store work together, given the name of its workload and the
-// Agreement of its software. The flag takeover says whether automatic failover is configured.
+// Replicate sets how the instances of a data store work together. name is the name of its workload, and a is the kind
+// of replication that its software uses. takeover says whether automatic failover is configured.
 //
-// With the Agreement Primary, one instance serves and the others are standbys. Standbys are of no use without
-// automatic failover, so Replicate then reduces s to one instance, and explains that in s.Remark. In other cases it
-// sets s.Agreement to a.
+// If a is Primary, one instance serves and the others are standbys. Standbys are of no use without automatic failover,
+// so Replicate then reduces s to one instance, and explains that in s.Remark. In other cases it sets s.Agreement to a.
 //
 // A single instance is left unchanged. So are the read replicas of a primary, which have a name such as "db-ro".
 func (s *Service) Replicate(name string, a Agreement, takeover bool) {
@@ -173,9 +172,13 @@ func (s *Service) IsStore() bool {
 }
 
 // SoftwareOf identifies the software of a service from its image, such as "quay.io/owner/name:tag@digest", or else
-// from its name. Either can be "". If neither is in knownSoftware, it guesses from the suffix. The "-operator" of known
-// software is cluster infrastructure, and its "-exporter" is telemetry. A service whose name ends in "db" or "database"
-// is a data store with a primary. Anything else gives the zero Software.
+// from its name. Either can be "". If neither is in knownSoftware, it guesses from the suffix:
+//
+//   - The name of known software plus "-operator", such as "redis-operator", is cluster infrastructure.
+//   - The name of known software plus "-exporter" is telemetry.
+//   - A service whose name ends in "db" or "database" is a data store with a primary.
+//
+// Anything else gives the zero Software.
 func SoftwareOf(service, image string) Software {
 	image, _, _ = strings.Cut(image, "@") // drop the digest
 	path := strings.Split(strings.ToLower(image), "/")

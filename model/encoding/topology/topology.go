@@ -59,7 +59,7 @@ type Service struct {
 	Spread    Spread
 	Detect    float64 // seconds until a hung instance is detected and restarted; 0 if that is not automatic
 	Unready   float64 // seconds until a hung instance stops getting requests; 0 if it never does
-	Readiness Probe   // the probe behind Unready; zero if there is none, or if its settings are unknown
+	Readiness Probe   // the health check that determines Unready; zero if there is none, or if it is unknown
 	StaysDown bool    // an instance that has stopped must be restarted by hand
 	Alone     bool    // an instance whose node has failed must be moved by hand
 	Recreated bool    // each deploy stops all instances before it starts new ones
@@ -128,7 +128,7 @@ func (t *Topology) Find(name string) *Service {
 // NotHere returns the remark for a data store that is called, but that the files of the platform p do
 // not declare.
 func NotHere(p Platform) string {
-	// Source depends only on the platform, so an otherwise empty topology is enough.
+	// The method Source depends only on the platform, so an otherwise empty topology is enough.
 	return "not in " + (&Topology{Platform: p}).Source() + ", so it is assumed to be a managed service"
 }
 
@@ -184,9 +184,9 @@ func (t *Topology) callees() map[string]bool {
 	return called
 }
 
-// AdoptStores adds a doubtful call to each data store that nothing calls, from the service whose name is the same
-// apart from generic words. For example, the service "geo" adopts "mongodb-geo" and "geo-db". It adds no call if
-// several services match, and ignores external services and stores.
+// AdoptStores guesses a caller for each data store that nothing calls. The caller is the service whose name is the
+// same apart from generic words. For example, the service "geo" gets calls to "mongodb-geo" and "geo-db". Such a call
+// has its Doubt set. AdoptStores adds no call if several services match, and ignores external services and stores.
 func (t *Topology) AdoptStores() {
 	called := t.callees()
 	owners := map[string][]int{} // the indexes of the services, by their distinctive words

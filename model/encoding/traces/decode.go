@@ -50,14 +50,14 @@ type call struct {
 	client, server string
 	at             model.Pos  // where the pair first appears
 	seen           [2]float64 // the number of requests, indexed by byClient or byServer
-	total, failed  [2]float64 // the requests and the failed requests, from only the sources that count failures
+	total, failed  [2]float64 // all requests and failed requests, without the sources that do not count failures
 	direct         bool       // some requests did not go through a message broker
 	traced         bool       // the server reports traces too, so it is not an external system
 	store          bool       // the server is a database or message broker, even if a service has the same name
 }
 
-// add counts one request from the client of c to its server, and counts it as a failure too if failed is set. It adds
-// to the client-side totals, which are the ones that trace spans use.
+// add counts one request from the client of c to its server, and counts it as a failure too if failed is set. It is
+// for spans, so it adds to the counts at the index byClient.
 func (c *call) add(failed bool) {
 	c.seen[byClient]++
 	c.total[byClient]++
@@ -75,9 +75,9 @@ type decoder struct {
 	calls    map[[2]string]*call // by client and server
 	order    []*call             // the values of calls, in order of appearance
 
-	unassigned int // the number of unanswered calls to an address at which several services answer
+	unassigned int // the number of calls without a server span, to an address that several services share
 
-	// These maps are for Istio's metric. Their keys and values are results of identity.
+	// These maps are for Istio's metric. Each key and value is a name joined with its namespace.
 	serviceOfWorkload map[string]string // the Kubernetes Service that selects a workload or application
 	workloadBehind    map[string]string // one of the workloads that answered for a Service
 	callerNames       map[string]string // the application that a calling workload belongs to
@@ -156,8 +156,8 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 		"The file contains no calls between services.")
 }
 
-// linkSpans counts the calls that the stored spans show. It reports an error if there are no calls at
-// all, and a note if some spans have no service name. Diagnostics and new calls get the position at.
+// linkSpans counts the calls that the stored spans show. It reports an error if there are no calls at all, and a note
+// if some spans have no service name. Diagnostics and new calls get the given position.
 func (r *decoder) linkSpans(at model.Pos) {
 	r.spans.countCalls(r, at)
 	unnamed := r.spans.countUnnamed()
@@ -183,8 +183,8 @@ const (
 	callHelp        = `Write each call like {"parent": "shop", "child": "cart", "callCount": 7}.`
 )
 
-// callBetween returns the totals for the requests from client to server, and creates them at the position at if the
-// pair is new. It also increments r.records, which shows that the input had calls. It reports an error if there
+// callBetween returns the totals for the requests from client to server. If the pair is new, it creates them with the
+// given position. It also increments r.records, which shows that the input had calls. It reports an error if there
 // are more than maxCalls pairs.
 func (r *decoder) callBetween(at model.Pos, client, server string) *call {
 	r.records++
@@ -287,7 +287,7 @@ func (b *topologyBuilder) addCall(c *call) {
 		service.External = false
 	}
 	if from == notListed {
-		// Drives is the reason for leaving out a load generator.
+		// topology.Drives marks the software as a load generator.
 		if user || topology.SoftwareOf(client, "").LeftOut == topology.Drives {
 			service.Entry = "calls from " + client
 		}
@@ -325,7 +325,7 @@ func (r *decoder) shortNames() map[string]string {
 	short := map[string]string{}
 	services := map[string]int{} // the number of services in each namespace
 	names := map[string]int{}    // the number of uses of each short name
-	managed := map[string]bool{} // by short name
+	managed := map[string]bool{} // the short names of managed cloud services
 	mesh := false                // some namespace has several services
 	for _, c := range r.order {
 		for _, name := range []string{c.client, c.server} {

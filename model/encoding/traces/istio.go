@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// meshEndpoints returns the client and the server that the labels of a series of Istio's metric name, in the form that
-// the function identity gives. Either is "" if it is unknown.
+// meshEndpoints returns the client and the server for a series of istio_requests_total, given its labels. Each is a
+// name and a namespace, as joined by the function identity. Either is "" if it is unknown.
 //
 // Istio names the server after the Kubernetes Service that was called, but the client after its workload, such as
 // "cart-v2". To connect the two, meshEndpoints records which Service each workload is behind. The client is therefore
 // provisional until resolveNames has run.
 func (r *decoder) meshEndpoints(labels map[string]string) (client, server string) {
+	// firstService returns the value of the first of the listed labels that names something.
 	server = identity(
 		firstService(labels, "destination_service_name", "destination_canonical_service", "destination_app",
 			"destination_workload"),
@@ -52,10 +53,12 @@ func isShorterOrFirst(a, b string) bool {
 }
 
 // joinMeshServices merges the names that Istio uses for one service. If several Kubernetes Services select the same
-// workload, such as "cart" and "cart-headless", the calls to all of them go to the shortest name. It also changes
-// r.callerNames, which maps each client to its application, to map to the Service of that application if there is one.
+// workload, such as "cart" and "cart-headless", the calls to all of them go to the shortest name.
+//
+// r.callerNames maps each client to its application. If a Service selects that application, joinMeshServices makes
+// the client map to the Service instead.
 func (r *decoder) joinMeshServices() {
-	for _, c := range r.order {
+	for _, c := range r.order { // each pair of a client and a server
 		if workload := r.workloadBehind[c.server]; workload != "" {
 			c.server = r.serviceOfWorkload[workload]
 		}
@@ -80,9 +83,9 @@ func isMeshFailure(labels map[string]string) bool {
 	return httpFailure || slices.Contains(grpcServerErrors, labels["grpc_response_status"])
 }
 
-// behindWaypoint returns the service, such as "cart.shop", that a span of one of Istio's waypoint proxies is for. It
-// returns "" for any other span. One waypoint reports the spans of a whole namespace under its own name, so all calls
-// would otherwise seem to go to a single service.
+// behindWaypoint returns the service, such as "cart.shop", that handles the request of the span x, if an Istio waypoint
+// proxy reported x. It returns "" for any other span. One waypoint reports the spans of a whole namespace under its own
+// name, so all calls would otherwise seem to go to a single service.
 func behindWaypoint(x *span) string {
 	// The name has the form "cart.shop.svc.cluster.local:80/*". A span for the proxy's own request to that service is
 	// named "router inbound-vip|80|http|cart.shop.svc.cluster.local; egress".

@@ -60,8 +60,8 @@ func stripComments(text []byte) []byte {
 	return append(blank, body...)
 }
 
-// checkJSON reports whether text is a sequence of valid JSON values. If not, it reports the first syntax
-// error, using place to find its position.
+// checkJSON reports whether text is a sequence of valid JSON values. If not, it reports the first syntax error. The
+// function place converts a byte offset to a position.
 func (r *decoder) checkJSON(text []byte, place func(int) model.Pos) bool {
 	in := json.NewDecoder(bytes.NewReader(text))
 	for {
@@ -121,13 +121,13 @@ func (e *entry) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, (*plain)(e))
 }
 
-// readJSON reads the calls and spans in a sequence of JSON values. Syntax errors are reported at whole,
-// and place gives the positions of entries.
+// readJSON reads the calls and spans in a sequence of JSON values. Syntax errors are reported at the position whole,
+// which refers to the whole file. The function place converts the byte offset of an entry to its position.
 func (r *decoder) readJSON(whole model.Pos, text io.Reader, place func(offset int) model.Pos) {
 	in := json.NewDecoder(text)
 	for !r.Failed {
 		start := in.InputOffset()
-		err := r.readValue(in, "", place, 0)
+		err := r.readValue(in, "", place, 0) // a top-level value has no key, and the depth 0
 		if err == io.EOF {
 			if in.InputOffset() == start { // the text ends between two values
 				return
@@ -235,7 +235,7 @@ func skipValue(in *json.Decoder) error {
 // readResource reads one OpenTelemetry resource, which holds the spans of one service. It decodes one
 // span at a time, to save memory.
 func (r *decoder) readResource(in *json.Decoder) error {
-	// The name of the service can come after its spans, so reserve a slot for it.
+	// Spans refer to their service by its index in r.spans.names. The name can come after the spans, so reserve a slot.
 	service := int32(len(r.spans.names))
 	r.spans.names = append(r.spans.names, "")
 	return r.walkResource(in, service, "")
@@ -294,6 +294,7 @@ func (r *decoder) readResourceField(in *json.Decoder, service int32) error {
 		for _, a := range resource.Attributes {
 			values[a.Key] = a.Value.StringValue
 		}
+		// identity joins a name and a namespace into one string.
 		r.spans.names[service] = identity(values["service.name"], values["service.namespace"])
 		return err
 	case "scopeSpans", "scope_spans", "instrumentationLibrarySpans", "spans":
@@ -340,7 +341,7 @@ func (r *decoder) addEntry(at model.Pos, e *entry, typeErr error, jaeger bool) {
 		r.addSeries(at, e.Metric, fmt.Sprint(e.Value[1]))
 	case e.Parent == "" || e.Child == "":
 		r.errorf(at, callHelp, "This call needs both a `parent` and a `child`.")
-	case !(e.CallCount >= 0 && e.ErrorCount >= 0):
+	case !(e.CallCount >= 0 && e.ErrorCount >= 0): // at least one count is negative
 		r.errorf(at, "", "`callCount` and `errorCount` cannot be negative.")
 	default:
 		c := r.callBetween(at, e.Parent, e.Child)
@@ -348,9 +349,9 @@ func (r *decoder) addEntry(at model.Pos, e *entry, typeErr error, jaeger bool) {
 		// every call counts as direct.
 		c.direct = true
 		c.traced = true
-		c.seen[byClient] += e.CallCount // a list has only one count, which is stored as the client's
+		c.seen[byClient] += e.CallCount // seen counts requests as client and server saw them; a list has only one count
 		if !jaeger {
-			// total counts only the requests whose failures are counted too.
+			// Unlike c.seen, c.total leaves out the sources that do not count failures.
 			c.total[byClient] += e.CallCount
 			c.failed[byClient] += e.ErrorCount
 		}

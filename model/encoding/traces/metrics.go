@@ -23,7 +23,7 @@ func (r *decoder) readMetrics(file, text string) {
 			continue
 		}
 		labels := map[string]string{"__name__": name}
-		// at returns the position of the start of rest.
+		// at returns the position that parsing has reached in the line.
 		at := func() model.Pos {
 			parsed := line[:len(line)-len(rest)]
 			return model.Pos{File: file, Line: number, Column: 1 + utf8.RuneCountInString(parsed)}
@@ -72,7 +72,7 @@ func isCallMetric(name string) bool {
 // It ignores other metrics, and series that have no calls, no client or no server. It reports an error if the value is
 // not a valid count.
 func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string) {
-	// mesh means that the series comes from Istio. An aggregation loses the name, so check the labels too.
+	// mesh is true if the series comes from Istio. An aggregation loses the name, so check the labels too.
 	mesh := labels["__name__"] == istioMetric ||
 		labels["destination_service_name"] != "" || labels["destination_workload"] != "" ||
 		labels["destination_canonical_service"] != ""
@@ -80,6 +80,7 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 	if !isCallMetric(name) {
 		return
 	}
+	// identity joins a name and a namespace into one string.
 	client := identity(labels["client"], labels["client_service_namespace"])
 	server := identity(labels["server"], labels["server_service_namespace"])
 	if mesh {
@@ -93,7 +94,7 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 	case n == 0 || client == "" || server == "":
 		return
 	}
-	c := r.callBetween(at, client, server)
+	c := r.callBetween(at, client, server) // the totals for this pair of services
 	kind := labels["connection_type"]
 	by := byClient // which side counted the requests
 	if reporter := labels["reporter"]; reporter == "destination" || reporter == "waypoint" {
@@ -106,13 +107,13 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 		c.traced = true // the server sends traces itself
 	}
 	if kind == "database" {
-		c.store = true
+		c.store = true // the server is a data store
 	}
 	if strings.HasSuffix(name, failedMetric) {
 		c.failed[by] += n
 		return
 	}
-	// seen counts all requests. total counts those from sources that also count failures, as metrics do.
+	// c.seen counts all requests. c.total counts only those from sources that also count failures, as metrics do.
 	c.seen[by] += n
 	c.total[by] += n
 	// Istio has no separate metric for failures.

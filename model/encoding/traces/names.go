@@ -10,7 +10,10 @@ import (
 )
 
 // This file decides which names in the data mean the same service. Until resolveNames has run, the client and the
-// server of a call are results of identity.
+// server of a call are identities. An identity is a name and a namespace in one string.
+//
+// A call sums up the requests from one client to one server, and r.order lists all calls. A call is "traced" if its
+// server reports data itself. Otherwise the server may be known only by its address.
 
 // identity joins the name of a service and its namespace with a NUL byte. It returns just the name if either is "".
 func identity(name, namespace string) string {
@@ -67,8 +70,8 @@ func (d directory) nameOf(id string) string {
 	return name
 }
 
-// serviceAt returns the identity of the listed service at an address such as "cart:80" or "cart.shop.svc", when the
-// service with the identity client calls it. It returns "" if there is none.
+// serviceAt returns the identity of the service in d that an address such as "cart:80" or "cart.shop.svc" refers to.
+// client is the identity of the caller. The result is "" if d has no such service.
 func (d directory) serviceAt(address, client string) string {
 	address, namespace := splitIdentity(address)
 	_, clientNamespace := splitIdentity(client)
@@ -101,10 +104,11 @@ func (d directory) serviceAt(address, client string) string {
 
 // resolveNames gives the clients and servers their final names, and adds up the calls that then connect the same pair.
 // A server that is known only by its address becomes the service at that address. Calls to other IP addresses are
-// dropped with a note at the position at.
+// dropped, with a note at the given position.
 func (r *decoder) resolveNames(at model.Pos) {
 	services := directory{}
 	for _, c := range r.order {
+		// In data from Istio, the client is a workload. Replace it with its Service, or else with its application.
 		c.client = cmp.Or(r.serviceOfWorkload[c.client], r.callerNames[c.client], c.client)
 		services.add(c.client)
 		if c.traced {
@@ -112,7 +116,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 		}
 	}
 	for _, name := range r.spans.names {
-		if r.spans.senders[name] {
+		if r.spans.senders[name] { // the service has spans of its own
 			services.add(name)
 		}
 	}
@@ -122,8 +126,8 @@ func (r *decoder) resolveNames(at model.Pos) {
 	clear(r.calls)
 	dropped := 0.0
 	for _, c := range calls {
-		// Look for the service at the server's address. Skip the calls from "user", the placeholder for a client
-		// without traces: marking them as traced would make "user" look like a real service.
+		// Look for the service at the server's address, unless the server is a data store. Skip the calls from "user",
+		// the placeholder for a client without traces. Marking them as traced would make "user" look like a service.
 		if !c.traced && !c.store && c.client != "user" {
 			if service := services.serviceAt(c.server, c.client); service != "" {
 				c.server = service
@@ -131,7 +135,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 			}
 		}
 		if !c.traced && isNameless(c.server) {
-			dropped += max(c.seen[byClient], c.seen[byServer])
+			dropped += max(c.seen[byClient], c.seen[byServer]) // both sides may have counted the same requests
 			continue
 		}
 		sum := r.callBetween(c.at, services.nameOf(c.client), services.nameOf(c.server))

@@ -44,8 +44,8 @@ var usedTags = []string{
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
 }
 
-// readTags returns the values of the span tags in t that the import uses (usedTags), such as "span.kind", by name. It
-// ignores malformed tags.
+// readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and ignores malformed
+// tags.
 func readTags(t tags) map[string]string {
 	found := map[string]string{}
 	set := func(name string, value json.RawMessage) {
@@ -112,7 +112,7 @@ func (k spanKind) receives() bool { return k == server || k == consumer }
 // parseKind converts the kind of a span from JSON, where it is a name or a number that counts from 1. An
 // unknown kind is internal.
 func parseKind(value any) spanKind {
-	if number, ok := value.(float64); ok && number >= 1 && number <= 5 {
+	if number, ok := value.(float64); ok && number >= 1 && number <= 5 { // there are five kinds
 		return spanKind(number - 1)
 	}
 	text, _ := value.(string)
@@ -151,7 +151,8 @@ func (s *spanStore) intern(text string) int32 {
 // hashID combines a trace ID and a span ID into a nonzero 64-bit hash. It returns 0 if the span ID is
 // empty or all zeros, in hexadecimal or Base64.
 func (s *spanStore) hashID(trace, id string) uint64 {
-	if strings.Trim(id, "0A=") == "" { // Base64 writes zeros as "A", and pads with "="
+	// An ID of zero consists of "0" in hexadecimal, and of "A" and the padding "=" in Base64.
+	if strings.Trim(id, "0A=") == "" {
 		return 0
 	}
 	h := fnv.New64a()
@@ -202,10 +203,10 @@ func (s *spanStore) add(service int32, x *span) {
 	system := cmp.Or(tag["db.system.name"], tag["db.system"], tag["messaging.system"])
 	record.toStore = system != ""
 	peer := cmp.Or(
-		identity(tag["service.peer.name"], tag["service.peer.namespace"]),
+		identity(tag["service.peer.name"], tag["service.peer.namespace"]), // joins the two into one string
 		x.RemoteEndpoint.ServiceName, tag["peer.service"], tag["server.address"], tag["net.peer.name"], system,
 	)
-	if record.toStore && isNameless(peer) {
+	if record.toStore && isNameless(peer) { // "redis" is a better name than an IP address or localhost
 		peer = system
 	}
 	if peer != "" && record.kind.sends() {
@@ -305,9 +306,10 @@ func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
 // A route is a calling service together with an address that it calls.
 type route struct{ caller, peer string }
 
-// countCalls adds the calls that the stored spans show to r, at the position at. A span whose parent is
-// in another service is a call between the two. A server span without a parent is a call from "user". A
-// client or producer span without a child in another service is a call to the peer that it names.
+// countCalls adds to r the calls that the stored spans show. New calls get the given position.
+//
+// A span whose parent is in another service is a call between the two. A server span without a parent is a call from
+// "user". A client or producer span without a child in another service is a call to the peer that it names.
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.order) // r.order lists the calls, and callBetween appends new ones to it
 	s.sortByID()

@@ -97,9 +97,9 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 // errorPrefix matches the package name and line number at the start of the parser's errors.
 var errorPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
 
-// syntaxHelp returns help for a syntax error that occurred in line. It recognizes an unrendered template, indentation
-// with tabs, a Markdown code fence, and several JSON objects without "---" between them. For any other cause, it
-// returns "". The before argument is the previous line.
+// syntaxHelp returns help for a syntax error, given the line with the error and the line before it. It recognizes an
+// unrendered template, indentation with tabs, a Markdown code fence, and several JSON objects without "---" between
+// them. For any other cause, it returns "".
 func syntaxHelp(err error, before, line []byte) string {
 	looksLikeJSON := bytes.HasPrefix(before, []byte("{")) || bytes.HasPrefix(line, []byte("{"))
 	switch {
@@ -118,14 +118,14 @@ func syntaxHelp(err error, before, line []byte) string {
 // templateHelp is the help for errors that an unrendered Helm template causes.
 const templateHelp = "If this is a template, render it first: `helm template DIR | nines import kubernetes -`."
 
-// decodeNext decodes the next document into to. It converts a panic in the parser to an error.
-func decodeNext(decoder *yaml.Decoder, to *yaml.Node) (err error) {
+// decodeNext decodes the next document into target. It converts a panic in the parser to an error.
+func decodeNext(decoder *yaml.Decoder, target *yaml.Node) (err error) {
 	defer func() {
 		if what := recover(); what != nil {
 			err = fmt.Errorf("%v", what)
 		}
 	}()
-	return decoder.Decode(to)
+	return decoder.Decode(target)
 }
 
 // A lineReader gives the parser one line at a time, to locate syntax errors. The parser's own errors
@@ -248,7 +248,7 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 }
 
 // count adds values to the number of YAML values that b.reader has read from all files, with aliases expanded. If that
-// total exceeds maxValues, it reports an error at the node at.
+// total exceeds maxValues, it reports an error at the given node.
 func (b *builder) count(at *yaml.Node, values int) {
 	b.reader.values += values
 	if b.reader.values > maxValues {
@@ -257,9 +257,9 @@ func (b *builder) count(at *yaml.Node, values int) {
 	}
 }
 
-// fillMap adds the entries of the parser's map from to n. The map's own entries come first, followed by
-// the merged entries for keys that it does not have. If a key is repeated, the last value is used, with
-// a warning. It reports an error for a key that is not a scalar, and for a merged value that is not a map.
+// fillMap copies the entries of a map in the parser's tree to n. The map's own entries come first. The entries of its
+// merge keys (<<) follow, for the keys that it does not have. If a key is repeated, the last value is used, with a
+// warning. It reports an error for a key that is not a scalar, and for a merged value that is not a map.
 func (b *builder) fillMap(n *Node, from *yaml.Node, depth int) {
 	var merged []*Node // the values of the merge keys (<<)
 	// Content alternates between keys and values.
@@ -296,8 +296,8 @@ func (b *builder) fillMap(n *Node, from *yaml.Node, depth int) {
 	b.mergeMaps(n, from, merged)
 }
 
-// mergeMaps adds to n the entries of the merged maps for keys that n does not have yet. It reports an error at the
-// parser's map from if a merged value is not a map.
+// mergeMaps adds to n the entries of the merged maps for keys that n does not have yet. It reports an error if a merged
+// value is not a map. The error points at the parser's node that n was built from.
 func (b *builder) mergeMaps(n *Node, from *yaml.Node, merged []*Node) {
 	for _, m := range merged {
 		if m != nil && m.kind != mapping {
