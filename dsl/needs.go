@@ -9,6 +9,9 @@ import (
 	"nines/model/dist"
 )
 
+// A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A series is up while all
+// its children are up, so an empty series is always up. A mix sends a fixed share of the requests to each child.
+
 // groupNeeds regroups the items of a `needs` or `uses` clause that has a list without parentheses. The parser reads
 // `2 of a, b, c` as three items. If a is a single member, groupNeeds merges them into `2 of (a, b, c)`. The list ends
 // after an item with options, or before the next `k of`.
@@ -19,7 +22,7 @@ func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 		m, isMembers := need.X.(*syntax.Members)
 		// The item has the form `k of NAME`, and creates no replicas.
 		countsName := isMembers && m.Part != nil && hasCount(m) && !b.replicated[m]
-		hasOptions := need.Said()
+		hasOptions := need.Said() // options such as `via` or `tolerates`
 		isLast := i+1 == len(items)
 		startsList := countsName && !isLast && !hasOptions && b.namesOneMember(m.Part)
 		if !startsList {
@@ -49,7 +52,7 @@ func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 // It returns false if ref cannot be resolved, or if it leads through an array of domains without an index.
 func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 	sym, rest := b.here.lookupPath(ref.Path)
-	// rest begins with the name of sym, so a length of 1 means that the whole path was resolved.
+	// The slice rest begins with the name of sym, so a length of 1 means that the whole path was resolved.
 	if sym == nil || len(rest) != 1 {
 		return false
 	}
@@ -64,9 +67,9 @@ func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 	return !wholeArray && groupMembers(sym.decl) == nil
 }
 
-// buildNeed returns the node for one item in a `needs` or `uses` clause of the service sym. It applies the options for
-// failover, `tolerates`, `hits` and `via`, and records the demand on the dependency. It reports `via` together with
-// `tolerates`, and a `via` that does not name a cache.
+// buildNeed returns the node for one item in a `needs` or `uses` clause of the service sym. It applies the item's
+// options, and records the demand on the dependency. It reports an error if `via` does not name a cache, or is combined
+// with `tolerates` or `recovers in`.
 func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 	node := b.buildChild(need.X)
 	switched := need.Switch != nil || need.Detect != nil // the dependency has a failover
@@ -115,15 +118,14 @@ func (b *builder) buildCachedNeed(node int, need *syntax.Need) int {
 	return cached
 }
 
-// buildPartialNeed returns a node for a dependency on node that affects only the share of the requests that hits gives.
-// It returns node itself if that share is 100% or invalid.
+// buildPartialNeed returns a node for a dependency on node that only some requests have. The argument hits is their
+// share. It returns node itself if that share is 100% or invalid.
 func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	share := b.probability(hits, "`hits`")
 	if share.Q == 0 { // Q is the complement of the share
 		return node
 	}
-	// A Mix sends each request to one of its children. The requests that do not reach node go to an empty series,
-	// which is always up.
+	// The requests that do not reach node go to an empty series.
 	n := model.NewNode(model.Mix, node, b.addNode(model.NewNode(model.Series), hits))
 	n.Shares = []model.Prob{share, share.Not()}
 	mix := b.addNode(n, hits)
@@ -205,13 +207,13 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 // addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
 // spare delay seconds after member fails. The expression x is the group as written.
 func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
-	// Wrap a leaf, so that the standby only watches the component and does not own it as a member.
+	// A component (a Leaf) directly below a standby would become its member. Wrap it, so that it is only watched.
 	if b.sys.Nodes[member].Kind == model.Leaf {
 		member = b.addNode(model.NewNode(model.Series, member), x)
-		b.probes[member] = true
+		b.probes[member] = true // the wrapper only reports the component's health
 	}
 	route := model.NewNode(model.Standby, member, spare)
-	// The standby is hot (Rate 1), and fails back as soon as the member is up again (Returns).
+	// The spare is hot (Rate 1). The standby fails back as soon as the member is up again (Returns).
 	route.Waiting = &model.Waiting{
 		Returns:  true,
 		Rate:     1,

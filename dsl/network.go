@@ -72,7 +72,7 @@ func (b *builder) readNetworks() {
 			b.report("E082", timing.Span, "A synchronous network never loses messages, so it cannot have `loss`.").
 				help("Write `timing asynchronous`, or remove `loss`.")
 		}
-		// Survival(t) is the probability that a delay exceeds t.
+		// The method Survival returns the probability that a delay exceeds the given time.
 		if n.Timing == model.Synchronous && n.Bound > 0 && n.Delay != nil && n.Delay.Survival(n.Bound) > 0 {
 			b.report("E082", timing.Span,
 				"The `delay` of this network can exceed %s, which `timing synchronous` rules out.",
@@ -84,9 +84,9 @@ func (b *builder) readNetworks() {
 	}
 }
 
-// readDetectors checks each failure detector against its network. If the detector is valid, it calculates its detection
-// time and false positives, and adds it to the system. It reports a timeout that spans too many heartbeats or is too
-// short for the network's delay, and a network with `timing partial` that has loss or unbounded delays.
+// readDetectors adds each valid failure detector to the system, with its detection time and false positives. It reports
+// a timeout that spans too many heartbeats or is too short for the network's delay. It also reports a detector over a
+// `timing partial` network that has loss or unbounded delays.
 func (b *builder) readDetectors() {
 	for sym, s := range declaredAs[*syntax.Detector](b) {
 		if s.Heartbeat == nil || s.Timeout == nil || s.Over == nil {
@@ -127,7 +127,7 @@ func (b *builder) readDetectors() {
 				"`timing partial` needs a maximum delay, but the delays of network `%s` are unbounded.", n.Name).
 				related(n.Pos, "the network is declared here").
 				help("Add the maximum, such as `timing partial 200ms`.")
-			// Heard is the probability that a heartbeat arrives in time.
+			// The method Heard returns the probability that a heartbeat arrives in time.
 		case n.Timing == model.Asynchronous && d.Heard(n) == 0:
 			b.report("E082", s.Timeout.Extent(),
 				"No heartbeat can arrive over network `%s` before the `timeout` expires.", n.Name).
@@ -263,7 +263,7 @@ func (b *builder) addPartition(sym *symbol, c *syntax.Partition) {
 	}
 	net := &b.sys.Networks[b.networks[sym].index]
 	net.Partitions = append(net.Partitions, model.Cutoff{Part: parts.first, Node: at})
-	// The Causes of a part take it down. Add the partition to those of every link that ends at this network node.
+	// A part is down while any part in its Causes is. Make the partition a cause of each link at this network node.
 	for _, l := range net.Links {
 		if l.From == at || l.To == at {
 			link := &b.sys.Parts[b.sys.Nodes[l.Leaf].Part]

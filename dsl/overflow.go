@@ -9,6 +9,8 @@ import (
 // This file calculates the load on the fallback in `primary else fallback`, which gets only the requests that the
 // primary does not serve. A model.Load is a request rate with a list of fronts: nodes that a request tries first. A
 // front is usually a cache. In an overflow front, the Cache field holds the primary of a fallback instead.
+//
+// A part is one thing that can fail, and a leaf is the node of one part.
 
 // maxOverflowPaths limits the loads with different fronts that a fallback passes on. Their number can double with each
 // level of fallbacks.
@@ -16,10 +18,10 @@ const maxOverflowPaths = 256
 
 const fixedDemandHelp = "If you know its request rate, put it in a service with a fixed rate, such as `demand 300 rps`."
 
-// overflowLoads returns the loads (streams of requests) that reach the fallback of an Else node, given the loads on
-// the node itself. Each load is scaled by the share that the fallback covers. It also gets an overflow front, which
-// lets only the requests pass that the primary does not answer. If there are more than maxOverflowPaths loads, it
-// warns and adds no front, which assumes that the primary intercepts no requests.
+// overflowLoads returns the loads that reach the fallback of an Else node, given the loads on the node itself. Each
+// load is scaled by the share that the fallback covers, and gets the primary as an overflow front. If there are more
+// than maxOverflowPaths loads, it warns and adds no front. The fallback then gets even the requests that the primary
+// answers.
 func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 	n := &b.sys.Nodes[node] // n.Covers.P is the share of requests that can use the fallback
 	if len(loads) > maxOverflowPaths {
@@ -32,10 +34,9 @@ func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 	return scaled(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
 }
 
-// resolveOverflows finishes the loads on fallbacks. Such a load has overflow fronts: primaries that its requests try
-// first, so that only the unanswered requests arrive. It removes the fronts that cannot be calculated, such as those
-// on a dependency cycle with the loaded node. That leaves the full load, and gets a warning. It then merges the
-// remaining overflow fronts of each load into one.
+// resolveOverflows finishes the loads on fallbacks. It removes the overflow fronts that cannot be calculated, such as
+// a primary on a dependency cycle with the loaded node. Such a node gets the full load, with a warning. It then merges
+// the remaining overflow fronts of each load into one.
 func (b *builder) resolveOverflows() {
 	var loaded []int // the nodes that have a load with an overflow front
 	for node := range b.sys.Nodes {
@@ -48,7 +49,7 @@ func (b *builder) resolveOverflows() {
 	}
 	st := model.NewStructure(b.sys)
 	for _, node := range loaded {
-		// Component numbers the strongly connected components of the dependency graph.
+		// Nodes on one dependency cycle have the same entry in st.Component (their strongly connected component).
 		inSameCycle := func(primary int) bool { return st.Component[primary] == st.Component[node] }
 		if b.removeOverflows(node, inSameCycle) {
 			n := &b.sys.Nodes[node]
@@ -100,11 +101,10 @@ func (b *builder) removeUntimedOverflows(loaded []int) {
 	watched := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
 	for _, node := range loaded {
 		n := &b.sys.Nodes[node]
-		// unwatchable reports whether tracking primary would add a node that a standby cannot handle. Weekly means
-		// that the load of a node varies over the week.
+		// unwatchable reports whether tracking primary would add a node that a standby cannot handle.
 		unwatchable := func(primary int) bool {
 			for below := range reachable([]int{primary}, b.sys.Dependencies) {
-				addsWeeklyDemand := b.sys.Nodes[below].Weekly() && !n.Weekly()
+				addsWeeklyDemand := b.sys.Nodes[below].Weekly() && !n.Weekly() // a load that varies over the week
 				if !inside[below] && (b.hidesFromStandby(below) || addsWeeklyDemand) {
 					return true
 				}
@@ -129,7 +129,7 @@ func (b *builder) hidesFromStandby(node int) bool {
 	if n.Kind != model.Leaf {
 		return n.Kind == model.Tolerant
 	}
-	// Collect the part and every part that can take it down.
+	// Collect the part and every part that can take it down: its failure domain (Place) and its Causes.
 	affecting := reachable([]int{n.Part}, func(part int) []int {
 		p := &b.sys.Parts[part]
 		if p.Place == model.None {
@@ -140,7 +140,8 @@ func (b *builder) hidesFromStandby(node int) bool {
 	for part := range affecting {
 		p := &b.sys.Parts[part]
 		silent := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Hidden() })
-		removedLate := p.Health.Removes() && !p.Health.Standby // applyHealth will make its crashes silent
+		// The part's pool has a health check or ejection, so applyHealth will later make its crashes silent.
+		removedLate := p.Health.Removes() && !p.Health.Standby
 		if silent || removedLate || lacksRepairTime(p) {
 			return true
 		}
@@ -178,8 +179,8 @@ func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []m
 	return result
 }
 
-// harmlessOverloads reports for each node whether it can reject requests, while everything is up, without any of them
-// failing. That is so if every path from a caller to the node passes through one of these:
+// harmlessOverloads reports for each node whether an overload of it is harmless while everything is up. It is harmless
+// if every path from a caller to the node passes through one of these:
 //
 //   - the primary of a fallback that covers all requests, because the fallback serves the rejected ones
 //   - a waiting member of a standby, because it gets no requests yet

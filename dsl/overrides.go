@@ -9,6 +9,9 @@ import (
 	"nines/model"
 )
 
+// An override replaces the declared value of a param. It comes from a `set` or `use` statement, from a scenario, or
+// from Options.Set, which holds the --set flags.
+
 // overrides returns the assignments of the selected scenario, followed by those of Options.Set, which override them. It
 // reports duplicate and unknown scenarios, and names or values in Options.Set that do not parse.
 func (b *builder) overrides(root *namespace, statements []syntax.Statement, opts Options) []assignment {
@@ -112,9 +115,9 @@ func (b *builder) checkOverrides() {
 	}
 }
 
-// checkSettings checks that each setting names a param visible from the namespace in, has the right dimension (such as
-// duration or rate), and is not a duplicate. The message about a duplicate ends with where, such as " in this
-// scenario".
+// checkSettings checks that each setting names a param, has the right dimension (such as duration or rate), and is not
+// a duplicate. The argument in is the namespace in which the params are looked up. The argument where, such as
+// " in this scenario", ends the message about a duplicate.
 func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where string) {
 	seen := map[string]*syntax.Setting{}
 	for _, set := range settings {
@@ -135,8 +138,8 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 		case sym != nil && !sym.valid: // already reported
 			b.errorCount++
 		case sym != nil && len(rest) == 1 && sym.kind == paramKind: // the whole path names a param
-			// evalParam has checked the override that is in effect. Check the dimension of any other one here,
-			// provided that the param has a valid value to compare with.
+			// evalParam has already checked the override that is in effect. Check the dimension of any other one here,
+			// unless the param is invalid (its quantity holds no number).
 			if sym.param.override != set.Value && sym.param.value.value != nil {
 				b.evalOverride(sym, set.Value, sym.param.value.dim)
 			}

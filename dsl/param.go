@@ -11,7 +11,10 @@ import (
 	"nines/model"
 )
 
-// A param is the evaluation state of one `param` declaration. Params are evaluated on first use.
+// A param is a named value in a model. A quantity holds an exact number in its field value, which is nil after an
+// error. Its field dim is the dimension, such as a duration or a rate.
+
+// The type param holds the evaluation state of one `param` declaration. Params are evaluated on first use.
 type param struct {
 	declared      syntax.Quantity
 	bounds        *syntax.Range   // the uncertainty range; nil if the value is exact
@@ -64,7 +67,7 @@ func (v *evaluator) evalParam(sym *symbol) quantity {
 // reportParamCycle reports that the param sym is defined in terms of itself. It marks all params on the cycle as
 // evaluated, which leaves them without a value.
 func (v *evaluator) reportParamCycle(sym *symbol) {
-	// pending is the stack of params that are being evaluated. Those from sym upward form the cycle.
+	// v.pending is the stack of params that are being evaluated. The params from sym upward form the cycle.
 	cycle := v.pending[slices.Index(v.pending, sym):]
 	at := sym.name.Span
 	for _, s := range cycle {
@@ -86,7 +89,7 @@ func (v *evaluator) computeParam(sym *symbol) {
 	v.pending = append(v.pending, sym)
 	p.state = evaluating
 	defer v.within(sym.space)() // look up names where the param is declared
-	// uncertainReads counts the reads of uncertain params. If it grows below, this param is uncertain too.
+	// v.uncertainReads counts the reads of uncertain params. If the evaluation raises it, this param is uncertain too.
 	readsBefore := v.uncertainReads
 	value := v.eval(p.declared)
 	if value.value != nil && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
@@ -113,8 +116,8 @@ func (v *evaluator) computeParam(sym *symbol) {
 	}
 }
 
-// declareGuess declares a param in s for g, an uncertainty range that is written inside a clause, as in `repair 30m
-// (10m to 90m)`. The param is named after place, which describes that clause. A number is added if that name is taken.
+// declareGuess declares a param in s for g, an uncertainty range inside a clause, as in `repair 30m (10m to 90m)`.
+// The argument place describes that clause, and becomes the param's name. A number is added if that name is taken.
 func (b *builder) declareGuess(s *namespace, place string, g *syntax.Guess) {
 	unique := place
 	for n := 2; ; n++ {
@@ -179,7 +182,7 @@ func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 		problem("The value %s is outside its uncertainty range, %s to %s.", value, low, high).
 			help("Change the value, or widen the range to include it.")
 		return quantity{}
-		// share marks a probability.
+		// value.share is true for a probability.
 	case low.value.Sign() <= 0 || value.share && high.value.Cmp(one) >= 0:
 		bound := high
 		if low.value.Sign() <= 0 {

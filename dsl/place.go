@@ -24,8 +24,8 @@ func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
 	return &syntax.Ref{Span: ref.Span, Path: []syntax.Segment{{Span: ref.Path[0].Span, Text: one}}}
 }
 
-// reportIfUnknownDomain reports an error and returns true if ref is a plain name that is not declared. The help
-// suggests declaring an array of domains with the given size.
+// reportIfUnknownDomain reports an error and returns true if ref is a plain name that is not declared. The message
+// suggests declaring an array of domains, and size is the text of that array's size.
 func (b *builder) reportIfUnknownDomain(ref *syntax.Ref, size string) bool {
 	name := ref.Path[0].Text
 	// A broken name is one whose declaration may have a syntax error.
@@ -95,14 +95,13 @@ func (b *builder) resolveSpread(s *syntax.Spread) *place {
 	return all
 }
 
-// applyComponentNeeds records what the `needs` clauses of each component name as the failure domains that it goes
-// down with. The first becomes the domain that the component is in (its place), if it has none yet. The others go
-// into its extraPlaces. It reports a need that is not a plain name or that has options.
+// applyComponentNeeds records the failure domains that each component `needs`. The first becomes the component's place,
+// if it has none yet. The others go into its extraPlaces. It reports a need that is not a plain name or has options.
 func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
-			if !ok || need.Said() { // Said means that it has options
+			if !ok || need.Said() { // not a plain name, or it has options
 				b.report("E046", need.Span,
 					"A component's `needs` can only list components and domains by name, without options.").
 					help("Move this dependency to the service that uses `%s`.", sym.name.Text)
@@ -173,8 +172,8 @@ func (b *builder) checkNeeds() {
 // countDomainPaths searches depth-first along `in` and `needs`, and stores in paths the number of paths that start at
 // sym. The entry of a symbol is 0 while the search is inside it.
 //
-// It returns true if sym is such a symbol, or is enclosed by one. The call that followed a `needs` to get there then
-// reports the cycle.
+// It returns true if it finds a cycle: the search is already inside sym, or inside a domain that encloses sym. The call
+// that followed a `needs` to get there then reports the cycle.
 func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular bool) {
 	if n, seen := paths[sym]; seen {
 		return n == 0
@@ -211,7 +210,7 @@ func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular
 }
 
 // reportIfArrayPlace reports an error and returns true if sym is a single component or domain but its place p is a
-// whole array. Ref is the reference to p, and keyword is the word before it: "in" or "needs".
+// whole array. The argument ref is the reference to p, and keyword is the word before it: "in" or "needs".
 func (b *builder) reportIfArrayPlace(sym *symbol, p *place, ref *syntax.Ref, keyword string) bool {
 	if !p.many || sym.array || sym.isTemplate() {
 		return false
@@ -298,9 +297,8 @@ func (b *builder) inPlace(part int, p *place) bool {
 	return false
 }
 
-// checkPlace reports an error at the given span if one of the parts is placed outside the domain of the namespace in
-// which it is declared.
-// It checks nothing inside a copy of a service, which keeps the places of the original.
+// checkPlace checks parts that are declared in the given namespace. If that namespace belongs to a domain, each part
+// must be placed inside that domain. It reports the first part that is not, at the given span.
 func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 	for s := in; s != nil; s = s.parent {
 		if s.owner != nil && s.owner.copiedName() != "" {
@@ -330,9 +328,9 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 	}
 }
 
-// checkNeededPlace checks the given number of replicas of a template, which are placed in the domains of where. It
-// reports an error if a replica is outside all the domains that the template needs. It checks only a template that got
-// its place from `needs`. A template is a component that is used only as `P x n`.
+// checkNeededPlace reports an error if a replica of template is placed outside all the domains that the template needs.
+// The argument copies is the number of replicas, and where holds their domains. It checks only a template that got its
+// place from `needs`.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
 	if template == nil || where == nil || b.misplaced {
 		return
@@ -400,8 +398,8 @@ func (s *symbol) enclosingDomain() *symbol {
 	return nil
 }
 
-// noteAbandonedPlace adds a note if the replicas of a template are all placed elsewhere, so that the domain after `in`
-// in the declaration of the template affects nothing. A template is a component that is used only as `P x n`.
+// noteAbandonedPlace adds a note if the `in` in the declaration of a template has no effect, because all replicas of
+// the template are placed elsewhere.
 func (b *builder) noteAbandonedPlace(template *symbol) {
 	if !template.isTemplate() || len(template.replicas) == 0 {
 		return

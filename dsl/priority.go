@@ -85,7 +85,7 @@ func mixOf(loads []model.Load) priorityMix {
 		rate := l.Demand * l.Hours.Share()
 		declared[l.Priority] += rate
 		for _, f := range l.Fronts {
-			if !f.Overflow {
+			if !f.Overflow { // a cache, not a primary
 				rate *= f.Hit.Q // the miss rate
 			}
 		}
@@ -135,9 +135,8 @@ type prioritizer struct {
 	views    map[viewKey]int // the nodes that have been added
 }
 
-// applyPriorities handles contested capacities: nodes with a capacity that get requests of several priorities. It
-// copies the nodes on the way to them, so that each caller gets the availability for its own priority. It warns if
-// the model has priorities but no contested capacity, and reports the first one that is not supported.
+// applyPriorities creates the views, so that each caller gets the availability for its own priority. It warns if the
+// model has priorities but no contested capacity. It reports the first contested capacity that is not supported.
 func (b *builder) applyPriorities() {
 	if len(b.traffic.priorities) == 0 {
 		return
@@ -174,9 +173,11 @@ func (b *builder) applyPriorities() {
 }
 
 // checkContested reports whether all the contested nodes can serve requests of several priorities. It reports an error
-// for the first that cannot. That is a node that a standby watches, a group whose members have different capacities,
-// or a service whose bad deploys hit only some requests. A contested node has a capacity and gets requests of several
-// priorities.
+// for the first that cannot. These nodes cannot:
+//
+//   - a node whose health can decide a failover
+//   - a group whose members have different capacities
+//   - a service whose bad deploys hit only some requests
 func (b *builder) checkContested(contested []int) bool {
 	watched := b.watchedNodes()
 	for _, node := range contested {
@@ -207,7 +208,7 @@ func (b *builder) checkContested(contested []int) bool {
 func (b *builder) watchedNodes() map[int]bool {
 	var roots []int // the members of all standbys, and the dependencies of their failovers
 	for node := range b.sys.Nodes {
-		if n := &b.sys.Nodes[node]; n.Waiting != nil {
+		if n := &b.sys.Nodes[node]; n.Waiting != nil { // a standby
 			roots = slices.Concat(roots, n.Children, n.Waiting.Needs)
 		}
 	}
@@ -234,18 +235,17 @@ func (p *prioritizer) findAffected(contested []int) {
 	p.affected = reachable(contested, func(node int) []int { return callers[node] })
 }
 
-// mixAt returns the share of each priority among all requests to node, as calculated by mixOf. The node must not be
-// one of the copies that the method view makes for particular priorities.
+// mixAt returns the share of each priority among all requests to node. The node must not be a view.
 func (p *prioritizer) mixAt(node int) priorityMix {
 	if node < len(p.traffic.inflow) {
 		return mixOf(p.traffic.inflow[node])
 	}
-	return mixOf(p.sys.Nodes[node].Loads) // the node was added after the inflow was calculated
+	return mixOf(p.sys.Nodes[node].Loads) // the node was added after the loads in p.traffic.inflow were calculated
 }
 
-// separateState prepares a node for being copied for each request priority. The bad deploys of a service and the
-// failovers of a group must happen to all those copies at once. So it moves them into a new child, which the copies
-// will share. It leaves other nodes unchanged.
+// separateState prepares a node for being copied into views. The bad deploys of a service and the failovers of a group
+// must happen to all views at once. It therefore moves them into a new child, which the views will share. It leaves
+// other nodes unchanged.
 func (p *prioritizer) separateState(node int) {
 	n := p.sys.Nodes[node]
 	switch {
@@ -284,8 +284,7 @@ func (p *prioritizer) appendNode(n model.Node) int {
 }
 
 // redirected returns a copy of node for requests with the given mix of priorities. Each dependency is replaced by its
-// view, the variant of it that these requests see. The caches and primaries in front of each of the node's loads are
-// replaced by their views for the priority of that load.
+// view for that mix. Each front of a load is replaced by its view for the priority of that load.
 func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 	n := p.plain[node]
 	all := dependenciesOf(&n)
@@ -308,6 +307,7 @@ func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 		l := &n.Loads[i]
 		l.Fronts = slices.Clone(l.Fronts)
 		for k := range l.Fronts {
+			// The field Cache holds the node of the front, even if that is a primary.
 			l.Fronts[k].Cache = p.view(l.Fronts[k].Cache, only(l.Priority))
 		}
 	}

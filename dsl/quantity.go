@@ -87,7 +87,7 @@ func durationUnitFor(d *big.Rat) (name string, seconds *big.Rat) {
 	size := new(big.Rat).Abs(d)
 	name, seconds = "s", big.NewRat(1, 1)
 	for _, u := range syntax.Units { // the units of time are in ascending order
-		isTime := u.Time == 1
+		isTime := u.Time == 1 // the exponent of time
 		if isTime && u.Name != "mo" && u.Name != "w" && u.Worth().Cmp(size) <= 0 {
 			name, seconds = u.Name, u.Worth()
 		}
@@ -95,7 +95,8 @@ func durationUnitFor(d *big.Rat) (name string, seconds *big.Rat) {
 	return name, seconds
 }
 
-// float returns the float64 nearest to q. Ok is false if q is not zero and its magnitude is outside 1e-300 to 1e300.
+// float returns the float64 nearest to q. The result ok is false if q is not zero and its magnitude is outside the
+// range from 1e-300 to 1e300.
 func (q quantity) float() (f float64, ok bool) {
 	f, _ = q.value.Float64()
 	size := math.Abs(f)
@@ -121,15 +122,15 @@ func (q quantity) probability() (model.Prob, error) {
 
 // units maps each unit to its value in base units.
 var units = func() map[string]quantity {
-	worth := map[string]quantity{}
+	values := map[string]quantity{}
 	for _, u := range syntax.Units {
-		worth[u.Name] = quantity{
+		values[u.Name] = quantity{
 			value: u.Worth(),
 			dim:   dimension{time: u.Time, requests: u.Requests},
 			share: u.Name == "%",
 		}
 	}
-	return worth
+	return values
 }()
 
 // maxDigits limits the digits in a number, not counting its exponent.

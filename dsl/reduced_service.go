@@ -8,7 +8,7 @@ import (
 )
 
 // addReducedService applies each `serves P for TIME` to its standby. For that time after a failover, the standby serves
-// only the share P of its requests. An auxiliary part, the timer, is down during that time.
+// only the share P of its requests. It adds a timer, an auxiliary component that is down during that time.
 //
 // Call it after propagateErrors, so that a call can still retry the errors of the standby, and before propagateDemand.
 func (b *builder) addReducedService() {
@@ -35,13 +35,14 @@ func (b *builder) addReducedService() {
 	}
 }
 
-// reduceService makes the standby sym serve only a share of its requests while the part timer is down. It wraps the
-// standby in a new series, and redirects all callers and targets of the standby to that series.
+// reduceService makes the standby sym serve only a share of its requests while a timer is down. The argument timer is
+// an index into b.sys.Parts. It wraps the standby in a new series node, whose children must all be up. The callers of
+// the standby and its reported results (Targets) then refer to that series. The argument at is the `serves` clause.
 func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syntax.Node) {
 	standby := sym.node
 	b.sys.Nodes[standby].Waiting.Reduced = &model.Reduced{Timer: timer}
 
-	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, the Else lets only the share through.
+	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, its fallback serves only the share.
 	alwaysUp := b.addNode(model.NewNode(model.Series), at)
 	served := model.NewNode(model.Else, b.leaf(timer, at), alwaysUp)
 	served.Covers = share
@@ -50,9 +51,9 @@ func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syn
 	whole.Pos = b.sys.Nodes[standby].Pos
 	node := b.addBeside(whole, standby)
 
-	for caller := range node { // the new series is the last node
+	for caller := range node { // every node but the new series, which is the last
 		n := &b.sys.Nodes[caller]
-		for _, callees := range [][]int{n.Children, n.Uses} {
+		for _, callees := range [][]int{n.Children, n.Uses} { // the hard and the soft dependencies
 			for i := range callees {
 				if callees[i] == standby {
 					callees[i] = node
@@ -68,8 +69,8 @@ func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syn
 	}
 }
 
-// checkReducedService reports an error for the first standby with `serves` that another failover, a start dependency
-// or a cold start depends on.
+// checkReducedService reports an error if another failover, a start dependency or a cold start depends on a standby
+// with `serves`. It reports only the first such standby.
 func (b *builder) checkReducedService() {
 	standby, watched := b.sys.WatchedReducedService()
 	if standby == model.None {

@@ -4,8 +4,8 @@ import (
 	"nines/dsl/syntax"
 )
 
-// warnRepeatedAlternatives warns of a name that appears twice among the alternatives of x, which needs only one of
-// them. It includes the alternatives of nested `parallel`, `or`, `any of` and `else`.
+// warnRepeatedAlternatives warns of a name that appears twice among the alternatives in x. It also looks inside nested
+// `parallel`, `or`, `any of` and `else` expressions.
 func (b *builder) warnRepeatedAlternatives(x syntax.Expr) {
 	b.warnRepeatedIn(alternativesOf(x, nil), "any of ")
 }
@@ -43,8 +43,8 @@ type entry struct {
 	overlap string      // a member that ref and repeat have in common, if one of them is an array
 }
 
-// warnRepeatedIn warns about names in a list that refer to the same thing. If a single component is repeated
-// exactly, the help suggests `P x n` with prefix before it. Otherwise it suggests removing or replacing an entry.
+// warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the message
+// suggests replicas, such as `db x 2`. The argument prefix, such as "any of ", goes before that suggestion.
 func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 	for _, e := range b.entriesOf(list) {
 		if e.repeat == nil {
@@ -72,8 +72,8 @@ func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 	}
 }
 
-// entriesOf returns an entry for the first occurrence of each name in list. An array and one of its members count as
-// the same name. Each entry records where and how often its name is repeated, and the member that overlaps its array.
+// entriesOf returns an entry for the first occurrence of each name in list, with its repeats. An array and one of its
+// members count as the same name.
 func (b *builder) entriesOf(list []syntax.Expr) []*entry {
 	var entries []*entry
 	byName := map[string]*entry{}

@@ -7,8 +7,8 @@ import (
 )
 
 // applyReplicaCounts returns list with each clause such as `replicas 3` rewritten into the basic syntax. A component
-// becomes an array, and a service gets `x 3` in its `runs` clause. The names that get such an `x` are added to the set
-// copied.
+// becomes an array. In a service, `runs pod` becomes `runs pod x 3`. The argument copied is the set of replicated
+// names, to which it adds "pod".
 func (b *builder) applyReplicaCounts(list []syntax.Statement, copied map[string]bool) []syntax.Statement {
 	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
 		switch d := s.(type) {
@@ -44,8 +44,8 @@ func (b *builder) reportSecondCount(name *syntax.Name, count *syntax.Replicas) {
 }
 
 // applyComponentCount returns the component or domain c with a clause such as `replicas 3` turned into its array size.
-// It also rewrites the declarations inside c, and adds to copied the names that their services replicate. It reports a
-// component that is already an array.
+// It also rewrites the declarations inside c; see applyReplicaCounts for the argument copied. It reports a component
+// that is already an array.
 func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]bool) *syntax.Component {
 	count, clauses := b.takeReplicaCount(c.Name, c.Clauses)
 	if count == nil && c.Inside == nil { // Inside holds the declarations nested in a domain
@@ -66,7 +66,7 @@ func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]boo
 }
 
 // applyServiceCount returns the service s with a clause such as `replicas 3` turned into `x 3` in its `runs` clause.
-// It adds the replicated name to the set copied. It reports an error unless the service runs exactly one named thing
+// It adds the replicated name to the map copied. It reports an error unless the service runs exactly one named thing
 // that has no count yet. It also refuses a count that could belong to a dependency, as in `needs db replicas 3`.
 func (b *builder) applyServiceCount(s *syntax.Service, copied map[string]bool) *syntax.Service {
 	count, clauses := b.takeReplicaCount(s.Name, s.Clauses)
@@ -76,6 +76,7 @@ func (b *builder) applyServiceCount(s *syntax.Service, copied map[string]bool) *
 	clone := *s
 	clone.Clauses = clauses
 	all := syntax.OfType[*syntax.Runs](clauses)
+	// In `runs pod x 3`, Members.Part is pod and Members.Size is 3. Part is nil for a list.
 	if len(all) != 1 || all[0].Members.Part == nil || followsDependency(s, count) {
 		b.reportUnclearCount(s, count)
 		return &clone

@@ -6,7 +6,8 @@ import (
 )
 
 // `P x n` is the syntax for n replicas of the component P, which is called their template. Each replica is a part, one
-// thing that can fail.
+// thing that can fail. In the syntax tree, `P x n` is a Members whose Part is P and whose Size is n. Its owner is the
+// group, system or service that contains it.
 
 // A replicaKey identifies one `P x n` in one copy of the domain that contains it.
 type replicaKey struct {
@@ -21,7 +22,7 @@ type replication struct {
 }
 
 // makeReplicas creates the parts for every `P x n` in the model, and places them round-robin in their failure domains.
-// It adds a note if one owner has single replicas of two components that land in the same domain by default.
+// It adds a note if an owner has, say, `a x 1` and `b x 1`, and both land in the same domain by default.
 func (b *builder) makeReplicas() {
 	var owner *symbol
 	// Both maps describe the current owner.
@@ -33,7 +34,7 @@ func (b *builder) makeReplicas() {
 			clear(made)
 			clear(singles)
 		}
-		b.here = owner.space
+		b.here = owner.space // look up names where the owner is declared
 		m := r.members
 		errorsBefore := b.errorCount
 		template := b.findTemplate(m.Part)
@@ -68,7 +69,7 @@ func (b *builder) makeReplicas() {
 		b.checkPlace(parts, m.Span, owner.space)
 
 		// Round-robin placement puts every single replica in the first domain, which is easy to overlook.
-		if count == 1 && where != nil && where.many && where.count > 1 {
+		if count == 1 && where != nil && where.many && where.count > 1 { // one replica, and several domains
 			domain := where.at(0)
 			if other := singles[domain]; other == nil {
 				singles[domain] = template
@@ -88,9 +89,8 @@ func (b *builder) makeReplicas() {
 	b.here = b.root
 }
 
-// replicaPrototype returns the part of which each replica of the component template starts as a copy. The replicas
-// are written as m in the declaration of owner. The result is the template's part, with owner as its group. It is
-// placed in the failure domain that declares owner, or else in the one that declares template.
+// replicaPrototype returns the part that is copied to make each replica of template. The argument m is the `P x n` in
+// the declaration of owner.
 func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) model.Part {
 	prototype := *template.part
 	prototype.Group = owner.fullName
@@ -107,12 +107,12 @@ func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) m
 	return prototype
 }
 
-// findTemplate returns the symbol that ref, the P of a `P x n`, names, or nil if there is none. If the symbol is not a
-// single component, it reports an error but still returns the symbol.
+// findTemplate returns the symbol for ref, which is the P of a `P x n`. It returns nil if there is none. If the symbol
+// is not a single component, it reports an error but still returns the symbol.
 func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
 	head := ref.Path[0]
 	template := b.find(head.Text, head.Span, componentKind)
-	// For a dotted path, use the symbol that the path leads to. rest starts at that symbol's name.
+	// For a dotted path, use the symbol that the path leads to. The slice rest starts at that symbol's name.
 	if inside, rest := b.here.lookupPath(ref.Path); inside != nil {
 		template = inside
 		head = rest[0]

@@ -12,6 +12,8 @@ import (
 
 // This file implements `errors`, the share of requests that fail at random while a component or service is up. The
 // engines model such errors with a call: a model.Called node that loses a share of the requests to its only child.
+//
+// A leaf is the node of one part, a thing that can fail. The Template of a part is the name of its declaration.
 
 // readErrors records the `errors` rate of a component or service in b.errorRates, if it is above zero.
 func (b *builder) readErrors(sym *symbol) {
@@ -38,7 +40,7 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	isCache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool {
 		return sym.kind == cacheKind && sym.node == node
 	})
-	isSingleActiveStandby := n.Kind == model.Standby && n.K <= 1
+	isSingleActiveStandby := n.Kind == model.Standby && n.K <= 1 // K is the number of active members; 0 means 1
 	supported := !isCache && (n.Kind == model.Pool || isSingleActiveStandby)
 	if mixedRates || (share.P > 0 && !supported) {
 		// The builder generated this standby for a component with `fails to start`.
@@ -63,8 +65,8 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	return share
 }
 
-// isComponentGroup reports whether node is a group whose members are components. That excludes a stacked standby, which
-// has a whole service as a member.
+// isComponentGroup reports whether node is a group whose members are components. That excludes a standby that has a
+// whole service as a member (Stacked).
 func (b *builder) isComponentGroup(node int) bool {
 	return b.sys.Nodes[node].Kind.IsGroup() && !b.sys.Stacked(node)
 }
@@ -111,7 +113,8 @@ func (b *builder) propagateErrors() {
 	for node := range b.sys.Nodes {
 		p.redirectDependencies(node)
 	}
-	// The results for a standby must include its errors too, so its target is moved to the call.
+	// A target is a node whose results are reported. For a standby, they must include its errors, so move it to the
+	// call.
 	for i := range b.sys.Targets {
 		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && p.shares[t.Node].P > 0 {
 			t.Node = p.callTo(t.Node, p.shares[t.Node])
@@ -130,9 +133,11 @@ func (p *errorPropagator) callTo(node int, share model.Prob) int {
 	return p.calls[node]
 }
 
-// splitService splits the service sym, if it has errors, into an inner node without errors and the original node, which
-// calls the inner one. If the service has its own `errors` or a caller that retries, the errors of its instances become
-// errors of the service, so that callers can retry them.
+// splitService splits the service sym in two if it has errors. A new inner node takes its dependencies and has no
+// errors. The original node calls the inner one.
+//
+// If the service has its own `errors` or a caller that retries, the errors of its instances become errors of the
+// service, so that callers can retry them.
 func (p *errorPropagator) splitService(sym *symbol) {
 	retried := slices.ContainsFunc(p.sys.Nodes, func(n model.Node) bool {
 		return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node

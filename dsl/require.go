@@ -24,8 +24,7 @@ const (
 	unitMoneyPerMonth  = "money/mo"
 )
 
-// readRequirement checks a requirement, and adds it to the system once for each target that it applies to. A target is
-// a service or system with results.
+// readRequirement checks a requirement, and adds it to the system once for each target that it applies to.
 func (b *builder) readRequirement(r *syntax.Require) {
 	text := strings.Join(strings.Fields(syntax.Text(r)), " ")
 	r = b.defaultMeasure(r)
@@ -40,7 +39,7 @@ func (b *builder) readRequirement(r *syntax.Require) {
 	} else {
 		hasTarget := b.errorCount == errorsBefore
 		b.readMeasure(&q, r.Measure, hasTarget)
-		if r.Measure.Over != nil && b.errorCount == errorsBefore {
+		if r.Measure.Over != nil && b.errorCount == errorsBefore { // `counting outages over`
 			targets = b.thresholdTargets(targets, r.Measure, q.Measure)
 		}
 	}
@@ -113,7 +112,7 @@ func (b *builder) defaultMeasure(r *syntax.Require) *syntax.Require {
 		return r
 	}
 	bound := m.Bound
-	if per, ok := bound.(*syntax.Per); ok { // `99.9% per month`, which readBound explains
+	if per, ok := bound.(*syntax.Per); ok { // `99.9% per month`; readBound reports that later
 		bound = per.X
 	}
 	// The limit must be a literal in % or nines.
@@ -274,7 +273,7 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 			help("Write the limit per window, such as `20m/mo with 95%%`.")
 	default:
 		q.Confidence = b.probability(m.Confidence, "`with`")
-		// An invalid value, which has already been reported, is neither of these.
+		// A value that was already reported as invalid has P == Q == 0, and so is neither zero nor one.
 		isZero := q.Confidence.P == 0 && q.Confidence.Q != 0
 		isOne := q.Confidence.Q == 0 && q.Confidence.P != 0
 		if isZero || isOne {
@@ -401,9 +400,9 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 	q.Bound = model.Prob{P: lost * q.Window}
 }
 
-// readSurvival returns the failures that a `survives` requirement checks: any Count of the listed Parts at once. It
-// reports a requirement that is ambiguous or asks for more failures than there are parts, and warns about an `except`
-// that has no effect.
+// readSurvival returns the failures that a `survives` requirement checks. The result lists components or domains
+// (Parts), and says how many of them fail at once (Count). It reports a requirement that is ambiguous or asks for more
+// failures than there are parts. It warns about an `except` that has no effect.
 func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 	errorsBefore := b.errorCount
 	parts := b.survivalParts(s)
@@ -471,8 +470,8 @@ func (b *builder) survivalParts(s *syntax.Survives) []int {
 	return parts
 }
 
-// exceptParts removes from parts those that the references in except name, and returns the rest. If canWarn is true, it
-// warns about each reference that removes nothing, until one of them has an error.
+// exceptParts returns parts without those that are named after `except`. If canWarn is true, it warns about each name
+// that removes nothing. It stops warning after the first name that has an error.
 func (b *builder) exceptParts(parts []int, except []*syntax.Ref, canWarn bool) []int {
 	errorsBefore := b.errorCount
 	listed := map[int]bool{}
@@ -513,8 +512,8 @@ func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure mod
 		return targets
 	}
 	var list []int
-	for _, of := range targets {
-		t := b.sys.Targets[of]
+	for _, target := range targets {
+		t := b.sys.Targets[target]
 		t.Name = t.Name + " over " + secondsText(over)
 		t.Title = ""
 		t.Over = over

@@ -46,7 +46,8 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 	many := false // the path has passed through an array without an index
 	example := "" // the path so far with an index on each array, for messages
 
-	// Descend through the domains and used files at the start of the path.
+	// Descend through the domains and used files at the start of the path. Each copy of a domain has its own namespace,
+	// and a symbol lists these in its field inner.
 	for ; len(path) > 1 && (found[0].inner != nil || found[0].kind == useKind); path = path[1:] {
 		outer := found[0]
 		segment, next := path[0], path[1]
@@ -130,8 +131,8 @@ func (b *builder) findInside(outer *symbol, spaces []*namespace, name syntax.Seg
 	return found
 }
 
-// reportAmbiguousIndex reports an index on an inner array whose outer array has none, as in `region.zone[2]`. Example
-// is the corrected start of the path, such as "region[1].".
+// reportAmbiguousIndex reports an index on an inner array whose outer array has none, as in `region.zone[2]`. The
+// argument example is the corrected start of the path, such as "region[1].".
 func (b *builder) reportAmbiguousIndex(at syntax.Segment, example string) {
 	index := "2"
 	if n, ok := at.Index.(*syntax.Number); ok {
@@ -161,13 +162,14 @@ func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) int {
 	return 0
 }
 
-// resolveMember resolves the end of ref, such as `disk[2]`, `orders.read` or `web.pod`. Path is that end, and sym is
-// the symbol of its first name. It returns nil after an error, and sets only spans, nodes and many in its result.
+// resolveMember resolves the end of ref, such as `disk[2]`, `orders.read` or `web.pod`. The argument path is that end,
+// and sym is the symbol of its first name. It returns nil after an error. In the result, it sets only the fields spans,
+// nodes and many.
 func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *referent {
 	r := &referent{}
 	head, last := path[0], path[len(path)-1]
 	switch {
-	case !sym.valid:
+	case !sym.valid: // already reported
 		b.errorCount++
 		return nil
 	// The path is too long, or has an index on a group or service, as in `web[1].pod`.
@@ -239,15 +241,15 @@ func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.
 // returns nil after an error, such as that sym makes no such replicas.
 func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
 	var spans []partRange
-	for _, made := range sym.replicaSets {
-		if made.template.name.Text != name.Text {
+	for _, set := range sym.replicaSets {
+		if set.template.name.Text != name.Text {
 			continue
 		}
-		if made.count == 0 {
+		if set.count == 0 {
 			b.errorCount++ // makeReplicas has reported why there are none
 			return nil
 		}
-		spans = append(spans, made.partRange)
+		spans = append(spans, set.partRange)
 	}
 	if spans != nil {
 		return spans
@@ -265,7 +267,8 @@ func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
 	return nil
 }
 
-// reportWholeFile reports that ref, which ends with name, refers to the used file sym and not to something in it.
+// reportWholeFile reports that ref refers to the used file sym instead of something in it. The argument name is the
+// last name in ref.
 func (b *builder) reportWholeFile(sym *symbol, name string, ref *syntax.Ref) {
 	example := "NAME" // for the help: the last service or system in the file, if there is one
 	if len(sym.inner) > 0 {

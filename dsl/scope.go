@@ -10,7 +10,8 @@ import (
 )
 
 // A part is one thing that can fail, and a node is a vertex of the dependency graph. Both are identified by their index
-// in the system. `P x n` is the syntax for n replicas of the component P.
+// in the system. `P x n` is the syntax for n replicas of the component P. A component that is used only that way is a
+// template. A target is a node for which results are reported.
 
 // A kind is the keyword that declares a name, such as "service".
 type kind string
@@ -80,12 +81,12 @@ type symbol struct {
 
 	// For groups, services, systems and `let` expressions.
 	node        int            // model.None for other kinds
-	outerNode   int            // a service node around a group, for clauses such as `fails`; or model.None
+	outerNode   int            // for a group with clauses such as `fails`: the service node around it; else model.None
 	members     []int          // the parts of a group or service
 	replicaSets []replicaSet   // the replicas that it creates
 	operations  map[string]int // for a store: the nodes of "read" and "write"
 	hitRate     model.Prob     // for a cache
-	origin      int            // for a cache: the node named after `before`, or model.None
+	origin      int            // for a cache: the node that it is in front of (`before`), or model.None
 }
 
 // A usage records how the model refers to a declaration. The symbols of all its copies share one usage.
@@ -112,7 +113,8 @@ func (s *symbol) isTemplate() bool {
 	return s.kind == componentKind && !s.array && s.replicated && !s.referenced
 }
 
-// asDependency returns what to write after `needs` to depend on component s: name, or "all of " + name for an array.
+// asDependency returns what to write after `needs` to depend on the component s, which has the given name. That is the
+// name, with "all of " in front for an array.
 func (s *symbol) asDependency(name string) string {
 	if s.array {
 		return "all of " + name
@@ -168,8 +170,8 @@ func (s *symbol) servingNode() int {
 	return s.node
 }
 
-// addTarget makes a node of sym a target, which means that results are reported for it. The target is named after
-// sym, followed by suffix, such as ".read". The title may be nil.
+// addTarget makes a node of sym a target. The target's name is that of sym, followed by suffix, such as ".read". The
+// title may be nil.
 func (b *builder) addTarget(sym *symbol, node int, suffix string, title *syntax.String) {
 	b.targets[node] = len(b.sys.Targets)
 	key := targetKey{in: sym.space, kind: sym.kind}
@@ -203,8 +205,8 @@ func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	return sym
 }
 
-// reportUndeclared reports an undeclared name, with help that guesses what the user meant. Wanted is the kind of name
-// that was expected there.
+// reportUndeclared reports an undeclared name, with help that guesses what the user meant. The argument wanted is the
+// kind of name that was expected there.
 func (s *scope) reportUndeclared(name string, at syntax.Span, wanted kind) {
 	d := s.report("E021", at, "`%s` is not declared.", name)
 	s.spellingSearches++

@@ -29,7 +29,7 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 		}
 	}
 	self := subject{kind: serviceKind, name: s.Name.Text, at: s.Name.Span, extent: s.Span}
-	// A service gets a part (a thing that fails) of its own only if it has failures or an availability.
+	// A service gets a part (a thing that fails) of its own only if it has failure modes or an availability (Static).
 	if part := b.readFailures(self, s.Clauses); len(part.Modes) > 0 || part.Static != nil {
 		part.Name = sym.fullName
 		part.Title = n.Title
@@ -146,8 +146,8 @@ func (b *builder) addDependencies(sym *symbol, s *syntax.Service, n *model.Node)
 	}
 }
 
-// addServiceDeploys adds bad deploys and dropped requests to n, the node of the service sym, which runs the given
-// pools. A service with neither `deploys` nor `no deploys` gets the default of its file, if there is one.
+// addServiceDeploys adds bad deploys and dropped requests to n, the node of the service sym. The argument pools lists
+// the nodes of its instance pools. A service with neither `deploys` nor `no deploys` gets its file's default, if any.
 func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools []int, n *model.Node) {
 	streams := clauses.deploys // each `deploys` clause describes one stream of deploys
 	if streams == nil {
@@ -214,7 +214,7 @@ func (b *builder) hasNonComponent(m *syntax.Members) bool {
 			return true
 		})
 	}
-	// rest has length 1 if the whole path was resolved. Components and domains have no node of their own.
+	// The slice rest has length 1 if the whole path was resolved. Components and domains have no node of their own.
 	sym, rest := b.here.lookupPath(m.Part.Path)
 	return sym != nil && len(rest) == 1 && sym.node != model.None
 }
@@ -223,7 +223,7 @@ func (b *builder) hasNonComponent(m *syntax.Members) bool {
 // reports an error for 0%.
 func (b *builder) readUpAt(share syntax.Quantity) float64 {
 	p := b.probability(share, "`up at`")
-	if p == (model.Prob{Q: 1}) { // exactly 0%; an invalid share has Q == 0
+	if p == (model.Prob{Q: 1}) { // exactly 0%: Q is the complement, and is 0 for an invalid share
 		b.report("E034", share.Extent(),
 			"`up at` must be above 0%%. Otherwise the service would count as up even when every request fails.").
 			help("Give the share of requests that must succeed, such as `up at 95%%`, or remove `up at`.")
@@ -232,7 +232,7 @@ func (b *builder) readUpAt(share syntax.Quantity) float64 {
 }
 
 // atMostOne returns the first clause of type T in the component or service sym, or nil if there is none. It reports
-// each further one as a duplicate of keyword.
+// each further one as a duplicate. The argument keyword names the clause in that message.
 func atMostOne[T syntax.Clause](b *builder, sym *symbol, keyword string) (first T) {
 	for i, c := range syntax.OfType[T](sym.clauses()) {
 		if i == 0 {

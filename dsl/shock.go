@@ -26,8 +26,8 @@ type shock struct {
 	repair dist.Law   // the repair time after a shock; nil if there is none
 }
 
-// partsOf returns the parts that a reference means in a list of components: the members of an array, group or service,
-// or all replicas of a component. It returns nil after an error.
+// partsOf returns the parts that ref names. These can be the members of an array, group or service, or all replicas of
+// a component. It returns nil after an error.
 func (b *builder) partsOf(ref *syntax.Ref) []int {
 	r := b.resolve(ref)
 	switch {
@@ -58,7 +58,7 @@ func (b *builder) distinctParts(refs []*syntax.Ref) []int {
 	if refs == nil {
 		b.errorCount++ // the parser has reported the missing list
 	}
-	// inList marks, by part, those already in the result. It is reused between calls, so it is cleared below.
+	// b.inList marks the parts that are already in the result. It is reused between calls, so it is cleared below.
 	if more := len(b.sys.Parts) - len(b.inList); more > 0 {
 		b.inList = append(b.inList, make([]bool, more)...)
 	}
@@ -226,7 +226,7 @@ func (b *builder) commonShares() (map[int]model.Prob, bool) {
 			share, known := common[part]
 			switch {
 			case !known && !s.common:
-				share = model.Prob{Q: 1} // a shock takes over none of the part's failures
+				share = model.Prob{Q: 1} // 0%, because a shock replaces none of the part's own failures
 			case !known:
 				share = s.share
 			case s.common: // the shares of several common causes add up
@@ -245,7 +245,7 @@ func (b *builder) commonShares() (map[int]model.Prob, bool) {
 }
 
 // keepIndependentFailures reduces the failure rates or the unavailability of p by the share that has a common cause.
-// It gives p its own copy of its modes, but does not update its automaton.
+// It gives p its own copy of its failure modes, but does not update its state machine (Automaton).
 func keepIndependentFailures(p *model.Part, share model.Prob) {
 	p.Modes = slices.Clone(p.Modes)
 	switch {
@@ -262,9 +262,8 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 	}
 }
 
-// addStaticCommonCause applies the common cause s to static parts, which have only an availability and no repair
-// time. The argument up is that availability. It adds one part that has the common share of their unavailability and
-// takes them all down.
+// addStaticCommonCause applies the common cause s to static parts. The argument up is their availability. It adds one
+// part that has the common share of their unavailability and takes them all down.
 func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	// The unavailability of the new part is share * up.Q, and its availability is the rest.
 	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.share.Q*up.Q, Q: s.share.P * up.Q})
@@ -291,8 +290,9 @@ func (b *builder) addShock(s shock, originalModes []model.Mode) {
 	for _, m := range modes {
 		// partEvery is the time between failures of one part in this mode. Its rate is that of m times the share.
 		partEvery := dist.Exponential{MeanTime: m.Every.Mean() / s.share.P}
-		// A strike is the stream of events that triggers one mode in the parts. An event of a shock may spare a part.
-		// An event of a common cause hits every part, so the events are as frequent as the failures of one part.
+		// A strike is the stream of events that triggers one mode in the parts. The events of a shock keep their own
+		// rate, because each may spare a part. An event of a common cause hits every part, so its rate is that of one
+		// part.
 		strike := model.Strike{Every: m.Every}
 		if s.common {
 			strike.Every = partEvery

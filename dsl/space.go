@@ -8,10 +8,11 @@ import (
 )
 
 // A namespace holds the names declared in a file, or in one copy of a domain. A name is looked up in the namespace
-// itself and then in its parents. The search stops at a file, so a used file cannot see the names of its user.
+// itself and then in its parents. The search stops at a file, so a file that `use` includes cannot see names outside
+// it.
 //
-// The copies of a domain share one syntax tree. Each copy has its own symbols, and the builder reads the tree once for
-// each copy.
+// An array such as `domain zone[3]` has three copies, which share one syntax tree. Each copy has its own symbols, and
+// the builder reads the tree once for each copy.
 type namespace struct {
 	parent  *namespace     // nil for the main file
 	owner   *symbol        // the domain or `use` that it belongs to; nil for the main file
@@ -85,7 +86,7 @@ func (s *namespace) homeDomain() int {
 		if s.owner.parts.count > 0 { // a domain, with one part for each copy
 			return s.owner.parts.first + s.index
 		}
-		if s.owner.place != nil {
+		if s.owner.place != nil { // a used file that is placed in a domain
 			return s.owner.place.at(0)
 		}
 	}
@@ -148,8 +149,8 @@ func (s *scope) within(in *namespace) func() {
 	return func() { s.here = was }
 }
 
-// copiedName returns T if s is a domain that was generated to hold the copies that `T x n` makes of a service or group
-// T. Otherwise it returns "".
+// copiedName returns the name of the service or group whose copies s holds. For `shop x 2`, the builder generates a
+// domain to hold the two copies, and copiedName returns "shop" for it. For any other symbol, it returns "".
 func (s *symbol) copiedName() string {
 	if c, ok := s.decl.(*syntax.Component); ok {
 		return c.Copies

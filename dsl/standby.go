@@ -39,7 +39,7 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 		}
 	}
 	if s.Members.K != nil && b.errorCount == errorsBefore {
-		n.K = b.requiredMembers(s.Members, len(n.Children), 1)
+		n.K = b.requiredMembers(s.Members, len(n.Children), 1 /* least */)
 	}
 	// K is the number of active members, and 0 means 1.
 	if b.errorCount == errorsBefore && len(n.Children) <= max(n.K, 1) {
@@ -71,7 +71,7 @@ func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 		}
 	}
 	if s.Detect != nil {
-		w.Detect, w.By = b.readDetection(s.Detect) // By is the name of the detector, if any
+		w.Detect, w.By = b.readDetection(s.Detect) // w.By is the name of the detector, if any
 		// A plain duration usually means an exponential distribution. In a stacked standby it is a fixed threshold
 		// instead: an outage that long triggers the failover.
 		_, isDistribution := s.Detect.(*syntax.Law)
@@ -114,7 +114,7 @@ func (b *builder) checkStandbys() {
 		if !stacked && n.Waiting.Needs == nil {
 			continue
 		}
-		// Inside lists the parts that the members and the failover depend on. Direct members are checked elsewhere.
+		// Check the parts that the members and the failover depend on. Direct members are checked elsewhere.
 		for _, part := range b.sys.Inside(sym.node) {
 			if !slices.Contains(sym.members, part) && !b.checkRepairTime(part, s.Members) {
 				break
@@ -161,7 +161,8 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 
 // checkFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
 // b.failoverGroups. A part can be in only one such group, except that standbys can share members. The parts and their
-// domains must have failure and repair times. So must the group's network, unless over is nil.
+// domains must have failure and repair times. The argument over is the group's network, or nil. Its parts must have
+// these times too.
 func (b *builder) checkFailoverMembers(sym *symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.members {
 		first := b.failoverGroups[part]
@@ -304,7 +305,7 @@ func (b *builder) commonRepairTime(n *model.Node) dist.Law {
 // waitsForCrew reports whether the repair of a part may have to wait for a repairer.
 func (b *builder) waitsForCrew(part int) bool {
 	for k := range b.sys.Crews {
-		// Queue lists the parts of crew k that may have to wait.
+		// The method Queue lists the parts that may have to wait for crew k.
 		if slices.Contains(b.sys.Queue(k), part) {
 			return true
 		}

@@ -8,8 +8,10 @@ import (
 	"nines/model/dist"
 )
 
-// failsToStart returns the failure mode for a `fails to start` clause of s. It reports options that do not apply, and
-// subjects other than components.
+// A part is one thing that can fail, and a leaf is the node of one part. A part's Modes are its ways to fail.
+
+// failsToStart returns the failure mode for the `fails to start` clause f. The argument s is the declaration that has
+// the clause. It reports an error if s is not a component, or if f has options that do not apply.
 func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 	hasRate := f.Every != nil || f.At != nil
 	hasOptions := f.Detect != nil || f.Resync != nil || f.Loses != nil || f.Running != nil || f.Mode != ""
@@ -36,8 +38,7 @@ func (b *builder) canFailToStart(node int) bool {
 	return n.Kind == model.Leaf && b.sys.Parts[n.Part].Start() != model.None // Start is the index of that mode
 }
 
-// applyStartFailures decides when each part (a thing that can fail) with `fails to start` is started. All nodes must
-// have been built.
+// applyStartFailures decides when each part with `fails to start` is started. All nodes must have been built.
 //
 // A member of a standby starts at each failover. So does b in `any of (a, b)` or `a else b`, if a is always running.
 // Any other part starts only once.
@@ -52,7 +53,7 @@ func (b *builder) applyStartFailures() {
 			continue
 		}
 		isAnyOf := n.Kind == model.AtLeast && n.K == 1
-		isFullFallback := n.Kind == model.Else && n.Covers.Q == 0 // no request is barred from the fallback
+		isFullFallback := n.Kind == model.Else && n.Covers.Q == 0 // the fallback covers 100% of the requests
 		if isAnyOf || isFullFallback {
 			n = b.asStandby(node)
 		}
@@ -109,7 +110,7 @@ func (b *builder) asStandby(node int) *model.Node {
 	if len(running) == 0 {
 		return n
 	}
-	// Relevant lists the parts that targets depend on, so present the running alternatives as targets.
+	// Find the parts that the running alternatives depend on. The method Relevant takes targets, so wrap each in one.
 	var targets []model.Target
 	for _, node := range running {
 		targets = append(targets, model.Target{Node: node})
@@ -124,7 +125,7 @@ func (b *builder) asStandby(node int) *model.Node {
 	standby.Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
 	standby.Pos = n.Pos
 	standby.Name = startPrefix + b.sys.NameOf(spares[0])
-	// The original node becomes an alias of the standby, which is about to be appended.
+	// The original node becomes a series whose only child is the standby, which is about to be appended.
 	n.Kind = model.Series
 	n.K = 0
 	n.Covers = model.Prob{}

@@ -13,16 +13,15 @@ import (
 //
 // startup_checks.go refuses the cases that the engines cannot calculate.
 
-// addStartups attaches each start dependency, such as `needs registry to start`, to the parts that must wait for it
-// before they restart. It also adds a timer, an auxiliary part, for each service with `cold start`. All other nodes
-// must have been built.
+// addStartups attaches each start dependency, such as `needs registry to start`, to the parts that must wait for it.
+// It also adds a timer for each service with `cold start`. All other nodes must have been built.
 func (b *builder) addStartups() {
 	for sym := range b.allSymbols() {
 		for _, needs := range syntax.OfType[*syntax.Needs](sym.clauses()) {
 			b.addStartNeeds(sym, needs)
 		}
 	}
-	var structure *model.Structure // of the hard dependencies; built only if there is a cold start
+	var structure *model.Structure // the graph of hard dependencies; built only if there is a cold start
 	for sym := range declaredAs[*syntax.Service](b) {
 		cold := atMostOne[*syntax.ColdStart](b, sym, "cold start")
 		if cold == nil || b.errorCount > 0 {
@@ -58,8 +57,8 @@ func (b *builder) addStartNeeds(sym *symbol, needs *syntax.Needs) {
 	}
 }
 
-// checkStartNeedForm reports whether the start dependency items[k] can be read in only one way. It reports an error if
-// the dependency has other options, or if `to start` may also be meant for the item before it.
+// checkStartNeedForm reports whether the start dependency items[k] is unambiguous. It reports an error if the
+// dependency has other options, or if `to start` may also be meant for the item before it.
 func (b *builder) checkStartNeedForm(items []*syntax.Need, k int) bool {
 	need := items[k]
 	name := syntax.Written(need.X)
@@ -95,8 +94,9 @@ func startedParts(sym *symbol) []int {
 	return parts
 }
 
-// attachStartNeed makes node a start dependency of parts. The parts refer to a new series, at the position of at, whose
-// only child is node. Later passes replace the children of nodes, and so reach start dependencies through that series.
+// attachStartNeed makes node a start dependency of parts. The argument at is the dependency as written.
+//
+// It wraps node in a new series. Later passes replace only the children of nodes, so node must be some node's child.
 func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 	n := model.NewNode(model.Series, node)
 	n.UpAt = b.upAtOf(node)
@@ -109,10 +109,11 @@ func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 	}
 }
 
-// addColdStart applies the `cold start` clause of the service sym. It adds a timer, an auxiliary part with the
-// duration of the cold start, and links it to the instances that have start dependencies. Each hard dependency of the
-// service that is on a dependency cycle through it becomes a start dependency too. structure must be built from the
-// hard dependencies only. It reports an error if the service has no instances, or nothing to wait for.
+// addColdStart applies the `cold start` clause of the service sym. It adds the timer, and links it to the instances
+// that have start dependencies. A hard dependency that in turn depends on the service becomes a start dependency too.
+// The argument structure is the graph of hard dependencies.
+//
+// It reports an error if the service has no instances, or nothing to wait for.
 func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *model.Structure) {
 	takes := b.evalTime(cold.Takes, "`cold start`", nonZero)
 	if takes == nil {

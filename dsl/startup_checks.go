@@ -8,6 +8,10 @@ import (
 	"nines/model"
 )
 
+// A part is one thing that can fail. Its start dependencies (StartNeeds) are nodes that must be up before it can come
+// back from an outage. A cold start is the time that operators need to start a service without them. It is modeled as
+// a part of kind ColdStart. A service with `up at` counts as up only while that share of its requests succeeds.
+
 // checkStartups reports the first start dependency that the engines cannot calculate, or that can deadlock. The system
 // must be complete and have no other errors.
 func (b *builder) checkStartups() {
@@ -74,7 +78,7 @@ func (b *builder) checkStartedPart(part int) bool {
 	p := &b.sys.Parts[part]
 	at := b.sys.Nodes[p.StartNeeds[0]].Pos
 	// In the first case, the restart is not a separate step in the failure mode, so it cannot wait for a dependency.
-	modesChanged := p.Declared != nil // Declared keeps the original modes
+	modesChanged := p.Declared != nil // if the modes were changed, p.Declared holds the originals
 	isDetectedHang := func(m model.Mode) bool {
 		return m.Kind == model.FailHang && m.Repair != nil && m.Repair.Mean() > 0
 	}
@@ -99,7 +103,7 @@ func (b *builder) checkStartedPart(part int) bool {
 }
 
 // checkStartNeed reports whether the engines can tell at every moment if node is available, and reports an error if
-// they cannot. node is a start dependency of p, or the service that p is the cold start of.
+// they cannot. The node is a start dependency of p. If p is a cold start, the node is its service instead.
 func (b *builder) checkStartNeed(p *model.Part, node int) bool {
 	root := &b.sys.Nodes[node]
 	at := root.Pos
@@ -122,7 +126,8 @@ func (b *builder) checkStartNeed(p *model.Part, node int) bool {
 		case n.Weekly() && root.UpAt > 0:
 			return refuse("a `demand` that varies by the hour, if it has `up at`",
 				"Give the service one `demand` for all hours.")
-		// Bad deploys that spare some requests never make a dependency unavailable, unless it has an `up at`.
+			// Bad deploys make a dependency unavailable only if it has `up at`, or if they hit all requests (Hits.Q ==
+			// 0).
 		case n.Deploys != model.None && (root.UpAt > 0 || b.sys.Deploys[n.Deploys].Hits.Q == 0):
 			return refuse("the bad deploys of `"+n.Name+"`",
 				"Give `"+n.Name+"` `no deploys`, and describe its bad deploys as failures, such as `fails every 90d repair 20m`.")
@@ -146,6 +151,7 @@ func (b *builder) checkTimedParts(parts []int, at model.Pos) bool {
 	}
 	for i := range b.sys.Maintenances {
 		m := &b.sys.Maintenances[i]
+		// The Slots of a maintenance are auxiliary parts that are down during the work.
 		if m.Announced && slices.ContainsFunc(m.Slots, func(slot int) bool { return slices.Contains(parts, slot) }) {
 			b.reportAt("E096", at,
 				"A start dependency cannot be combined with `announced` maintenance, "+
@@ -170,7 +176,7 @@ func (b *builder) reportDeadlock(parts []int) {
 		needs = append(needs, node)
 		part = next
 	}
-	if part == model.None {
+	if part == model.None { // there is no cycle: the last dependency is never available
 		node := needs[len(needs)-1]
 		b.reportAt("E097", b.sys.Nodes[node].Pos,
 			"`%s` can never start again, because `%s` is unavailable even when nothing has failed.",
@@ -193,8 +199,8 @@ func (b *builder) reportDeadlock(parts []int) {
 	}
 }
 
-// blockerOf returns a start dependency of part that depends on one of the deadlocked parts, and that part. If there is
-// none, it returns the first start dependency and model.None.
+// blockerOf finds a start dependency of part that depends on one of the deadlocked parts. It returns that dependency
+// and the deadlocked part. If there is none, it returns the first start dependency and model.None.
 func (b *builder) blockerOf(part int, deadlocked []int) (node, blocker int) {
 	needs := b.sys.Parts[part].StartNeeds
 	for _, node := range needs {

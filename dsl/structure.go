@@ -8,7 +8,8 @@ import (
 )
 
 // A node is a vertex of the dependency graph, and a leaf is the node of one part, a thing that can fail. A target is a
-// node for which results are reported.
+// node for which results are reported. An `up at` share is the share of requests that must succeed for a node to count
+// as up.
 
 // buildNodes builds the node of every group, service, system and `let`. A declaration with an error keeps its
 // placeholder node. It then adds domain and start dependencies, checks the standbys, and gives each target its service
@@ -40,7 +41,6 @@ func (b *builder) buildNodes() {
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
 		b.setTargetHours(t)
-		// UpAt is the share of requests that must succeed for the target to count as up. It is 0 if none is given.
 		t.UpAt = b.upAtOf(t.Node)
 		if t.UpAt == 0 && t.Kind == string(systemKind) {
 			t.UpAt = b.defaultUpAt(t.Node)
@@ -70,14 +70,14 @@ func (b *builder) buildDeclaration(sym *symbol) model.Node {
 		n = b.buildGroup(sym, model.BFT, s.Members)
 		b.checkNoCount(s.Members, "the size of a `bft` group determines how many faulty members it tolerates",
 			"Remove it, and give only the members.")
-		if size := len(n.Children); b.errorCount == errorsBefore && size < 4 {
+		if size := len(n.Children); b.errorCount == errorsBefore && size < 4 { // f faulty members need 3f+1 in all
 			b.report("W114", s.Members.Span,
 				"This `bft` group cannot tolerate any faulty member: that takes 4 members, and it has %d.", size).
 				help("Use at least 4 members.")
 		}
 	case *syntax.Standby:
 		n = b.buildStandby(sym, s)
-		b.checkFailoverMembers(sym, s.Members, nil)
+		b.checkFailoverMembers(sym, s.Members, nil /* no network */)
 	case *syntax.Store:
 		n = b.buildStore(sym, s)
 	case *syntax.Cache:
@@ -108,8 +108,8 @@ func (b *builder) buildDeclaration(sym *symbol) model.Node {
 // attaches it to the system, but the user probably meant it as the default for the file.
 func (b *builder) checkUpAtIndented(s *syntax.System) {
 	at := s.UpAt.Extent().Pos
-	// at is the position of the value, not of the keyword. If `up at` starts in the same column as `system`, its value
-	// starts len("up at ") columns later.
+	// The variable at is the position of the value, not of the keyword. If `up at` starts in the same column as
+	// `system`, its value starts len("up at ") columns later.
 	if at.Line > s.Pos.Line && at.Column <= s.Pos.Column+len("up at ") {
 		b.report("E089", s.UpAt.Extent(),
 			"This `up at` looks like a default for the file, but it would apply only to system `%s`.", s.Name.Text).
@@ -156,7 +156,7 @@ func (b *builder) defaultUpAt(node int) float64 {
 	if file.upAt == nil {
 		return 0
 	}
-	defer b.within(file)()
+	defer b.within(file)() // look up names where the default is written
 	return b.readUpAt(file.upAt.Share)
 }
 
@@ -179,8 +179,8 @@ func (b *builder) addDomainNeeds() {
 }
 
 // failsWithDomain reports whether a node is known to go down with a failure domain. That is true of a part in the
-// domain, of a group whose members are all in it, and of a service that is declared in it and is in the set handled.
-// That set holds the services that addDomainNeeds has finished, so two services cannot rely on each other.
+// domain, and of a group whose members are all in it. It is also true of a service that is declared in the domain, once
+// addDomainNeeds has added it to the map handled. That keeps two services from each relying on the other.
 func (b *builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
 	if node == model.None { // it has an error
 		return false
@@ -213,7 +213,8 @@ func (b *builder) upAtOf(node int) float64 {
 	return 0
 }
 
-// addNode adds n to the system with the position of at, and returns its index. It may reallocate b.sys.Nodes.
+// addNode adds n to the system and returns its index. The argument at gives its source position. It may reallocate
+// b.sys.Nodes.
 func (b *builder) addNode(n model.Node, at syntax.Node) int {
 	n.Pos = b.pos(at.Extent())
 	b.sys.Nodes = append(b.sys.Nodes, n)
@@ -221,7 +222,7 @@ func (b *builder) addNode(n model.Node, at syntax.Node) int {
 	return len(b.sys.Nodes) - 1
 }
 
-// leaf returns the leaf node of a part. The first call for a part creates the node, with the position of at.
+// leaf returns the leaf node of a part. The first call for a part creates the node, at the given source position.
 func (b *builder) leaf(part int, at syntax.Node) int {
 	for len(b.leaves) < len(b.sys.Parts) {
 		b.leaves = append(b.leaves, model.None)
@@ -234,7 +235,7 @@ func (b *builder) leaf(part int, at syntax.Node) int {
 	return b.leaves[part]
 }
 
-// leavesOf returns the leaf node of each part, and creates missing ones with the position of at.
+// leavesOf returns the leaf node of each part. It creates the missing ones at the given source position.
 func (b *builder) leavesOf(parts []int, at syntax.Node) []int {
 	missing := 0
 	for _, part := range parts {

@@ -8,8 +8,8 @@ import (
 	"nines/model"
 )
 
-// suggestName replaces the help of d with the candidate that is closest to an unknown name, if any is close. The
-// position of d must start at that name. If the name can only be a typo, d also gets an edit that corrects it.
+// suggestName makes d ask "Did you mean ...?" with the candidate that is closest to an unknown name, if any is close.
+// The position of d must start at that name. If the name can only be a typo, d also gets an edit that corrects it.
 func (r *reporter) suggestName(d *diagnostic, name string, candidates []string) *diagnostic {
 	near := model.Nearest(name, candidates)
 	if near == "" {
@@ -21,8 +21,8 @@ func (r *reporter) suggestName(d *diagnostic, name string, candidates []string) 
 	return d.help("Did you mean `%s`?", near)
 }
 
-// looksLikeTypo reports whether it is safe to treat name as a misspelling of near. A difference only in case is always
-// a typo. Otherwise it returns false if the two look like names of different things:
+// looksLikeTypo reports whether it is safe to treat name as a misspelling of the known name near. A difference only in
+// case is always a typo. Otherwise it returns false if the two look like names of different things:
 //
 //   - both have fewer than four letters, as `db` and `lb` do
 //   - both have four letters, which are not merely reordered, as in `mtbf` and `mttf`

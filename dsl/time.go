@@ -5,6 +5,9 @@ import (
 	"nines/model"
 )
 
+// Two options of a dependency change the length of its outages. `tolerates` ignores short outages, and `recovers in`
+// prolongs each outage. Both are represented by a node of kind Tolerant around the dependency.
+
 // withTolerance returns a new node that ignores outages of node up to the `tolerates` time. It returns node itself if
 // the time is nil, zero or not a duration.
 func (b *builder) withTolerance(node int, time syntax.Quantity) int {
@@ -64,7 +67,7 @@ func (b *builder) reportIfHitsIsDuration(need *syntax.Need) bool {
 // checkTolerated reports `tolerates`, `recovers in` and weekly demand in places where the engines do not support them.
 // It adds a note where one of the first two has no effect because a part has no repair time.
 func (b *builder) checkTolerated() {
-	if node := b.sys.Misplaced(); node != model.None {
+	if node := b.sys.Misplaced(); node != model.None { // a node in such a place
 		b.reportUnsupportedPlace(&b.sys.Nodes[node])
 		return
 	}
@@ -129,9 +132,8 @@ func (b *builder) readShift(f *syntax.Fails) *model.Shift {
 	return &model.Shift{Hours: hoursOf(f.Shift.Hours), OnCall: f.Shift.Word == "oncall"}
 }
 
-// setTargetHours copies the service hours and the weekly traffic of a target's node to the target, which is a service
-// or system with results. If the node is an alias, such as `system s = shop`, the values come from the node at the end
-// of the chain of aliases.
+// setTargetHours sets the service hours and the weekly traffic of t, a service or system whose results are reported.
+// If t is an alias, such as `system s = shop`, the values come from the node at the end of the chain of aliases.
 func (b *builder) setTargetHours(t *model.Target) {
 	for node := range b.aliasChain(t.Node) {
 		t.Hours = b.hours[node]

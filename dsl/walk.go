@@ -7,7 +7,7 @@ import (
 	"nines/model"
 )
 
-// reachable returns the set of the values in from and of all values reached from them by calling next repeatedly.
+// reachable returns the set of all values that repeated calls of next lead to, including the starting values in from.
 func reachable[T comparable](from []T, next func(T) []T) map[T]bool {
 	seen := map[T]bool{}
 	for stack := slices.Clone(from); len(stack) > 0; {

@@ -8,7 +8,10 @@ import (
 	"nines/model/dist"
 )
 
-// maxGroupWork limits the work spent on warnings about groups; larger models go without them.
+// A part is one thing that can fail, such as a component or a failure domain. Its Template is the name of its
+// declaration, and its Place is the domain that it is in. A leaf is the node of one part.
+
+// maxGroupWork limits the steps spent on warnings about groups. A larger model gets only some of these warnings.
 const maxGroupWork = 4_000_000
 
 // maxTries is the number of tries per request above which nested retries get a warning. It equals three retries at one
@@ -41,9 +44,9 @@ func (b *builder) warn() {
 	b.warnRetryStorms()
 }
 
-// warnUnused warns about components, domains and other declarations that nothing uses, and about services that have no
-// instances, failures, deploys or hard dependencies. Systems, stores, crews, maintenance and other declarations with
-// results of their own need not be used. It also calls noteAbandonedPlace and noteGroupWithoutCrew.
+// warnUnused warns about declarations that nothing uses, and about services that can never fail. Systems, stores,
+// crews, maintenance and declarations with results of their own need not be used. It also calls noteAbandonedPlace and
+// noteGroupWithoutCrew.
 func (b *builder) warnUnused() {
 	for sym := range b.allSymbols() {
 		name := sym.name.Text
@@ -87,7 +90,7 @@ func (b *builder) warnUnused() {
 func (b *builder) warnRetryStorms() {
 	chains := b.sys.Chains() // for each call, the chain of calls to it that multiplies retries the most
 	for i, c := range chains {
-		// Several calls in the chain have retries, including the last one. Most is the largest number of attempts.
+		// c.Retrying counts the calls in the chain that have retries, and c.Most is the largest number of attempts.
 		if n := &b.sys.Nodes[c.Call]; c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
 			b.reportAt("W131", n.Pos,
 				"Retries multiply along %s: one request can cause up to %d attempts, which risks a retry storm.",
@@ -115,7 +118,7 @@ func (b *builder) warnNoTimeout() {
 	hasTimeout := map[string]bool{} // by the declared name of components and services
 	for node := range timed {
 		if n := &b.sys.Nodes[node]; n.Kind == model.Leaf {
-			hasTimeout[b.sys.Parts[n.Part].Template] = true // Template is the name of the part's declaration
+			hasTimeout[b.sys.Parts[n.Part].Template] = true
 		} else {
 			hasTimeout[n.Name] = true
 		}
@@ -138,8 +141,7 @@ func (b *builder) homeOf(node int) int {
 	return model.None // a node added for loads, which has no namespace
 }
 
-// neverFails reports whether a node is a leaf whose part (the component or domain that it represents) and enclosing
-// domains have neither failures nor errors.
+// neverFails reports whether a node is a leaf whose part and enclosing domains have neither failures nor errors.
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
 	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {

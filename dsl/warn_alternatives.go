@@ -20,7 +20,7 @@ func (b *builder) warnFallbacks() {
 	points := make([][]int, len(b.sys.Nodes)) // by node: the parts that are single points of failure, sorted
 	known := make([]bool, len(b.sys.Nodes))   // by node: points has been calculated
 	work := 0
-	// Components lists the strongly connected components of the graph from the bottom up, so children come first.
+	// Visit the strongly connected components of the graph from the bottom up, so that children come first.
 	for _, node := range slices.Concat(model.NewStructure(b.sys).Components...) {
 		if work >= maxGroupWork {
 			return
@@ -62,8 +62,9 @@ func (b *builder) warnFallbacks() {
 	}
 }
 
-// combinedFailurePoints returns the sorted single points of failure of n. The slice points has those of its children,
-// by node. A part must take down any child of a series, too many members of a group, or both sides of a fallback.
+// combinedFailurePoints returns the sorted single points of failure of n. The argument points holds them for each
+// child, indexed by node. To count, a part must take down any child of a series, too many members of a group, or both
+// sides of a fallback.
 func combinedFailurePoints(n *model.Node, points [][]int) []int {
 	least := 1 // the number of children that a part must take down
 	if k, grouped := requiredCount(n); grouped {
@@ -92,7 +93,7 @@ func combinedFailurePoints(n *model.Node, points [][]int) []int {
 // domain by design.
 func (b *builder) leafFailurePoints(part int) []int {
 	var points []int
-	aroundDomain := false // the previous part in the chain was a domain
+	aroundDomain := false // the current part encloses another domain
 	for ; part != model.None; part = b.sys.Parts[part].Place {
 		p := &b.sys.Parts[part]
 		isDomain := p.Kind == model.Domain
@@ -119,9 +120,8 @@ type factors struct {
 	work    int            // compared with maxCompareWork
 }
 
-// factorsOf returns the sorted identifiers of the dependencies that must all be up for a node to be up. It flattens
-// series and services, and leaves out parts that never fail. An identifier is the index of a node, except that
-// equivalent k-of-n nodes or fallbacks share the one that f.number gives them.
+// factorsOf returns the sorted numbers of the factors of a node. It looks inside series and services, and leaves out
+// parts that never fail.
 func (f *factors) factorsOf(node int) []int {
 	var list []int
 	seen := map[int]bool{node: true}
@@ -153,8 +153,8 @@ func (f *factors) factorsOf(node int) []int {
 	return slices.Compact(list)
 }
 
-// number returns an identifier for a k-of-n or fallback node that is the same for structurally equivalent nodes. After
-// maxCompareWork is used up, it returns the index of each new node, which equals no other identifier.
+// number returns the factor number of a k-of-n or fallback node. Nodes with the same structure get the same number.
+// Once maxCompareWork is used up, a new node gets its own index, and so matches no other node.
 func (f *factors) number(node int) int {
 	if number, ok := f.known[node]; ok {
 		return number
@@ -226,8 +226,8 @@ func (b *builder) alternativeName(n *model.Node, i int) string {
 }
 
 // sameAlternativesHelp returns the help text for the warning that two alternatives depend on the same components.
-// needs lists these shared dependencies, as factorsOf returns them. If the first leaf among them is a single declared
-// component, the text shows how to give each alternative its own instance. Otherwise the advice is general.
+// The argument needs lists their factors. If the first part among these is a single declared component, the text shows
+// how to give each alternative its own instance. Otherwise the advice is general.
 func (b *builder) sameAlternativesHelp(needs []int) string {
 	first := slices.IndexFunc(needs, func(factor int) bool {
 		return factor < len(b.sys.Nodes) && b.sys.Nodes[factor].Kind == model.Leaf

@@ -10,6 +10,9 @@ import (
 	"nines/model"
 )
 
+// A load is a stream of requests to a node with a capacity. A part is one thing that can fail, and its Template is the
+// name of its declaration. The Children and Uses of a node are its hard and soft dependencies.
+
 // warnUnusedCapacity warns about each `capacity` that no demand reaches. It also warns about `demand` in a model
 // without any capacity, unless the model has a demand that varies over the week or a group that ejects members.
 func (b *builder) warnUnusedCapacity() {
@@ -48,7 +51,7 @@ func (b *builder) warnUnusedCapacity() {
 		}
 	}
 	// A demand that varies over the week has an effect even without a capacity, because it weights the results.
-	// So does a demand in a model with ejection, where it sets how soon a request meets a failed member.
+	// A demand also matters if a group ejects failed members, because it sets how soon a request finds such a member.
 	ejects := slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil && n.Health.Eject > 0 })
 	if b.traffic.firstDemand != nil && !hasCapacity && !ejects && len(b.traffic.weekly) == 0 {
 		b.report("W129", b.traffic.firstDemand.Extent(),
@@ -136,8 +139,8 @@ func (b *builder) warnOverload() {
 	}
 }
 
-// sameRequestsAs returns the nodes that are reached by the demand that reaches node, and the number of nodes that it
-// visited to find them. The slice callers lists, by node, the nodes that depend on it.
+// sameRequestsAs returns all nodes that get requests from the same `demand` as node. It also returns the number of
+// nodes that it visited. The argument callers lists, by node, the nodes that depend on it.
 func (b *builder) sameRequestsAs(node int, callers [][]int) (nodes map[int]bool, visited int) {
 	hasDemand := func(node int) bool { return b.traffic.demand[node] > 0 }
 	// Go up to the services that declare the demand.
@@ -156,7 +159,7 @@ func (b *builder) sameRequestsAs(node int, callers [][]int) (nodes map[int]bool,
 }
 
 // findOverloads returns the overloads that lose requests while everything is up, with the highest share of rejected
-// requests first. Busiest is the system at the time of its peak demand.
+// requests first. The argument busiest is the system at the time of its peak demand.
 func (b *builder) findOverloads(busiest *model.System) []overload {
 	up := model.NewStructure(busiest).Evaluate(everythingUp(b.sys))
 	harmless := b.harmlessOverloads()
@@ -173,7 +176,8 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 		})
 		// This is the capacity with every member up.
 		capacity := b.sys.Carries(n, func(int) model.Condition { return model.Up })
-		// Start with all requests succeeding, and shed those beyond the capacity. None is the share without an answer.
+		// Start with all requests succeeding, and shed those beyond the capacity. The field None is the unanswered
+		// share.
 		rejected := model.Always(model.OK).Shed(capacity, demand).None
 		if rejected > 0 && !harmless[i] {
 			overloads = append(overloads, overload{node: i, demand: demand, capacity: capacity, rejected: rejected})
@@ -183,9 +187,9 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 	return overloads
 }
 
-// sharingHelp returns help for a model that sends all requests to each of several nodes, which were probably meant to
-// share them. It considers the overloads that satisfy isRelated and are single components, or else services with the
-// same capacity. It returns "" unless these nodes together could serve the demand of overloads[0].
+// sharingHelp returns advice for a model that sends all requests to each of several nodes that were probably meant to
+// share them. It considers only the overloads that satisfy isRelated. Their nodes must be single components, or
+// services with the same capacity. It returns "" unless these nodes together could serve the demand of overloads[0].
 func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) bool) string {
 	worst := overloads[0]
 	var components []string
@@ -216,8 +220,8 @@ func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) boo
 }
 
 // reportOverload adds warning W135, which gives the demand, the capacity and the share of rejected requests of o.
-// Others names the other nodes that the same requests overload, of which it shows at most maxOverloadNames. Sharing is
-// the result of sharingHelp, and starts the help if it is not empty.
+// The argument others names the other nodes that the same requests overload. The argument sharing is the result of
+// sharingHelp, and starts the help text if it is not empty.
 func (b *builder) reportOverload(o overload, others []string, sharing string) {
 	also := ""
 	if len(others) > maxOverloadNames {

@@ -6,9 +6,12 @@ import (
 	"nines/model"
 )
 
-// warnRedundancy warns about stores and groups that have less redundancy than they appear to. It calls warnStore for
-// each store and warnGroup for each other node, and tells them whether the node is within one of several alternatives.
-// It checks no further groups once it has seen maxGroupWork members.
+// A group is a node that needs K of its children, or members, to be up. A node is replaceable if it is inside one of
+// several alternatives. A bft group is one that tolerates Byzantine faults. A part is one thing that can fail, and its
+// Template is the name of its declaration.
+
+// warnRedundancy warns about stores and groups that have less redundancy than they appear to. It checks no further
+// groups once it has seen maxGroupWork members.
 func (b *builder) warnRedundancy() {
 	// A group that has an alternative may be in a single domain on purpose, with the alternative in another region.
 	var alternatives []int
@@ -45,7 +48,7 @@ func (b *builder) warnRedundancy() {
 
 // warnStore warns if a store has only one copy, or if its reads or writes need every copy. Otherwise it calls
 // warnShared for the operation that needs more copies. It also warns if none of the store's failures loses data.
-// Replaceable means that the model has an alternative to the whole store.
+// The argument replaceable says whether the model has an alternative to the whole store.
 func (b *builder) warnStore(s *model.Store, replaceable bool) {
 	// Check the operation that needs more copies.
 	store := &b.sys.Nodes[s.Node]
@@ -77,8 +80,8 @@ func (b *builder) warnStore(s *model.Store, replaceable bool) {
 }
 
 // requiredCount returns how many members of the group n must be up. That is n.K, except that a bft group needs all but
-// the faulty members that it tolerates. A standby needs as many members as are active at once. Grouped is false if n is
-// not a group or a k-of-n node.
+// the faulty members that it tolerates. A standby needs as many members as are active at once. The result grouped is
+// false if n is not a group or a k-of-n node.
 func requiredCount(n *model.Node) (k int, grouped bool) {
 	switch n.Kind {
 	case model.AtLeast, model.Pool, model.Quorum, model.Vote:
@@ -116,7 +119,7 @@ func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 	}
 	if n.Kind == model.Pool && size == 1 {
 		sym := b.byName[n.Name]
-		isImplicit := n.Name == ""                     // the only instance of a service, or a wrapped leaf
+		isImplicit := n.Name == ""                     // generated, as for the only instance of a service
 		isCache := sym != nil && sym.kind == cacheKind // requests can bypass a cache
 		if isImplicit || isCache {
 			return
@@ -190,7 +193,7 @@ func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
 	for _, domain := range domains {
 		d := &b.sys.Parts[domain]
 		count := inside[domain]
-		neverFails := d.Static == nil && len(d.Modes) == 0
+		neverFails := d.Static == nil && len(d.Modes) == 0 // it has neither an availability nor failure modes
 		intended := (replaceable && count == size) || domain == home || domain == templateDomain
 		if neverFails || intended {
 			continue

@@ -62,8 +62,8 @@ func (r *reporter) typedKeyword(keyword string, value syntax.Node) string {
 	before := bytes.TrimRight(file.text[:at.Offset], " \t")
 	word := string(before[bytes.LastIndexAny(before, " \t\n{")+1:])
 	for _, synonym := range syntax.Synonyms {
-		// Typed is what a user may write, and may end with the placeholder "_". Read is its standard wording, which
-		// can have several words.
+		// The field Typed is what a user may write, and may end with the placeholder "_". The field Read is the
+		// standard wording, which can have several words.
 		if strings.TrimSuffix(synonym.Typed, " _") == word && slices.Contains(strings.Fields(synonym.Read), keyword) {
 			return word
 		}
@@ -71,8 +71,8 @@ func (r *reporter) typedKeyword(keyword string, value syntax.Node) string {
 	return keyword
 }
 
-// asTyped returns the subject of a message about value. A subject that is a keyword in backticks is replaced by the
-// synonym that the user wrote.
+// asTyped returns subject, the words that name value in a message. If subject is a keyword in backticks, such as
+// "`repair`", it returns the synonym that the user wrote instead.
 func (r *reporter) asTyped(subject string, value syntax.Node) string {
 	keyword := strings.Trim(subject, "`")
 	if typed := r.typedKeyword(keyword, value); typed != keyword {

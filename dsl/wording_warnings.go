@@ -66,7 +66,7 @@ func (b *builder) warnAndInAlternatives(x syntax.Expr) {
 	case *syntax.Parallel:
 		items = x.Items
 	case *syntax.Members:
-		// Boxed is a list in parentheses. Its last item is left out, because `and` is normal there.
+		// The form Boxed is a list in parentheses. Skip its last item, because `and` is normal before that.
 		if x.Form == syntax.Boxed && x.Word != "all" && len(x.List) > 0 {
 			items = x.List[:len(x.List)-1]
 		}
@@ -84,9 +84,9 @@ func (b *builder) warnAndInAlternatives(x syntax.Expr) {
 	}
 }
 
-// warnSLAOfService warns about `sla 99.9%` in the statement decl, if that is a service whose failures the model already
-// describes through replicas or dependencies. The clause reads like a target, but adds failures. A clause with a repair
-// time clearly describes outages, so it gets no warning.
+// warnSLAOfService warns about a clause c such as `sla 99.9%`, which reads like a target but adds failures. It warns
+// only if decl, the statement that contains c, is a service with replicas or dependencies. A clause with a repair time
+// clearly describes outages, so it gets no warning.
 func (b *builder) warnSLAOfService(c *syntax.Availability, decl syntax.Statement) {
 	s, isService := decl.(*syntax.Service)
 	if !isService || c.Repair != nil || !strings.HasPrefix(syntax.Written(c), "sla") {
@@ -102,8 +102,8 @@ func (b *builder) warnSLAOfService(c *syntax.Availability, decl syntax.Statement
 		help("For a target, write `slo %[1]s`. For failures of the service itself, write `availability %[1]s`.", share)
 }
 
-// warnRollingDependencies warns if the maintenance clause m takes out, one after another, the replicas that the service
-// decl runs and also the replicas that it lists as dependencies.
+// warnRollingDependencies warns if a rolling maintenance m also takes out the dependencies of decl, the service that
+// contains it. That happens if the service runs replicas, and also creates replicas in a clause such as `needs db x 2`.
 func (b *builder) warnRollingDependencies(m *syntax.Maintenance, decl syntax.Statement) {
 	s, isService := decl.(*syntax.Service)
 	if !isService {

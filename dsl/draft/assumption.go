@@ -78,6 +78,6 @@ func (a assumption) text() string {
 	if a.bounds != "" {
 		value += " (" + a.bounds + ")"
 	}
-	// after returns a comment with the meaning, followed by the marker.
+	// The method after returns a comment of the form "# meaning [marker]".
 	return fmt.Sprintf("param %s = %s  %s\n", a.name, value, a.marker().after(a.meaning))
 }

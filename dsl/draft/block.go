@@ -20,11 +20,12 @@ type block struct {
 	statement    syntax.Statement
 	parent       *block          // the domain that it is declared in; nil if there is none
 	words        map[string]bool // the words in the statement, outside of comments and strings
-	commentWords map[string]bool // the words in its comments, without generated ones; see countsAsMention
+	commentWords map[string]bool // the words in its comments that satisfy countsAsMention
 }
 
 var (
-	namePattern   = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(nameSyntax) })
+	namePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(nameSyntax) })
+	// stringPattern matches a string in double quotes, which may contain backslash escapes.
 	stringPattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:\\.|[^"\\\n])*"`) })
 )
 
@@ -37,8 +38,8 @@ func wordsOf(text []byte) map[string]bool {
 	return words
 }
 
-// readBlocks adds the declarations among statements to u.blocks, and recurses into domains. Parent is the domain that
-// contains the statements, or nil.
+// readBlocks adds the declarations among statements to u.blocks, and recurses into domains. The argument parent is the
+// domain that contains the statements, or nil.
 func (u *update) readBlocks(statements []syntax.Statement, parent *block) {
 	for _, s := range statements {
 		keyword, name := syntax.Declares(s)
@@ -91,8 +92,8 @@ func canBeNeeded(keyword string) bool {
 	return false
 }
 
-// isVisible reports whether `needs name` is valid for a service declared in the domain from, which is nil for the top
-// level. Services that this update adds count as declared.
+// isVisible reports whether a service can write `needs name`. The argument from is the domain that declares the
+// service, or nil for the top level. Services that this update adds count as declared.
 func (u *update) isVisible(name string, from *block) bool {
 	// Search from the innermost domain outward. The nearest declaration decides.
 	for ; from != nil; from = from.parent {
@@ -117,8 +118,8 @@ func (u *update) declaredIn(domain *block, name string) *block {
 	return nil
 }
 
-// mentions reports whether name appears in b, or in a group, store, system or `let` that b refers to at any depth. Seen
-// holds the blocks that were already searched.
+// mentions reports whether name appears in b, or in a group, store, system or `let` that b refers to at any depth. The
+// map seen holds the blocks that were already searched.
 func (u *update) mentions(b *block, name string, seen map[*block]bool) bool {
 	if b.words[name] {
 		return true

@@ -11,11 +11,14 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// dependencyClauses returns the lines that declare the dependencies of a service: its calls, the names in needs, and
-// the load balancer if it receives user traffic in Kubernetes. Calls to hosts that the files do not define become
-// comments.
+// "The files" are the imported files, such as Kubernetes manifests or traces. A marker is a tag in brackets that nines
+// can read back from a comment. Its method before returns a comment that begins with it.
+
+// dependencyClauses returns the lines that declare the dependencies of a service. They cover its calls, and the extra
+// names in the argument needs. A Kubernetes service that receives user traffic also gets the load balancer. Calls to
+// hosts that the files do not define become comments.
 func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string {
-	// Entry says how users reach the service. Behind means that it already depends on their ingress controller.
+	// s.Entry says how users reach the service. s.Behind is true if it already depends on their ingress controller.
 	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
 		lb := "lb"
 		// Declare a load balancer, unless the model already has something named lb that a service can depend on.
@@ -34,8 +37,8 @@ func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string
 	return d.callClauses(d.declaredCalls(s), needs...) + unknown
 }
 
-// callClauses returns the `needs` and `optional` lines for calls, with the names in needs as further hard dependencies.
-// Calls with the same keyword and comment share a line. The calls in a group are alternatives, joined with `else`.
+// callClauses returns the `needs` and `optional` lines for calls. The argument needs names further hard dependencies.
+// Calls with the same keyword and comment share a line. Calls with the same Group are alternatives, joined with `else`.
 func (d *drafter) callClauses(calls []*topology.Call, needs ...string) string {
 	type clause struct{ keyword, comment string }
 	order := []clause{{keyword: "needs"}, {keyword: "optional"}} // the lines without a comment come first
@@ -81,7 +84,6 @@ func (d *drafter) unknownCallsComment() string {
 	for i := range names {
 		names[i] = d.nameOf(names[i])
 	}
-	// A marker is a tag in brackets that nines can read back. before returns a comment that begins with it.
 	return marker{tag: tagUnknownCalls, value: firstFew(names, most)}.before(
 		"No calls were found. Add them with `needs` or `nines import traces`.")
 }
@@ -90,7 +92,6 @@ func (d *drafter) unknownCallsComment() string {
 func isExternalHost(host string) bool { return strings.Count(host, ".") > 1 }
 
 // notModeledComment returns the comment about a call to a host that the files do not define.
-// It calls a host with more than one dot external, and says of any other host that it is not in the files.
 func notModeledComment(c *topology.Call, t *topology.Topology) string {
 	problem := "is not in " + t.Source()
 	if isExternalHost(c.To) {

@@ -13,7 +13,8 @@ import (
 	"nines/model/figures"
 )
 
-// These tags begin the comments that only a model from Terraform has. Like all tags, they must never change.
+// These tags, in brackets, begin the comments that only a model from Terraform has. A tag can have a value, as in
+// [address: db]. Tags are in users' files, so they must never change.
 const (
 	tagInputs   = "inputs"   // where the values of variables came from
 	tagAssumed  = "assumed"  // something that the files leave open
@@ -92,15 +93,15 @@ func cloudText(c *topology.Cloud) []byte {
 	}, "\n"))))
 }
 
-// cloudReserved matches the names that a model from Terraform uses for its shared declarations.
+// cloudReserved matches the names that a model from Terraform uses for its shared declarations. The first line of the
+// pattern covers params, domains and machines. The second covers instances, such as "task-30s" or "vm-unchecked".
 var cloudReserved = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(region|machine|started|rebuilt|cluster-zones|.*-(zone|failover|nodes)|` +
 		`(task|vm|worker)-(\d+s|unchecked).*)$`)
 })
 
-// newCloudDrafter returns a drafter, which generates the model text for the Terraform resources in c. It has chosen
-// all names, but has declared nothing yet. Each part (resource) gets a unique name. A name that is reserved or already
-// taken gets a suffix.
+// newCloudDrafter returns a drafter for the Terraform resources in c. It gives each part a unique name, but declares
+// nothing yet. A name that is reserved or already taken gets a suffix.
 func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 	d := &cloudDrafter{
 		Cloud:    c,
@@ -113,7 +114,7 @@ func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 	for _, f := range figures.Known() {
 		d.catalog[f.Key] = f
 	}
-	// Reserve the names of regions and platforms first, so that no part takes one of them.
+	// Reserve the names of regions and shared products (see platformName) first, so that no part takes one of them.
 	taken := map[string]bool{}
 	for i := range c.Parts {
 		if p := &c.Parts[i]; p.Region != "" && !d.isGlobal(p) && !slices.Contains(d.regions, p.Region) {
@@ -162,8 +163,8 @@ func cloudBaseName(p *topology.Part) string {
 	return base
 }
 
-// isGlobal reports whether a part survives the loss of any region. That is true of a router, and of a hosted product
-// whose catalog entry has global scope.
+// isGlobal reports whether a part survives the loss of any region. That is true of a router. It is also true of a
+// hosted product, which is modeled by its SLA, if its catalog entry has global scope.
 func (d *cloudDrafter) isGlobal(p *topology.Part) bool {
 	return p.Kind == topology.Router || p.Kind == topology.Hosted && d.catalog[p.Figure].Scope == "global"
 }
@@ -177,7 +178,7 @@ func (d *cloudDrafter) regionOf(p *topology.Part) string {
 	return p.Region
 }
 
-// declare writes declaration to the builder to, unless d has already declared name. It returns name.
+// declare appends declaration to the given builder, unless d has already declared name. It returns name.
 func (d *cloudDrafter) declare(to *strings.Builder, name, declaration string) string {
 	if !d.declared[name] {
 		d.declared[name] = true
@@ -191,8 +192,8 @@ func (d *cloudDrafter) param(name string) string {
 	return d.declare(&d.params, name, assumptionNamed(name).text())
 }
 
-// figureParam declares the param name on first use, and returns name. Its value and range come from the entry key in
-// the catalog of known values. Its comment has meaning and the source of the value.
+// figureParam declares the named param on first use, and returns name. Its value and range come from the catalog entry
+// with the given key. The argument meaning is the text of its comment, to which the source of the value is added.
 func (d *cloudDrafter) figureParam(name, key, meaning string) string {
 	f := d.catalog[key]
 	p := Param{Value: f.Value, Low: f.Low, High: f.High}
@@ -275,7 +276,7 @@ func (d *cloudDrafter) instance(p *topology.Part) string {
 	node := d.param("node")
 	var restart, replace string // the times to repair a crash, and to replace the instance
 	switch {
-	case p.Recovery == topology.ByHand:
+	case p.Recovery == topology.ByHand: // nothing recovers automatically
 		restart = d.param("noticed")
 		replace = restart
 	case p.Instance == "task":
@@ -289,12 +290,12 @@ func (d *cloudDrafter) instance(p *topology.Part) string {
 	detect := seconds(p.Detect) // the time to detect a hang
 	detectedBy := "a health check fails"
 	hangRepair := replace // the time to repair a hang once it is detected
-	if p.Detect == 0 {
+	if p.Detect == 0 {    // there is no health check
 		name = p.Instance + "-unchecked"
 		detect = d.param("noticed")
 		detectedBy = "a person notices"
 		hangRepair = restart
-	} else if p.Recovery == topology.UnlessHung {
+	} else if p.Recovery == topology.UnlessHung { // all failures but hangs recover automatically
 		name += "-left-hung"
 		hangRepair = d.param("noticed")
 	}
@@ -382,7 +383,7 @@ func (d *cloudDrafter) store(p *topology.Part) (members, service string) {
 func (d *cloudDrafter) service(p *topology.Part) string {
 	var lines, needs, outside []string
 	var doubts []string               // in order of appearance
-	doubtful := map[string][]string{} // the names of the callees with each doubt
+	doubtful := map[string][]string{} // by the reason why a call may not be real: the names of the callees
 	switch p.Kind {
 	case topology.Workload:
 		lines = append(lines, "runs "+d.replicas(d.instance(p), p))
@@ -445,8 +446,9 @@ func (d *cloudDrafter) cluster(p *topology.Part) string {
 		clusterDomain, d.region(p), marker{tag: tagGuess}.after("the whole cluster fails: bad upgrade or network")))
 }
 
-// routes returns the expression for the routes of a router, such as "(a or b) else c". It joins the parts of a route
-// with `and`, routes of equal rank with `or`, and ranks with `else`. The routes must be sorted by rank.
+// routes returns the expression for the routes of a router, such as "(a or b) else c". A route's rank is its position
+// in the failover order, and the routes must be sorted by it. It joins the parts of a route with `and`, routes of equal
+// rank with `or`, and ranks with `else`.
 func (d *cloudDrafter) routes(routes []topology.Route) string {
 	// join joins operands with operator, and puts the result in parentheses if there is more than one.
 	join := func(operands []string, operator string) string {

@@ -14,6 +14,8 @@ import (
 // This file lets an update add services from other files, such as Kubernetes manifests, to a model that was imported
 // from Terraform. A resource is a declaration that the Terraform import generated, such as a database. A comment with
 // the marker [address: NAME] lists the host names of the resource NAME.
+//
+// A record is a comment at the end of the model that lists what an import generated.
 
 // A cloudPlace says where pods run in a model from Terraform.
 type cloudPlace struct {
@@ -29,7 +31,7 @@ type cloudPlace struct {
 // merely has the name of a resource gets the suffix "-pods".
 func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, resources []string) {
 	record := u.readCloudRecord()
-	if record.comments == nil {
+	if record.comments == nil { // the model is not from Terraform
 		return t, nil
 	}
 	// Count only the code as mentions of a service, because generated comments also name things that the model lacks.
@@ -39,7 +41,7 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	for _, s := range t.Services {
 		name := nameFor(s.Name)
 		isResource := record.byName[name] != nil && u.find(name) != nil
-		// An external service stands for a resource if it has the resource's address, or else its name.
+		// An external service matches a resource if it has the resource's address, or else its name.
 		match := u.resourceAt(s.Host)
 		if match == "" && s.External && isResource && canBeNeeded(u.find(name).keyword) {
 			match = name
@@ -115,8 +117,10 @@ func (u *update) placeInCloud() *cloudPlace {
 }
 
 // addPodDefaults adds the params that the edits so far refer to, if the model lacks them. The argument added lists the
-// services that this update adds. If one of them has deploys, it also adds the default `deploys`, unless the model has
-// that statement or the record of an earlier import of these files.
+// services that this update adds.
+//
+// If one of these services has deploys, it also adds the default `deploys` statement. It does not if the model already
+// has one, or if these files were imported before.
 func (u *update) addPodDefaults(added []*topology.Service) {
 	deploys := ""
 	deployed := func(s *topology.Service) bool { return hasDeploys(*s) }

@@ -18,11 +18,13 @@ import (
 //
 // Each declaration has a checksum of its code. Comparing the record with a new import shows what changed in the files,
 // and comparing it with the model shows what the user has edited.
+//
+// A note is a generated comment that an update adds or removes, such as one that begins with [assumed].
 type cloudRecord struct {
 	entries  []*cloudEntry
 	byName   map[string]*cloudEntry
-	notes    []string          // the checksums of the generated comments that update.notes returns
-	comments []*syntax.Comment // its lines in the model; nil if it was not read from a model
+	notes    []string          // the checksums of the notes
+	comments []*syntax.Comment // the lines of this record in the model; nil if it was not read from a model
 }
 
 // A cloudEntry is the record of one declaration. Only a service has more than a name and a checksum.
@@ -43,7 +45,7 @@ const (
 // cloudMarker begins a cloudRecord.
 var cloudMarker = marker{tag: tagRecord, value: "terraform"}
 
-// noteTags lists the tags of the generated comments that an update adds and removes.
+// noteTags lists the tags, such as [assumed], that begin a note.
 var noteTags = []string{tagInputs, tagAssumed, tagUncalled, tagLeftOut, tagAddress}
 
 // checksum returns a checksum of text that ignores white space.
@@ -51,7 +53,8 @@ func checksum(text []byte) string {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(bytes.Join(bytes.Fields(text), nil)))
 }
 
-// codeOf returns the text of a syntax node without comments and strings, and with single spaces.
+// codeOf returns the text of a syntax node without comments and strings, and with single spaces. It reads u.code, a
+// copy of the model text in which comments and strings are already blanked out.
 func (u *update) codeOf(n syntax.Node) string {
 	return strings.Join(strings.Fields(string(u.code[n.Extent().Pos.Offset:n.Extent().EndPos.Offset])), " ")
 }
@@ -85,8 +88,7 @@ func recordedName(s syntax.Statement) string {
 	return ""
 }
 
-// notes returns the model's comments that begin with [inputs], [assumed], [uncalled], [left-out] or [address], which
-// a Terraform import writes. It also returns the comments that suppress a warning.
+// notes returns the model's notes: the comments that begin with one of noteTags, and those that suppress a warning.
 func (u *update) notes() []*syntax.Comment {
 	var list []*syntax.Comment
 	for _, c := range u.file.Comments {
@@ -112,9 +114,8 @@ func (u *update) outsideCalls(s syntax.Statement) []*syntax.Comment {
 	return list
 }
 
-// recordOf returns the cloudRecord for a model that was just generated. It holds a checksum of each statement and of
-// each comment that u.notes returns. For a service, it also holds what it runs and needs, and the outside hosts that
-// it calls.
+// recordOf returns the cloudRecord for the model in u, which was just generated. It holds a checksum of each statement
+// and each note. For a service, it also holds what it runs and needs, and the outside hosts that it calls.
 func recordOf(u *update) *cloudRecord {
 	r := &cloudRecord{byName: map[string]*cloudEntry{}}
 	for _, s := range u.file.Statements {

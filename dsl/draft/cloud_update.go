@@ -54,9 +54,9 @@ func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []stri
 
 // A merge brings a model from Terraform up to date. It works in rounds, and parses the model again after each round.
 type merge struct {
-	*update                               // the model as it is now
+	*update                               // the user's model as it is now, with the pending edits
 	fresh     *update                     // the model that a first import would write now
-	generated map[string]syntax.Statement // the declarations of fresh
+	generated map[string]syntax.Statement // the declarations in the fresh model, by name
 	was, now  *cloudRecord                // the records of the last import and of this one
 	services  []string                    // the names of the services whose clauses are merged one by one
 }
@@ -149,7 +149,8 @@ func (m *merge) replaceDeclarations() {
 	m.apply()
 }
 
-// lineBreakIfCodeFollows returns a line break unless the line ends at an offset. Text that ends in a comment needs it.
+// lineBreakIfCodeFollows returns "\n" unless the line in u ends at offset. Inserted text that ends in a comment needs
+// that line break, or the comment would swallow the rest of the line.
 func lineBreakIfCodeFollows(u *update, offset int) string {
 	if u.lineEnd(offset) == offset {
 		return ""
@@ -164,10 +165,11 @@ func splitReplicas(text string) [3]string {
 	return [3]string{component, size, place}
 }
 
-// updateRuns applies the changes in the component, the number and the place of the replicas of a service. Each of the
-// three is kept if the user has edited it, and a conflict is reported. In `runs k of`, it lowers a k that exceeds the
-// new number. If the service no longer has a clause of the form `runs P x n`, it only reports the change. was and now
-// describe the service s in the last import and in this one.
+// updateRuns updates the `runs P x n in PLACE` clause of the service s. The arguments was and now describe s in the
+// last import and in this one.
+//
+// It updates P, n and PLACE separately. If the user has edited one, it keeps the user's value and reports any conflict.
+// If the service no longer has a clause of that form, it only reports the change.
 func (m *merge) updateRuns(s *syntax.Service, was, now *cloudEntry) {
 	if was.runs == now.runs {
 		return
@@ -229,7 +231,7 @@ func (m *merge) removeNeeds() {
 	}
 }
 
-// missingFrom returns the items that are not in list.
+// missingFrom returns the elements of items that are not in list.
 func missingFrom(list, items []string) []string {
 	return slices.DeleteFunc(slices.Clone(items), func(item string) bool { return slices.Contains(list, item) })
 }
@@ -428,8 +430,8 @@ func (m *merge) isRecorded(clause syntax.Clause, e *cloudEntry) bool {
 	return true
 }
 
-// updateNotes removes the generated comments that no longer apply, and adds the new ones. A comment that the user has
-// deleted stays deleted.
+// updateNotes removes the notes that no longer apply, and adds the new ones. A note is a generated comment, such as one
+// that begins with [assumed]. A note that the user has deleted stays deleted.
 func (m *merge) updateNotes() {
 	for _, c := range m.notes() {
 		if sum := checksum([]byte(c.Text)); slices.Contains(m.was.notes, sum) && !slices.Contains(m.now.notes, sum) {

@@ -9,6 +9,9 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// This file updates the dependencies in an existing model after the calls in the imported files have changed. A block
+// is one declaration in that model. A generated comment begins with a marker, a tag in brackets such as [not-modeled].
+
 // writableCalls returns those calls of the named service that can be written as dependencies, because the callee is
 // visible from domain. That is the failure domain that declares the service, or nil at the top level.
 // The other calls are reported to the user and deleted from calls in place.
@@ -61,7 +64,8 @@ func namesService(host, service string) bool {
 	return host == service || name == service && !isExternalHost(host)
 }
 
-// appendClauses inserts the lines of list, indented, before the closing brace of the service b.
+// appendClauses inserts clauses before the closing brace of the service b, and indents them. The argument list has one
+// clause on each line.
 func (u *update) appendClauses(b *block, list string) {
 	end := b.statement.Extent().EndPos.Offset - len("}")
 	begin := u.lineStart(end)
@@ -174,8 +178,8 @@ func (u *update) reportRemoved() {
 	}
 }
 
-// removeCall removes the dependency of the service b on the name to, and reports whether it did. It removes only a
-// plain name in a `needs` list, as an import would have written it.
+// removeCall removes a dependency from the service b, and reports whether it did. The argument to is the name of the
+// dependency. It removes only a plain name in a `needs` list, as an import would have written it.
 func (u *update) removeCall(b *block, to string) bool {
 	service, ok := b.statement.(*syntax.Service)
 	if !ok {

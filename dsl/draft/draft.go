@@ -44,8 +44,8 @@ func New(t *topology.Topology) []byte {
 		return cmp.Compare(needs[b.Name], needs[a.Name])
 	})
 	var text strings.Builder
-	if alone := d.unknownCallsComment(); alone != "" {
-		text.WriteString(alone + "\n\n")
+	if comment := d.unknownCallsComment(); comment != "" {
+		text.WriteString(comment + "\n\n")
 	}
 	for _, s := range services {
 		text.WriteString(d.declaration(s))
@@ -108,7 +108,7 @@ func (d *drafter) dependencyCounts() map[string]int {
 	return count
 }
 
-// addBits adds the members of the bit set more to set, which has the same length. It reports whether set grew.
+// addBits adds the bits of its second argument to set, which has the same length. It reports whether set grew.
 func addBits(set, more []uint64) (grew bool) {
 	for i := range more {
 		if union := set[i] | more[i]; union != set[i] {
@@ -146,7 +146,7 @@ type drafter struct {
 	services      map[string]*topology.Service // by name in the files
 	names         map[string]string            // by name in the files: the name in the model
 	called        map[string]bool              // the services that others call
-	livenessTime  map[bool]float64             // by whether a liveness probe is slow: the longest detection time
+	livenessTime  map[bool]float64             // the longest detection time of slow (true) and other liveness probes
 	hasReadiness  bool                         // some service has a readiness probe
 	withoutChecks bool                         // readiness probes must not become health checks
 	declared      map[string]string            // by name in the model: its keyword
@@ -238,8 +238,8 @@ func defaultDeploys(param func(name string) string) string {
 			param("releases"), param("faulty"), param("undo"), param("harm"))
 }
 
-// declareOnce writes the declaration of a component or domain to the builder to, unless the model already has it, and
-// returns its name. If the model uses the name for a different kind of declaration, a number is appended.
+// declareOnce appends the declaration of a component or domain to the given builder, unless the model already has it.
+// It returns the declared name. If the model uses name for a different kind of declaration, a number is appended.
 // The declaration must begin with its keyword and name, as in "domain host { ... }".
 func (d *drafter) declareOnce(to *strings.Builder, name, declaration string) string {
 	keyword, _, _ := strings.Cut(declaration, " ")
@@ -296,7 +296,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 	var quorum, body string
 	switch {
 	case s.Agreement == topology.Majority && size > 2: // a cluster that needs a majority becomes a quorum
-		// A service around it is needed to give it a result if nothing calls it, or to hold other clauses.
+		// It also needs a service around it if nothing calls it (to get a result), or if it has other clauses.
 		if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
 			return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 		}

@@ -89,6 +89,7 @@ func introduction(f *history.Fit) []string {
 // formatTime formats a time as a date, or as seconds if the incidents were given in plain seconds.
 func formatTime(f *history.Fit, t time.Time) string {
 	if f.Relative {
+		// Round to 12 digits to remove floating-point noise.
 		return strconv.FormatFloat(significant(t.Sub(history.Origin).Seconds(), 12), 'f', -1, 64) + "s"
 	}
 	return t.Format(time.DateOnly)
@@ -99,7 +100,7 @@ func formatTime(f *history.Fit, t time.Time) string {
 // if c has no past downtime and no forecast.
 func describeForecast(f *history.Fit, c *history.Component) string {
 	var text string
-	if c.Lost > 0 { // Lost is the past downtime, and WorstLost is that of the worst incident
+	if c.Lost > 0 { // c.Lost is the total past downtime, and c.WorstLost is the downtime of the worst incident
 		text = fmt.Sprintf(" The downtime was %s in total.", formatDuration(c.Lost, 2))
 	}
 	if c.WorstLost > c.Lost/2 && c.WorstLost < c.Lost {
@@ -122,8 +123,8 @@ func describeForecast(f *history.Fit, c *history.Component) string {
 	return text + "."
 }
 
-// takeComponentName returns a valid name for a component such that NAME, NAME-fails and NAME-repair are not in taken,
-// and adds all three to taken.
+// takeComponentName returns a valid and unused name for a component, based on its original name. The map taken holds
+// the names in use. It adds the new name to that map, along with the params NAME-fails and NAME-repair.
 func takeComponentName(original string, taken map[string]bool) string {
 	name := syntax.NameFor(original)
 	if !syntax.IsName(name) {
@@ -139,9 +140,9 @@ func takeComponentName(original string, taken map[string]bool) string {
 	return unique
 }
 
-// componentSection returns the params for the failure and repair times of c, a component with the given name that uses
-// them, and a comment on how reliable they are. If there is too little data, the section has no component and may lack
-// params.
+// componentSection returns the section for the fitted component c, which gets the given name. The section has params
+// for the failure and repair times, a declaration that uses them, and a comment on how reliable they are. If there is
+// too little data, it has no declaration and may lack params.
 func componentSection(name string, f *history.Fit, c *history.Component) section {
 	s := section{comment: describeExposure(name, f, c)}
 	if c.Known { // the estimates include a prior
@@ -197,7 +198,7 @@ func deploysSection(f *history.Fit) section {
 	s := section{
 		comment: fmt.Sprintf("%d of %s caused an incident. All services together had %g deploys per week.",
 			f.BadDeploys, pluralize(f.Deploys, "deploy"), perWeek),
-		// Bad is the share of deploys that are bad.
+		// f.Bad is the share of deploys that are bad.
 		params: []Param{shareParam("faulty", f.Bad)},
 		use:    "# For a single service: deploys " + strconv.FormatFloat(perWeek, 'f', -1, 64) + "/w bad faulty",
 	}

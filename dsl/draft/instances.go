@@ -54,7 +54,7 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 	hang, suffix := d.hangClause(s, plusDelay)
 	name += suffix
 	declaration := fmt.Sprintf("component %s%s {\n%s\n", name, in, crash)
-	if d.cloud != nil { // the zones are in the region and not in the cluster, so the pod has two domains
+	if d.cloud != nil { // in a model from Terraform, the pod is in the region's zones, and also needs the cluster
 		cluster := strings.TrimPrefix(in, " in ")
 		declaration = fmt.Sprintf("component %s in %s {\nneeds %s\n%s\n", name, d.cloud.region, cluster, crash)
 	}
@@ -67,8 +67,8 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 }
 
 // hangClause returns the clause for the hangs of an instance of s, which depends on its probes. It also returns the
-// suffix that describes these probes in the name of the component. plusDelay is "" or text to add to the restart time,
-// such as " + 60s" for the initial delay of a readiness probe.
+// suffix that describes these probes in the name of the component. The argument plusDelay is "" or text to add to the
+// restart time, such as " + 60s" for the initial delay of a readiness probe.
 func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suffix string) {
 	restart := "20s"
 	if s.StaysDown && d.topology.Platform == topology.Kubernetes {
@@ -159,7 +159,7 @@ func requiredInstances(s *topology.Service) int {
 // replicas. The result is "" if none of these events applies.
 func (d *drafter) commonFailures(s *topology.Service) string {
 	text := ""
-	imported := marker{tag: tagImported}
+	imported := marker{tag: tagImported} // ends the comment of a line that a later update may remove
 	if s.Agreement == topology.Primary && s.Instances > 1 {
 		// A standby would be more accurate, but a dozen of them in one cluster are too much for the exact engine.
 		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.param("crash"), d.param("failover"),

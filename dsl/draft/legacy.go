@@ -9,8 +9,9 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// Models imported by earlier releases have no markers. Their comments are recognized by their exact wording, and this
-// file is the only place that knows it. Never reword these strings: they are in users' files.
+// A generated comment has a marker, a tag in brackets such as [entry] or [guess]. Models imported by earlier releases
+// have no markers. Their comments are recognized by their exact wording, and this file is the only place that knows it.
+// Never reword these strings: they are in users' files.
 
 // legacySources are the names that earlier releases had for each kind of files.
 var legacySources = map[string]topology.Platform{
@@ -23,7 +24,8 @@ var legacySources = map[string]topology.Platform{
 const legacyUnknownCalls = "# No file tells the calls of "
 
 var (
-	// legacyRecord matches the first line of a record. Its submatches are the kind of files and the format.
+	// legacyRecord matches the first line of a record, the comment that lists what the last import found. Its
+	// submatches are the kind of files and an optional format, such as "format 2".
 	legacyRecord = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile("^# What (.+) said last, for `nines import --update`(?: \\((format \\d+)\\))?:$")
 	})
@@ -32,15 +34,14 @@ var (
 		const sources = `Kubernetes manifests|compose files|traces|catalogue`
 		return regexp.MustCompile(`^# (\S+) is (?:not in the (?:` + sources + `)|outside:) `)
 	})
-	// legacyObserved matches the comment that counts the calls in traces.
+	// legacyObserved matches a comment that counts calls in traces: "# 2 % of 50 calls failed" or "# 50 calls seen".
 	legacyObserved = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^# (?:\S+ % of \S+ calls? failed|\d+ calls? seen)$`)
 	})
 )
 
-// legacyLeadingMarker recognizes by its wording a comment that an earlier release generated without a marker, a tag
-// in brackets such as [entry]. It returns the marker that the comment would begin with today, or the zero marker for
-// any other comment.
+// legacyLeadingMarker returns the marker that an old-style comment would begin with today. It returns the zero marker
+// for any other comment.
 func legacyLeadingMarker(comment string) marker {
 	if m := legacyRecord().FindStringSubmatch(comment); m != nil {
 		platform, known := legacySources[m[1]]
@@ -79,7 +80,7 @@ func mayHaveLegacyGaps(text []byte) bool {
 		bytes.Contains(text, []byte(" is outside: "))
 }
 
-// legacyParams maps the old comment of each assumption to its name.
+// legacyParams maps the old comment on each default param to the name of that param.
 var legacyParams = map[string]string{
 	"# an instance crashes (guess)":                    "crash",
 	"# an instance hangs (guess)":                      "hang",
@@ -98,9 +99,8 @@ var legacyParams = map[string]string{
 	"# a lost machine takes the whole service with it: the scheduler only prefers to spread instances (guess)": "together",
 }
 
-// legacyTrailingMarker recognizes by its wording a comment that an earlier release generated without a final marker,
-// a tag in brackets such as [guess]. It returns the text and the marker that the comment would have today, or zero
-// values for any other comment.
+// legacyTrailingMarker returns the text and the final marker that an old-style comment would have today. It returns
+// zero values for any other comment.
 func legacyTrailingMarker(comment string) (text string, _ marker) {
 	if name, found := legacyParams[comment]; found {
 		a := assumptionNamed(name)

@@ -15,7 +15,7 @@ type marker struct {
 	value string
 }
 
-// These tags begin a comment.
+// These tags begin a comment. A record is the comment that lists what the last import found.
 const (
 	tagRecord       = "import-record"   // the first line of a record; the value is the kind of files
 	tagSettings     = "import-settings" // the value is a service and its settings at the last import; see schedule
@@ -49,7 +49,7 @@ func (m marker) before(text string) string { return "# " + m.String() + " " + te
 // after returns the comment "# text [tag]", where [tag] is m, the machine-readable part of a generated comment.
 func (m marker) after(text string) string { return "# " + text + " " + m.String() }
 
-// markerPattern matches a marker. Its submatches are the tag and the value.
+// markerPattern matches "[tag]" or "[tag: value]". Its submatches are the tag and the value.
 const markerPattern = `\[([a-z-]+)(?:: ([^\[\]]+))?\]`
 
 var (

@@ -10,7 +10,7 @@ import (
 
 // joinOtherFiles connects calls in t to services that the model has imported from other files. It returns a copy of t
 // in which such callees have their names in the model, and a list of those names. A host with more than one dot is
-// external, and is never connected.
+// external, and is never connected. Other hosts have the form "service" or "service.namespace".
 func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, others []string) {
 	names := map[string]string{} // the model's name for each callee to rename
 	namesHere := namesOf(t.Services)
@@ -31,8 +31,8 @@ func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, o
 	return renameCallees(t, names), others
 }
 
-// renameCallees returns a copy of t in which callees are renamed according to names. A renamed call counts as
-// confirmed, and each service keeps only its first call to each callee.
+// renameCallees returns a copy of t with renamed callees. The argument names maps old names to new ones. A renamed call
+// is no longer doubtful. Each service keeps only its first call to each callee.
 func renameCallees(t *topology.Topology, names map[string]string) *topology.Topology {
 	all := *t
 	all.Services = slices.Clone(t.Services)
@@ -76,8 +76,8 @@ func (u *update) matchNames(of *topology.Topology) *topology.Topology {
 		if u.blocks[nameFor(s.Name)] != nil || len(matches) != 1 {
 			continue
 		}
-		// The match must be a name that nameFor leaves unchanged, and must not be the name of another service in the
-		// files.
+		// The match must already be a valid, unreserved name, which nameFor leaves unchanged. It must not be the name
+		// of another service in the files.
 		if match := matches[0]; nameFor(match) == match && t.Find(match) == nil {
 			names[s.Name] = match
 			s.Name = match

@@ -12,8 +12,8 @@ import (
 
 // Measured applies fitted incident data to the services of an imported model, and returns the new text and a sentence
 // for each change. The default params of such a model apply to all services, so each service with incidents gets its
-// own params; see applyMeasured. A model that was not imported is returned unchanged. A service with failures that
-// deploys caused is only reported.
+// own params; see applyMeasured. A model that was not imported is returned unchanged. If deploys caused some failures
+// of a service, Measured reports that and leaves the service unchanged.
 func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	u := newUpdate(text)
 	// Every import leaves a record comment, so a model without one was not imported.
@@ -26,8 +26,8 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	for i := range f.Components {
 		c := &f.Components[i]
 		name := u.declaredSpelling(syntax.NameFor(c.Name))
-		// fitted returns the fitted param with the given suffix, and renames it to the model's spelling of the service.
-		// It returns nil if there is no such param, or if the model already mentions it.
+		// The function fitted returns the service's param with the given suffix, renamed to the model's spelling of the
+		// service. It returns nil if there is no such param, or if the model already mentions it.
 		fitted := func(suffix string) *Param {
 			i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name+suffix) })
 			if i < 0 || u.mentioned[name+suffix] {
@@ -74,8 +74,8 @@ func (u *update) declaredSpelling(name string) string {
 	return name
 }
 
-// keepUnused returns text with a comment that suppresses the warning about each component in replaced that is now
-// unused. The components are not deleted, because the user may have edited them.
+// keepUnused returns text with a comment that suppresses the warning about each unused component among the given names.
+// The components are not deleted, because the user may have edited them.
 func keepUnused(text []byte, replaced []string) []byte {
 	u := newUpdate(text)
 	uses := u.wordCounts()
@@ -91,9 +91,11 @@ func keepUnused(text []byte, replaced []string) []byte {
 	return applyEdits(u.file, text, u.edits)
 }
 
-// applyMeasured declares the params fails and repair, and gives the service b the `fails` clause that uses them. If the
-// service runs one generic instance, it gets its own component with that clause, and the name of the generic component
-// is returned. Otherwise the clause is added as a failure of the whole service, and the result is "".
+// applyMeasured declares the params fails and repair, and gives the service b the `fails` clause that uses them.
+//
+// If the service runs one instance of a generated component, such as pod, it gets its own component with that clause.
+// The result is then the name of the generated component. Otherwise the clause is added as a failure of the whole
+// service, and the result is "".
 func (u *update) applyMeasured(b *block, fails, repair *Param, clause string) (replaced string) {
 	declared := fails.text() + repair.text()
 	instance := b.name + "-instance"

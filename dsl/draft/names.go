@@ -14,6 +14,8 @@ import (
 
 // reservedName matches the names that an imported model uses for params, domains, components and quorums.
 var reservedName = func() *regexp.Regexp {
+	// The name of an instance is a base name with optional suffixes for its restart behavior and its probes, as in
+	// "stateful-pod-not-moved-without-probe".
 	const instance = "(stateful-)?(pod|container|instance)(-not-restarted)?(-not-moved)?" +
 		"(-not-evicted|-moved-after-[0-9]+s)?(-ready-after-[0-9]+s)?" +
 		"(-slowly-probed|-without-probe|-without-liveness)?"
@@ -24,8 +26,8 @@ var reservedName = func() *regexp.Regexp {
 	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
 }()
 
-// nameFor converts the name of a service in the files to a valid name for a model, based on its visible characters. It
-// appends "-service" to a reserved name or keyword.
+// nameFor converts the name of a service in the imported files to a valid name for a model. It ignores invisible
+// characters, and appends "-service" to a reserved name or keyword.
 func nameFor(service string) string {
 	name := syntax.NameFor(cmp.Or(textfile.Seen(service), service))
 	if reservedName.MatchString(name) || !syntax.IsName(name) {

@@ -51,8 +51,9 @@ func plusStartDelay(s *topology.Service) string {
 	return " + " + seconds(s.Readiness.InitialDelay)
 }
 
-// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance. slow selects
-// the services whose probes are slower than slowProbe (120 s).
+// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance. If slow is
+// true, that is the longest time among the probes that are slower than slowProbe (120 s). Otherwise it is the longest
+// among the other probes.
 //
 // If any service has a readiness probe, the restart races against a health check, so the distribution of the time
 // matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean

@@ -35,7 +35,8 @@ type recordedService struct {
 const (
 	recordLine = "#   " // begins each line of a record after the first
 
-	// Regular expressions for a name, and for a service in a record, such as "web x 3 over zones".
+	// Regular expressions for a name, and for a service in a record, such as "web x 3 over zones". A name is a letter
+	// or an underscore, followed by letters, combining marks, digits, underscores and hyphens.
 	nameSyntax    = `[\pL_][\pL\pM\p{Nd}_-]*`
 	serviceSyntax = nameSyntax + `(?: x \d+(?: over nodes| over zones)?)?`
 )
@@ -145,9 +146,8 @@ func (r *record) add(services, calls string) {
 // placeholder.
 func (r *record) exists() bool { return len(r.comments) > 0 }
 
-// updatedServices returns the services that d is importing, with their instances and calls, to replace the list in r,
-// the record of the last import. Traces show only the calls made while they were collected, so for traces the
-// services and calls in r are kept too.
+// updatedServices returns the services for the record that will replace r. They are the services that d is importing.
+// Traces show only the calls made while they were collected, so for traces the services and calls in r are kept too.
 func (r *record) updatedServices(d *drafter) []recordedService {
 	fromTraces := d.topology.Platform == topology.Unknown
 	var all []recordedService
@@ -212,9 +212,11 @@ func (r *record) text(d *drafter) string {
 	return text.String()
 }
 
-// readAllRecords reads the model's [import-record] comments, which list the services and calls of earlier imports. It
-// sets u.record to the record of the files of t, and merges all records into u.before. It notes the services and
-// calls of the other records in u.elsewhere and u.otherCalls.
+// readAllRecords reads the model's records, and sets these fields of u:
+//
+//   - record: the record of the files that t was read from
+//   - before: the services of all records, merged
+//   - elsewhere and otherCalls: the services and calls of the other records
 func (u *update) readAllRecords(t *topology.Topology) {
 	u.record = &record{}
 	u.before = map[string]*recordedService{}
@@ -225,11 +227,10 @@ func (u *update) readAllRecords(t *topology.Topology) {
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
 	for _, kind := range kinds {
 		for _, r := range readRecords(u.file.Comments, kind) {
-			// Traces (topology.Unknown) have a single record. Other records belong to the files if they have the same
-			// services.
+			// All traces (topology.Unknown) share one record. Any other record must list mostly the same services as t.
 			ofTheseFiles := kind == t.Platform && (kind == topology.Unknown || r.matches(names, sameTitle))
 			u.mergeRecord(r, kind, t.Platform, ofTheseFiles)
-			if ofTheseFiles { // merging branches may leave several such records; the update replaces them all
+			if ofTheseFiles { // a merge in version control may leave several such records; the update replaces them all
 				r.comments = append(u.record.comments, r.comments...)
 				u.record = r
 			}
@@ -238,8 +239,8 @@ func (u *update) readAllRecords(t *topology.Topology) {
 }
 
 // mergeRecord adds the services and calls of r to u.before. The record r is for files of the given kind, and imported
-// is the kind of the files that are being imported. If r belongs to other files, mergeRecord also adds its services to
-// u.elsewhere and its calls to u.otherCalls.
+// is the kind of the files that are being imported. The argument ofTheseFiles says whether r belongs to these very
+// files. If not, mergeRecord also adds its services to u.elsewhere and its calls to u.otherCalls.
 func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofTheseFiles bool) {
 	for name, s := range r.services {
 		was := u.before[name]

@@ -19,7 +19,7 @@ const zoneCount = 3
 // beyond the size of the array get their own domains.
 func (d *drafter) pinnedZone(zone string) string {
 	number := zoneNumbers(d.topology)[zone]
-	if number <= zoneCount && d.cloud != nil {
+	if number <= zoneCount && d.cloud != nil { // a model from Terraform has its own array of zones
 		return fmt.Sprintf("%s[%d]", d.cloud.zones, number)
 	}
 	if number <= zoneCount {
@@ -103,9 +103,8 @@ type schedule struct {
 	recreated    bool    // a deploy stops all replicas at once
 }
 
-// scheduleOf returns the Kubernetes settings of s that affect its model: the zone that it is pinned to, whether
-// deploys stop all its replicas, and when its pods leave a failed node. It omits the last for pods that do not move
-// automatically, and the deploys for a service that the team does not deploy.
+// scheduleOf returns the schedule of s. It leaves the eviction settings zero for pods that do not move automatically.
+// It leaves the field recreated false for a service that the team does not deploy.
 func scheduleOf(s *topology.Service) schedule {
 	c := schedule{zone: zoneKey(s.Zone), recreated: s.Recreated && hasDeploys(*s)}
 	movesAutomatically := !s.Stateful && !s.Alone // after its node fails
@@ -122,8 +121,8 @@ func zoneKey(zone string) string {
 	return strings.NewReplacer("[", "", "]", "", ";", "", " ", "").Replace(oneLine(zone))
 }
 
-// comment returns the comment that records the Kubernetes scheduling settings c of the named service, such as "#
-// [import-settings: web; zone eu-west-1a; recreated]". It returns "" if c has only default values.
+// comment returns the [import-settings] comment that records c for the named service. It returns "" if c has only
+// default values.
 func (c schedule) comment(name string) string {
 	if c == (schedule{}) {
 		return ""
@@ -216,13 +215,13 @@ func (u *update) recordSchedules() {
 	}
 }
 
-// generatedPlace matches the failure domains in which an import places replicas.
+// generatedPlace matches the failure domains in which an import places replicas: "zone", "zone[1]" or "extra-zone-4".
 var generatedPlace = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(zone(\[\d\])?|extra-zone-\d+)$`)
 })
 
-// updateZone moves the replicas of the declaration b after they were pinned to a zone, or are no longer pinned. If the
-// user has placed them, it only reports the change.
+// updateZone moves the replicas of the declaration b after the pinned zone of its service s has changed. If the user
+// has placed them, it only reports the change.
 func (u *update) updateZone(b *block, s *topology.Service) {
 	change := fmt.Sprintf("%s is no longer pinned to one zone.", b.name)
 	if s.Zone != "" {
@@ -250,9 +249,9 @@ func (u *update) hasGeneratedPlacement(b *block, m *syntax.Members) bool {
 	return m.Place == nil || generatedPlace().MatchString(u.sourceOf(m.Place))
 }
 
-// reportSchedule tells the user of two changes between the Kubernetes settings was and now of the named service:
-// whether a deploy stops all its replicas, and when its pods leave a failed node. It does not edit the model. The
-// user must apply a new eviction time, because several services share the component that would have to change.
+// reportSchedule tells the user how the schedule of the named service has changed; was is the old one, and now is the
+// new one. It reports changes in deploys and in the eviction time, but does not edit the model. The user must apply a
+// new eviction time, because several services share the component that would have to change.
 func (u *update) reportSchedule(name string, was, now schedule) {
 	switch {
 	case now.recreated && !was.recreated:

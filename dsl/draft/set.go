@@ -114,8 +114,8 @@ func timesBesideUndo(statements []syntax.Statement) []syntax.Time {
 	return list
 }
 
-// kindOf returns "rate", "duration" or "percentage" for the quantity q, which is written as text. It returns "" if the
-// kind is not evident without evaluating q. The syntax node q may be nil.
+// kindOf returns "rate", "duration" or "percentage" for a value. The argument text is its source, and q is its syntax
+// node or nil. It returns "" if the kind is not evident without evaluating the value.
 func kindOf(q syntax.Quantity, text string) string {
 	_, isPer := q.(*syntax.Per) // a count per unit of time, such as `5/w`
 	_, durationErr := dsl.Duration(text)

@@ -26,7 +26,7 @@ func seconds(t float64) string { return strconv.FormatFloat(t, 'f', -1, 64) + "s
 // oneLine makes untrusted text safe for comments and titles. It shortens it and removes line breaks, invisible
 // characters and directives such as `# nines: ignore W101`.
 func oneLine(text string) string {
-	return oneLineUpTo(text, 200)
+	return oneLineUpTo(text, 200 /* characters */)
 }
 
 // oneLineUpTo is like oneLine, but keeps at most the given number of characters.
@@ -59,7 +59,7 @@ func wrapComment(text string) string {
 	lines := ""
 	line := "#"
 	for _, word := range strings.Fields(oneLineUpTo(text, longest)) {
-		// Start a new line if a space and the word do not fit, unless the line is still only "#".
+		// Start a new line if a space and the word would reach column 80, unless the line is still only "#".
 		if len(line) > 1 && len(line)+len(word) > 78 {
 			lines += line + "\n"
 			line = "#  "

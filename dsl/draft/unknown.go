@@ -156,8 +156,8 @@ func serviceAround(statements []syntax.Statement, c *syntax.Comment) string {
 	return ""
 }
 
-// listOf joins items as "a, b and c". Unnamed is the number of further items whose names are not known. The list ends
-// with "N more" for these, and for the items that are cut from a list longer than maxListed.
+// listOf joins items as "a, b and c". The argument unnamed is the number of further items whose names are not known.
+// The list ends with "N more" for these, and for the items that are cut from a list longer than maxListed.
 func listOf(items []string, unnamed int) string {
 	if len(items) > maxListed {
 		unnamed += len(items) - (maxListed - 1)
@@ -173,10 +173,9 @@ func listOf(items []string, unnamed int) string {
 	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
-// isConnected reports whether the model has a call from or to the named service. It looks at each service that is the
-// named one or mentions it. Any dependency of such a service counts as a call, with one exception. A hard dependency of
-// the named service on its own quorum, the load balancer or the ingress controller does not count, because an import
-// adds these without finding a call.
+// isConnected reports whether the model has a call from or to the named service. It looks for any dependency in that
+// service, or in a service that mentions it. It ignores the dependencies that an import gives the named service without
+// finding a call; see isInfrastructureOf.
 func (u *update) isConnected(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {

@@ -109,7 +109,7 @@ func (u *update) markNewServices(t *topology.Topology) []*topology.Service {
 
 // An update holds an existing model and collects the edits to it. The text itself does not change until applyEdits.
 type update struct {
-	*drafter // set only by Update
+	*drafter // generates the text of new declarations; set only by Update
 
 	// The model.
 	text      []byte
@@ -119,10 +119,12 @@ type update struct {
 	mentioned map[string]bool     // the words in its code and comments; see countsAsMention
 
 	// Its records. A record is a comment that lists the services and calls in one set of imported files.
-	record     *record                     // the record of the files that are being imported
-	before     map[string]*recordedService // the services in all records, by name
-	elsewhere  map[string]bool             // keys: the services in other records; true if one is from this platform
-	otherCalls map[[2]string]bool          // the calls in other records, as caller and callee
+	record *record                     // the record of the files that are being imported
+	before map[string]*recordedService // the services in all records, by name
+	// The keys of elsewhere are the services in other records. A value is true if such a record is for the same kind of
+	// files as this import.
+	elsewhere  map[string]bool
+	otherCalls map[[2]string]bool // the calls in other records, as caller and callee
 
 	// The changes so far.
 	edits          []edit
@@ -139,8 +141,8 @@ type edit struct {
 	text     string
 }
 
-// applyEdits returns text with the edits applied, which must not overlap. File is the parsed text. If text was
-// formatted as by `nines fmt`, so is the result.
+// applyEdits returns text with the edits applied, which must not overlap. The argument file is the parsed text. If text
+// was formatted as by `nines fmt`, so is the result.
 func applyEdits(file *syntax.File, text []byte, edits []edit) []byte {
 	if len(edits) == 0 {
 		return text

@@ -47,8 +47,9 @@ func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.
 	}
 }
 
-// updateSpread updates the declaration b after the number or placement of its instances has changed from was to s.
-// It does nothing unless the last import recorded a number of instances.
+// updateSpread updates the declaration b after the number or placement of its instances has changed. The argument was
+// is what the last import recorded, and s is the service now. It does nothing unless a number of instances was
+// recorded.
 //
 // It moves the instances if they are pinned to another zone. If b is a service, it also updates the failures that take
 // down all replicas at once, places the replicas in zones if they now span zones, and reports the changes.
@@ -92,8 +93,7 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 }
 
 // previousSchedule returns the Kubernetes settings, such as a pinned zone, that the service b had at the last import.
-// It reads them from the record that the import left in the model. A generated `fails` line for deploys in b also
-// proves that a deploy stopped all replicas. current holds today's settings, and helps to recognize an edited line.
+// It reads them from the record that the import left in the model. The argument current holds today's settings.
 func (u *update) previousSchedule(b *block, current schedule) schedule {
 	recorded, _ := u.recordedSchedule(b.name)
 	// Earlier releases of nines did not record that a deploy stops all replicas. They only wrote a `fails` line for it,
@@ -106,13 +106,14 @@ func (u *update) previousSchedule(b *block, current schedule) schedule {
 }
 
 // updateCommonFailures updates the generated `fails` lines of the service b, which describe the events that take down
-// all its replicas at once. It adds the lines that apply to s but not to before, and deletes the obsolete ones.
+// all its replicas at once. The argument before is the service at the last import, and s is the service now. It adds
+// the lines that are new, and deletes the obsolete ones.
 func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
 	// Lines are compared by key. The key leaves out the initial delay of the readiness probe, because earlier releases
 	// of nines wrote the same lines without it.
 	key := func(line string) string { return strings.Replace(lineKey(line), plusStartDelay(s), "", 1) }
-	old := map[string]bool{} // the keys of the lines for before
-	now := map[string]bool{} // the keys of the lines for s
+	old := map[string]bool{} // the keys of the lines that applied at the last import
+	now := map[string]bool{} // the keys of the lines that apply now
 	for line := range strings.Lines(u.commonFailures(before)) {
 		old[key(line)] = true
 	}

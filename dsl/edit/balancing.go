@@ -5,8 +5,9 @@ import (
 	"nines/model"
 )
 
-// poolEdits returns the edits that halve the check interval of a pool or `runs` clause, or that add a retry to it. check
-// and retry may be nil. The result is nil for any other change.
+// poolEdits returns the edits that halve the health check interval of a pool or `runs` clause, or that add a retry to
+// it. The result is nil for any other change. The arguments members, check and retry are the pool's current syntax. The
+// last two may be nil.
 func (t *Text) poolEdits(change model.Change, members *syntax.Members, check *syntax.HealthCheck,
 	retry syntax.Count) []model.Edit {
 	switch {

@@ -52,9 +52,9 @@ func hasRepairTime(c syntax.Clause) bool {
 	return false
 }
 
-// pairEdits returns the edits that replace a component by a pair of replicas. The pair is a standby group with the
-// failover time takeover. If takeover is "", both replicas are active. The result is nil if the component is unused or
-// is a node of a network.
+// pairEdits returns the edits that replace a component by a pair of replicas. The argument takeover is a failover time,
+// which makes the pair a standby group. If it is "", both replicas are active. The result is nil if the component is
+// unused or is a node of a network.
 //
 // A component that appears only in lists such as `any of db, cache` becomes the array db[2]. Otherwise the pair
 // replaces each use, either directly or under a new name. Crews and shocks that name the component then apply to both
@@ -142,8 +142,8 @@ type useFinder struct {
 	found   []use
 }
 
-// mark stores u in f.context for each expression in list that is a reference to a name. u describes the syntax around
-// these references, such as a `k of` list or a call with a timeout.
+// mark stores u in f.context for each expression in list that is a reference to a name. The argument u describes the
+// syntax around these references, such as a `k of` list or a call with a timeout.
 func (f *useFinder) mark(u use, list ...syntax.Expr) {
 	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		f.context[ref] = u
@@ -183,6 +183,7 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 func (f *useFinder) visitExpr(x syntax.Expr) {
 	switch x := x.(type) {
 	case *syntax.Members:
+		// `all of` is a series, so its items are plain uses and not members of a redundant list.
 		f.mark(use{listed: x.Word != "all", plain: x.Word == "all"}, x.List...)
 	case *syntax.Series:
 		f.mark(use{plain: true}, x.Items...)

@@ -55,8 +55,8 @@ func startOf(p model.Pos) start { return start{file: p.File, line: p.Line, colum
 // Takeover is the default failover time of an added standby. Zero would overstate the saving.
 const Takeover = "30s"
 
-// New returns a Text, which turns recommended changes into edits of a model file and the files that it uses. name and
-// src are the file's name and content, and opts are the options for loading it.
+// New returns a Text, which turns recommended changes into edits of a model file and the files that it uses. The
+// arguments are the file's name and content, and the options for loading it.
 func New(name string, src []byte, opts dsl.Options) *Text {
 	return &Text{Takeover: Takeover, name: name, files: map[string][]byte{name: src}, opts: opts}
 }
@@ -86,8 +86,8 @@ func (t *Text) Load(edits []model.Edit) *model.System {
 	return sys
 }
 
-// open reads the file with the given name through t.opts.Open, and stores its text in t.files. from is the file that
-// refers to it. It returns errNoFiles if t.opts.Open is nil.
+// open reads the file with the given name through t.opts.Open, and stores its text in t.files. The argument from is the
+// file that refers to it. It returns errNoFiles if t.opts.Open is nil.
 func (t *Text) open(from, name string) (dsl.File, error) {
 	if t.opts.Open == nil {
 		return dsl.File{}, errNoFiles
@@ -112,9 +112,9 @@ func (t *Text) Apply(edits []model.Edit) map[string][]byte {
 	return changed
 }
 
-// Edits returns the edits that make a change to what is declared at some places. These are positions from the loaded
-// model.System, such as those of a component, a failure mode, deploys, a group, a crew or a maintenance. The result is
-// nil if the text cannot express the change.
+// Edits returns the edits that apply a change to the declarations at the given places. The places are positions from
+// the loaded model.System, such as the position of a component, a failure mode or a group. The result is nil if the
+// text cannot express the change.
 func (t *Text) Edits(change model.Change, places []model.Pos) []model.Edit {
 	if t.at == nil {
 		t.parseFiles()
@@ -130,9 +130,7 @@ func (t *Text) Edits(change model.Change, places []model.Pos) []model.Edit {
 	return edits
 }
 
-// editsAt returns the edits that make a change to what is declared at one place, or nil if nothing there can be
-// changed that way. It passes Optional and Tolerate to softenAt, SpreadOut to spreadOut, and all other changes to
-// edits.
+// editsAt returns the edits that apply a change to the declaration at one place, or nil if the change does not apply.
 func (t *Text) editsAt(change model.Change, place model.Pos) []model.Edit {
 	n := t.at[startOf(place)]
 	switch change {
@@ -220,8 +218,8 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 }
 
 // membersEdits returns the edits that make a change to replicas such as `2 of pod x 3`, or nil if the change does not
-// apply. Capacity deletes the capacity limit of the component, and TwoMore adds two replicas to a group that needs a
-// majority. Any other change adds one spare replica.
+// apply. The change model.Capacity deletes the capacity limit of the component. The change model.TwoMore adds two
+// replicas to a group that needs a majority. Any other change adds one spare replica.
 func (t *Text) membersEdits(change model.Change, n *syntax.Members) []model.Edit {
 	switch {
 	case change == model.Capacity: // the capacity is declared with the component
@@ -244,8 +242,12 @@ func (t *Text) membersEdits(change model.Change, n *syntax.Members) []model.Edit
 }
 
 // maintenanceEdits returns the edits that make a change to a maintenance schedule, or nil if the change does not apply.
-// HalfRepair halves the length of the work, and HalfOften doubles its period. Singly deletes `N at a time`, and
-// Careful deletes `anyway`.
+// The changes are:
+//
+//   - HalfRepair halves the length of the work.
+//   - HalfOften doubles its period.
+//   - Singly deletes `N at a time`.
+//   - Careful deletes `anyway`.
 func (t *Text) maintenanceEdits(change model.Change, n *syntax.Maintenance) []model.Edit {
 	switch change {
 	case model.HalfRepair:
@@ -293,8 +295,8 @@ func (t *Text) parseFiles() {
 	}
 }
 
-// record stores the syntax n in t.at, under the start of the span at. If n is a `deploys` clause whose share of bad
-// deploys is a param, it also adds the position of that name to t.bad.
+// record stores the syntax node n in t.at, with the start of the given span as its key. If n is a `deploys` clause
+// whose share of bad deploys is a param, it also adds the position of that name to t.bad.
 func (t *Text) record(at syntax.Span, n syntax.Node) {
 	t.at[startOf(at.ModelPos())] = n
 	if d, ok := n.(*syntax.Deploys); ok {

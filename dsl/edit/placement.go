@@ -5,9 +5,9 @@ import (
 	"nines/model"
 )
 
-// spreadOut returns the edits that place the replicas that n creates in a whole array of failure domains, instead of in
-// some of its members. The syntax n is the members of a group or an array of components. The result is nil if the
-// replicas have no place to widen.
+// spreadOut returns the edits that spread replicas over a whole array of failure domains, so that `in zone[1]` becomes
+// `in zone`. The node n declares the replicas, either as the members of a group or as an array of components. The
+// result is nil if there is no placement to widen.
 func (t *Text) spreadOut(n syntax.Node) []model.Edit {
 	switch n := n.(type) {
 	case *syntax.Component:

@@ -63,7 +63,8 @@ func isTimeArgument(distribution *syntax.Law, i int) bool {
 // shapes are the parameters of distributions that are not times.
 var shapes = []string{"shape", "cv", "sigma"}
 
-// literal matches a duration with one unit, or a percentage. Its groups are the number and the unit.
+// literal matches a duration with one unit, or a percentage, such as "1.5h" or "2%". Its groups are the number and the
+// unit.
 var literal = regexp.MustCompile(`^(\d+(?:\.\d+)?)([a-z]+|%)$`)
 
 // product returns the text of q times a factor. It simplifies literals, so that half of 1h is 30m.
@@ -111,8 +112,9 @@ func smallerUnit(unit string) (smaller string, ratio *big.Rat) {
 	return list[i-1], new(big.Rat).Quo(worth(unit), worth(list[i-1]))
 }
 
-// badShareSource returns the quantities to change for the share of bad deploys. If the share is a param that is used for
-// nothing else, these are the value and range of the param. Otherwise it is the share itself.
+// badShareSource returns the quantities to edit in order to change bad, the share of deploys that are bad. If that
+// share is a param that is used for nothing else, they are the param's value and range. Otherwise the result is the
+// share itself.
 func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 	ref, ok := bad.(*syntax.Name)
 	if !ok {
@@ -141,7 +143,7 @@ func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 }
 
 // addToCount returns the edit that increases the count n by the given amount, or nil if n is nil. An integer is
-// replaced by the sum. Any other expression becomes "ceil(EXPRESSION + by)".
+// replaced by the sum. Any other expression becomes, for example, "ceil(EXPRESSION + 1)".
 func (t *Text) addToCount(n syntax.Count, by int) []model.Edit {
 	if n == nil {
 		return nil

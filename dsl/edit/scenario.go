@@ -5,11 +5,13 @@ import (
 	"nines/model"
 )
 
-// Scenarios returns an improvement for each scenario of the main file. Its edits write the values of the scenario into
-// the declarations of the params. Scenarios skips a scenario that sets a param inside a domain or another file,
-// or a param that Options.Set overrides. It returns nil if Options.Scenario selects a scenario.
+// Scenarios returns an improvement (a suggested change) for each `scenario` of the main file. Its edits write the
+// scenario's values into the declarations of the params.
+//
+// It skips a scenario that sets a param inside a domain or another file, or a param that Options.Set overrides. It
+// returns nil if Options.Scenario selects a scenario.
 func (t *Text) Scenarios() (list []model.Improvement) {
-	if t.at == nil {
+	if t.at == nil { // the files have not been parsed yet
 		t.parseFiles()
 	}
 	if t.opts.Scenario != "" {
@@ -32,7 +34,7 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 }
 
 // settingEdits returns the edits that write the values of settings into the declarations of their params. It returns nil
-// if a param is not in params.
+// if a setting names a param that the given map lacks.
 func (t *Text) settingEdits(settings []*syntax.Setting, params map[string]*syntax.Param) (edits []model.Edit) {
 	for _, s := range settings {
 		p := params[t.text(s.Param)]

@@ -12,7 +12,7 @@ import (
 
 // WithSettings returns source, a version of the main file, with the values of the selected scenario and of Options.Set
 // written into it. Loading the result without those options should give the same params as loading source with them.
-// Ok is false if it does not, or if source does not load.
+// The result ok is false if it does not, or if source does not load.
 func (t *Text) WithSettings(source []byte) (written []byte, ok bool) {
 	if len(t.opts.Set) == 0 && t.opts.Scenario == "" {
 		return source, true
@@ -62,7 +62,7 @@ func (t *Text) settings(source []byte) (list []setting) {
 
 // writeSetting returns source with the value of s written into the `set` statement of its param, or else into the
 // declaration, which loses its uncertainty range. If the top level of source has neither, it appends a `set`
-// statement. Name is the file name of source.
+// statement. The argument name is the file name of source.
 func writeSetting(name string, source []byte, s setting) []byte {
 	file, _ := syntax.Parse(name, source)
 	replace := func(at syntax.Span) []byte {

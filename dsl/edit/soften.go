@@ -9,10 +9,12 @@ import (
 // defaultBuffer is the outage length that a suggested `tolerates` rides out. It is model.DefaultBuffer as model text.
 const defaultBuffer = "15m"
 
-// Soften returns the edits that soften the dependency with the given name, for every service that lists it directly
-// after `needs` or `calls`. If tolerated is "", the dependency becomes optional. Otherwise tolerated is a duration such
-// as "15m", and the services ride out outages of that length. Soften also returns the position of the dependency's
-// declaration. The edits are nil if no service has such a dependency, or if there is nothing to change.
+// Soften returns the edits that weaken the named hard dependency, in every service that lists it directly after `needs`
+// or `calls`. If tolerated is "", the dependency becomes optional. Otherwise tolerated is a duration such as "15m", and
+// the services ride out outages of that length.
+//
+// It also returns the position of the dependency's declaration. The edits are nil if no service has such a dependency,
+// or if there is nothing to change.
 func (t *Text) Soften(name, tolerated string) (edits []model.Edit, declared model.Pos) {
 	for _, d := range t.dependencies() {
 		if d.name.Full != name && d.name.Text != name { // accept "region.db" as well as "db"
@@ -59,15 +61,15 @@ type dependency struct {
 	ref       *syntax.Ref
 	end       syntax.Position // after its options
 	tolerates syntax.Quantity // nil if it has no such option
-	clause    *syntax.Needs   // nil after `calls`
-	need      *syntax.Need    // nil after `calls`
+	clause    *syntax.Needs   // the clause that lists it; nil for a `calls` clause
+	need      *syntax.Need    // its item in that clause; nil for a `calls` clause
 }
 
 // dependencies lists the hard dependencies of all services that are plain names rather than expressions.
 // These are the items of `needs` and `calls`, except those that are optional or needed only `to start`. The list is
 // cached.
 func (t *Text) dependencies() []dependency {
-	if t.at == nil {
+	if t.at == nil { // the files have not been parsed yet
 		t.parseFiles()
 	}
 	if t.hard != nil {

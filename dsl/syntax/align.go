@@ -17,9 +17,9 @@ const (
 // align replaces the tabs with spaces, so that the cells and trailing comments of similar neighboring lines form
 // columns.
 //
-// line.kind is the sort of statement, such as "param", or "{" for any statement with a body. Lines of the same kind
-// align their first cells. line.inner is the sort of clause on the line, such as "fails". Lines that also have the same
-// inner align all their cells. An empty kind or inner matches nothing.
+// The field kind of a line is its sort of statement, such as "param", or "{" for any statement with a body. Lines of
+// the same kind align their first cells. The field inner is the sort of clause on the line, such as "fails". Lines that
+// agree in both fields align all their cells. An empty field matches nothing.
 func align(lines []line) []byte {
 	rows := make([][]string, len(lines))
 	for i, l := range lines {
@@ -78,9 +78,8 @@ func (l line) cells() []string {
 	return cells
 }
 
-// forEachBlock divides the lines into blocks, and calls f for each block lines[start:end]. The lines of
-// a block have the same indentation and no blank line between them, and each is alike to the one before
-// it.
+// forEachBlock divides the lines into blocks, and calls f for each block lines[start:end]. The lines of a block have
+// the same indentation and no blank line between them. The function alike must accept each pair of neighbors in it.
 func forEachBlock(lines []line, alike func(a, b line) bool, f func(start, end int)) {
 	for start := 0; start < len(lines); {
 		end := start + 1

@@ -26,7 +26,7 @@ type batcher struct {
 	domains      int             // number of open bodies of domains and services, which can hold statements
 	awaitsDomain bool            // the current statement declares a domain or service whose "{" has not been seen yet
 	start        int             // index in tokens of the start of the current statement
-	copied       map[string]bool // names that may be templates for replicas; becomes File.Copied
+	copied       map[string]bool // names that may be replicated, such as the "pod" of "pod x 3"; becomes File.Copied
 	guessed      bool            // the source may contain a range of uncertainty; becomes File.Guessed
 	dropping     bool            // the rest of the current statement is being dropped
 	currencySign lexer.Token     // the first currency sign in the source, if any
@@ -41,8 +41,8 @@ type indexedToken struct {
 }
 
 // batch returns the next batch of tokens, and the token that follows the batch. A batch ends before the first top-level
-// statement after batchSize tokens, at a token that exceeds a size limit, or at the end of the source, where follow is
-// EOF. Comments are moved to b.comments.
+// statement after batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the last
+// case, the following token is EOF. Comments are moved to b.comments.
 func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	for {
 		t, _ := b.Next()
@@ -74,8 +74,8 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	}
 }
 
-// addSpace appends t, a space or a comment, to the pending tokens as a space. It keeps only the first of a series,
-// whose position is where the previous token ends.
+// addSpace appends t, a space or a comment, to the pending tokens as a space. Of consecutive spaces it keeps only the
+// first, because its position shows where the previous token ends.
 func (b *batcher) addSpace(t lexer.Token) {
 	if n := len(b.tokens); !b.dropping && n > 0 && b.tokens[n-1].Type != spaceToken {
 		t.Type = spaceToken
@@ -210,7 +210,8 @@ func (b *batcher) limitError(w indexedToken) *Error {
 	return nil
 }
 
-// cut removes the first n pending tokens and returns them as a batch, whose EOF has the position of follow.
+// cut removes the first n pending tokens and returns them as a batch. The argument follow is the token after the batch,
+// and gives the position of the batch's EOF.
 func (b *batcher) cut(n int, follow lexer.Token) *lexer.PeekingLexer {
 	out := &sliceLexer{tokens: b.tokens[:n], eof: lexer.EOFToken(follow.Pos)}
 	batch, _ := lexer.Upgrade(out, spaceToken) // a copy of the tokens, which skips spaces when it is read

@@ -9,7 +9,7 @@ import (
 type fallback struct {
 	target Expr     // what serves the requests; an empty Series if only a share is given, as in "a else 50%"
 	covers Quantity // the share of requests that the fallback can serve; nil means all
-	word   string   // as in Else.Word
+	word   string   // the keyword if it is written as "fallback"; "" means "else"
 }
 
 // fallback reads the text after "else": an expression with an optional "covers", or only a percentage. It returns an
@@ -21,7 +21,7 @@ func (r *reader) fallback() (f fallback, err error) {
 		f.covers, err = r.arithmetic(want)
 		return f, err
 	}
-	f.target, err = r.choice()
+	f.target, err = r.choice() // one operand, or "a or b"
 	if err != nil || !r.is("covers") {
 		return f, err
 	}
@@ -74,7 +74,7 @@ func (r *reader) fallbacks() (Expr, error) {
 		}
 		// Everything so far is the primary of any further fallbacks, as in "(a else b covers 80%) else c".
 		e = r.nest(primary, chain)
-		e.Chained = r.atElse()
+		e.Chained = r.atElse() // if the chain goes on, e is printed without parentheses
 		primary = e
 		chain = nil
 	}
@@ -97,8 +97,8 @@ func (r *reader) nest(primary Expr, chain []fallback) *Else {
 	return e
 }
 
-// mixedChainError returns the error for an operator, which is the next token, that cannot follow the expression left
-// without parentheses.
+// mixedChainError returns the error for an operator that needs parentheses, as in "a or b and c". The operator is the
+// next token, and left is the expression before it.
 func (r *reader) mixedChainError(left Expr) *Error {
 	operator := *r.Next()
 	e := errorAt(extent(operator), codeChain,

@@ -1,12 +1,15 @@
 package syntax
 
+// This file declares the syntax nodes for clauses, the settings inside a statement. Each comment quotes the grammar in
+// EBNF. A `parser` tag gives the same grammar to the participle library, in which @@ parses the field's own type.
+
 // Fails describes one failure mode: how often it occurs, and how it is detected and repaired.
 //
 //	Fails = "fails" [ Label ] [ ModeName ] { "every" Time | "at" Quantity | Frequency | "detect" Detection |
 //	        "repair" Time | "resync" Time | Loses | "to" "start" Quantity | Running | Shift } |
 //	        "hangs" { "every" Time | "at" Quantity | Frequency | "for" Time | Running } .
 //
-// For "hangs", Mode is Hang and Repair holds the time after "for".
+// For "hangs", the field Mode names the hang mode, and Repair holds the time after "for".
 type Fails struct {
 	clauseNode
 	Label   *Label // nil if the failure has no label
@@ -224,7 +227,7 @@ type Need struct {
 	Optional  *Optional `parser:"| @@ )*"`
 }
 
-// Said reports whether the model says anything about the dependency besides X, that is, whether it has any option.
+// Said reports whether the dependency has any option, such as "via" or "tolerates".
 func (n *Need) Said() bool {
 	return n.Via != nil || n.Demand != nil || n.Detect != nil || n.Switch != nil ||
 		n.Hits != nil || n.Tolerates != nil || n.Recovers != nil || n.ToStart != nil || n.Optional != nil

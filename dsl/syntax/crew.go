@@ -9,7 +9,8 @@ import (
 // crewOptions are the keywords in the body of a crew.
 var crewOptions = []string{"size", "repairs", "costs", "hours", "during", "oncall", "travel"}
 
-// crewStatement reads a "crew" statement, and returns a *Crew. It returns an error if the crew has no size.
+// crewStatement reads a repair crew, such as "crew ops x 1 { repairs db }", and returns a *Crew. It returns an error if
+// the crew has no size.
 func crewStatement(lex *lexer.PeekingLexer) (Statement, error) {
 	r := &reader{PeekingLexer: lex}
 	c := &Crew{Name: &Name{}}
@@ -46,7 +47,7 @@ func (r *reader) crewOption(c *Crew) (err error) {
 	case r.take("costs"):
 		repeated = c.Costs != nil
 		c.Costs, err = r.quantity()
-	case matches(t, "size count people members"):
+	case matches(t, "size count people members"): // any one of these words
 		repeated = c.Size != nil
 		c.keepTyped() // makes the printer keep the user's word, which the tree does not record
 		r.Next()

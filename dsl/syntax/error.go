@@ -19,7 +19,7 @@ type Error struct {
 	Edit     Edit     // a correction, or the zero Edit if the text could have more than one meaning
 	Promise  bool     // the error is in a requirement, so the rest of the model keeps its meaning
 
-	awaited expectationKind // what the parser expected, if the error is that the source ends too early
+	awaited expectationKind // if the source ends too early: what the parser expected next
 }
 
 // Edit replaces a span of the source with a text.

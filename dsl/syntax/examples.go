@@ -75,9 +75,9 @@ func clauseExample(keyword string) string {
 	return keyword
 }
 
-// exampleHelp returns a help text that shows examples[key], or "" if there is no such example. It is
-// used when no specific advice applies. Where a param's value is expected, it shows example values
-// instead.
+// exampleHelp returns a help text that shows examples[key], or "" if there is no such example. It is used when no
+// specific advice applies. The argument want is what the parser expected. If that is the value of a param, the text
+// shows example values instead.
 func exampleHelp(key string, want expectation) string {
 	// The key is empty if the error is not in a particular statement or clause.
 	if want.kind == wantValue && (key == "param" || key == "set" || key == "") {

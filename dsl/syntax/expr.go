@@ -202,7 +202,7 @@ func (r *reader) expr() (Expr, error) {
 func (r *reader) tolerant(read func() (Expr, error)) (Expr, error) {
 	from := r.Peek().Pos
 	x, err := read()
-	if err != nil || r.depth == 0 || !r.take("tolerates") {
+	if err != nil || r.depth == 0 || !r.take("tolerates") { // r.depth counts the open brackets
 		return x, err
 	}
 	time, err := r.quantity()
@@ -301,7 +301,7 @@ func (r *reader) before(at Position) lexer.Token {
 
 // atLeast reports whether "at least" and a count come next, as in "at least 2 of".
 func (r *reader) atLeast() bool {
-	// after(3) is the token that follows the count. It must be "of" or "out".
+	// The function matches accepts any one of the listed words, so the count must be followed by "of" or "out".
 	return r.is("at") && r.after(1).Value == "least" && matches(r.after(3), "of out")
 }
 
@@ -339,7 +339,7 @@ func (r *reader) operand() (Expr, error) {
 		return nil, err
 	case r.is("in"): // "pod in zone"
 		m := &Members{Part: ref}
-		err := r.placement(m, false /* allowBare */)
+		err := r.placement(m, false /* allowBare */) // several domains need parentheses here
 		m.Span = r.span(t.Pos)
 		return m, err
 	case r.take("x"): // "pod x 3"
@@ -477,7 +477,7 @@ func (r *reader) over() (*Name, error) {
 func (r *reader) members(group bool) (*Members, error) {
 	t, next := *r.Peek(), r.after(1)
 	m := &Members{}
-	if group && r.atRole() && r.inStandby() {
+	if group && r.atRole() && r.inStandby() { // a member with a role, such as "primary"
 		return r.membersWithRoles()
 	}
 	// First read how many members must be up, if that is given.
@@ -522,8 +522,8 @@ func (r *reader) requiredCount(m *Members) (err error) {
 }
 
 // memberItems reads the members of a group into m, after any "k of". The forms are "2oo3 pod", "3 pod", a list in
-// parentheses, and members that start with a name. first is the first token of the whole group. The flag group is set
-// inside a group statement, such as a pool, and in a "runs" clause.
+// parentheses, and members that start with a name. The argument first is the first token of the whole group. For the
+// group flag, see the method members.
 func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err error) {
 	switch k := votePrefix(first.Value); {
 	case k > 0: // "2oo3 pod"
@@ -550,8 +550,8 @@ func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err err
 }
 
 // bareMembers reads members that start with a name into m: replicas such as "pod x 3 in zone", an array, or a list
-// without parentheses. first is the first token of the whole group. The list is allowed only if the flag group is set,
-// as it is inside a group statement, such as a pool, and in a "runs" clause.
+// without parentheses. The argument first is the first token of the whole group. The list is allowed only if the group
+// flag is set; see the method members.
 func (r *reader) bareMembers(m *Members, first lexer.Token, group bool) error {
 	if err := r.sizedRef(m); err != nil {
 		return err

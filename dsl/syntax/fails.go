@@ -9,6 +9,9 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
+// In this file, r.is tests the next token, and r.take also consumes it. The call r.after(n) looks n tokens further
+// ahead. The function matches tests whether a token is any one of the space-separated words in a string.
+
 // These rules parse options of a failure.
 var (
 	losesRule   = grammar[*Loses, Loses]()
@@ -211,7 +214,8 @@ func deploysStatement(lex *lexer.PeekingLexer) (Statement, error) {
 // deployRate reads the optional label and the frequency after "deploys" into d.
 func (r *reader) deployRate(d *Deploys) (err error) {
 	inWords := func() bool { return matches(*r.Peek(), "once twice") && matches(r.after(1), "a an per every") }
-	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%".
+	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%". The map adverbs
+	// holds words such as "weekly".
 	atFrequency := inWords() || (adverbs[r.word()] != "" && r.atDeployOption(1))
 	if !atFrequency {
 		d.Label = r.label()

@@ -51,9 +51,8 @@ func (f *flatPrinter) list(nodes []Node) {
 	}
 }
 
-// brackets splits a node that is written as a list in parentheses. It returns the text up to and
-// including the "(", such as "series(", and the items. For any other node, open is "". That includes a probability
-// distribution (a Law) that was written without parentheses.
+// brackets splits a node that is written as a list in parentheses. It returns the text up to and including the "(",
+// such as "series(", and the items. For any other node, that text is "".
 func brackets(n Node) (open string, items []Node) {
 	switch n := n.(type) {
 	case *Series:
@@ -68,8 +67,8 @@ func brackets(n Node) (open string, items []Node) {
 		return "not(", []Node{n.X}
 	case *ParenExpr:
 		return "(", []Node{n.X}
-	case *Law:
-		if n.Written == "" { // Written is set only for the form without parentheses
+	case *Law: // a probability distribution
+		if n.Written == "" { // the field Written is set only for the form without parentheses
 			return n.Name.Text + "(", nodesOf(n.Args)
 		}
 	case *Connected:
@@ -235,7 +234,7 @@ func (f *flatPrinter) members(m *Members) {
 		f.put(countPrefix(m), text(m.Size), " ")
 	case Voted: // "2oo3 pod"
 		f.put(text(m.K), "oo", text(m.Size), " ")
-	case Every: // "all of" is implied
+	case Every: // "pod x 3", in which "all of" is implied
 	default:
 		f.put(countPrefix(m))
 	}
@@ -289,8 +288,8 @@ func (f *flatPrinter) operand(q Quantity, minPrec int) {
 	f.node(q)
 }
 
-// layout prints the head and the parts of a statement, a clause or an option, with braces if it has a body. It stops
-// once the output is longer than the limit.
+// layout prints a statement, a clause or an option. The argument l gives its first words (head) and the words and nodes
+// that follow (parts). If l has a body, the parts go in braces. It stops once the output is longer than the limit.
 func (f *flatPrinter) layout(l layout) {
 	start := f.Len()
 	f.put(l.head)

@@ -22,7 +22,7 @@ func (r *reader) frequency() (f frequency, ok bool) {
 	here := r.MakeCheckpoint()
 	t := *r.Peek()
 	switch {
-	case t.Value == "once" && matches(r.after(1), "a an per every"):
+	case t.Value == "once" && matches(r.after(1), "a an per every"): // "once", then any one of these words
 		r.Next() // "once"
 		r.Next() // "a", "an", "per" or "every"
 		period, err := r.time()
@@ -79,11 +79,10 @@ func isRate(q Quantity) bool {
 	return false
 }
 
-// perInWords reads the end of a rate such as "3 times a year" or "20 a week". The count x, which starts at
-// from, has been read. It reads nothing and returns nil if something else comes next, or if the share of a mix is
-// being read.
+// perInWords reads the end of a rate such as "3 times a year" or "20 a week". The count x has been read, and from is
+// its position. It reads nothing and returns nil if something else comes next.
 func (r *reader) perInWords(from Position, x Quantity) *Per {
-	// r.unitless is set while the share of a mix is read.
+	// r.unitless is set while reading a share in "mix(70% a, 30% b)". The word after such a share is a component.
 	if r.unitless || !matches(*r.Peek(), "times a an per") {
 		return nil
 	}

@@ -13,6 +13,7 @@ func Guesses(s Statement, f func(place string, g *Guess)) {
 	var walk func(n Node, place string)
 	walk = func(n Node, place string) {
 		words := map[Node]string{} // the keyword before each child, such as "every"
+		// The layout of a node lists its first words (head), and then each keyword with its child nodes (parts).
 		for _, p := range canonicalLayout(n).parts {
 			for _, node := range p.nodes {
 				words[node] = p.word

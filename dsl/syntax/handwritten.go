@@ -9,6 +9,10 @@ import (
 	"nines/model"
 )
 
+// This file parses clauses and statements that are too irregular for the generated parser. The function matches tests
+// whether a token is any one of the space-separated alternatives in a string, where "name" and "number" are classes of
+// tokens. The method keepTyped makes the printer keep the user's own words.
+
 // timingClause reads a network's "timing" clause, and returns a *Timing. A bound on the delay is required after
 // "synchronous" and optional after "partial". Any timing model other than these and "asynchronous" is an error.
 func timingClause(lex *lexer.PeekingLexer) (Clause, error) {
@@ -121,7 +125,7 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 	}
 
 	here := r.MakeCheckpoint()
-	q.Measure, err = measureRule(lex)
+	q.Measure, err = measureRule(lex) // reads the comparison, such as ">= 99.9%"
 	if m := q.Measure; m != nil {
 		m.Name = name
 		// The measure starts at its name, which was read before measureRule ran.
@@ -132,6 +136,7 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 		if err == nil {
 			r.excludingMaintenance(q)
 		}
+		// Reject a phrase such as "over 30d" after the bound.
 		failed := err != nil
 		if e := r.overAfterBound(m, here, failed); e != nil {
 			return nil, e
@@ -161,8 +166,8 @@ func (r *reader) comparedMeasure(m *Measure, subject *Name) error {
 var survivesPhrasing = wordSet("loss failure single one components domains")
 
 // shortRequirement reads the rest of a requirement that has no comparison, such as "slo shop 99.9%", into q. The
-// requirement starts at from. The name is the name of a service or of a measure. It returns an error if an invalid
-// phrase such as "over 30d" follows.
+// argument from is the position where the requirement starts, and name is the service or measure. It returns an error
+// if an invalid phrase such as "over 30d" follows.
 func (r *reader) shortRequirement(q *Require, from Position, name *Name) (err error) {
 	m := &Measure{Name: name, Op: ">="}
 	q.Measure = m
