@@ -116,8 +116,10 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 	case c.Wrong(): // a model has errors
 		return &exitError{code: exitWrong}
 	case errors.Is(f.stopped, context.Canceled):
-		return &exitError{code: exitInterrupted} // the error has been shown
-	case c.Partial(): // the check of a model was interrupted midway
+		// The interruption made checkAll skip files. showSkipped has reported that, so no further message is needed.
+		return &exitError{code: exitInterrupted}
+	case c.Partial():
+		// The interruption left a model with only partial results. The message "Interrupted." is still to be printed.
 		return &exitError{code: exitInterrupted, err: errInterrupted}
 	case f.exitZero:
 		return nil

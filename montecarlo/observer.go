@@ -7,23 +7,37 @@ package montecarlo
 // The figures are the statistics that a run collects for each target. These constants are their indexes in a vector.
 // The figures are integrals and counts over the time that the run represents. All times are in seconds.
 const (
-	length            = iota // the time of the run
-	downTime                 // the time in which the target is down
-	unserved                 // time weighted by the share of requests that fail, except for transitLoss
-	wronged                  // time weighted by the share of requests that get a wrong answer
-	degraded                 // the time in which it is up but degraded
-	transitLoss              // like unserved, for the time in which requests fail only because calls are lost in transit
-	outages                  // transitions from up to down
-	completeOutages          // transitions to a state in which all requests fail
-	span                     // the time until the first outage, or until the end
-	failures                 // first outages: 0 or 1 for each start
-	ending                   // length times the share of requests that fail at the end, except for transitLoss
-	endingTransitLoss        // the same for the requests that fail only because calls are lost in transit
-	failoverCount            // failovers of the target's standby
-	endless                  // 1 if the target has not failed and nothing more can happen
-	figures                  // the number of figures
+	length   = iota // the time of the run
+	downTime        // the time in which the target is down
 
-	idleSeconds = ending // rare-event runs have no end state, so this entry holds their time with no recovery under way
+	// unserved is time weighted by the share of requests that fail. It leaves out the periods in which lost calls are
+	// the only cause of failed requests.
+	unserved
+	wronged  // time weighted by the share of requests that get a wrong answer
+	degraded // the time in which the target is up but degraded
+
+	// transitLoss is time weighted by the share of requests that fail. It covers only the periods in which lost calls
+	// are the only cause of failed requests.
+	transitLoss
+	outages         // transitions from up to down
+	completeOutages // transitions to a state in which all requests fail
+
+	// span and failures are used to estimate the mean time to failure.
+	span     // the time until the target's first outage, or the whole run if it has no outage
+	failures // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
+
+	// ending and endingTransitLoss are used to estimate the share of requests that fail at the last moment of a run.
+	// They are multiplied by length, so that they are times like unserved and transitLoss.
+	ending            // that share times length, or 0 if lost calls are the only cause
+	endingTransitLoss // that share times length if lost calls are the only cause, and otherwise 0
+
+	failoverCount // failovers of the target's standby
+	endless       // 1 if the target has not failed and no further event is possible, so it can never fail
+	figures       // the number of figures
+
+	// idleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
+	// They do not use the statistic ending, so idleSeconds reuses its index.
+	idleSeconds = ending
 )
 
 // A vector holds the statistics of one run for one target, indexed by the figures above.
@@ -101,6 +115,8 @@ func (w *observer) read(evs []*evaluator) {
 		w.rates[unserved] = 0
 	}
 	if len(evs) > 1 {
+		// Replace the rates to measure only announced maintenance. evs[1] ignores that maintenance, so the difference is
+		// the share of requests that it fails. downTime now counts the time in which it fails any request.
 		w.rates = timeRates{unserved: max(0, evs[1].nodes[w.node].value.OK-actual.OK)}
 		if w.rates[unserved] > 0 {
 			w.rates[downTime] = 1

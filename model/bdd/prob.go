@@ -34,7 +34,10 @@ type Weights struct {
 	vars  []Prob
 	node  pages[nodeProb]      // caches the results of prob
 	both  map[uint64]jointProb // caches the results of joint
-	flow  pages[[2]flow]       // scratch for descend's path probabilities, by node and sign; zero between operations
+
+	// flow is working memory for the method descend, and is all zero between calls. It holds the probability that a
+	// random path from the root reaches a node. Index 0 is for the node's function, and index 1 for its negation.
+	flow pages[[2]flow]
 }
 
 // A nodeProb is the cached probability of a node.
@@ -59,9 +62,12 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 
 // Change replaces the probabilities of the variables. It has the same requirements as Weigh.
 //
-// The argument last is the lowest variable in the order whose probability may have changed, or -1 if none has. The
-// cached results below its group (see Manager.Group) are kept. That includes the results of Weights.Sum, so the
-// functions passed to Sum must not change below that group either.
+// The argument last tells Change which cached results it can keep. Of the variables whose probability may have
+// changed, pass the one that is farthest from the root of the diagrams. Pass -1 if no probability has changed.
+//
+// Every variable belongs to a group of adjacent variables (see Manager.Group). Change keeps the cached results for
+// nodes that are farther from the root than all variables in last's group. Weights.Sum caches its results in the same
+// way. So a gain function that was passed to Sum must still return the same values for those nodes.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
 		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) { // the negation also catches NaN

@@ -29,7 +29,7 @@ func Cascades(seed uint64) string {
 	if c.IntN(3) == 0 {
 		c.add("crew ops x 1 { repairs %s, store }", members)
 	}
-	if seed%4 == 3 {
+	if seed%4 == 3 { // not a random draw, so exactly one of any four consecutive seeds has maintenance
 		c.add("maintenance patch { takes %s every 3d for %s%s }", members, c.brief(), c.oneOf("", " anyway"))
 	}
 	return c.text.String()
@@ -71,7 +71,9 @@ func (c *cascade) addApp() (needsDB bool) {
 	clauses := c.usually("  needs registry to start")
 	if clauses != "" && c.IntN(3) > 0 {
 		clauses += "  cold start " + c.brief()
-	} else if c.IntN(2) == 0 { // a service with a cold start must not depend on reduced service
+	} else if c.IntN(2) == 0 {
+		// db usually has reduced service after a failover (see addDatabase). A service with a cold start must not depend
+		// on reduced service, so app needs db only if it has no cold start.
 		clauses += "  needs db"
 		needsDB = true
 	}
@@ -84,6 +86,7 @@ func (c *cascade) addDatabase() {
 	c.add("component pg { %s%s%s }",
 		c.frequentFailure(0.15), c.oneOf("", "", "  needs registry to start"), c.oneOf("", "", "  capacity 160 rps"))
 	serves := fmt.Sprintf("  serves %s for %s", c.oneOf("30%", "75%", "0%"), c.brief())
+	// An example: standby db { pg x 2 in zone  hot  detect 5m  switch 0s  returns  serves 30% for 1h }
 	c.add("standby db { pg x 2%s  %s%s  switch %s%s%s }",
 		c.place,
 		c.oneOf("hot", "cold"),

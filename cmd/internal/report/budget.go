@@ -105,10 +105,13 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 	return t.dropEmptyColumns()
 }
 
-// detailed reports whether a result is shown in full. A system always is. So is a service that was asked for by name,
-// that is one of only a few results, or that is the only service in the summary.
+// detailed reports whether a result is shown in full. A system always is. A service is shown in full in these cases:
+//   - The user selected the report's services by name (r.Selected).
+//   - The report has at most maxDetailed results.
+//   - The summary at the top of the report is about this service alone.
 func (r *Report) detailed(res *Result) bool {
-	onlyHeadline := len(r.Headline) == 1 && r.inHeadline(res.Name) // Headline lists the services in the summary
+	// r.Headline lists the services and systems that the summary is about.
+	onlyHeadline := len(r.Headline) == 1 && r.inHeadline(res.Name)
 	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || onlyHeadline
 }
 

@@ -7,7 +7,8 @@ import (
 	"nines/model"
 )
 
-// A KeyNumber is one large number on a page for people who do not know the model. It has no exponent and no note code.
+// A KeyNumber is a result that a page shows in large type, for people who do not know the model. It is written without
+// scientific notation or references to notes.
 type KeyNumber struct {
 	Value  string // "99.9470 %"
 	Label  string // "available"
@@ -70,7 +71,9 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 		k.Numbers = []KeyNumber{b.shareNumber(model.Availability, "available"), b.downtimeNumber(), failure}
 		b.earlyLife() // the availability over the mission, if some components are never repaired
 	}
-	if opts.Timed && m != model.Reliability { // the user asked about a period that the headline does not cover
+	// If the user asked about a period, add a line with the chance of no outage in that period. If m is Reliability, the
+	// first key number already shows that chance.
+	if opts.Timed && m != model.Reliability {
 		b.noOutage()
 	}
 	b.likelyRange(opts.UncertainParams)
@@ -94,7 +97,7 @@ const (
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
 // huge time as "over 999 billion y". Any other value gets the usual format of a summary.
 func Plainly(v model.Value) string {
-	// A value counts as beyond a limit only if its bounds, if it has any, are beyond it too.
+	// If a value has bounds, they must be beyond the limit too. Without bounds, v.High is not set, so max returns v.Value.
 	if v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime {
 		return "under 1 ms"
 	}
@@ -120,10 +123,12 @@ func (b *builder) number(m model.Measure, label string) KeyNumber {
 // type. Its detail gives the nines, unless they are unknown or infinite.
 func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 	n := b.number(m, label)
-	// The measure Nines belongs to the availability. For other measures, calculate the nines, unless they are infinite.
+	// The results include the nines of the availability, as the measure model.Nines. Use that value if m is the
+	// availability.
 	if nines, known := b.service.value(model.Nines); known && m == model.Availability {
 		n.Detail = b.show(b.service, nines) + " nines"
 	} else if v, known := b.service.value(m); known && v.Complement.Value > 0 {
+		// Calculate the nines from the complement, 1 - v. A complement of 0 would give infinitely many nines.
 		n.Detail = b.show(b.service, quantity.InNines(v)) + " nines"
 	}
 	return n
@@ -133,7 +138,9 @@ func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 // whether only service hours count, and whether the time is weighted by failed requests.
 func (b *builder) downtimeNumber() KeyNumber {
 	n := b.number(model.Downtime, "downtime per year")
-	_, weighted := b.clockTime() // whether the downtime differs from the total length of the outages
+	// clockTime's second result reports whether the downtime differs from the total length of the outages. It can differ
+	// because downtime is weighted by failed requests, and the detail mentions the weighting only in that case.
+	_, weighted := b.clockTime()
 	switch {
 	case b.service.ServiceHours && weighted:
 		n.Detail = "during service hours, weighted by failed requests"
@@ -145,9 +152,11 @@ func (b *builder) downtimeNumber() KeyNumber {
 	return n
 }
 
-// meanTimeNumber returns the key number for the mean time m. If m has no finite value, the key number says that the
-// time is too long to write, that the service never fails, or that it may never fail. Otherwise it says "Unknown", and
-// its detail names any components that lack a repair time.
+// meanTimeNumber returns the key number for the mean time m. A finite value is shown as usual.
+//
+// Without a finite value, the key number gives the reason: the time is too long to write, the service never fails, or
+// it may never fail. If none of these applies, it says "Unknown", and its detail names any components that lack a
+// repair time.
 func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
 	n := b.number(m, label)
 	if _, known := b.service.value(m); known {

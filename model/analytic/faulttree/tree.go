@@ -139,10 +139,11 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 			open = append(open, a)
 		}
 	}
-	// Nothing is known, or too much is still open to reduce l.
+	// Keep l if none of the arguments is known, or if two or more are unknown.
 	if len(open) == len(g.args) || len(open) > 1 {
 		return l
 	}
+	// The known arguments are all true. If one argument is unknown, l is its negation. If none is, l is false.
 	return t.And(open...).Not()
 }
 
@@ -299,11 +300,12 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	next := New()
 	parents := t.parentCounts(roots)
-	implied := t.implied(roots)
+	implied := t.implied(roots) // by gate of t: a sorted list of literals that the gate may assume to be true
+	// The callback gets gate i of the old tree t as g. rebuilt holds the arguments of g as literals of the new tree next.
 	return next, rebuild(t, roots, func(i int, g *gate, rebuilt []Literal) Literal {
 		var args []Literal
 		for k, a := range g.args {
-			b := rebuilt[k]
+			b := rebuilt[k] // a is the argument in the old tree, and b is its replacement in the new tree
 			if _, holds := slices.BinarySearch(implied[i], a); holds {
 				b = trueLiteral
 			} else if _, fails := slices.BinarySearch(implied[i], a.Not()); fails {
@@ -321,8 +323,10 @@ func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	})
 }
 
-// Functions builds a decision diagram in m for each literal in wanted. The call of(i) must return the diagram of input
-// i. built is the number of gates that were built, which shows how far the work got if m has reached a limit.
+// Functions builds a decision diagram in m for each literal in wanted. The last argument is a callback that returns
+// the diagram of an input. Its parameter, part, is the number that was passed to Tree.Input.
+//
+// built is the number of gates that were built, which shows how far the work got if m has reached a limit.
 // Intermediate results are released as soon as possible, so that they do not count against the node limit.
 func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
 	found = t.buildFunctions(m, wanted, of, &built)

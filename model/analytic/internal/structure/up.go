@@ -16,7 +16,9 @@ func (s *Structure) Delivered(node int) bdd.Ref {
 	if s.noCallLost == bdd.True {
 		return s.OK(node)
 	}
-	// Fix the coins of all calls at "gets through", and remove them from the function.
+	// Each call that can be lost has a coin, and noCallLost is true if all these coins are "gets through". The And keeps
+	// only that case. callChance.Possible then removes these coins, by asking whether any values of them make the
+	// function true. All other variables remain.
 	return s.callChance.Possible(s.M.And(s.OK(node), s.noCallLost))
 }
 
@@ -52,13 +54,16 @@ func (s *Structure) findUp(key upKey) bdd.Ref {
 // FindFull computes the states in which each node is full, that is, up and not degraded, and stores them for NewTarget.
 // On a dependency cycle that is the greatest fixed point.
 func (s *Structure) FindFull() error {
-	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes)) // by node, except for conjunctions
+	// A conjunction is a series or a service, which needs all its children. The loop below adds some conjunctions
+	// directly to s.full, and their entries in the slice full stay unused. For every other node, s.full reads the slice.
+	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes))
 	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
 	// The nodes of s.faultTree are either up or down, and are never degraded.
 	for _, node := range s.faultTree.nodes {
 		full[node] = s.OK(node)
 	}
-	// Without `up at` thresholds and lost calls, a node that is up serves all requests.
+	// lowestUpAt is the smallest `up at` threshold strictly between 0 and 1, or 0 if no node has such a threshold.
+	// Without these thresholds and without lost calls, a node that is up serves all requests.
 	upMeansAll := s.lowestUpAt == 0 && len(s.Lossy) == 0
 	// Visit the strongly connected components of the dependency graph, children first.
 	for c, nodes := range s.nodeGraph.Components {
@@ -70,7 +75,9 @@ func (s *Structure) FindFull() error {
 			n := &s.Sys.Nodes[node]
 			var own []bdd.Ref // what the node needs to be full, besides full dependencies
 			if n.Kind == model.Service {
-				rejectsSome := s.Chance.Possible(s.Admitted[node].Not()) // a bad deploy or overload can fail a request
+				// A request is admitted unless a bad deploy or an overload of this service fails it.
+				rejectsSome := s.Chance.Possible(s.Admitted[node].Not()) // the states in which some requests are not admitted
+				// A full service admits every request. Even then, it is degraded while a bad deploy is live or it sheds load.
 				own = []bdd.Ref{rejectsSome.Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
 			}
 			// Record the AND of these and of the hard (Children) and soft (Uses) dependencies. It is built on demand.
