@@ -291,8 +291,8 @@ func (b *builder) addShock(s shock, originalModes []model.Mode) {
 		// partEvery is the time between failures of one part in this mode. Its rate is that of m times the share.
 		partEvery := dist.Exponential{MeanTime: m.Every.Mean() / s.share.P}
 		// A strike is the stream of events that triggers one mode in the parts. The events of a shock keep their own
-		// rate, because each may spare a part. An event of a common cause hits every part, so its rate is that of one
-		// part.
+		// rate, because each may spare a part. An event of a common cause hits every part, so its rate equals the
+		// failure rate of one part.
 		strike := model.Strike{Every: m.Every}
 		if s.common {
 			strike.Every = partEvery

@@ -179,7 +179,7 @@ func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
 
 // memberCondition returns the condition of a member in s. A stack (a whole service) is Down if its detected failures
 // make it unacceptable (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member
-// that is a single part, the result is that of Condition.
+// that is a single part, it returns that part's Condition.
 func (c *Coupled) memberCondition(s Joint, member member) Condition {
 	if member.part != None {
 		return c.Condition(s, member.part)

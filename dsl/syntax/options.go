@@ -122,7 +122,7 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	}
 }
 
-// checkRepeated reports the options of n that are repeated or exclude each other. The tokens must include those of n.
+// checkRepeated reports the options of n that are repeated or exclude each other. tokens must cover all of n.
 //
 // given maps each option of n to its keyword token. Options that exclude each other share a key, so the token "at" is
 // stored under "every". rest holds the tokens after n.

@@ -68,7 +68,7 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 	return p
 }
 
-// isBoolean reports whether node belongs to the faultTreePart. inside[child] must already tell that for each child.
+// isBoolean reports whether node belongs to the faultTreePart. inside must hold this result for each child.
 //
 // A node with a capacity limit never belongs. A counting gate belongs if it has no children besides its population. Any
 // other node needs all its children inside, and must be one of these:
