@@ -232,6 +232,7 @@ func (b *builder) buildElse(x *syntax.Else) model.Node {
 	b.warnRepeatedAlternatives(x)
 	n := model.NewNode(model.Else, b.buildChild(x.X), b.buildFallback(x))
 	n.Covers = model.Prob{P: 1} // 100%
+	b.recordUnlimitedGroup(x.Span, []syntax.Expr{x.X, x.Y})
 	if x.Covers != nil {
 		n.Covers = b.probability(x.Covers, "`covers`")
 	}
