@@ -27,6 +27,12 @@ const (
 	rareChance      = 3e-7                   // above this probability of an outage, 1 - reliability has enough digits
 )
 
+// Rounding errors. epsilon is the distance from 1 to the next float64.
+const (
+	epsilon         = 0x1p-52
+	differenceError = 4 * epsilon // the absolute error of a sum or difference of a few probabilities
+)
+
 // An absorption holds the probabilities that the chain is in a transient state or in each absorbing state, either at a
 // given time or in the limit. The absorbing state "down" is an outage. The chain enters "truncated" or "regenerated"
 // when it exceeds its limit on simultaneous failures. "Regenerated" holds the cases in which everything is then
@@ -72,6 +78,14 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 // unresolved returns the probability that the chain has exceeded the limit on simultaneous failures before any outage.
 func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
+// isAccurateTo reports whether the probability of being up meets a relative tolerance. If failureIsRare is set, the
+// probability of an outage must meet it too.
+func (a absorption) isAccurateTo(tolerance float64, failureIsRare bool) bool {
+	upIsAccurate := a.absError <= tolerance*a.up
+	downIsAccurate := a.absError+a.relError*a.down <= tolerance*a.down
+	return upIsAccurate && (downIsAccurate || !failureIsRare)
+}
+
 // absorbedAtEnd returns the probabilities that the chain is still up, or in each absorbing state, at the end of the
 // mission. It reports whether it could compute them.
 //
@@ -79,32 +93,31 @@ func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 // the chain gets a transient solution. If that is too much work, the slowest decay is accepted up to the error
 // maxUsefulError.
 func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
+	approximated := false
 	if p.space.Len() > tinyChain {
-		a, ok = p.asymptotic()
-	}
-	// accurateTo reports whether the approximation a meets a relative tolerance. The probability of an outage must meet
-	// it only if that probability is wanted to relative accuracy.
-	accurateTo := func(tolerance float64) bool {
-		downIsAccurate := !p.failureIsRare || a.absError+a.relError*a.down <= tolerance*a.down
-		return ok && a.absError <= tolerance*a.up && downIsAccurate
+		a, approximated = p.asymptotic()
 	}
 	// The error in the probability of an outage must be so small that the result counts as exact. value.OneNumber is
 	// the relative limit for that.
 	downIsInexact := a.absError > value.OneNumber*a.down
-	if accurateTo(asymptoticError) && !downIsInexact {
+	if approximated && a.isAccurateTo(asymptoticError, p.failureIsRare) && !downIsInexact {
 		return a, true
 	}
-
-	work := process.Steps(p.space.Chain, p.missionEnd)
-	isSmall := p.space.Len() <= process.MostFollowed // such a chain can be solved up to any time
-	takesFewSteps := work <= process.MostSteps || (p.failureIsRare && work <= maxRareSteps)
-	if !isSmall && !takesFewSteps {
-		return a, accurateTo(maxUsefulError)
+	if !p.canAffordTransient() {
+		return a, approximated && a.isAccurateTo(maxUsefulError, p.failureIsRare)
 	}
 	_, err := p.space.Transient(nil, []float64{p.missionEnd}, p.opts, func(m markov.Moment) {
 		a = absorbedIn(p.space, m.Prob)
 	})
 	return a, err == nil
+}
+
+// canAffordTransient reports whether a transient solution up to the end of the mission is within the limits on work.
+func (p *productChain) canAffordTransient() bool {
+	steps := process.Steps(p.space.Chain, p.missionEnd)
+	isSmall := p.space.Len() <= process.MostFollowed // such a chain can be solved up to any time
+	takesFewSteps := steps <= process.MostSteps || (p.failureIsRare && steps <= maxRareSteps)
+	return isSmall || takesFewSteps
 }
 
 // survival bounds the probability of no outage until the mission ends, and reports whether it found bounds.
@@ -117,8 +130,9 @@ func (p *productChain) survival() (value.Chance, bool) {
 		return value.Chance{}, false
 	}
 	unresolved := a.unresolved()
-	accurate := a.absError <= asymptoticError*a.up && (!p.failureIsRare || a.absError <= asymptoticError*a.down)
-	if unresolved == 0 && accurate {
+	upIsExact := a.absError <= asymptoticError*a.up
+	downIsExact := a.absError <= asymptoticError*a.down
+	if unresolved == 0 && upIsExact && (downIsExact || !p.failureIsRare) {
 		// Bracket takes the lower bound, the best estimate and the upper bound.
 		down := value.Bracket(max(0, a.down-a.absError), a.down, a.down+a.absError)
 		return value.Chance{Up: value.Exactly(a.up), Down: down}, true
@@ -130,7 +144,8 @@ func (p *productChain) survival() (value.Chance, bool) {
 	downHigh := min((a.down+unresolved)*(1+a.relError)+a.absError, 1)
 	if states, ok := p.regenerationStates(); ok && len(states) == 1 {
 		// Regenerated paths start again. Dividing by 1-a.regenerated sums the geometric series of these attempts.
-		downHigh = min(downHigh, ((a.down+a.truncated)*(1+a.relError)+a.absError)/(1-a.regenerated))
+		perAttempt := (a.down+a.truncated)*(1+a.relError) + a.absError
+		downHigh = min(downHigh, perAttempt/(1-a.regenerated))
 	}
 	// An outage is so unlikely that the reliability is best derived from it.
 	if downHigh < rareChance {
@@ -138,8 +153,10 @@ func (p *productChain) survival() (value.Chance, bool) {
 		up := value.Bracket(1-down.High, 1-down.Best, 1-down.Low) // avoids the rounding error of the sum a.up
 		return value.Chance{Up: up, Down: down}, true
 	}
+	// At worst, no unresolved path is still up. At best, all are, unless a single point of failure has failed.
 	upLow := max(a.up*(1-value.Rounding)-a.absError, 1-downHigh-value.Rounding, 0)
-	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, math.Exp(-p.singlePointRate*p.missionEnd))
+	singlePointsSurvive := math.Exp(-p.singlePointRate * p.missionEnd)
+	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, singlePointsSurvive)
 	// a.up treats the paths that end at the limit on failures as lost. The best estimate removes their share from the
 	// failure rate. The reliability is about exp(-rate*t), so a factor on the rate becomes a power.
 	upBest := math.Pow(a.up, 1-p.absorbed.unresolved())
@@ -171,8 +188,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 			return absorption{}, false
 		}
 		up, absError := d.Survival(p.missionEnd)
-		// 0x1p-52 allows for the rounding of 1-up.
-		return absorption{up: min(up, 1), down: max(1-up, 0), absError: absError + 0x1p-52}, true
+		// epsilon allows for the rounding of 1-up.
+		return absorption{up: min(up, 1), down: max(1-up, 0), absError: absError + epsilon}, true
 	}
 
 	// The chain forgets its start at the rate of the second decay, or at least at the rate of the slowest repair of an
@@ -181,20 +198,22 @@ func (p *productChain) asymptotic() (absorption, bool) {
 	if p.repairs != nil {
 		forgetting = max(forgetting, 1/p.longestRepair())
 	}
-	// absorbed is the probability of any absorption by the end of the mission. p.absorbed, in contrast, holds the
-	// probabilities after an infinite time.
-	absorbed := -math.Expm1(logUp)
+	absorbed := -math.Expm1(logUp)                                   // the probability of any absorption by the end of the mission
 	otherDecays := math.Abs(math.Expm1(logUp + d.Rate*p.missionEnd)) // their total weight, |w - 1|
 	a := absorption{
 		up:       math.Exp(logUp),
 		down:     absorbed,
 		absError: oscillation * otherDecays * math.Exp(-forgetting*p.missionEnd),
 	}
+	eventual := p.absorbed // the probabilities after an infinite time
+	mostAreAbsorbed := d.Rate*p.missionEnd > 1
 	switch {
-	case p.absorbed.unresolved() == 0: // every absorption is an outage
-	case !p.failureIsRare && d.Rate*p.missionEnd > 1: // most paths have been absorbed by now
-		a.down = max(0, absorbed-p.absorbed.unresolved())
-		a.truncated = min(absorbed, p.absorbed.unresolved())
+	case eventual.unresolved() == 0:
+		// Every absorption is an outage, so a is complete.
+	case mostAreAbsorbed && !p.failureIsRare:
+		// Assume that every path that ever exceeds the limit on failures has done so by now.
+		a.down = max(0, absorbed-eventual.unresolved())
+		a.truncated = min(absorbed, eventual.unresolved())
 	default:
 		// Divide the later absorptions as from d.Settled, the quasi-stationary distribution.
 		later, err := p.passage.absorbedFrom(d.Settled)
@@ -202,11 +221,11 @@ func (p *productChain) asymptotic() (absorption, bool) {
 			return absorption{}, false
 		}
 		// Take each probability after an infinite time, and subtract the absorptions that come after the mission.
-		// For down, that is p.absorbed.down - later.down*(1-absorbed).
-		a.down = later.down*absorbed + p.absorbed.down - later.down
-		a.truncated = max(0, later.truncated*absorbed+p.absorbed.truncated-later.truncated)
-		a.regenerated = max(0, later.regenerated*absorbed+p.absorbed.regenerated-later.regenerated)
-		a.relError = 0x1p-50 / absorbed // from rounding in these differences
+		// For down, that is eventual.down - later.down*(1-absorbed).
+		a.down = later.down*absorbed + eventual.down - later.down
+		a.truncated = max(0, later.truncated*absorbed+eventual.truncated-later.truncated)
+		a.regenerated = max(0, later.regenerated*absorbed+eventual.regenerated-later.regenerated)
+		a.relError = differenceError / absorbed
 	}
 	return a, a.down > 0
 }
@@ -224,17 +243,17 @@ func (p *productChain) asymptotic() (absorption, bool) {
 // Every term after the first is small and keeps its relative accuracy.
 func (p *productChain) rareLogWeight(rate float64, settled []float64) (float64, bool) {
 	stop := slices.Clone(p.absorbing)
-	stop[0] = true // the initial state
+	stop[initialState] = true
 	passage, err := p.space.Passage(settled, stop, p.opts)
 	if err != nil || passage.Miss != 0 {
 		return 0, false
 	}
-	absorbed, _ := p.absorbing.Split(passage.Hit) // the probability of an absorption before T
-	// first and second are the terms r E(T) and r² E(T²)/2. The result is accurate if T is short compared with the
-	// mission.
-	first := rate * passage.Mean
-	second := rate * rate * (passage.Variance + passage.Mean*passage.Mean) / 2
-	return -math.Log1p(first + second - absorbed), math.Sqrt(second) <= rate*p.missionEnd
+	absorbed, _ := p.absorbing.Split(passage.Hit)                              // the probability of an absorption before T
+	first := rate * passage.Mean                                               // r E(T)
+	second := rate * rate * (passage.Variance + passage.Mean*passage.Mean) / 2 // r² E(T²)/2
+	// The series can end after these terms if T is short compared with the mission.
+	isAccurate := math.Sqrt(second) <= rate*p.missionEnd
+	return -math.Log1p(first + second - absorbed), isAccurate
 }
 
 // longestRepair returns the longest mean time, in seconds, that any component takes to become operational if nothing

@@ -6,11 +6,9 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/coupled"
-	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
-	"nines/model/dist"
 	"nines/model/markov"
 )
 
@@ -25,7 +23,7 @@ import (
 // processes. It is for targets in which maintenance or inspections change the state of a process at fixed times.
 // If there is no result, it returns nil and the reason.
 func (s *Solver) lifetimeByDates(t *Target, _ int) (*Lifetime, value.Reason) {
-	o := s.passageByDates(t, 0) // no single points of failure are in series with t
+	o := s.passageByDates(t, noSinglePoints)
 	if !o.Known {
 		return nil, o.Why
 	}
@@ -37,33 +35,31 @@ const (
 	maxPeriods     = 4    // common periods within which independent subsystems must settle
 )
 
-// firstByDates finds the first outage of a target with scheduled maintenance or inspections. The argument rest is the
-// target without its single points of failure. singleRate is the total rate of the single points that fail at a
-// constant rate. The argument aging has the lifetime distributions of the single points that age.
+// firstByDates finds the first outage of a target with scheduled maintenance or inspections. The target consists of
+// the single points of failure in singles, in series with rest.
 //
-// It solves the joint chain of the rest if that chain is small enough and no single point ages. Otherwise it solves
+// It solves the joint chain of rest if that chain is small enough and no single point ages. Otherwise it solves
 // each independent subsystem separately, and divides the work allowance among them.
-func (s *Solver) firstByDates(rest *Target, singleRate float64, aging [][]dist.Law, allowance int) Outage {
+func (s *Solver) firstByDates(rest *Target, singles singlePoints, allowance int) Outage {
 	factors := rest.seriesSubsystems()
 	// Why explains the missing upper bound of the mean, unless meanByDates finds one.
 	o := Outage{
 		Known:  true,
 		Why:    model.DependsOnDates,
 		HasEnd: true,
-		End:    value.Exponential(singleRate, s.At),
-		Mean:   value.Interval{High: math.Inf(1)},
+		End:    value.Exponential(singles.rate, s.At),
+		Mean:   unknownMean(),
 	}
-	// method.Off holds the methods that a test has switched off.
-	if len(aging) == 0 && !method.Off(s.Context)["dates"] {
-		joint := s.passageByDates(rest, singleRate)
+	if len(singles.aging) == 0 && s.isEnabled("dates") {
+		joint := s.passageByDates(rest, singles.rate)
 		// Solving the subsystems separately can help only if there are several, or if aging ruled out the joint chain.
 		nothingElseToTry := len(factors) == 1 && joint.Why != model.Aging
 		if joint.Known || nothingElseToTry {
 			return joint
 		}
-		o.Mean = s.meanByDates(factors, singleRate)
+		o.Mean = s.meanByDates(factors, singles.rate)
 	}
-	for _, failures := range aging {
+	for _, failures := range singles.aging {
 		o.End = o.End.And(s.agingLifetime(failures).End)
 	}
 	for _, f := range factors {
@@ -84,14 +80,13 @@ func (s *Solver) firstByDates(rest *Target, singleRate float64, aging [][]dist.L
 // The mean is the integral of the product of the reliabilities. Once the transients have died out, the product falls by
 // the same ratio in each common period, so the remaining integral is a geometric series.
 func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
-	unknown := value.Interval{High: math.Inf(1)}
 	var all []*datedChain
 	var works []model.Maintenance
 	for _, f := range factors {
 		c, _ := s.chainByDates(f)
 		// Give up if there is no chain, or if it approximates a distribution by exponential phases.
 		if c == nil || len(c.phases) > 0 {
-			return unknown
+			return unknownMean()
 		}
 		all = append(all, c)
 		works = append(works, c.works...)
@@ -103,7 +98,8 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 	for _, c := range all {
 		dates = append(dates, coupled.Dates(c.shifts, c.period, calendar.Period)...)
 	}
-	schedule := renewal.NewSchedule(calendar.Period, 0, renewal.SmoothRatio, process.Distinct(dates))
+	const noInitialTransient = 0 // the rate of the quickest change, for which NewSchedule would add early times
+	schedule := renewal.NewSchedule(calendar.Period, noInitialTransient, renewal.SmoothRatio, process.Distinct(dates))
 	var times []float64
 	for k := range maxPeriods {
 		for _, t := range schedule.Times {
@@ -123,7 +119,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 			k++
 		})
 		if err != nil {
-			return unknown
+			return unknownMean()
 		}
 	}
 	return integralWithGeometricTail(reliability, schedule.Weights, calendar.Period)
@@ -141,9 +137,10 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 	for k := range maxPeriods {
 		previous := last
 		previousRatio := ratio
+		inPeriod := reliability[k*len(weights):]
 		last = 0
 		for i, w := range weights {
-			last += w * period * reliability[k*len(weights)+i]
+			last += w * period * inPeriod[i]
 		}
 		mean += last
 		if k > 0 {
@@ -151,13 +148,14 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 		}
 		// The relative error of the geometric tail follows from how much the ratio still changes.
 		tailError := (math.Abs(ratio-previousRatio) + value.Rounding) / (1 - ratio)
-		// It takes three periods to get two ratios. Bounds that are closer than value.OneNumber count as exact.
-		if k > 1 && tailError < value.OneNumber/4 {
+		hasTwoRatios := k > 1
+		// Bounds that are closer than value.OneNumber count as exact. Stay well below that.
+		if hasTwoRatios && tailError < value.OneNumber/4 {
 			tail := last * ratio / (1 - ratio)
 			return value.Bracket(mean+tail*(1-tailError), mean+tail, mean+tail*(1+tailError))
 		}
 	}
-	return value.Interval{High: math.Inf(1)}
+	return unknownMean()
 }
 
 // A datedChain is the joint Markov chain of a subsystem whose state also jumps at fixed times of each period.
@@ -198,7 +196,7 @@ func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 // at a time, except for those that jump together at a date. The reason is model.Aging if a process ages, and
 // model.DependsOnDates if the chain is too large or too much work to solve.
 func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
-	p, err := s.newProductChain(t, 0)
+	p, err := s.newProductChain(t, noSinglePoints)
 	if err != nil {
 		return nil, model.DependsOnDates
 	}
@@ -220,8 +218,7 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	calendar, _ := model.NewCalendar(chain.works)
 	chain.period = calendar.Period
 	chain.Space, chain.shifts, err = markov.ExplorePeriodic(p.start(), p.transitions, p.jumps(chain.period), p.opts)
-	// Give up if following the chain for four periods is too much work.
-	if err != nil || process.TooStiff(chain.Chain, 4*chain.period) {
+	if err != nil || process.TooStiff(chain.Chain, maxPeriods*chain.period) {
 		return nil, model.DependsOnDates
 	}
 	chain.down = chain.Where(func(name string) bool { return name == stateDown })
@@ -244,20 +241,7 @@ func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 		}
 	}
 	for _, date := range process.Distinct(dates) {
-		var shifts []componentShift
-		kind := "" // equal for dates with the same effect
-		for i, c := range p.components {
-			if c.Dates == nil {
-				continue
-			}
-			for n, shift := range c.Dates.Shifts {
-				// The shift falls on this date if the two differ by a whole number of the component's periods.
-				if math.Abs(math.Remainder(date-shift.At, c.Dates.Period)) < process.SameDate {
-					shifts = append(shifts, componentShift{component: i, rows: shift.Rows})
-					kind += fmt.Sprint(i, n, " ")
-				}
-			}
-		}
+		shifts, kind := p.shiftsAt(date)
 		next := func(name string, emit func(string, float64)) {
 			if name == stateDown {
 				emit(name, 1)
@@ -269,6 +253,23 @@ func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 		jumps = append(jumps, markov.Jump[string]{At: date, Kind: kind, Next: next})
 	}
 	return jumps
+}
+
+// shiftsAt returns the shifts of all components that fall on date. kind is equal for dates with the same shifts.
+func (p *productChain) shiftsAt(date float64) (shifts []componentShift, kind string) {
+	for i, c := range p.components {
+		if c.Dates == nil {
+			continue
+		}
+		for n, shift := range c.Dates.Shifts {
+			// The shift falls on this date if the two differ by a whole number of the component's periods.
+			if math.Abs(math.Remainder(date-shift.At, c.Dates.Period)) < process.SameDate {
+				shifts = append(shifts, componentShift{component: i, rows: shift.Rows})
+				kind += fmt.Sprint(i, n, " ")
+			}
+		}
+	}
+	return shifts, kind
 }
 
 // applyShifts applies all the given shifts to p.currentState, and calls emit for each joint state that can result. emit

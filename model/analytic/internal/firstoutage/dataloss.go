@@ -33,15 +33,16 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 	if err != nil {
 		return err
 	}
-	data := NewReporter(s, cmp.Or(period, model.Year), 1)
+	const targetsSharingWork = 1
+	data := NewReporter(s, cmp.Or(period, model.Year), targetsSharingWork)
 	data.solver.Rare = true          // data loss is rare, so its probability needs relative accuracy
 	data.solver.Work = r.solver.Work // the two reporters share one work budget
 	t := s.NewTarget(sys.Targets[0])
 	s.FindBlocks(t) // lists the components that t depends on
 	o := Outage{Why: model.CannotLoseData}
-	// t.Up is true while no data is lost. Data can be lost if some state loses it, or if states were left out
-	// (Truncation) that might.
-	if t.Up != bdd.True || t.Truncation != nil {
+	someStateLosesData := t.Up != bdd.True // t.Up is true while no data is lost
+	statesAreLeftOut := t.Truncation != nil
+	if someStateLosesData || statesAreLeftOut {
 		o = data.outage(t, t.Up)
 	}
 	r.solver.Work = data.solver.Work

@@ -2,7 +2,6 @@ package firstoutage
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -28,7 +27,7 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	r.solver.Waiting += len(functions.Keys) - 1
 	// End, the reliability at the end of the mission, is summed below. The mean time stays unknown, and Why gives the
 	// reason.
-	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: value.Interval{High: math.Inf(1)}}
+	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: unknownMean()}
 	for k, up := range functions.Keys {
 		o, done := r.outageByFunction[up]
 		if !done {
@@ -61,13 +60,8 @@ func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.
 		var next value.Sums[bdd.Ref]
 		for k, up := range functions.Keys {
 			for v, p := range b.Pi { // each value of the block, with its probability
-				bits := map[int]bool{} // the variables of b when it has the value v
-				// Variable i is true for value i. For the last value, all variables are false.
-				for i := range len(b.Pi) - 1 {
-					bits[b.First+i] = i == v
-				}
 				if p > 0 {
-					next.Add(r.M.Restrict(up, bits), functions.Totals[k]*p)
+					next.Add(r.M.Restrict(up, assignmentFor(b, v)), functions.Totals[k]*p)
 				}
 			}
 		}
@@ -77,6 +71,16 @@ func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.
 		}
 	}
 	return functions, true
+}
+
+// assignmentFor returns the truth value of each of b's variables in the decision diagram when b has the value v.
+// A block with n values has n-1 variables. Variable i is true for value i, and all are false for the last value.
+func assignmentFor(b *structure.Block, v int) map[int]bool {
+	assignment := map[int]bool{}
+	for i := range len(b.Pi) - 1 {
+		assignment[b.First+i] = i == v
+	}
+	return assignment
 }
 
 // drawnOnceWarning returns a warning if t depends both on parts that are drawn once at the start and on repairable
@@ -104,13 +108,19 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	if members == "" {
 		return text + " (add a typical outage length, such as `repair 1h`)"
 	}
-	name := "on-demand"
-	// Find a name that no node has.
-	for k := 2; slices.ContainsFunc(r.Sys.Nodes, func(n model.Node) bool { return n.Name == name }); k++ {
-		name = fmt.Sprint("on-demand-", k)
-	}
+	name := unusedNodeName(r.Sys, "on-demand")
+	declaration := fmt.Sprintf("standby %s { (%s) }", name, members)
 	return fmt.Sprintf("%s (for a backup that may fail each time it is needed, "+
-		"declare `standby %s { (%s) }` and use `%[2]s` in place of `any of (%[3]s)`)", text, name, members)
+		"declare `%s` and use `%s` in place of `any of (%s)`)", text, declaration, name, members)
+}
+
+// unusedNodeName returns the first of base, base-2, base-3 and so on that is not the name of a node of sys.
+func unusedNodeName(sys *model.System, base string) string {
+	name := base
+	for k := 2; slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Name == name }); k++ {
+		name = fmt.Sprintf("%s-%d", base, k)
+	}
+	return name
 }
 
 // findOnDemandGate searches root and its dependencies for a parallel gate of single parts, of which some fail over time
@@ -131,7 +141,8 @@ func findOnDemandGate(sys *model.System, root int) string {
 			}
 		}
 		isParallel := n.Kind == model.AtLeast && n.K == 1
-		if isParallel && dynamic != nil && static != nil && len(dynamic)+len(static) == len(n.Children) {
+		allAreSingleParts := len(dynamic)+len(static) == len(n.Children)
+		if isParallel && allAreSingleParts && len(dynamic) > 0 && len(static) > 0 {
 			return strings.Join(append(dynamic, static...), ", ")
 		}
 	}

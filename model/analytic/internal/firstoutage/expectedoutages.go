@@ -45,7 +45,8 @@ func (s *Solver) hasOtherLaws(t *Target) bool {
 // lifetimeByOutages bounds the lifetime of t by its expected number of outages. The bounds are wide if failures often
 // overlap. It returns nil if the method does not apply.
 func (s *Solver) lifetimeByOutages(t *Target, _ int) (*Lifetime, value.Reason) {
-	return s.countOutages(t, math.Inf(1)), value.Present
+	anyGap := math.Inf(1)
+	return s.countOutages(t, anyGap), notApplicable
 }
 
 // partProfiles holds bounds on the failures and repairs of the parts of a subsystem during the mission.
@@ -146,18 +147,20 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	if !t.Preserved(func(i int) []renewal.Move { return parts.recoveries[i] }) {
 		return nil
 	}
-	count, peakUnavailability, countKnown := s.expectedOutages(t)
+	expected, countKnown := s.expectedOutages(t)
 	if !countKnown && !parts.constant {
 		return nil
 	}
 	// laterRate bounds how often later outages begin. Losses gives the frequency with which failures take t down, and
 	// Prob(...).Q is the probability that t is down.
 	laterRate := t.Losses(parts.worstDistribution, parts.hazards) + parts.failureRate*t.Prob(parts.worstDistribution).Q
-	further := min(1, parts.overlapping()+laterRate*s.At) // q in the formula above
-	// These are the bounds from the top of the file. Bracket's middle argument is the best estimate.
-	down := value.Bracket(max(peakUnavailability, count*(1-further)), count*(1-further/2), min(1, count))
-	if !countKnown {
-		down = value.Bracket(0, 0, 1)
+	further := min(1, parts.overlapping()+laterRate*s.At) // q in the formula at the top of the file
+
+	// down bounds the probability of an outage. Bracket takes the lower bound, the best estimate and the upper bound.
+	down := value.Bracket(0, 0, 1)
+	if countKnown {
+		low := max(expected.peakUnavailability, expected.count*(1-further))
+		down = value.Bracket(low, expected.count*(1-further/2), min(1, expected.count))
 	}
 	if !parts.constant {
 		return &Lifetime{Basis: value.Basis{Note: noteByOutages}, End: value.Chance{Up: down.Complement(), Down: down}}
@@ -187,18 +190,13 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		residual:    residual,
 	}
 	reliability := func(at float64) value.Interval {
-		// The upper bound uses the time spent fully operational, which is the elapsed time minus the time in repair. By
-		// Cantelli's inequality, the time in repair exceeds its mean by x with a probability of at most
-		// variance/(variance+x²). Every x gives a bound, so try several.
-		variance := parts.variance * at
-		most := 1.0 // the best upper bound on the reliability so far
-		for x := math.Sqrt(variance); x < at && parts.variance > 0; x *= 1.5 {
-			most = min(most, variance/(variance+x*x)+math.Exp(-low*max(0, at-parts.load*at-x)))
-		}
-		return value.Bracket(math.Exp(-high*at), math.Exp(-cycles.rate.Best*at), most)
+		upper := parts.reliabilityUpperBound(low, at)
+		return value.Bracket(math.Exp(-high*at), math.Exp(-cycles.rate.Best*at), upper)
 	}
 	up := reliability(s.At)
-	down = value.Bracket(max(down.Low, up.Complement().Low), down.Best, min(down.High, -math.Expm1(-high*s.At)))
+	downLow := max(down.Low, up.Complement().Low)
+	downHigh := min(down.High, -math.Expm1(-high*s.At))
+	down = value.Bracket(downLow, down.Best, downHigh)
 	return &Lifetime{
 		End:     value.Chance{Up: down.Complement().Intersect(up), Down: down},
 		Curve:   curveOf(reliability),
@@ -207,6 +205,23 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		Basis:   value.Basis{Note: noteByOutages},
 		cycles:  cycles,
 	}
+}
+
+// reliabilityUpperBound bounds the reliability at the time at, in seconds, from above. cycleRate is a lower bound on
+// the rate of cycles with an outage, per second of being fully operational.
+//
+// The time spent fully operational is the elapsed time minus the time in repair. By Cantelli's inequality, the time in
+// repair exceeds its mean by x with a probability of at most variance/(variance+x²). Every x gives a bound, so the best
+// of several is used.
+func (p *partProfiles) reliabilityUpperBound(cycleRate, at float64) float64 {
+	variance := p.variance * at
+	bound := 1.0
+	for x := math.Sqrt(variance); x < at && p.variance > 0; x *= 1.5 {
+		repairsTakeLonger := variance / (variance + x*x)
+		operationalTime := max(0, at-p.load*at-x)
+		bound = min(bound, repairsTakeLonger+math.Exp(-cycleRate*operationalTime))
+	}
+	return bound
 }
 
 // steadyOutageRate returns how often per second, in the steady state, the failure of a fully operational process takes
@@ -253,17 +268,22 @@ func (c *regenerationCycles) meanTimeToOutage(singleRate float64) value.Interval
 	return value.Bracket(shortest, (shortest+longest)/2, longest)
 }
 
-// expectedOutages returns the expected number of outages of t during the mission (count), and its highest point
-// unavailability (down). The latter is a lower bound on the probability of an outage. known is false if the transient
-// solutions are not available.
-func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
+// An outageCount describes the outages of a target during the mission.
+type outageCount struct {
+	count              float64 // the expected number of outages
+	peakUnavailability float64 // the highest point unavailability, a lower bound on the probability of an outage
+}
+
+// expectedOutages counts the outages of t during the mission. known is false if the transient solutions are not
+// available.
+func (s *Solver) expectedOutages(t *Target) (expected outageCount, known bool) {
 	// Kinks are the times at which the solution is not smooth. AllDates returns nil if the dates are too much work.
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
 	fastest := 0.0
 	for _, p := range t.Processes {
 		more, kinksKnown := p.Kinks(s.At)
 		if kinks == nil || !kinksKnown {
-			return 0, 0, false
+			return outageCount{}, false
 		}
 		fastest += s.chain(p).Fastest
 		kinks = append(kinks, more...)
@@ -271,18 +291,19 @@ func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	// Integrate the outage frequency over the mission. The schedule holds the times and weights of a quadrature. A
 	// course is the transient solution of one process at those times, with its failure frequencies in Leaving.
 	schedule := renewal.NewSchedule(s.At, fastest, renewal.OscillatingRatio, kinks)
-	courses := s.courses(t, schedule.Times, true)
+	courses := s.courses(t, schedule.Times, withFrequencies)
 	if courses == nil {
-		return 0, 0, false
+		return outageCount{}, false
 	}
 	for k, weight := range schedule.Weights {
 		values := func(i int) []float64 { return courses[i].Values[k] }
 		failures := func(i int) []float64 { return courses[i].Leaving[k] }
-		down = max(down, t.Prob(values).Q) // Q is the probability that t is down
+		unavailability := t.Prob(values).Q
+		expected.peakUnavailability = max(expected.peakUnavailability, unavailability)
 		if weight > 0 {
 			// The weights sum to 1, and Losses is the frequency of outages at this time.
-			count += weight * s.At * t.Losses(values, failures)
+			expected.count += weight * s.At * t.Losses(values, failures)
 		}
 	}
-	return count, down, true
+	return expected, true
 }

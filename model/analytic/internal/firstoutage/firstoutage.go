@@ -53,6 +53,9 @@ type Outage struct {
 	HasEnd bool           // End is known
 }
 
+// unknownMean returns [0, +Inf], the bounds on a mean time about which nothing is known.
+func unknownMean() value.Interval { return value.Interval{High: math.Inf(1)} }
+
 // Work is counted in transitions visited. Two million take about a second. A large Markov chain is solved in steps,
 // each with a higher limit on simultaneous failures.
 const (
@@ -90,31 +93,30 @@ type Solver struct {
 // bounds are wide, it then solves all subsystems together, unless a single point of failure ages. A target with
 // maintenance or inspections goes to firstByDates instead.
 func (s *Solver) First(t *Target, allowance int) Outage {
-	rest, singleRate, aging := s.withoutSinglePoints(t)
+	rest, singles := s.withoutSinglePoints(t)
 	if s.hasDates(rest) {
-		return s.firstByDates(rest, singleRate, aging, allowance)
+		return s.firstByDates(rest, singles, allowance)
 	}
-	o := s.inSeries(rest.seriesSubsystems(), singleRate, aging, allowance)
-	if !o.Known || len(aging) > 0 {
+	o := s.inSeries(rest.seriesSubsystems(), singles, allowance)
+	if !o.Known || len(singles.aging) > 0 {
 		return o
 	}
 
 	// Narrow wide bounds by the regeneration cycles of all subsystems together. A cycle ends whenever everything is
-	// fully operational again. method.Off holds the methods that a test has switched off.
-	if len(rest.Processes) > 0 && !s.isNarrow(o) && !method.Off(s.Context)["outages"] {
+	// fully operational again.
+	if len(rest.Processes) > 0 && !s.isNarrow(o) && s.isEnabled("outages") {
 		presentGap := o.Mean.High/o.Mean.Low - 1
 		whole := s.countOutages(rest, presentGap)
 		if whole != nil && whole.cycles != nil {
-			o.Mean = o.Mean.Intersect(whole.cycles.meanTimeToOutage(singleRate))
-			o.End = o.End.Intersect(whole.End.And(value.Exponential(singleRate, s.At)))
+			o.Mean = o.Mean.Intersect(whole.cycles.meanTimeToOutage(singles.rate))
+			o.End = o.End.Intersect(whole.End.And(value.Exponential(singles.rate, s.At)))
 			o.Basis.Note = noteByOutages
 		}
 	}
 
-	// If the mean still has no upper bound, try the joint chain of all subsystems.
+	// If the mean still has no upper bound, try the joint Markov chain of all subsystems.
 	if !math.IsInf(o.Mean.Low, 1) && math.IsInf(o.Mean.High, 1) {
-		// boundByStates is the method that solves a Markov chain.
-		_, joint := s.boundByStates(rest, singleRate, allowance)
+		_, joint := s.boundByStates(rest, singles.rate, allowance)
 		if joint.Known && joint.Basis.Sound() { // sound bounds rest on no approximation
 			o.Mean = o.Mean.Intersect(joint.Mean)
 			o.Why = joint.Why
@@ -122,6 +124,9 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	}
 	return o
 }
+
+// isEnabled reports whether the named method may be used. Only tests switch methods off.
+func (s *Solver) isEnabled(name string) bool { return !method.Off(s.Context)[name] }
 
 // isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. The bounds on the
 // mean must be narrow, and one of these conditions must hold:
@@ -168,28 +173,37 @@ func (s *Solver) isDated(p process.Process) bool {
 // hasDates reports whether scheduled maintenance or inspections affect any process of t.
 func (s *Solver) hasDates(t *Target) bool { return slices.ContainsFunc(t.Processes, s.isDated) }
 
-// withoutSinglePoints removes the single points of failure from t. Its results are:
-//
-//   - rest, the target without them,
-//   - rate, the total failure rate of the removed processes that fail at a constant rate, and
-//   - aging, the competing lifetime distributions of each removed part that ages.
-//
-// A single point of failure of neither kind is not removed.
-func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, aging [][]dist.Law) {
-	single := t.Essential() // by process: it is a single point of failure
+// singlePoints describes single points of failure: the processes whose failure alone takes a target down.
+type singlePoints struct {
+	rate  float64      // the total failure rate of those that fail at a constant rate, per second
+	aging [][]dist.Law // for each part that ages, the lifetime distributions of its competing failure modes
+}
+
+// noSinglePoints is the total failure rate of no single points of failure at all.
+const noSinglePoints = 0
+
+// withoutSinglePoints splits t into its single points of failure and the rest. A single point stays in rest unless it
+// fails at a constant rate or is a part with known lifetime distributions.
+func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, singles singlePoints) {
 	rest = &Target{Alike: t.Alike, Domain: t.Domain}
+	isSinglePoint := t.Essential()
+	removed := make([]bool, len(isSinglePoint))
 	for i, p := range t.Processes {
-		if c := s.chain(p); single[i] && c != nil && c.Leaving() > 0 { // it fails at a constant rate
-			rate += c.Leaving()
-		} else if one := s.singlePart(p); single[i] && one != nil && one.Failures() != nil {
-			aging = append(aging, one.Failures())
-		} else {
-			single[i] = false
-			rest.Processes = append(rest.Processes, p)
+		// Leaving is the constant failure rate of the process, or 0 if it has none.
+		if c := s.chain(p); isSinglePoint[i] && c != nil && c.Leaving() > 0 {
+			singles.rate += c.Leaving()
+			removed[i] = true
+			continue
 		}
+		if part := s.singlePart(p); isSinglePoint[i] && part != nil && part.Failures() != nil {
+			singles.aging = append(singles.aging, part.Failures())
+			removed[i] = true
+			continue
+		}
+		rest.Processes = append(rest.Processes, p)
 	}
-	rest.Diagram = t.Without(single)
-	return rest, rate, aging
+	rest.Diagram = t.Without(removed)
+	return rest, singles
 }
 
 // singlePart returns p as a process.Single. It returns nil if p is not a single part or has no chain, or if scheduled
@@ -208,27 +222,21 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 }
 
 // inSeries bounds the first outage of a series system of independent elements. The elements are the redundant
-// subsystems, single points of failure with the total failure rate singleRate, and parts with the lifetime
-// distributions in aging. allowance is the most work that inSeries may spend.
+// subsystems and the single points of failure. allowance is the most work that inSeries may spend.
 //
 // The reliability is the product of the reliabilities of the elements, and the mean is its integral over time. The mean
 // is [0, +Inf] if an element has no reliability curve. The result is not Known if a subsystem cannot be solved.
-func (s *Solver) inSeries(subsystems []*Target, singleRate float64, aging [][]dist.Law, allowance int) Outage {
-	if len(aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
+func (s *Solver) inSeries(subsystems []*Target, singles singlePoints, allowance int) Outage {
+	if len(singles.aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
 		// The only method is the Markov chain, which always applies. It can include the single points of failure.
-		_, o := s.boundByStates(subsystems[0], singleRate, allowance)
+		_, o := s.boundByStates(subsystems[0], singles.rate, allowance)
 		return o
 	}
 	var lives []*Lifetime
-	if singleRate > 0 {
-		lives = append(lives, &Lifetime{
-			End:     value.Exponential(singleRate, s.At),
-			Curve:   curveOf(func(t float64) value.Interval { return value.Exactly(math.Exp(-singleRate * t)) }),
-			Scale:   1 / singleRate,
-			Fastest: singleRate,
-		})
+	if singles.rate > 0 {
+		lives = append(lives, s.exponentialLifetime(singles.rate))
 	}
-	for _, failures := range aging {
+	for _, failures := range singles.aging {
 		lives = append(lives, s.agingLifetime(failures))
 	}
 	redundant, why, ok := s.subsystemLifetimes(subsystems, allowance)
@@ -246,7 +254,7 @@ func (s *Solver) inSeries(subsystems []*Target, singleRate float64, aging [][]di
 		o.Basis = o.Basis.And(l.Basis)
 		haveCurves = haveCurves && l.Curve != nil
 	}
-	o.Mean = value.Interval{High: math.Inf(1)}
+	o.Mean = unknownMean()
 	if haveCurves && !o.Never {
 		o.Mean = meanOfProduct(lives)
 	}
@@ -261,8 +269,7 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (lives 
 	open := map[string]bool{}
 	for i, t := range subsystems {
 		keys[i] = s.behaviorKey(t)
-		// Better is the work that narrower bounds would take, or 0 if they cannot be narrowed.
-		if l := s.lifetimes[keys[i]]; l == nil || l.Better > 0 {
+		if l := s.lifetimes[keys[i]]; l == nil || l.canBeNarrowed() {
 			open[keys[i]] = true
 		}
 	}
@@ -270,7 +277,7 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (lives 
 		l := s.lifetimes[keys[i]]
 		share := allowance / max(len(open), 1)
 		// Solve the subsystem if it is new, or if its share of the work now pays for narrower bounds.
-		if l == nil || (l.Better > 0 && share >= l.Better) {
+		if l == nil || l.canBeNarrowedWith(share) {
 			before := s.Work
 			l, why = s.lifetimeOf(t, share)
 			if l == nil {
@@ -286,6 +293,16 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (lives 
 		lives = append(lives, l)
 	}
 	return lives, value.Present, true
+}
+
+// exponentialLifetime returns the lifetime of an element that fails at a constant rate, per second.
+func (s *Solver) exponentialLifetime(rate float64) *Lifetime {
+	return &Lifetime{
+		End:     value.Exponential(rate, s.At),
+		Curve:   curveOf(func(t float64) value.Interval { return value.Exactly(math.Exp(-rate * t)) }),
+		Scale:   1 / rate,
+		Fastest: rate,
+	}
 }
 
 // agingLifetime returns the lifetime of a single point of failure that ages. failures are the distributions of its
@@ -304,6 +321,12 @@ func (s *Solver) agingLifetime(failures []dist.Law) *Lifetime {
 	return l
 }
 
+// Values for the last argument of courses.
+const (
+	withFrequencies    = true
+	withoutFrequencies = false
+)
+
 // courses returns the transient solution of each process of t at the given times. If rates is set, the solutions
 // include failure frequencies. It returns nil if any solution is unknown.
 //
@@ -312,7 +335,11 @@ func (s *Solver) agingLifetime(failures []dist.Law) *Lifetime {
 func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
 	all := process.Courses(s.Context, t.Processes, times, rates)
 	for i, course := range all {
-		if p := t.Processes[i]; !course.Exact && (s.chain(p).Ageing || s.singlePart(p) != nil) {
+		if course.Exact {
+			continue
+		}
+		p := t.Processes[i]
+		if s.chain(p).Ageing || s.singlePart(p) != nil {
 			return nil
 		}
 	}

@@ -23,7 +23,7 @@ import (
 // is the most work that it may spend. It handles standbys, crews and everything else with constant failure rates. If
 // there is no result, it returns nil and the reason.
 func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Reason) {
-	chain, o := s.boundByStates(t, 0, allowance)
+	chain, o := s.boundByStates(t, noSinglePoints, allowance)
 	switch {
 	case !o.Known:
 		return nil, o.Why
@@ -76,11 +76,6 @@ func (p *productChain) reliabilityCurve() curve {
 // boundByStates bounds the first outage of subsystem t, in series with single points of failure whose total failure
 // rate is singleRate. It also returns the joint chain that it used. If a process ages or the chain cannot be built, it
 // returns nil and an Outage with only the reason. It deducts the work that it spends from s.Work.
-//
-// It raises the limit n on simultaneous failures until no state is left out, the bounds agree, or the next step would
-// exceed the work allowance. It expects about (m choose n) states with n failures, where m states have one failure.
-// Lumping, which merges symmetric states, can make that number grow much more slowly. It then doubles n instead of
-// adding 1.
 func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*productChain, Outage) {
 	var phases []string // the distributions that are approximated by exponential phases
 	for _, p := range t.Processes {
@@ -96,20 +91,36 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		return nil, Outage{Why: model.TooManyStates}
 	}
 	p.workAllowed = allowance
-	best := Outage{Why: model.TooManyStates}
+	best := p.boundByRisingLimits()
+	best.Basis.Phases = phases
+	s.Work -= min(p.workSpent, allowance)
+	return p, best
+}
+
+// minLimitToDouble is the lowest limit on simultaneous failures that boundByRisingLimits may double.
+const minLimitToDouble = 4
+
+// boundByRisingLimits bounds the first outage with higher and higher limits on simultaneous failures, and returns the
+// last bounds that it finds. It stops when no state is left out, the bounds agree, or the next step would exceed
+// p.workAllowed. It sets p.neededWork.
+//
+// It expects about (m choose n) states with n failures, where m states have one failure. Lumping, which merges
+// symmetric states, can make that number grow much more slowly. It then doubles n instead of adding 1.
+func (p *productChain) boundByRisingLimits() Outage {
+	var best Outage
 	var statesWithOneFailure, lastCost int
-	for limit := 1; ; {
+	limit := 1
+	for {
 		before := p.workSpent
 		o := p.boundWithin(limit)
 		if !o.Known {
-			if !best.Known {
-				best.Why = o.Why
-			}
 			p.neededWork = p.workSpent
-			break
+			if best.Known {
+				return best
+			}
+			return o
 		}
 		best = o
-		p.neededWork = 0
 		if limit == 1 {
 			statesWithOneFailure = p.space.Len()
 		}
@@ -119,22 +130,20 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		complete := p.absorbed.unresolved() == 0                     // no state was left out
 		goodEnough := p.isWithinTolerance(o) && nextCost > cheapStep // a cheap step is always worth taking
 		if complete || goodEnough {
-			break
+			p.neededWork = 0
+			return best
 		}
 		if p.workSpent+nextCost > p.workAllowed {
 			p.neededWork = p.workSpent + nextCost
-			break
+			return best
 		}
-		if limit >= 4 && cost <= slowGrowth*lastCost {
+		if limit >= minLimitToDouble && cost <= slowGrowth*lastCost {
 			limit *= 2
 		} else {
 			limit++
 		}
 		lastCost = cost
 	}
-	best.Basis.Phases = phases
-	s.Work -= min(p.workSpent, allowance)
-	return p, best
 }
 
 // isWithinTolerance reports whether the bounds of o are as narrow as required. The mean must meet the relative
@@ -185,7 +194,7 @@ func (p *productChain) truncatedMean() value.Interval {
 	if !ok {
 		return mean
 	}
-	if p.regenerationTime == 0 {
+	if p.regenerationTime == 0 { // not calculated yet
 		p.regenerationTime = p.boundRegenerationTime()
 	}
 	if !(p.regenerationTime < math.Inf(1)) { // infinite or NaN
@@ -196,7 +205,7 @@ func (p *productChain) truncatedMean() value.Interval {
 	most := 0.0
 	for _, state := range states {
 		fromState := first
-		if state != 0 { // state 0 is the initial state, whose passage is known
+		if state != initialState {
 			start := make([]float64, p.space.Len())
 			start[state] = 1
 			var err error

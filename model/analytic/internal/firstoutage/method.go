@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
@@ -20,9 +19,12 @@ type Method struct {
 	applies func(s *Solver, t *Target) bool
 
 	// lifetime returns the lifetime of t, and spends at most the given work. On failure it returns nil and the reason.
-	// If the method's assumptions do not hold for t, the reason is value.Present, the zero Reason.
+	// If the method's assumptions do not hold for t, the reason is notApplicable.
 	lifetime func(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
 }
+
+// notApplicable is the zero Reason. A method returns it with a nil lifetime to leave the subsystem to the next method.
+const notApplicable = value.Present
 
 // methods are in the order in which they are tried: cheap and exact ones first.
 var methods = []Method{
@@ -38,7 +40,7 @@ var methods = []Method{
 func (s *Solver) methodsFor(t *Target) []Method {
 	var usable []Method
 	for _, m := range methods {
-		if !method.Off(s.Context)[m.name] && m.applies(s, t) {
+		if s.isEnabled(m.name) && m.applies(s, t) {
 			usable = append(usable, m)
 		}
 	}
@@ -54,7 +56,7 @@ func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 		if l != nil {
 			return l, value.Present
 		}
-		if why != value.Present {
+		if why != notApplicable {
 			reason = why
 		}
 	}
@@ -73,6 +75,18 @@ type Lifetime struct {
 	Better  int          // the work that narrower bounds would take; 0 if the bounds cannot be narrowed
 
 	cycles *regenerationCycles // the regeneration cycles that bound the curve; may be nil
+}
+
+// canBeNarrowed reports whether more work would give l narrower bounds.
+func (l *Lifetime) canBeNarrowed() bool { return l.Better > 0 }
+
+// canBeNarrowedWith reports whether the given work is enough to give l narrower bounds.
+func (l *Lifetime) canBeNarrowedWith(work int) bool { return l.canBeNarrowed() && work >= l.Better }
+
+// mayEndDuringMission reports whether l is finite, and its bounds allow a failure before the mission ends.
+func (l *Lifetime) mayEndDuringMission() bool {
+	const negligible = 1e-290 // close to the smallest normal float64
+	return !l.Endless && l.End.Down.High > negligible
 }
 
 // behaviorKey returns a key that is equal for targets with the same structure function of equivalent processes.
@@ -154,7 +168,6 @@ func productCurve(lives []*Lifetime) curve {
 // It returns [0, +Inf] if it cannot compute the integral. It returns exactly +Inf if no lifetime has a finite scale or
 // any real chance to end.
 func meanOfProduct(lives []*Lifetime) value.Interval {
-	unknown := value.Bracket(0, 0, math.Inf(1))
 	scale := math.Inf(1)
 	fastest := 0.0
 	var kinks []float64
@@ -168,9 +181,8 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	if math.IsInf(scale, 1) {
 		// A chain that was truncated before any outage has no finite scale either, but its bounds allow an early
 		// failure.
-		const negligible = 1e-290
-		if slices.ContainsFunc(lives, func(l *Lifetime) bool { return !l.Endless && l.End.Down.High > negligible }) {
-			return unknown
+		if slices.ContainsFunc(lives, (*Lifetime).mayEndDuringMission) {
+			return unknownMean()
 		}
 		return value.Exactly(scale)
 	}
@@ -181,11 +193,37 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	scale = math.Ldexp(1, exponent-1)
 	fastest = math.Pow(8, math.Ceil(math.Log2(fastest)/3))
 	product := productCurve(lives)
-	end := effectiveEnd(product, scale)
-	if end == 0 {
-		return unknown
+	end, found := effectiveEnd(product, scale)
+	if !found {
+		return unknownMean()
 	}
 	return integrateCurve(product, end, fastest, kinks)
+}
+
+// A curveIntegral integrates a reliability curve from 0 to end. It holds the results of the latest quadrature.
+type curveIntegral struct {
+	curve curve
+	end   float64 // seconds
+
+	area  value.Interval // the integral
+	atEnd value.Interval // the reliability at the time end
+}
+
+// evaluate sets c.area and c.atEnd from s, which holds the times and weights of a quadrature. It returns the
+// probability of a failure by each of those times, so that renewal.Refined can decide whether to try a finer schedule.
+func (c *curveIntegral) evaluate(s renewal.Schedule) ([][]model.Prob, error) {
+	survival := c.curve(s.Times)
+	if len(survival) == 0 {
+		return nil, markov.ErrWork
+	}
+	c.area = value.Interval{}
+	c.atEnd = survival[len(survival)-1]
+	failed := make([]model.Prob, len(survival))
+	for k, p := range survival {
+		c.area = c.area.Plus(p.Times(value.Exactly(s.Weights[k] * c.end)))
+		failed[k] = model.Prob{P: 1 - p.Best, Q: p.Best}
+	}
+	return [][]model.Prob{failed}, nil
 }
 
 // integrateCurve returns the integral of a reliability curve over all time, or [0, +Inf] if it cannot compute it. The
@@ -193,83 +231,75 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 // times at which it may not be smooth.
 //
 // It starts with a coarse quadrature. If the curve has kinks, it adds a finer one to estimate the error.
-func integrateCurve(product curve, end, fastest float64, kinks []float64) value.Interval {
-	var mean, atEnd value.Interval // atEnd is the reliability at the time end
-	// integrate sets mean and atEnd from a schedule, which holds the times and weights of a quadrature. It returns the
-	// curve at those times, so that renewal.Refined can decide whether to try a finer schedule. The last call counts.
-	integrate := func(s renewal.Schedule) ([][]model.Prob, error) {
-		survival := product(s.Times)
-		if len(survival) == 0 {
-			return nil, markov.ErrWork
-		}
-		mean = value.Interval{}
-		atEnd = survival[len(survival)-1]
-		failed := make([]model.Prob, len(survival))
-		for k, p := range survival {
-			mean = mean.Plus(p.Times(value.Exactly(s.Weights[k] * end)))
-			failed[k] = model.Prob{P: 1 - p.Best, Q: p.Best}
-		}
-		return [][]model.Prob{failed}, nil
+func integrateCurve(reliability curve, end, fastest float64, kinks []float64) value.Interval {
+	const coarseGrowth = 8 // each panel of the coarse quadrature is this many times as long as the one before
+	integral := curveIntegral{curve: reliability, end: end}
+	if _, err := renewal.Refined(end, fastest, coarseGrowth, kinks, integral.evaluate); err != nil {
+		return unknownMean()
 	}
-	coarse := 0.0
-	for _, ratio := range [...]float64{8, math.Sqrt(8)} { // the growth of the quadrature's panels
-		if mean.Best > 0 && len(kinks) == 0 {
-			break // the coarse quadrature is enough for a sum of exponentials
+	mean := integral.area
+	coarse := mean.Best
+	coarseIsEnough := coarse > 0 && len(kinks) == 0 // the curve is a sum of exponentials
+	if !coarseIsEnough {
+		if _, err := renewal.Refined(end, fastest, math.Sqrt(coarseGrowth), kinks, integral.evaluate); err != nil {
+			return unknownMean()
 		}
-		coarse = mean.Best
-		if _, err := renewal.Refined(end, fastest, ratio, kinks, integrate); err != nil {
-			return value.Bracket(0, 0, math.Inf(1))
+		mean = integral.area
+		// Widen the bounds by the difference between the two quadratures. A relative difference below value.OneNumber
+		// is negligible.
+		difference := math.Abs(mean.Best - coarse)
+		if coarse > 0 && difference > value.OneNumber*mean.Best {
+			mean.Low -= difference
+			mean.High += difference
 		}
-	}
-	// Widen the bounds by the difference between the two quadratures. A relative difference below value.OneNumber is
-	// negligible.
-	if difference := math.Abs(mean.Best - coarse); coarse > 0 && difference > value.OneNumber*mean.Best {
-		mean.Low -= difference
-		mean.High += difference
 	}
 	// The upper bound of the curve may stay well above its best estimate at the end. If the area that this adds is not
 	// negligible, the mean has no upper bound.
+	atEnd := integral.atEnd
 	if atEnd.High > value.OneNumber*atEnd.Best && atEnd.High*end > value.OneNumber*mean.Best {
 		mean.High = math.Inf(1)
 	}
 	return mean
 }
 
-// effectiveEnd returns a time beyond which the integral of the decreasing curve is negligible, or 0 if it finds none.
-// It doubles the time t until t times the curve's lower bound has fallen to 1e-17 of its largest value so far. scale is
-// a first guess at the time over which the curve falls.
-func effectiveEnd(curve curve, scale float64) float64 {
+// effectiveEnd returns a time beyond which the integral of the decreasing curve is negligible, and reports whether it
+// found one. It doubles the time t until t times the curve's lower bound is a negligible share of its largest value so
+// far. scale is a first guess at the time over which the curve falls.
+func effectiveEnd(curve curve, scale float64) (end float64, found bool) {
+	const (
+		negligibleShare = 1e-17                  // less than the precision of a float64
+		atOnce          = 4                      // times per call of curve; few, because late times may be slow
+		latest          = math.MaxFloat64 / 1e40 // the search ends well before the times overflow
+	)
 	// Shrink scale until the search starts where the curve is still above one half.
-	for ; scale > 0; scale /= 1 << 10 {
+	for ; scale > 0; scale /= 1024 {
 		first := curve([]float64{scale / 8})
 		if len(first) == 0 {
-			return 0
+			return 0, false
 		}
 		if first[0].Low > 0.5 {
 			break
 		}
 	}
-	least := 0.0     // a lower bound on the integral
-	const atOnce = 4 // times per call of curve; few, because solving a chain up to a late time may take long
-	// The times double at each step. The loop ends well before they overflow.
-	for from := scale / 8; from < math.MaxFloat64/1e40; from *= 1 << atOnce {
+	largestArea := 0.0 // a lower bound on the integral
+	for from := scale / 8; from < latest; from *= 1 << atOnce {
 		times := make([]float64, atOnce)
 		for k := range times {
-			times[k] = math.Ldexp(from, k)
+			times[k] = math.Ldexp(from, k) // from × 2^k
 		}
 		all := curve(times)
 		if len(all) == 0 {
-			return 0
+			return 0, false
 		}
 		for k, t := range times {
 			area := t * all[k].Low // the curve decreases, so this rectangle lies under it
-			least = max(least, area)
-			if area <= 1e-17*least {
-				return t
+			largestArea = max(largestArea, area)
+			if area <= negligibleShare*largestArea {
+				return t, t != 0 // t is 0 if scale has underflowed
 			}
 		}
 	}
-	return 0
+	return 0, false
 }
 
 // Methods returns the names that a test can switch off with method.Without. They are the names of all methods but the

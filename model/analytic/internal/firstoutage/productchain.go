@@ -7,7 +7,6 @@ import (
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/cache"
 	"nines/model/analytic/internal/lists"
-	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/mdd"
 	"nines/model/analytic/renewal"
@@ -75,6 +74,23 @@ const (
 	stateRegenerated = "back"      // like stateTruncated, but everything is repaired before anything else fails
 )
 
+// initialState is the index, among the explored states, of the state in which every component is new.
+const initialState = 0
+
+// pairSize is the number of bytes that each listed component takes in the name of a state.
+const pairSize = 8
+
+// appendPair appends the index of a component and its state to the name of a joint state.
+func appendPair(name []byte, component, state int) []byte {
+	return binary.LittleEndian.AppendUint64(name, uint64(state)<<32|uint64(component))
+}
+
+// firstPair returns the first component and state that appendPair has added to name.
+func firstPair(name string) (component, state int) {
+	pair := binary.LittleEndian.Uint64([]byte(name[:pairSize]))
+	return int(uint32(pair)), int(pair >> 32)
+}
+
 // isAbsorbing reports whether name is stateDown, stateTruncated or stateRegenerated. These are the states that the
 // joint chain never leaves, for an outage and for too many simultaneous failures.
 func isAbsorbing(name string) bool {
@@ -108,16 +124,24 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		p.components = append(p.components, c)
 	}
 
-	// Collect the bounds on repairs, which tell what can happen after a truncation. Every move that is not a failure
-	// counts as a repair.
-	repairMoves := make([][]renewal.Move, n)
+	if err := p.findRepairBounds(t); err != nil {
+		return nil, err
+	}
+	s.findSymmetry(p, t)
+	return p, nil
+}
+
+// findRepairBounds sets p.repairs, p.maxFailureRate and p.repairsHarmless, which tell what can happen to t after a
+// truncation. Every move that is not a failure counts as a repair.
+func (p *productChain) findRepairBounds(t *Target) error {
+	repairMoves := make([][]renewal.Move, len(p.components))
 	for i, c := range p.components {
 		repairMoves[i] = c.Moves(func(from, to int) bool { return !c.Fails(from, to) })
 	}
 	for _, c := range p.components {
 		r, err := c.Repairs(p.opts)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if r == nil {
 			p.repairs = nil
@@ -127,14 +151,18 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		p.repairs = append(p.repairs, r)
 		p.maxFailureRate += r.Failing // the component's highest failure rate
 	}
-	p.maxFailureRate += singleRate
+	p.maxFailureRate += p.singlePointRate
 	// Preserved reports whether t stays up under all of the given moves.
 	p.repairsHarmless = t.Preserved(func(i int) []renewal.Move { return repairMoves[i] })
+	return nil
+}
 
+// findSymmetry finds the classes of interchangeable parts and modules of t, and stores them in p for lumping.
+func (s *Solver) findSymmetry(p *productChain, t *Target) {
 	p.symmetry = t.Alike(t.Processes)
 	p.firstModuleClass = len(p.symmetry)
 	modules := s.alikeModules(t)
-	if len(modules) > 0 && !method.Off(s.Context)["modules"] {
+	if len(modules) > 0 && s.isEnabled("modules") {
 		p.symmetry = append(p.symmetry, modules...)
 		p.stateCost = 2 * workPerState // there are fewer states, but each takes more time to solve
 	}
@@ -144,7 +172,6 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 			p.classes[i] = append(p.classes[i], k)
 		}
 	}
-	return p, nil
 }
 
 // alikeModules returns the classes of interchangeable modules of t. A module is a subsystem that is independent of the
@@ -175,7 +202,7 @@ func (p *productChain) value(i int) int { return p.components[i].Values[p.curren
 
 // start resets the current state so that every component is new, and returns the name of that state.
 func (p *productChain) start() string {
-	p.setState("")
+	p.setState("") // the empty name lists no component, so all are in state 0
 	return p.stateName()
 }
 
@@ -220,19 +247,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	p.setState(name)
 	p.structure.Holds(p.value) // records the path through the diagram, which p.move needs
 	p.workSpent += p.stateCost
-	for i := range p.multiplicity {
-		p.multiplicity[i] = 1
-	}
-	// Merge identical modules, then charge the work, then merge identical parts. So the second merge saves time, but
-	// does not lower the work that is charged.
-	p.mergeAlike(p.symmetry[p.firstModuleClass:])
-	for i, c := range p.components {
-		if p.multiplicity[i] > 0 {
-			to, _ := c.Row(p.currentState[i])
-			p.workSpent += len(to)
-		}
-	}
-	p.mergeAlike(p.symmetry[:p.firstModuleClass])
+	p.findMultiplicities()
 	down := p.singlePointRate // the total rates into the absorbing states
 	var truncated, regenerated float64
 	for i, c := range p.components {
@@ -256,6 +271,24 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	emit(stateDown, down)
 	emit(stateRegenerated, regenerated)
 	emit(stateTruncated, truncated)
+}
+
+// findMultiplicities sets p.multiplicity for the current state, and charges the state's transitions to p.workSpent.
+//
+// It charges the work after it merges identical modules, but before it merges identical parts. So the second merge
+// saves time, but does not lower the work that is charged.
+func (p *productChain) findMultiplicities() {
+	for i := range p.multiplicity {
+		p.multiplicity[i] = 1
+	}
+	p.mergeAlike(p.symmetry[p.firstModuleClass:])
+	for i, c := range p.components {
+		if p.multiplicity[i] > 0 {
+			successors, _ := c.Row(p.currentState[i])
+			p.workSpent += len(successors)
+		}
+	}
+	p.mergeAlike(p.symmetry[:p.firstModuleClass])
 }
 
 // regenerationProbability returns a lower bound on the probability that everything is repaired before anything else
@@ -292,9 +325,8 @@ func (p *productChain) setState(name string) {
 	clear(p.currentState)
 	p.failureCount = 0
 	p.repairTime = 0
-	for k := 0; k < len(name); k += 8 {
-		pair := binary.LittleEndian.Uint64([]byte(name[k : k+8]))
-		i, state := int(uint32(pair)), int(pair>>32) // the low half is the component, the high half its state
+	for k := 0; k < len(name); k += pairSize {
+		i, state := firstPair(name[k:])
 		p.currentState[i] = state
 		p.failureCount += p.components[i].Levels[state] // the number of failures in that state
 		if p.repairs != nil {
@@ -308,11 +340,15 @@ func (p *productChain) setState(name string) {
 // unchanged.
 func (p *productChain) move(i, to int) string {
 	c, from := p.components[i], p.currentState[i]
-	switch {
-	case c.Values[to] != c.Values[from] && !p.structure.HoldsAfter(i, c.Values[to], p.value):
+	changesValue := c.Values[to] != c.Values[from]
+	if changesValue && !p.structure.HoldsAfter(i, c.Values[to], p.value) {
 		return stateDown
-	case p.failureLimit > 0 && p.failureCount+c.Levels[to]-c.Levels[from] > p.failureLimit:
-		return stateTruncated
+	}
+	if p.failureLimit > 0 {
+		failuresAfter := p.failureCount + c.Levels[to] - c.Levels[from]
+		if failuresAfter > p.failureLimit {
+			return stateTruncated
+		}
 	}
 	p.currentState[i] = to
 	name := p.lumpedName(p.classes[i])
@@ -356,7 +392,7 @@ func (p *productChain) lumpedName(classes []int) string {
 	p.nameBuffer = p.nameBuffer[:0]
 	for i, state := range p.currentState {
 		if state != 0 {
-			p.nameBuffer = binary.LittleEndian.AppendUint64(p.nameBuffer, uint64(state)<<32|uint64(i))
+			p.nameBuffer = appendPair(p.nameBuffer, i, state)
 		}
 	}
 	return string(p.nameBuffer)

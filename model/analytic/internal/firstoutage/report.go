@@ -70,15 +70,19 @@ func (r *Reporter) firstToDecide(t *structure.Target, q result.Request) (o Outag
 		return o, false
 	}
 	fullWork := r.solver.Work / max(1, r.solver.Waiting)
-	// Each attempt gets eight times the work of the one before, and stays below an eighth of the full share.
-	for work := cheapStep / 4; 8*work < fullWork; work *= 8 {
-		quick := NewReporter(r.Structure, r.solver.At, 1)
+	const (
+		growth   = 8   // each attempt gets this many times the work of the one before
+		maxRatio = 1.1 // of an upper bound to its lower bound
+	)
+	// Stop while an attempt is still small compared with the target's full share of the work.
+	for work := cheapStep / 4; growth*work < fullWork; work *= growth {
+		quick := NewReporter(r.Structure, r.solver.At, 1) // its budget is replaced below
 		quick.solver.Work = work
 		quick.solver.Waiting = 1
 		o = quick.meanOverStaticParts(t)
 		found := result.New(t.Target)
 		o.addTo(found, model.MTTF, model.Reliability, r.solver.At)
-		narrow := o.Known && o.Mean.High <= 1.1*o.Mean.Low && o.End.Down.High <= 1.1*o.End.Down.Low
+		narrow := o.Known && o.Mean.High <= maxRatio*o.Mean.Low && o.End.Down.High <= maxRatio*o.End.Down.Low
 		if narrow && q.IsDecidedBy(&found.Result, model.MTTF, model.Reliability) {
 			r.solver.Waiting--
 			return o, true
@@ -94,8 +98,9 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	if limit == 0 {
 		return r.outage(t, t.Up), true
 	}
-	rest, rate, _ := r.solver.withoutSinglePoints(r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node))
-	p, err := r.solver.newProductChain(rest, rate)
+	whole := r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node)
+	rest, singles := r.solver.withoutSinglePoints(whole)
+	p, err := r.solver.newProductChain(rest, singles.rate)
 	if err != nil {
 		return Outage{}, false
 	}
@@ -175,6 +180,7 @@ func (o *Outage) widenForTruncation(cut *structure.Truncation, at float64) {
 // solve returns the time to the first outage of t, whose structure function is the argument up. It handles constant
 // functions and series systems with constant failure rates itself. It passes any other function to the solver, with a
 // share of the remaining work. The result is not Known if that share does not even cover converting the function.
+// solve counts the target as no longer waiting, and deducts the work that it spends from the solver's budget.
 func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	r.solver.Waiting--
 	switch up {
@@ -202,8 +208,9 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 func (r *Reporter) seriesRate(up bdd.Ref) (total float64) {
 	for up != bdd.True {
 		b := r.BlockOf[r.M.Top(up)]  // the first block that up depends on
-		given := r.Cases(up, b, nil) // by value of b; given[0] is for b without a failure
-		survivesFailure := slices.ContainsFunc(given[1:], func(f bdd.Ref) bool { return f != bdd.False })
+		given := r.Cases(up, b, nil) // what remains of up for each value of b
+		ifWorking, ifFailed := given[0], given[1:]
+		survivesFailure := slices.ContainsFunc(ifFailed, func(f bdd.Ref) bool { return f != bdd.False })
 		if survivesFailure {
 			return 0
 		}
@@ -213,7 +220,7 @@ func (r *Reporter) seriesRate(up bdd.Ref) (total float64) {
 			return 0
 		}
 		total += c.Leaving()
-		up = given[0]
+		up = ifWorking
 	}
 	return total
 }
@@ -231,7 +238,8 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 		}
 	}
 	// Where the system refers to each part decides which parts are interchangeable.
-	references := coupled.References(r.Sys, []int{root}, false) // false leaves out soft dependencies
+	const withSoftDependencies = false
+	references := coupled.References(r.Sys, []int{root}, withSoftDependencies)
 	t.Alike = func(some []process.Process) coupled.Symmetry {
 		local := map[int]int{} // by part: its index in some
 		for i, p := range some {

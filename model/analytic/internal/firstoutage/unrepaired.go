@@ -53,46 +53,47 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 	for _, p := range t.Processes {
 		kinks, known := p.Kinks(s.At) // the times at which the solution is not smooth
 		if !known {
-			return nil, value.Present // no reason is given, so the next method is tried
+			return nil, notApplicable
 		}
 		l.Fastest += s.chain(p).Fastest // the rate of its quickest change
 		l.Kinks = append(l.Kinks, kinks...)
 	}
 	l.Scale = 1 / l.Fastest // a rough estimate of the lifetime
 
-	// availability returns the point availability at the given times, or nil. It also records in l.Basis which
-	// distributions were approximated.
-	availability := func(times []float64) []model.Prob {
-		courses := s.courses(t, times, false) // the transient solution of each process, without frequencies
-		if courses == nil {
-			return nil
-		}
-		l.Basis.Phases = nil
-		for i, course := range courses {
-			if !course.Exact { // exponential phases approximate some distribution
-				l.Basis.Phases = append(l.Basis.Phases, s.chain(t.Processes[i]).Phases...)
-			}
-		}
-		up := make([]model.Prob, len(times))
-		for k := range up {
-			up[k] = t.Prob(func(i int) []float64 { return courses[i].Values[k] })
-		}
-		return up
-	}
-	end := availability([]float64{s.At})
+	end := s.pointAvailability(t, []float64{s.At}, &l.Basis)
 	if end == nil {
-		return nil, value.Present
+		return nil, notApplicable
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q) // P is the probability of being up, and Q of being down
 	// With inspections or maintenance, repairs may begin after the mission. The curve would be wrong from then on.
 	if !s.hasDates(t) {
 		l.Curve = func(times []float64) []value.Interval {
 			var all []value.Interval
-			for _, p := range availability(times) {
+			for _, p := range s.pointAvailability(t, times, &l.Basis) {
 				all = append(all, value.Exactly(p.P))
 			}
 			return all
 		}
 	}
 	return l, value.Present
+}
+
+// pointAvailability returns the probability that t is up at each of the given times, or nil if a process has no usable
+// transient solution. On success it sets basis.Phases to the distributions that exponential phases approximate.
+func (s *Solver) pointAvailability(t *Target, times []float64, basis *value.Basis) []model.Prob {
+	courses := s.courses(t, times, withoutFrequencies) // the transient solution of each process
+	if courses == nil {
+		return nil
+	}
+	basis.Phases = nil
+	for i, course := range courses {
+		if !course.Exact {
+			basis.Phases = append(basis.Phases, s.chain(t.Processes[i]).Phases...)
+		}
+	}
+	up := make([]model.Prob, len(times))
+	for k := range up {
+		up[k] = t.Prob(func(i int) []float64 { return courses[i].Values[k] })
+	}
+	return up
 }
