@@ -35,8 +35,9 @@ var wordHelp = sync.OnceValue(func() map[string]string {
 			continue
 		}
 		cells := strings.Split(strings.TrimPrefix(line, "| "), " | ")
-		for word := range strings.SplitSeq(cells[0], ", ") {
-			help[strings.Trim(word, "`")] = cells[0] + ": " + cells[1]
+		keywords, meaning := cells[0], cells[1]
+		for word := range strings.SplitSeq(keywords, ", ") {
+			help[strings.Trim(word, "`")] = keywords + ": " + meaning
 		}
 	}
 	return help
@@ -45,7 +46,13 @@ var wordHelp = sync.OnceValue(func() map[string]string {
 // synonymCode formats one side of a synonym as Markdown code, with "..." for each placeholder.
 func synonymCode(pattern string) string {
 	// A pattern has "_" for a placeholder, and spaces between all its tokens. Remove the spaces around punctuation.
-	tidy := strings.NewReplacer("_ / _", ".../...", "_", "...", " ( ", "(", " )", ")", " , ", ", ")
+	tidy := strings.NewReplacer(
+		"_ / _", ".../...",
+		"_", "...",
+		" ( ", "(",
+		" )", ")",
+		" , ", ", ",
+	)
 	return "`" + tidy.Replace(pattern) + "`"
 }
 

@@ -105,23 +105,26 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	if b.errorCount > errorsBefore {
 		return model.None
 	}
-	node := n.Children[0] // the callee
-	if b.isFanOut(c, node) {
-		// Replace each member of the list by a call to it. The list itself is then the node to return.
-		for i, member := range b.sys.Nodes[node].Children {
-			each := model.NewNode(model.Called, member)
-			call := *n.Call
-			each.Call = &call
-			called := b.addCall(each, c)
-			b.sys.Nodes[node].Children[i] = called
-		}
+	callee := n.Children[0]
+	var node int
+	if b.isFanOut(c, callee) {
+		b.callEachMember(callee, *n.Call, c)
+		node = callee
 	} else {
 		node = b.addCall(n, c)
 	}
-	// Record the demand of the call, which is 0 if the clause gives none, for propagateDemand.
-	e := edge{service: sym.node, callee: node}
-	b.traffic.needs[e] = append(b.traffic.needs[e], rate)
+	b.traffic.recordDemand(edge{service: sym.node, callee: node}, rate)
 	return node
+}
+
+// callEachMember replaces each child of the node list by a call to that child. Each call gets its own copy of settings.
+func (b *builder) callEachMember(list int, settings model.Call, c *syntax.Calls) {
+	for i, member := range b.sys.Nodes[list].Children {
+		n := model.NewNode(model.Called, member)
+		n.Call = new(settings)
+		call := b.addCall(n, c)
+		b.sys.Nodes[list].Children[i] = call
+	}
 }
 
 // addCall adds the Called node n for the clause c, and returns its index. It also records the node for computeTimeouts

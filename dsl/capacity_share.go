@@ -23,8 +23,8 @@ const shareTolerance = 1e-9
 type capacityShare struct {
 	at    syntax.Quantity
 	share model.Prob // P is the share, and Q is its complement
-	used  bool       // a service runs the component or service
-	runs  string     // for a service: the name of what it runs itself, or ""
+	used  bool       // the capacity limits the group of some `runs` clause
+	runs  string     // if a service has the capacity: the name in its own `runs` clause, for help texts; else ""
 }
 
 // A limitedGroup is the group of a `runs` clause whose members all have the same percentage capacity.
@@ -41,8 +41,8 @@ type unlimitedGroup struct {
 }
 
 // recordUnlimitedGroup adds the group at the given span to b.unlimitedGroups if one of its members has a percentage
-// capacity, such as `capacity 60%`. That list holds the groups in which such a capacity has no effect so far.
-// applyCapacityShare removes the record again, and checkCapacityShares warns about the records that remain.
+// capacity, such as `capacity 60%`. Every such group starts out as unlimited. If it turns out to be the group of a
+// `runs` clause, applyCapacityShare removes it from the list. checkCapacityShares warns about the groups that remain.
 func (b *builder) recordUnlimitedGroup(at syntax.Span, members []syntax.Expr) {
 	for _, member := range members {
 		if c := b.capacityShareOf(member); c != nil {
@@ -77,7 +77,8 @@ func (b *builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	for _, c := range shares {
 		c.used = true
 	}
-	b.unlimitedGroups = slices.DeleteFunc(b.unlimitedGroups, func(g unlimitedGroup) bool { return g.at == r.Members.Span })
+	isThisGroup := func(g unlimitedGroup) bool { return g.at == r.Members.Span }
+	b.unlimitedGroups = slices.DeleteFunc(b.unlimitedGroups, isThisGroup)
 	if !b.checkLimitedGroup(group, shares[0], r) {
 		return model.None
 	}
@@ -107,7 +108,7 @@ func (b *builder) checkLimitedGroup(group int, c *capacityShare, r *syntax.Runs)
 	}
 	name := "the group"
 	if part := r.Members.Part; part != nil {
-		name = fmt.Sprintf("`%s x %d`", part.Path[len(part.Path)-1].Text, size)
+		name = fmt.Sprintf("`%s x %d`", lastName(part), size)
 	}
 	b.report("E034", c.at.Extent(), "Even with everything up, %s can serve only %.4g%% of requests.", name, 100*total).
 		help("Add replicas, or raise `capacity` to at least %.0f%%.", math.Ceil(100/float64(size)))
@@ -202,10 +203,9 @@ func (b *builder) capacityShareOf(x syntax.Expr) *capacityShare {
 	if !ok {
 		return nil
 	}
-	// rest begins with the name of sym. It is longer if the path leads into a domain, such as the one that holds the
-	// copies of a service. Then the whole path must be resolved.
 	sym, rest := b.here.lookupPath(ref.Path)
-	if len(rest) > 1 {
+	// If the path continues after the name of sym, as in `web.pod`, only resolve can follow it to its end.
+	if pathContinues := len(rest) > 1; pathContinues {
 		if b.errorCount > 0 { // resolving the name might repeat an error
 			return nil
 		}
@@ -241,7 +241,7 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 	c := &capacityShare{at: n, share: b.probability(n, "`capacity`")}
 	for _, r := range syntax.OfType[*syntax.Runs](clauses) {
 		if part := r.Members.Part; part != nil {
-			c.runs = part.Path[len(part.Path)-1].Text
+			c.runs = lastName(part)
 		}
 	}
 	b.capacityShares[name] = append(b.capacityShares[name], c)
@@ -257,30 +257,34 @@ func (b *builder) divideRequests(g limitedGroup) int {
 	if b.sys.Nodes[g.node].Kind == model.Series {
 		least = len(members)
 	}
-	// A Mix node splits the requests into slices, each of which needs k members to be up. For example, with three
+	// A Mix node splits the requests into portions, each of which needs k members to be up. For example, with three
 	// members of 40% each, 40% of the requests need one member, another 40% need two, and the last 20% need all three.
 	mix := model.NewNode(model.Mix)
-	left := 1.0 // the share of the requests that is not yet in a slice
-	for k := least; left > 0; k++ {
-		n := model.NewNode(model.AtLeast, members...)
-		n.K = k
-		if k == len(members) {
-			n = model.NewNode(model.Series, members...) // all members must be up
-		}
-		share := min(left, g.share)
+	unassigned := 1.0 // the share of the requests that is not yet in a portion
+	for k := least; unassigned > 0; k++ {
+		portion := min(unassigned, g.share) // what the k-th member adds
 		if k == least {
-			// The first slice is all that the minimum number of members can serve together.
-			share = min(1, float64(k)*g.share)
+			portion = min(1, float64(k)*g.share) // what the first k members serve together
 		}
-		left -= share
-		if left < shareTolerance { // add a rounding error to this slice, so that the shares sum to 1
-			share = share + left
-			left = 0
+		unassigned -= portion
+		if unassigned < shareTolerance { // add a rounding error to this portion, so that the portions sum to 1
+			portion += unassigned
+			unassigned = 0
 		}
-		mix.Children = append(mix.Children, b.addNode(n, g.members))
-		mix.Shares = append(mix.Shares, model.Prob{P: share, Q: 1 - share})
+		mix.Children = append(mix.Children, b.addNode(kOfN(k, members), g.members))
+		mix.Shares = append(mix.Shares, model.Prob{P: portion, Q: 1 - portion})
 	}
 	return b.addNode(mix, g.members)
+}
+
+// kOfN returns a node that is up while at least k of the members are up. It is a series if it needs them all.
+func kOfN(k int, members []int) model.Node {
+	if k == len(members) {
+		return model.NewNode(model.Series, members...)
+	}
+	n := model.NewNode(model.AtLeast, members...)
+	n.K = k
+	return n
 }
 
 // checkCapacityShares reports percentage capacities of components and services that no `runs` clause uses. If one

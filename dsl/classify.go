@@ -47,7 +47,7 @@ func (b *builder) classifyComponents() {
 // clause.
 func (b *builder) classifyMembers(owner *symbol, m *syntax.Members, isRun bool) {
 	// In `pod x 3 in zone`, Part is pod and Place is zone. A form such as `in 3 zones` has a Spread instead of a Place.
-	b.markDomain(m.Place, nil)
+	b.markDomain(m.Place)
 	b.markSpread(m.Spread)
 
 	// `runs pod` creates one replica, even without `x` or `in`.
@@ -73,11 +73,7 @@ func (b *builder) symbolNamedBy(ref *syntax.Ref) *symbol {
 	if ref == nil {
 		return nil
 	}
-	sym, rest := b.here.lookupPath(ref.Path)
-	if len(rest) != 1 { // rest begins with the segment that names sym
-		return nil
-	}
-	return sym
+	return b.here.lookupExact(ref.Path)
 }
 
 // isSingleComponent reports whether ref, which may be nil, names a component that is not an array or a member of one.
@@ -85,23 +81,22 @@ func (b *builder) isSingleComponent(ref *syntax.Ref) bool {
 	if ref == nil {
 		return false
 	}
-	sym, rest := b.here.lookupPath(ref.Path)
-	// rest is the path from the segment that names sym onward, so this excludes `sym.inner` and `sym[1]`.
-	return sym != nil && len(rest) == 1 && rest[0].Index == nil && sym.kind == componentKind && !sym.array
+	sym := b.here.lookupExact(ref.Path)
+	return sym != nil && sym.kind == componentKind && !sym.array && !endsWithIndex(ref)
 }
 
-// markEnclosingDomains marks as failure domains the components that a component or `use` names after `in`, and those
-// that a component names after `needs`.
+// markEnclosingDomains marks as failure domains the components that the declaration of owner goes down with. These are
+// the names after `in` in a component or `use`, and the names after `needs` in a component.
 func (b *builder) markEnclosingDomains(owner *symbol) {
 	switch d := owner.decl.(type) {
 	case *syntax.Use:
-		b.markDomain(d.Place, nil)
+		b.markDomain(d.Place)
 	case *syntax.Component:
-		b.markDomain(d.Place, nil)
+		b.markDomain(d.Place)
 		b.markSpread(d.Spread)
 		for _, need := range needsOf(d) {
 			if ref, ok := need.X.(*syntax.Ref); ok {
-				b.markDomain(ref, nil)
+				b.markDomain(ref)
 			}
 		}
 	}
@@ -111,10 +106,10 @@ func (b *builder) markEnclosingDomains(owner *symbol) {
 func needsOf(d *syntax.Component) (list []*syntax.Need) {
 	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
 		// In `needs 2 of a, b, c to start`, the parser attaches `to start` to the last item, but it applies to the
-		// whole list. It does not apply to an item that has options of its own, which the method Said reports.
+		// whole list, except for items that have options of their own.
 		listIsToStart := needs.Items[len(needs.Items)-1].ToStart != nil
 		for _, need := range needs.Items {
-			toStart := need.ToStart != nil || (listIsToStart && !need.Said())
+			toStart := need.ToStart != nil || (listIsToStart && !hasOptions(need))
 			if !toStart {
 				list = append(list, need)
 			}
@@ -123,28 +118,33 @@ func needsOf(d *syntax.Component) (list []*syntax.Need) {
 	return list
 }
 
-// markSpread calls markDomain for each domain in a clause such as `in 3 zones` or `in (a, b)`. The clause may be nil.
+// markSpread marks each domain in a clause such as `in 3 zones` or `in (a, b)`. If a domain is declared without an
+// array size, it also records the size that the clause requests. The clause may be nil.
 func (b *builder) markSpread(s *syntax.Spread) {
 	if s == nil {
 		return
 	}
 	for _, ref := range s.Places {
-		b.markDomain(ref, s.Size)
+		domain := b.markDomain(ref)
+		if domain == nil || s.Size == nil {
+			continue
+		}
+		if declaredSize := domain.decl.(*syntax.Component).Size; declaredSize == nil {
+			domain.sizes = append(domain.sizes, requestedSize{size: s.Size, in: b.here})
+		}
 	}
 }
 
-// markDomain marks the component that ref names as a failure domain. If the domain is declared without an array size,
-// it also records the requested size. It does nothing if ref names anything else. Both arguments may be nil.
-func (b *builder) markDomain(ref *syntax.Ref, size syntax.Count) {
+// markDomain marks the component that ref names as a failure domain, and returns its symbol. It does nothing and
+// returns nil if ref is nil or names anything else.
+func (b *builder) markDomain(ref *syntax.Ref) *symbol {
 	if ref == nil {
-		return
+		return nil
 	}
 	sym := b.symbolNamedBy(b.singular(ref)) // singular turns `zones` into `zone`
 	if sym == nil || (sym.kind != componentKind && sym.kind != domainKind) {
-		return
+		return nil
 	}
 	sym.isDomain = true
-	if size != nil && sym.decl.(*syntax.Component).Size == nil {
-		sym.sizes = append(sym.sizes, requestedSize{size: size, in: b.here})
-	}
+	return sym
 }

@@ -25,7 +25,7 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) partRang
 				help("Model a smaller sample, or let one component represent many.")
 		}
 		b.tooLarge = true
-		b.errorCount++ // callers must see the failure even if it was reported earlier
+		b.failWithoutMessage() // callers must see the failure even if it was reported earlier
 		return partRange{}
 	}
 	b.sys.Parts = withRoom(b.sys.Parts, count) // grows the capacity
@@ -69,66 +69,91 @@ func (b *builder) makeParts() {
 // and a `use` statement with an array size, and ignores other symbols. Unless sym is a template, it also adds the parts
 // to the system, one for each member of an array. It marks sym as invalid if its size is invalid or too large.
 func (b *builder) makeDeclaredParts(sym *symbol) {
-	var part *model.Part
-	var size syntax.Count
 	switch c := sym.decl.(type) {
 	case *syntax.Component:
-		self := subject{kind: sym.kind, name: c.Name.Text, at: c.Name.Span, extent: c.Span}
-		// Inside holds the declarations that are nested in a domain.
-		if c.Inside == nil || len(c.Clauses) > 0 {
-			part = b.readFailures(self, c.Clauses)
-		} else {
-			part = new(model.NewPart("")) // a domain that only groups declarations never fails
-		}
-		size = c.Size
-		part.Title = c.Title.Value()
-		part.Capacity = b.readCapacity(self, c.Clauses)
-		b.readLatency(sym)
-		b.readErrors(sym)
-		sym.occupied = sym.occupied || c.Inside != nil // occupied means that something is placed in it
+		b.instantiate(sym, b.readComponent(sym, c), c.Size)
 	case *syntax.Use:
 		// A `use` with a size makes several copies of a file, and each copy is a failure domain that never fails itself.
 		// Without a size, the file is only a namespace and needs no part.
-		if c.Size == nil {
-			return
+		if c.Size != nil {
+			sym.occupied = true
+			b.instantiate(sym, newInfalliblePart(), c.Size)
 		}
-		size = c.Size
-		part = new(model.NewPart(""))
+	}
+}
+
+// newInfalliblePart returns an unnamed part that never fails.
+func newInfalliblePart() *model.Part { return new(model.NewPart("")) }
+
+// readComponent returns a part with the failures, title and capacity of c, the declaration of the component or domain
+// sym. It also records the latency and error rate of sym, and marks sym as occupied if c contains declarations.
+func (b *builder) readComponent(sym *symbol, c *syntax.Component) *model.Part {
+	self := subject{kind: sym.kind, name: c.Name.Text, at: c.Name.Span, extent: c.Span}
+	hasContents := c.Inside != nil
+	var part *model.Part
+	if hasContents && len(c.Clauses) == 0 { // a domain that only groups declarations
+		part = newInfalliblePart()
+	} else {
+		part = b.readFailures(self, c.Clauses)
+	}
+	part.Title = c.Title.Value()
+	part.Capacity = b.readCapacity(self, c.Clauses)
+	b.readLatency(sym)
+	b.readErrors(sym)
+	if hasContents {
 		sym.occupied = true
-	default:
+	}
+	return part
+}
+
+// instantiate names prototype after sym and stores it in sym.part. Unless sym is a template, it adds a copy to the
+// system for each member of sym. size is the declared array size, or nil. After an error, it marks sym as invalid.
+func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Count) {
+	prototype.Name = sym.fullName
+	prototype.Template = sym.fullName
+	prototype.Pos = b.pos(sym.name.Span)
+	if sym.kind == domainKind {
+		prototype.Kind = model.Domain
+	}
+	sym.part = prototype
+
+	count := b.resolveArraySize(sym, size)
+	if count == 0 {
+		sym.valid = false
 		return
 	}
-	part.Name = sym.fullName
-	part.Template = sym.fullName
-	part.Pos = b.pos(sym.name.Span)
-	if sym.kind == domainKind {
-		part.Kind = model.Domain
+	if sym.isTemplate() {
+		return
 	}
-	sym.part = part
+	sym.parts = b.addParts(prototype, count, sym.name)
+	if sym.parts.count == 0 { // the model is too large
+		sym.valid = false
+		return
+	}
+	if sym.array {
+		for i := range sym.parts.count {
+			b.sys.Parts[sym.parts.first+i].Name = memberName(prototype.Name, i)
+		}
+	}
+}
 
-	// count is the number of parts to add. wholeNumber returns 0 after an error.
+// resolveArraySize returns the number of members of sym, which is 1 unless sym is an array. It returns 0 if the
+// declared size is invalid.
+//
+// If clauses such as `in 3 zones` request a size for a domain that is declared without one, it makes sym an array of
+// the largest requested size.
+func (b *builder) resolveArraySize(sym *symbol, declared syntax.Count) int {
 	count := 1
 	if sym.array {
-		count = b.wholeNumber(size, "The array size", 1, maxParts)
+		count = b.wholeNumber(declared, "The array size", 1, maxParts)
 	}
-	// A domain that is declared without a size becomes an array if a clause such as `in 3 zones` requests a size.
-	// It gets the largest of the requested sizes.
 	for _, request := range sym.sizes {
 		restore := b.within(request.in) // look up names where the clause is written
 		count = max(count, b.wholeNumber(request.size, "The number of domains", 1, maxParts))
 		restore()
 		sym.array = true
 	}
-	if count > 0 && !sym.isTemplate() {
-		sym.parts = b.addParts(part, count, sym.name)
-		count = sym.parts.count // 0 if the model is too large
-		if sym.array {
-			for i := range count {
-				b.sys.Parts[sym.parts.first+i].Name = memberName(part.Name, i)
-			}
-		}
-	}
-	sym.valid = sym.valid && count > 0
+	return count
 }
 
 // readPlace sets sym.place from the `in` clause of a component, domain or used file, if it has one. It reports a single
@@ -153,8 +178,8 @@ func (b *builder) readPlace(sym *symbol) {
 		return
 	}
 	sym.place = p
-	// Only an array of domains gets the note. p.many says that `in` names an array, and p.count is its size.
-	if p.many && sym.kind == domainKind && sym.parts.count%p.count > 0 {
+	isSpreadOverArray := sym.kind == domainKind && p.many
+	if isSpreadOverArray && sym.parts.count%p.count > 0 {
 		b.noteUnevenSpread(sym, p)
 	}
 }

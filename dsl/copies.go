@@ -33,10 +33,12 @@ type level struct {
 	names      map[string]*definition
 }
 
-// Named values for the argument countRuns of refersTo.
+// A runsPolicy says whether a name in a `runs` clause counts as a reference.
+type runsPolicy bool
+
 const (
-	includingRuns = true
-	exceptRuns    = false
+	includingRuns runsPolicy = true
+	exceptRuns    runsPolicy = false
 )
 
 // A definition is a named statement in the dependency graph of the copier.
@@ -137,20 +139,34 @@ func copyable(s syntax.Statement) bool {
 	case *syntax.Param, *syntax.Use, *syntax.Network, *syntax.Detector, *syntax.Crew, *syntax.Maintenance:
 		return false
 	}
-	return syntax.Typed(s) != "external" // Typed is the first word as written; all copies share an `external`
+	return !isExternal(s)
+}
+
+// isExternal reports whether s is declared with the keyword `external`, which makes all copies of a service share it.
+func isExternal(s syntax.Statement) bool { return syntax.Typed(s) == "external" }
+
+// isTemplateService reports whether s is declared with the keyword `template`. Such a service has no results, and
+// exists for other services to inherit from or copy.
+func isTemplateService(s syntax.Statement) bool {
+	return syntax.Typed(s) == "template"
 }
 
 // ancestorIn returns d if it is declared directly in l, a file or domain. Otherwise it returns the domain declared in
 // l that contains d at any depth, or nil if there is none.
 func (d *definition) ancestorIn(l *level) *definition {
 	for d != nil && d.in != l {
-		in := d.in
-		if in.parent == nil {
-			return nil
-		}
-		d = in.parent.names[in.path[len(in.path)-1]] // the domain that holds d
+		d = d.in.domain()
 	}
 	return d
+}
+
+// domain returns the definition of the domain whose contents are l, or nil if l is a file.
+func (l *level) domain() *definition {
+	if l.parent == nil {
+		return nil
+	}
+	name := l.path[len(l.path)-1]
+	return l.parent.names[name]
 }
 
 // splitDependencies returns the definitions to copy along with d, and the dependencies that all copies share. The
@@ -158,22 +174,7 @@ func (d *definition) ancestorIn(l *level) *definition {
 // definitions that are declared in the same level as d.
 func splitDependencies(d *definition) (private, shared []*definition) {
 	l := d.in
-	// Start with everything that d depends on. Then remove each definition that is also needed from outside this set.
-	isPrivate := reachable([]*definition{d}, func(from *definition) []*definition { return from.dependenciesIn(l) })
-	isOutsider := func(user *definition) bool {
-		user = user.ancestorIn(l)
-		return user == nil || !isPrivate[user]
-	}
-	// Removing a definition makes it an outsider for its own dependencies, so repeat until nothing changes.
-	for changed := true; changed; {
-		changed = false
-		for to := range isPrivate {
-			if to != d && (!copyable(to.Statement) || slices.ContainsFunc(to.users(), isOutsider)) {
-				delete(isPrivate, to)
-				changed = true
-			}
-		}
-	}
+	isPrivate := privateDefinitions(d)
 	for s, name := range syntax.Named(l.statements) {
 		// Comparing the statements skips the second declaration of a name.
 		if def := l.names[name.Text]; def.Statement == s && isPrivate[def] {
@@ -193,6 +194,31 @@ func splitDependencies(d *definition) (private, shared []*definition) {
 		}
 	}
 	return private, shared
+}
+
+// privateDefinitions returns the set of d and of the copyable definitions in its level that are needed only through d.
+func privateDefinitions(d *definition) map[*definition]bool {
+	l := d.in
+	// Start with everything that d depends on. Then remove each definition that is also needed from outside this set.
+	isPrivate := reachable([]*definition{d}, func(from *definition) []*definition { return from.dependenciesIn(l) })
+	isOutsider := func(user *definition) bool {
+		user = user.ancestorIn(l)
+		return user == nil || !isPrivate[user]
+	}
+	// Removing a definition makes it an outsider for its own dependencies, so repeat until nothing changes.
+	for changed := true; changed; {
+		changed = false
+		for dependency := range isPrivate {
+			if dependency == d {
+				continue
+			}
+			if !copyable(dependency.Statement) || slices.ContainsFunc(dependency.users(), isOutsider) {
+				delete(isPrivate, dependency)
+				changed = true
+			}
+		}
+	}
+	return isPrivate
 }
 
 // dependenciesIn returns the definitions in level l that are or contain the dependencies of d.
@@ -237,7 +263,7 @@ func (d *definition) remains() bool {
 	if d.isSingleComponent() {
 		return slices.ContainsFunc(d.neededBy, func(by *definition) bool { return by.refersTo(d, exceptRuns) })
 	}
-	if syntax.Typed(d.Statement) == "external" {
+	if isExternal(d.Statement) {
 		return true
 	}
 	return copyable(d.Statement) && !d.onlyCopied()
@@ -252,46 +278,53 @@ func (d *definition) isSingleComponent() bool {
 	return ok && c.Size == nil && d.inner == nil
 }
 
-// refersTo reports whether d, or a declaration nested in it, refers to other without copying it. A `runs` clause counts
-// only if countRuns is true.
-func (d *definition) refersTo(other *definition, countRuns bool) bool {
+// refersTo reports whether d, or a declaration nested in it, refers to other without copying it. The argument runs says
+// whether `runs` clauses count.
+func (d *definition) refersTo(other *definition, runs runsPolicy) bool {
 	found := false
-	run := map[*syntax.Ref]bool{} // the references in `runs` clauses that do not count
-	if s, ok := d.Statement.(*syntax.Service); ok && !countRuns {
+	ignored := map[*syntax.Ref]bool{}
+	if s, ok := d.Statement.(*syntax.Service); ok && runs == exceptRuns {
 		for _, c := range syntax.OfType[*syntax.Runs](s.Clauses) {
-			run[c.Members.Part] = true
+			ignored[c.Members.Part] = true
 		}
 	}
 	syntax.Dependencies(d.Statement, func(ref *syntax.Ref, copied *syntax.Members) {
-		if copied == nil && !run[ref] && d.in.follow(ref) == other {
+		if copied == nil && !ignored[ref] && d.in.follow(ref) == other {
 			found = true
 		}
 	})
 	if d.inner != nil {
 		for _, inner := range d.inner.names {
-			found = found || inner.refersTo(other, countRuns)
+			found = found || inner.refersTo(other, runs)
 		}
 	}
 	return found
 }
 
-// expand returns the statements of l with each `T x n` replaced by a reference to a new array of domains. It drops
-// unused templates. It also drops each definition that is only copied, and its private dependencies.
-//
-// If l holds one copy of some T, root is that T, which is never dropped for being copied. Otherwise root is nil.
-func (p *copier) expand(l *level, root *definition) []syntax.Statement {
-	gone := map[*definition]bool{}
+// droppedDefinitions returns the definitions of l that are not part of the model themselves: unused templates, and
+// each definition that is only copied, with its private dependencies. See expand for root.
+func (l *level) droppedDefinitions(root *definition) map[*definition]bool {
+	dropped := map[*definition]bool{}
 	for s, name := range syntax.Named(l.statements) {
 		d := l.names[name.Text]
 		if d.onlyCopied() && d != root {
 			private, _ := splitDependencies(d)
 			for _, def := range private {
-				gone[def] = true
+				dropped[def] = true
 			}
-		} else if syntax.Typed(s) == "template" && len(d.neededBy) == 0 {
-			gone[d] = true
+		} else if isTemplateService(s) && len(d.neededBy) == 0 {
+			dropped[d] = true
 		}
 	}
+	return dropped
+}
+
+// expand returns the statements of l with each `T x n` replaced by a reference to a new array of domains. It leaves out
+// the droppedDefinitions, and adds the path of every other definition to its places.
+//
+// If l holds one copy of some T, root is that T, which is never dropped for being copied. Otherwise root is nil.
+func (p *copier) expand(l *level, root *definition) []syntax.Statement {
+	dropped := l.droppedDefinitions(root)
 	var expanded []syntax.Statement
 	for _, s := range l.statements {
 		_, name := syntax.Declares(s)
@@ -300,20 +333,22 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 			continue
 		}
 		d := l.names[name.Text]
-		if gone[d] {
+		if dropped[d] {
 			continue
 		}
-		// The statements inside a domain make their copies at their own level, so expandCopies must not see them.
-		if d.inner != nil {
+		// The statements inside a domain make their copies at their own level. Remove them while expandCopies runs,
+		// then put them back in expanded form.
+		hasContents := d.inner != nil
+		if hasContents {
 			s = withInside(s, nil)
 		}
-		made, s := p.expandCopies(d, s) // made holds the new domains
-		expanded = append(expanded, made...)
-		if _, isDomain := s.(*syntax.Component); isDomain && d.inner != nil {
-			s = withInside(s, p.expand(d.inner, nil))
+		newDomains, rewritten := p.expandCopies(d, s)
+		if hasContents && isComponent(rewritten) {
+			rewritten = withInside(rewritten, p.expand(d.inner, nil))
 		}
 		d.places = append(d.places, append(slices.Clone(l.path), d.name))
-		expanded = append(expanded, s)
+		expanded = append(expanded, newDomains...)
+		expanded = append(expanded, rewritten)
 	}
 	return expanded
 }
@@ -334,7 +369,7 @@ func withInside(s syntax.Statement, inside []syntax.Statement) syntax.Statement 
 func (p *copier) expandCopies(d *definition, s syntax.Statement) ([]syntax.Statement, syntax.Statement) {
 	e := &expansion{copier: p, user: d, placed: map[*definition][]*syntax.Ref{}, seen: map[*definition]int{}}
 	syntax.Dependencies(s, func(ref *syntax.Ref, m *syntax.Members) {
-		if m != nil && m.Size == nil && m.Place != nil {
+		if m != nil && isSinglePlacedCopy(m) {
 			original := d.in.follow(ref)
 			e.placed[original] = append(e.placed[original], m.Place)
 		}
@@ -347,6 +382,9 @@ func (p *copier) expandCopies(d *definition, s syntax.Statement) ([]syntax.State
 	})
 	return e.domains, rewritten
 }
+
+// isSinglePlacedCopy reports whether m has the form `T in D`, without a size.
+func isSinglePlacedCopy(m *syntax.Members) bool { return m.Size == nil && m.Place != nil }
 
 // An expansion makes the copies that one statement asks for.
 type expansion struct {
@@ -372,10 +410,11 @@ func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 	domainSegment := syntax.Segment{Span: at, Text: e.user.name + "." + original.name}
 	request := m // gives the size and place of the domain
 	places := e.placed[original]
-	sharesArray := m.Size == nil && m.Place != nil && len(places) > 1
+	sharesArray := isSinglePlacedCopy(m) && len(places) > 1
 	if sharesArray {
 		// The copies in `T in a, T in b` form one array, as if the statement said `T x 2 in (a, b)`.
-		domainSegment.Index = &syntax.Number{Span: at, Text: fmt.Sprint(1 + slices.Index(places, m.Place))}
+		memberNumber := 1 + slices.Index(places, m.Place) // indexes in a model start at 1
+		domainSegment.Index = &syntax.Number{Span: at, Text: fmt.Sprint(memberNumber)}
 		request = &syntax.Members{
 			Span:   m.Span,
 			Part:   m.Part,
@@ -408,12 +447,7 @@ func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 // copyDomain adds a note that lists the private and shared dependencies. It reports an error and returns nil if
 // original contains copies of itself, or if the model gets too large.
 func (p *copier) copyDomain(user *definition, m *syntax.Members, original *definition, name string) syntax.Statement {
-	// A definition and its copies have their names at the same position.
-	_, originalName := syntax.Declares(original.Statement)
-	isOriginal := func(d *definition) bool {
-		_, name := syntax.Declares(d.Statement)
-		return name.Span == originalName.Span
-	}
+	isOriginal := func(d *definition) bool { return sameDeclaration(d, original) }
 	if slices.ContainsFunc(p.inProgress, isOriginal) || isOriginal(user) {
 		p.report("E053", m.Part.Span, "`%s` contains copies of itself, so the model would be infinite.", original.name).
 			help("Make copies of `%s` only in services or systems that it does not depend on.", original.name)
@@ -428,29 +462,23 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 		return nil
 	}
 
+	var target *definition // the domain D in `T x n in D`, if any
+	if m.Place != nil {
+		target = user.in.follow(m.Place)
+	}
 	var statements []syntax.Statement
-	var privateNames, sharedNames []string // for the note
 	for _, d := range private {
 		statement := syntax.CopyMembers(d.Statement) // a copy that creates its own replicas
-		c, ok := statement.(*syntax.Component)
 		// In `T x n in zone`, a component of T may itself be declared `in zone`. Drop that place, so that the component
 		// is in the zone of its own copy.
-		if ok && c.Place != nil && m.Place != nil && original.in.follow(c.Place) == user.in.follow(m.Place) {
-			c.Place = nil
+		if c, ok := statement.(*syntax.Component); ok && c.Place != nil && m.Place != nil {
+			if original.in.follow(c.Place) == target {
+				c.Place = nil
+			}
 		}
 		statements = append(statements, statement)
-		// The note names a dependency only if it remains as a declaration of its own, or if something runs it.
-		usesIt := func(other *definition) bool { return other.refersTo(d, includingRuns) }
-		if d != original && (d.remains() || slices.ContainsFunc(d.neededBy, usesIt)) {
-			privateNames = append(privateNames, d.name)
-		}
 	}
-	for _, d := range shared {
-		if m.Place == nil || user.in.follow(m.Place) != d { // do not list the domain that the copies are placed in
-			sharedNames = append(sharedNames, d.name)
-		}
-	}
-	p.noteCopies(m, original.name, privateNames, sharedNames)
+	p.noteCopies(m, original.name, privateNames(private, original), namesExcept(shared, target))
 
 	p.copyDomains[name] = true
 	p.inProgress = append(p.inProgress, original)
@@ -474,14 +502,48 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	return domain
 }
 
-// checkShadowing reports an error at m if copying would change the meaning of a name. The private definitions are
-// copied along with original into the domain of user. It is an error if they refer to a shared declaration whose name
-// means something else in that domain.
+// sameDeclaration reports whether a and b come from the same declaration in the source. A copy keeps the source
+// position of its original.
+func sameDeclaration(a, b *definition) bool {
+	_, nameOfA := syntax.Declares(a.Statement)
+	_, nameOfB := syntax.Declares(b.Statement)
+	return nameOfA.Span == nameOfB.Span
+}
+
+// privateNames returns the names of the private dependencies of original that are worth listing in a note: those that
+// remain as declarations of their own, and those that something runs.
+func privateNames(private []*definition, original *definition) []string {
+	var names []string
+	for _, d := range private {
+		usesIt := func(other *definition) bool { return other.refersTo(d, includingRuns) }
+		if d != original && (d.remains() || slices.ContainsFunc(d.neededBy, usesIt)) {
+			names = append(names, d.name)
+		}
+	}
+	return names
+}
+
+// namesExcept returns the names of the definitions other than omitted, which may be nil.
+func namesExcept(definitions []*definition, omitted *definition) []string {
+	var names []string
+	for _, d := range definitions {
+		if d != omitted {
+			names = append(names, d.name)
+		}
+	}
+	return names
+}
+
+// checkShadowing reports an error at m if copying would change the meaning of a name. The private definitions of
+// original are copied into the domain of user. For example, if they refer to a shared `db`, and that domain declares
+// another `db`, the copies would depend on the wrong one.
 func (p *copier) checkShadowing(user *definition, m *syntax.Members, original *definition, private []*definition) {
 	for _, d := range private {
 		syntax.Dependencies(d.Statement, func(ref *syntax.Ref, _ *syntax.Members) {
 			meant := original.in.find(ref.Path[0].Text)
-			if meant != nil && user.in.find(ref.Path[0].Text) != meant && !slices.Contains(private, meant) {
+			foundByCopy := user.in.find(ref.Path[0].Text)
+			isShared := meant != nil && !slices.Contains(private, meant)
+			if isShared && foundByCopy != meant {
 				p.report("E020", m.Part.Span,
 					"`%s` cannot be copied here: it depends on `%s`, "+
 						"and that name means something else in this domain.", original.name, meant.name).

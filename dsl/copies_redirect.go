@@ -15,31 +15,47 @@ import (
 func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax.Statement {
 	var result []syntax.Statement
 	for _, s := range statements {
-		switch s := s.(type) {
-		case *syntax.Require:
-			result = append(result, p.redirectRequirement(l, s)...)
-			continue
-		case *syntax.Component:
-			if d := l.names[s.Name.Text]; d != nil && d.inner != nil { // a domain with statements inside
-				clone := *s
-				clone.Inside = p.redirectLists(d.inner, s.Inside)
-				result = append(result, &clone)
-				continue
-			}
+		if r, ok := s.(*syntax.Require); ok {
+			result = append(result, p.redirectRequirement(l, r)...)
+		} else {
+			result = append(result, p.redirectStatement(l, s))
 		}
-		if clone, parts := partList(s); clone != nil {
-			*parts = p.redirectAll(l, *parts)
-			s = clone
-		}
-		result = append(result, s)
 	}
 	return result
+}
+
+// redirectStatement returns a copy of a common cause, shock, crew or maintenance whose list of components is
+// redirected. For a domain, it redirects the statements inside. It returns any other statement as it is.
+func (p *copier) redirectStatement(l *level, s syntax.Statement) syntax.Statement {
+	switch s := s.(type) {
+	case *syntax.Component:
+		if d := l.names[s.Name.Text]; d != nil && d.inner != nil { // a domain with statements inside
+			return withInside(s, p.redirectLists(d.inner, s.Inside))
+		}
+	case *syntax.CommonCause:
+		clone := *s
+		clone.Among = p.redirectAll(l, s.Among)
+		return &clone
+	case *syntax.Shock:
+		clone := *s
+		clone.Hits = p.redirectAll(l, s.Hits)
+		return &clone
+	case *syntax.Crew:
+		clone := *s
+		clone.Repairs = p.redirectAll(l, s.Repairs)
+		return &clone
+	case *syntax.Maintenance:
+		clone := *s
+		clone.Takes = p.redirectAll(l, s.Takes)
+		return &clone
+	}
+	return s
 }
 
 // redirectRequirement returns one requirement for each copy of the subject of r, which is written in level l. A
 // requirement without a subject is returned once. The references after `survives` and `except` are redirected too.
 func (p *copier) redirectRequirement(l *level, r *syntax.Require) []syntax.Statement {
-	subjects := []*syntax.Ref{nil}
+	subjects := []*syntax.Ref{nil} // one requirement, without a subject
 	if r.Subject != nil {
 		subjects = p.redirect(l, r.Subject)
 	}
@@ -51,6 +67,7 @@ func (p *copier) redirectRequirement(l *level, r *syntax.Require) []syntax.State
 			survives := *r.Survives
 			survives.Except = p.redirectAll(l, survives.Except)
 			if survives.What != nil {
+				// What holds the first reference, and Copies holds any further ones.
 				copies := p.redirect(l, survives.What)
 				survives.What = copies[0]
 				survives.Copies = copies[1:]
@@ -74,26 +91,20 @@ func (p *copier) redirectAll(l *level, refs []*syntax.Ref) []*syntax.Ref {
 // redirect returns references to every place where the declaration that ref names exists after copying. Level l is the
 // file or domain in which ref is written. If the declaration was not copied, the result is just ref.
 func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
-	// The user writes `shop.web` for the copies of web that shop makes. Their domain is named "shop.web", dot included,
-	// so join the two segments into one.
-	if path := ref.Path; len(path) > 1 && p.copyDomains[path[0].Text+"."+path[1].Text] {
-		domain := path[1]
-		domain.Text = path[0].Text + "." + path[1].Text
-		to := &syntax.Ref{Span: ref.Span, Path: append([]syntax.Segment{domain}, path[2:]...)}
-		// A bare `shop.web` means the service web inside that domain.
-		if len(path) == 2 {
-			to.Path = append(to.Path, syntax.Segment{Span: path[1].Span, Text: path[1].Text})
-		}
+	if to := p.refIntoCopyDomain(ref); to != nil {
 		return []*syntax.Ref{to}
 	}
-
-	// For the instances of a service, such as `web.pod`, redirect the service and keep the last segment.
-	var list []*syntax.Ref
 	d := l.follow(ref) // the last declaration on the path
+	if d == nil {
+		return []*syntax.Ref{ref}
+	}
+
+	// In `web.pod`, the last segment is not a declaration, but names instances of the service web. The path then leads
+	// to d even without that segment. Redirect the service, and keep the last segment.
+	var list []*syntax.Ref
 	last := len(ref.Path) - 1
 	owner := &syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}
-	// If the path leads to d even without its last segment, that segment is not a declaration, so it names instances.
-	namesInstances := last > 0 && d != nil && d.inner == nil && d == l.follow(owner)
+	namesInstances := last > 0 && d.inner == nil && d == l.follow(owner)
 	if namesInstances {
 		for _, to := range p.redirect(l, owner) {
 			list = append(list, &syntax.Ref{Span: ref.Span, Path: slices.Concat(to.Path, ref.Path[last:])})
@@ -101,48 +112,54 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return list
 	}
 
-	// places holds the full paths of the original, if it remains, and of its copies.
-	if d == nil || len(d.places) == 0 {
-		return []*syntax.Ref{ref}
-	}
-	// The path of a copy is longer than the path of the original, because it includes the domain of the copy.
-	onlyOriginal := len(d.places) == 1 && len(d.places[0]) <= len(l.path)+len(ref.Path)
-	if onlyOriginal {
+	// d.places holds the full paths of the original, if it remains, and of its copies. The path of a copy is longer
+	// than any way to write the original, because it includes the domain of the copy.
+	writtenLength := len(l.path) + len(ref.Path)
+	onlyOriginal := len(d.places) == 1 && len(d.places[0]) <= writtenLength
+	if len(d.places) == 0 || onlyOriginal {
 		return []*syntax.Ref{ref}
 	}
 	for _, path := range d.places {
-		if len(path) > len(l.path) && slices.Equal(path[:len(l.path)], l.path) {
-			path = path[len(l.path):] // make it relative to l
-		}
-		to := &syntax.Ref{Span: ref.Span}
-		for i, name := range path {
-			segment := syntax.Segment{Span: ref.Span, Text: name}
-			if i == len(path)-1 { // keep an index, as in `disk[2]`
-				segment.Index = ref.Path[last].Index
-			}
-			to.Path = append(to.Path, segment)
-		}
-		list = append(list, to)
+		list = append(list, withPath(ref, l.relativePath(path)))
 	}
 	return list
 }
 
-// partList returns a shallow copy of a common cause, shock, crew or maintenance, and a pointer to the list of
-// components in that copy. It returns nil, nil for other statements.
-func partList(s syntax.Statement) (syntax.Statement, *[]*syntax.Ref) {
-	switch s := s.(type) {
-	case *syntax.CommonCause:
-		clone := *s
-		return &clone, &clone.Among
-	case *syntax.Shock:
-		clone := *s
-		return &clone, &clone.Hits
-	case *syntax.Crew:
-		clone := *s
-		return &clone, &clone.Repairs
-	case *syntax.Maintenance:
-		clone := *s
-		return &clone, &clone.Takes
+// refIntoCopyDomain handles a reference such as `shop.web`, which means the copies of web that shop makes. Their domain
+// is named "shop.web", dot included, so it returns ref with these two segments joined into one. It returns nil if ref
+// does not start with the name of such a domain.
+func (p *copier) refIntoCopyDomain(ref *syntax.Ref) *syntax.Ref {
+	if len(ref.Path) < 2 {
+		return nil
 	}
-	return nil, nil
+	user, copied, rest := ref.Path[0], ref.Path[1], ref.Path[2:]
+	domain := copied // keeps any index
+	domain.Text = user.Text + "." + copied.Text
+	if !p.copyDomains[domain.Text] {
+		return nil
+	}
+	if len(rest) == 0 { // a bare `shop.web` means the service web inside that domain
+		rest = []syntax.Segment{{Span: copied.Span, Text: copied.Text}}
+	}
+	return &syntax.Ref{Span: ref.Span, Path: append([]syntax.Segment{domain}, rest...)}
+}
+
+// relativePath returns a full path without the domains that enclose l. It returns a path outside of l unchanged.
+func (l *level) relativePath(path []string) []string {
+	depth := len(l.path)
+	if len(path) > depth && slices.Equal(path[:depth], l.path) {
+		return path[depth:]
+	}
+	return path
+}
+
+// withPath returns a reference to path at the source position of ref. It keeps an index at the end of ref, as in
+// `disk[2]`.
+func withPath(ref *syntax.Ref, path []string) *syntax.Ref {
+	to := &syntax.Ref{Span: ref.Span}
+	for _, name := range path {
+		to.Path = append(to.Path, syntax.Segment{Span: ref.Span, Text: name})
+	}
+	to.Path[len(to.Path)-1].Index = ref.Path[len(ref.Path)-1].Index
+	return to
 }

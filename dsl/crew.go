@@ -26,16 +26,7 @@ func (b *builder) readCrews() {
 		}
 		for _, ref := range c.Repairs {
 			parts := b.partsOf(ref)
-			// Find the first part that never needs a person. Parts with errors are skipped.
-			withoutRepairer := slices.IndexFunc(parts, func(part int) bool {
-				return !b.isInvalidPart(part) && !needsRepairer(&b.sys.Parts[part])
-			})
-			if withoutRepairer >= 0 {
-				b.report("W126", ref.Span,
-					"The crew has no effect on `%s`: none of its failures needs a person to repair it.",
-					b.sys.Parts[parts[withoutRepairer]].Name).
-					help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
-			}
+			b.warnIfCrewIsUnneeded(parts, ref)
 			for _, part := range parts {
 				if other := crewOf[part]; other == nil {
 					crewOf[part] = sym
@@ -52,6 +43,19 @@ func (b *builder) readCrews() {
 		}
 		b.applyCrewTimes(c, crew.Parts)
 		b.sys.Crews = append(b.sys.Crews, crew)
+	}
+}
+
+// warnIfCrewIsUnneeded warns about the first of parts that never needs a person to repair it. It skips parts with
+// errors. ref is the item of the crew's list that names the parts.
+func (b *builder) warnIfCrewIsUnneeded(parts []int, ref *syntax.Ref) {
+	for _, part := range parts {
+		if p := &b.sys.Parts[part]; !b.isInvalidPart(part) && !needsRepairer(p) {
+			b.report("W126", ref.Span,
+				"The crew has no effect on `%s`: none of its failures needs a person to repair it.", p.Name).
+				help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
+			return
+		}
 	}
 }
 
@@ -103,7 +107,7 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 // A crew repairs every failure of its component except restarts. So each failure that names no crew is turned into a
 // restart. It is an error if that failure has a mode or an option that a restart cannot have.
 func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
-	isBy := func(c syntax.Clause) bool {
+	isBy := func(c syntax.Clause) bool { // a `by CREW` after one failure
 		by, ok := c.(*syntax.RepairedBy)
 		return ok && by.OneFailure
 	}
@@ -118,7 +122,8 @@ func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 		if !ok || f.Mode == "restart" || namesCrew {
 			continue
 		}
-		if f.Mode != "" || f.Detect != nil || f.Start != nil || f.Shift != nil {
+		canBecomeRestart := f.Mode == "" && f.Detect == nil && f.Start == nil && f.Shift == nil
+		if !canBecomeRestart {
 			by := clauses[first].(*syntax.RepairedBy)
 			b.report("E043", f.Span, "This failure would also wait for `%s`, which repairs the whole component.",
 				by.Crew.Text).
@@ -156,7 +161,7 @@ func (b *builder) noteGroupWithoutCrew(service *symbol) {
 				service.name.Text, n.Name).
 				help("If they share the crew, add the group to the crew's `repairs` list, "+
 					"such as `crew NAME x 1 { repairs %s }`.", n.Name)
-			clear(b.crewClauses) // once is enough
+			clear(b.crewClauses) // so that no other service gets the note
 			return
 		}
 	}

@@ -42,18 +42,26 @@ func (b *builder) checkCycles() {
 	}
 	st = model.NewStructure(b.sys.Hard()) // all hard dependencies, including those of services
 	for _, nodes := range st.Cycles() {
-		// first returns the position in nodes of the first node of a kind, or -1.
-		first := func(kind model.NodeKind) int {
-			return slices.IndexFunc(nodes, func(node int) bool { return b.sys.Nodes[node].Kind == kind })
-		}
-		if i := first(model.Not); i >= 0 {
-			b.reportAt("E054", b.sys.Nodes[nodes[i]].Pos,
+		if not := b.firstOfKind(nodes, model.Not); not != model.None {
+			b.reportAt("E054", b.sys.Nodes[not].Pos,
 				"`not` is part of a dependency cycle, so the model has no consistent state.").
 				help("Remove the `not`, or break the cycle.")
-		} else if i := first(model.Service); i >= 0 && !b.hasColdStart(nodes) {
-			b.warnCycle(cycleThrough(st, nodes[i]))
+			continue
+		}
+		if service := b.firstOfKind(nodes, model.Service); service != model.None && !b.hasColdStart(nodes) {
+			b.warnCycle(cycleThrough(st, service))
 		}
 	}
+}
+
+// firstOfKind returns the first of nodes that has the given kind, or model.None if there is none.
+func (b *builder) firstOfKind(nodes []int, kind model.NodeKind) int {
+	for _, node := range nodes {
+		if b.sys.Nodes[node].Kind == kind {
+			return node
+		}
+	}
+	return model.None
 }
 
 // warnCycle warns that the results omit the risk that the services of a dependency cycle cannot restart. It suggests a
@@ -67,8 +75,9 @@ func (b *builder) warnCycle(path []int) {
 		"If a service can work without its dependency, make that `optional` instead.", first.Name)
 	// If the cycle is closed by another service, name that dependency. This help replaces the general one.
 	if last := &b.sys.Nodes[path[len(path)-1]]; last.Kind == model.Service && last.Name != first.Name {
-		d.help("To include the risk, add `cold start 3h` to `%[2]s`, with the time needed to start it by hand. "+
-			"If it can work without `%[1]s`, write `optional %[1]s` instead.", nameFrom(last.Name, first.Name), last.Name)
+		dependency := nameFrom(last.Name, first.Name)
+		d.help("To include the risk, add `cold start 3h` to `%s`, with the time needed to start it by hand. "+
+			"If it can work without `%s`, write `optional %s` instead.", last.Name, dependency, dependency)
 	}
 }
 
@@ -117,7 +126,8 @@ func (b *builder) cycleText(path []int) string {
 	}
 	const most = 12
 	if len(names) > most {
-		names = slices.Concat(names[:most-2], []string{"...", names[len(names)-1]})
+		const firstShown = most - 2 // leaves room for "..." and the last name
+		names = slices.Concat(names[:firstShown], []string{"...", names[len(names)-1]})
 	}
 	return strings.Join(names, " -> ")
 }

@@ -20,52 +20,49 @@ type Declaration struct {
 // loaded, the statements of each file that it uses follow, once for each file. The names from a used file get a
 // prefix: after `use "pay.nines" as pay`, its db is listed as "pay.db".
 func (src *Source) Declarations() []Declaration {
+	return src.prefixedDeclarations("", map[string]bool{})
+}
+
+// prefixedDeclarations returns the declarations of src and of the files that it uses, with prefix before their names.
+// It skips the files whose names are in seen, and adds the others to seen.
+func (src *Source) prefixedDeclarations(prefix string, seen map[string]bool) []Declaration {
+	if seen[src.name] {
+		return nil
+	}
+	seen[src.name] = true
 	var list []Declaration
-	seen := map[string]bool{}
-	var visit func(src *Source, prefix string)
-	visit = func(src *Source, prefix string) {
-		if seen[src.name] {
-			return
+	for _, d := range src.ownDeclarations() {
+		if d.Name != "" {
+			d.Name = prefix + d.Name
 		}
-		seen[src.name] = true
-		for _, d := range src.ownDeclarations() {
-			if d.Name != "" {
-				d.Name = prefix + d.Name
-			}
-			list = append(list, d)
-		}
-		for _, use := range src.uses() {
-			if used := src.used[use.File.Value()]; used != nil {
-				visit(used, prefix+use.Name.Text+".")
-			}
+		list = append(list, d)
+	}
+	for _, use := range usesIn(src.file.Statements) {
+		if used := src.used[use.File.Value()]; used != nil {
+			list = append(list, used.prefixedDeclarations(prefix+use.Name.Text+".", seen)...)
 		}
 	}
-	visit(src, "")
 	return list
 }
 
-// uses returns the `use` statements of the file in order, including those inside domains.
-func (src *Source) uses() []*syntax.Use {
+// usesIn returns the `use` statements among statements in order, including those inside domains.
+func usesIn(statements []syntax.Statement) []*syntax.Use {
 	var list []*syntax.Use
-	var visit func(statements []syntax.Statement)
-	visit = func(statements []syntax.Statement) {
-		for _, statement := range statements {
-			switch s := statement.(type) {
-			case *syntax.Component:
-				visit(s.Inside)
-			case *syntax.Use:
-				list = append(list, s)
-			}
+	for _, statement := range statements {
+		switch s := statement.(type) {
+		case *syntax.Component:
+			list = append(list, usesIn(s.Inside)...)
+		case *syntax.Use:
+			list = append(list, s)
 		}
 	}
-	visit(src.file.Statements)
 	return list
 }
 
 // Uses returns the paths in the `use` statements of the file, as written.
 func (src *Source) Uses() []string {
 	var names []string
-	for _, use := range src.uses() {
+	for _, use := range usesIn(src.file.Statements) {
 		names = append(names, use.File.Value())
 	}
 	return names

@@ -53,28 +53,9 @@ func (b *builder) declareAll(s *namespace, statements []syntax.Statement, given 
 // copy of a domain clones the symbols of the first copy.
 func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 	if s.index == 0 { // s is not in an array, or is its first member
-		s.names = map[string]int{}
-		for _, statement := range statements {
-			if keyword, name := syntax.Declares(statement); name != nil {
-				b.declare(s, kind(keyword), name, statement)
-			}
-		}
-		// A Guess is an uncertainty range that is written inline. Guessed is false if the file has none.
-		if s.file().source.file.Guessed {
-			for _, statement := range statements {
-				syntax.Guesses(statement, func(place string, g *syntax.Guess) { b.declareGuess(s, place, g) })
-			}
-		}
+		b.declareNames(s, statements)
 	} else {
-		first := s.owner.inner[0] // the namespace of the array's first member
-		copies := make([]symbol, len(first.symbols))
-		s.names = first.names
-		s.symbols = make([]*symbol, len(first.symbols))
-		for i, sym := range first.symbols {
-			// The copies share usage, which records how the declaration is referred to.
-			copies[i] = symbol{kind: sym.kind, name: sym.name, decl: sym.decl, usage: sym.usage}
-			s.symbols[i] = &copies[i]
-		}
+		s.cloneSymbols(s.owner.inner[0])
 	}
 	for _, sym := range s.symbols {
 		sym.space = s
@@ -95,6 +76,34 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 		case *syntax.Use:
 			sym.array = d.Size != nil
 		}
+	}
+}
+
+// declareNames declares in s each name in statements, and then a param for each inline uncertainty range (a Guess).
+func (b *builder) declareNames(s *namespace, statements []syntax.Statement) {
+	s.names = map[string]int{}
+	for _, statement := range statements {
+		if keyword, name := syntax.Declares(statement); name != nil {
+			b.declare(s, kind(keyword), name, statement)
+		}
+	}
+	if hasInlineRanges := s.file().source.file.Guessed; !hasInlineRanges {
+		return
+	}
+	for _, statement := range statements {
+		syntax.Guesses(statement, func(place string, g *syntax.Guess) { b.declareGuess(s, place, g) })
+	}
+}
+
+// cloneSymbols gives s a new symbol for each declaration in first, the namespace of the first member of its array.
+func (s *namespace) cloneSymbols(first *namespace) {
+	copies := make([]symbol, len(first.symbols)) // one allocation for all of them
+	s.names = first.names
+	s.symbols = make([]*symbol, len(first.symbols))
+	for i, sym := range first.symbols {
+		// The copies share usage, which records how the declaration is referred to.
+		copies[i] = symbol{kind: sym.kind, name: sym.name, decl: sym.decl, usage: sym.usage}
+		s.symbols[i] = &copies[i]
 	}
 }
 
@@ -185,36 +194,16 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 		if b.shareUsedFile(sym, source, given) {
 			return
 		}
-		// Prefix the settings of the `use` with its name, so that they have the same form as the given assignments.
-		var settings []assignment
-		for _, set := range d.Settings {
-			path := append([]syntax.Segment{{Text: sym.name.Text}}, set.Param.Path...)
-			settings = append(settings, assignment{path: path, value: set.Value, in: sym.space})
-		}
-		given = append(settings, given...)
+		given = append(useAssignments(sym, d), given...)
 	}
 	if source == nil && statements == nil {
 		return
 	}
 	count := 1
 	if size != nil {
-		count = b.wholeNumber(size, "The array size", 1, maxParts)
+		count = b.wholeNumber(size, "The array size", 1, maxParts) // 0 after an error
 	}
-	b.expanded += count * (1 + len(statements)) // each copy counts as one statement, plus its contents
-
-	if count == 0 { // the size is invalid
-		sym.valid = false
-		return
-	}
-	if b.expanded > maxCopied {
-		if !b.tooLarge {
-			b.report("E048", sym.name.Span,
-				"The model is too large: the copies of its domains and files contain more than %d statements.",
-				maxCopied).
-				help("Make the array `%s` smaller, and model only a sample.", sym.name.Text)
-		}
-		b.tooLarge = true
-		b.errorCount++ // callers must see the failure even if it was reported earlier
+	if count == 0 || !b.countCopiedStatements(sym, count, len(statements)) {
 		sym.valid = false
 		return
 	}
@@ -231,6 +220,34 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 		}
 		b.declareAll(inner, statements, list)
 	}
+}
+
+// useAssignments returns the settings of use, which declares sym, as assignments. Each path starts with the name of
+// sym, like the path of an assignment that is written outside the `use`.
+func useAssignments(sym *symbol, use *syntax.Use) []assignment {
+	var list []assignment
+	for _, set := range use.Settings {
+		path := append([]syntax.Segment{{Text: sym.name.Text}}, set.Param.Path...)
+		list = append(list, assignment{path: path, value: set.Value, in: sym.space})
+	}
+	return list
+}
+
+// countCopiedStatements adds the copies of the domain or used file sym to the size of the model, and reports whether
+// the size is still within maxCopied. If it is not, the model gets an error.
+func (b *builder) countCopiedStatements(sym *symbol, copies, statementsPerCopy int) bool {
+	b.expanded += copies * (1 + statementsPerCopy) // the copy itself counts as one statement
+	if b.expanded <= maxCopied {
+		return true
+	}
+	if !b.tooLarge {
+		b.report("E048", sym.name.Span,
+			"The model is too large: the copies of its domains and files contain more than %d statements.", maxCopied).
+			help("Make the array `%s` smaller, and model only a sample.", sym.name.Text)
+	}
+	b.tooLarge = true
+	b.failWithoutMessage() // callers must see the failure even if it was reported earlier
+	return false
 }
 
 // shareUsedFile reports whether the `use` sym shares the contents of source with an earlier `use`, and if so links sym
@@ -275,10 +292,9 @@ func (b *builder) splitAssignments(
 			continue
 		}
 		restore := b.within(a.in)
-		// evalIndex counts from 1, and returns 0 after an error.
 		if !sym.array {
 			b.reportIndexOnSingle(sym, first)
-		} else if i := b.evalIndex(sym, first, count) - 1; i >= 0 {
+		} else if i, ok := b.evalIndex(sym, first, count); ok {
 			if byCopy[i] == nil {
 				byCopy[i] = slices.Clone(common)
 			}
@@ -295,7 +311,9 @@ func isSharedUse(sym *symbol) bool {
 	settings := sym.decl.(*syntax.Use).Settings
 	// sym and everything around it must be a `use` without a size and without `in`.
 	for ; sym != nil; sym = sym.space.owner {
-		if use, ok := sym.decl.(*syntax.Use); !ok || use.Size != nil || use.Place != nil {
+		use, isUse := sym.decl.(*syntax.Use)
+		isPlainUse := isUse && use.Size == nil && use.Place == nil
+		if !isPlainUse {
 			return false
 		}
 	}

@@ -94,6 +94,21 @@ func (b *builder) ownLoads(service int) []model.Load {
 	return []model.Load{{Demand: b.traffic.demand[service], Priority: priority}}
 }
 
+// recordDemand records one more listing of the dependency e. rate is its `demand`, or 0 if it has none.
+func (t *traffic) recordDemand(e edge, rate float64) {
+	t.needs[e] = append(t.needs[e], rate)
+}
+
+// takeDemand removes and returns the first rate that recordDemand has recorded for e, or 0 if there is none.
+func (t *traffic) takeDemand(e edge) float64 {
+	rates := t.needs[e]
+	if len(rates) == 0 {
+		return 0
+	}
+	t.needs[e] = rates[1:]
+	return rates[0]
+}
+
 // moveDemand transfers the demands recorded for the edge from, if any, to the edge to.
 func (t *traffic) moveDemand(from, to edge) {
 	if rates, given := t.needs[from]; given {
@@ -145,14 +160,17 @@ func (b *builder) propagateDemand() {
 	flow := b.applyDeclaredDemand()
 	st := model.NewStructure(flow)
 
-	// st.Components lists the strongly connected components of the graph, with dependencies first. One of them is
-	// limited if it has a node with a capacity, or depends on such a node.
-	limited := make([]bool, len(st.Components))
+	// st.Components lists the strongly connected components of the graph, with dependencies first. st.Component gives
+	// the index in that list for each node.
+	limited := make([]bool, len(st.Components)) // one of its nodes has a capacity, or depends on a node that has one
 	isLimited := func(node int) bool { return limited[st.Component[node]] }
 	for c, nodes := range st.Components {
-		limited[c] = slices.ContainsFunc(nodes, func(node int) bool {
-			return b.capacityOf(node) > 0 || slices.ContainsFunc(flow.Nodes[node].Children, isLimited)
-		})
+		for _, node := range nodes {
+			if b.capacityOf(node) > 0 || slices.ContainsFunc(flow.Nodes[node].Children, isLimited) {
+				limited[c] = true
+				break
+			}
+		}
 	}
 
 	// Pass the loads down, callers first.
@@ -184,18 +202,20 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 	}
 	t := &b.traffic
 	loads := t.inflow[node]
-	// Child 0 of a Cached or Else node is the cache or the primary. Child 1 is the origin or the fallback.
 	for i, child := range n.Children {
+		// The children of a Cached node are the cache and the origin. Those of an Else are the primary and the fallback.
+		isOrigin := n.Kind == model.Cached && i == 1
+		isFallback := n.Kind == model.Else && i == 1
 		switch {
 		case n.Kind == model.Mix && !t.fullLoad[node]:
 			t.addLoads(child, scaled(loads, n.Shares[i].P)) // the branch's share of the requests
 		case n.Kind == model.Called:
 			// Arrivals is the mean number of attempts per call that reach the callee, including retries.
 			t.addLoads(child, scaled(loads, b.sys.Arrivals(n.Call)))
-		case n.Kind == model.Cached && i == 1:
+		case isOrigin:
 			// The origin gets the whole load, with a front that says how much of it the cache intercepts.
 			t.addLoads(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
-		case n.Kind == model.Else && i == 1 && isLimited(child):
+		case isFallback && isLimited(child):
 			t.addLoads(child, b.overflowLoads(node, loads)) // the requests that the primary does not serve
 		default:
 			t.addLoads(child, loads)
@@ -221,14 +241,8 @@ func (b *builder) applyDeclaredDemand() *model.System {
 			continue
 		}
 		flow.Nodes[service].Children = nil
-		for i, child := range slices.Concat(n.Children, n.Uses) { // its hard and its soft dependencies
-			e := edge{service: service, callee: child}
-			rate := 0.0
-			// A dependency that is listed several times has one rate for each time, so take the next one.
-			if rates := t.needs[e]; len(rates) > 0 {
-				rate = rates[0]
-				t.needs[e] = rates[1:]
-			}
+		for i, child := range dependenciesOf(n) {
+			rate := t.takeDemand(edge{service: service, callee: child})
 			if rate > 0 || t.demand[service] > 0 {
 				t.declared[dependencyAt{node: service, position: i}] = true
 			}
@@ -255,7 +269,6 @@ func (b *builder) hasCompositeChild(n *model.Node) bool {
 // service's own `demand` replaces what its callers send. The node of a single component cannot hold a load, so it is
 // wrapped in a pool of one.
 func (b *builder) assignLoads() {
-	// A service's own `demand` replaces the load that its callers send.
 	for service := range b.traffic.demand {
 		b.traffic.inflow[service] = b.ownLoads(service)
 	}
@@ -300,10 +313,10 @@ func (b *builder) referToWrappers(pools map[int]int) {
 				}
 			}
 		}
-		if n.Kind.IsGroup() && !b.sys.Stacked(i) { // Stacked means a standby with a whole service among its members
+		if b.isComponentGroup(i) {
 			continue
 		}
-		for _, nodes := range [][]int{n.Children, n.Uses} {
+		for _, nodes := range dependencyLists(n) {
 			for k, node := range nodes {
 				pool, wrapped := pools[node]
 				if !wrapped {
@@ -348,18 +361,24 @@ func (b *builder) fixedCapacity(n *model.Node) float64 {
 // components, it returns the smallest capacity among the members that have one.
 func (b *builder) capacityOf(node int) float64 {
 	n := &b.sys.Nodes[node]
-	least := 0.0
 	switch {
 	case n.Kind == model.Service:
 		return b.traffic.capacity[node]
 	case n.Kind == model.Leaf:
 		return b.sys.Parts[n.Part].Capacity
-	case n.Kind.IsGroup() && !b.sys.Stacked(node):
-		for _, child := range n.Children {
-			if c := b.capacityOf(child); c > 0 && (least == 0 || c < least) {
-				least = c
-			}
+	case b.isComponentGroup(node):
+		return b.smallestCapacity(n.Children)
+	}
+	return 0
+}
+
+// smallestCapacity returns the smallest capacity among the nodes that have one, or 0 if none has.
+func (b *builder) smallestCapacity(nodes []int) float64 {
+	smallest := 0.0
+	for _, node := range nodes {
+		if c := b.capacityOf(node); c > 0 && (smallest == 0 || c < smallest) {
+			smallest = c
 		}
 	}
-	return least
+	return smallest
 }

@@ -168,7 +168,6 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 // is `announced`. It adds nothing if the model has errors.
 func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenance) {
 	time := b.positive(s.Drops, "`drops`", duration)
-	found := false
 	if m.Announced {
 		b.report("E094", s.Drops.Extent(),
 			"`drops` cannot be combined with `announced`: dropped requests always count as downtime.").
@@ -177,29 +176,28 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 	if b.failed() {
 		return
 	}
+	found := false // some pool has members in the maintenance
 	for pool := range b.sys.Nodes {
 		n := b.sys.Nodes[pool]
 		if n.Kind != model.Pool {
 			continue
 		}
-		taken := 0 // the members of the pool that the maintenance works on
-		for _, leaf := range n.Children {
-			if slices.Contains(m.Takes, b.sys.Nodes[leaf].Part) {
-				taken++
-			}
-		}
+		taken := b.countMembersAmong(&n, m.Takes)
 		if taken == 0 {
 			continue
 		}
 		found = true
-		leaving := min(taken, m.Together)           // the size of a batch
-		downAnyway := len(n.Children)-leaving < n.K // the pool needs K members
-		if downAnyway || droppedShare(&n, leaving).P == 0 {
+		batchSize := min(taken, m.Together)
+		if remaining := len(n.Children) - batchSize; remaining < n.K { // the pool is down during the work anyway
 			continue
 		}
-		// Each round of maintenance has taken/leaving batches, and a round starts every m.Every seconds.
-		batchRate := float64(taken) / float64(leaving) / m.Every
-		drops := b.addDroppingService(m.Name, batchRate, time, droppedShare(&n, leaving), s.Drops)
+		dropped := droppedShare(&n, batchSize)
+		if dropped.P == 0 {
+			continue
+		}
+		// Each round of maintenance has taken/batchSize batches, and a round starts every m.Every seconds.
+		batchRate := float64(taken) / float64(batchSize) / m.Every
+		drops := b.addDroppingService(m.Name, batchRate, time, dropped, s.Drops)
 		b.attachDrops(pool, drops, s.Drops)
 	}
 	if !found {
@@ -208,6 +206,17 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 				"pool.").
 			help("Add `rolling` to take out one instance at a time, or remove `drops`.")
 	}
+}
+
+// countMembersAmong returns how many members of pool are among the given parts.
+func (b *builder) countMembersAmong(pool *model.Node, parts []int) int {
+	count := 0
+	for _, leaf := range pool.Children {
+		if slices.Contains(parts, b.sys.Nodes[leaf].Part) {
+			count++
+		}
+	}
+	return count
 }
 
 // attachDrops makes every node that depends on pool depend on the node drops too. A service with a hard dependency on

@@ -20,10 +20,12 @@ import (
 func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 	copied := map[string]bool{} // the names that are replicated, as in `web x 2`
 	maps.Copy(copied, file.Copied)
-	// liftDeclarations moves the statements that are nested in a service out of it.
-	list := b.applyReplicaCounts(splitNames(liftDeclarations(file.Statements)), copied)
-	list, copied = resolvePlurals(list, copied)
-	statements := b.expandLike(splitRuns(list))
+	statements := liftDeclarations(file.Statements)
+	statements = splitNames(statements)
+	statements = b.applyReplicaCounts(statements, copied) // adds to copied
+	statements, copied = resolvePlurals(statements, copied)
+	statements = splitRuns(statements)
+	statements = b.expandLike(statements)
 	statements = b.hoistClauses(statements)
 	hasCopies := slices.ContainsFunc(statements, func(s syntax.Statement) bool { return mayBeCopied(copied, s) })
 	if !hasCopies {
@@ -68,22 +70,17 @@ func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.S
 	}
 	declared := map[string]bool{}
 	sizes := map[string]string{} // by name of a replicated array: its size as written
-	var declare func(list []syntax.Statement)
-	declare = func(list []syntax.Statement) {
-		for _, s := range list {
-			if _, name := syntax.Declares(s); name != nil {
-				declared[name.Text] = true
-			}
-			if c, ok := s.(*syntax.Component); ok {
-				declare(c.Inside)
-				size, literal := c.Size.(*syntax.Number)
-				if literal && (copied[c.Name.Text] || copied[c.Name.Text+"s"]) {
-					sizes[c.Name.Text] = size.Text
-				}
+	for _, s := range withNested(list) {
+		if _, name := syntax.Declares(s); name != nil {
+			declared[name.Text] = true
+		}
+		if c, ok := s.(*syntax.Component); ok {
+			isReplicated := copied[c.Name.Text] || copied[c.Name.Text+"s"]
+			if size, literal := c.Size.(*syntax.Number); literal && isReplicated {
+				sizes[c.Name.Text] = size.Text
 			}
 		}
 	}
-	declare(list)
 	singulars := map[string]string{} // by plural
 	for name := range copied {
 		if word, plural := strings.CutSuffix(name, "s"); plural && !declared[name] && declared[word] {
@@ -104,6 +101,18 @@ func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.S
 		return n
 	}
 	return mapStatements(list, func(s syntax.Statement) syntax.Statement { return syntax.Replace(s, rewrite) }), copied
+}
+
+// withNested returns the statements in list and in its domains, at any depth. A domain comes after its contents.
+func withNested(list []syntax.Statement) []syntax.Statement {
+	var all []syntax.Statement
+	for _, s := range list {
+		if c, ok := s.(*syntax.Component); ok {
+			all = append(all, withNested(c.Inside)...)
+		}
+		all = append(all, s)
+	}
+	return all
 }
 
 // resolvePlural applies the rewriting of resolvePlurals to one member list, and returns m itself if nothing changes.
@@ -147,7 +156,7 @@ func mayBeCopied(copied map[string]bool, s syntax.Statement) bool {
 	case *syntax.Param, *syntax.Use, *syntax.Network, *syntax.Detector, *syntax.Crew, *syntax.Maintenance:
 		return false
 	}
-	return name != nil && (copied[name.Text] || syntax.Typed(s) == "template")
+	return name != nil && (copied[name.Text] || isTemplateService(s))
 }
 
 // splitRuns returns list with each `runs a, b` split into one clause for each group; see splitMembers. A clause with
@@ -162,28 +171,37 @@ func splitRuns(list []syntax.Statement) []syntax.Statement {
 				return &clone
 			}
 		case *syntax.Service:
-			clone := *d
-			clone.Clauses = nil
-			for _, c := range d.Clauses {
-				runs, ok := c.(*syntax.Runs)
-				// Bare is a list without parentheses, and Switch is the failover time.
-				if !ok || runs.Members.Form != syntax.Bare || runs.Switch != nil || runs.Detect != nil {
-					clone.Clauses = append(clone.Clauses, c)
-					continue
-				}
-				for _, members := range splitMembers(runs.Members) {
-					one := *runs
-					one.Members = members
-					clone.Clauses = append(clone.Clauses, &one)
-				}
-			}
-			if len(clone.Clauses) > len(d.Clauses) {
+			if clauses := splitRunsClauses(d.Clauses); len(clauses) > len(d.Clauses) {
+				clone := *d
+				clone.Clauses = clauses
 				return &clone
 			}
 		}
 		return s
 	})
 }
+
+// splitRunsClauses applies the rewriting of splitRuns to the clauses of one service.
+func splitRunsClauses(clauses []syntax.Clause) []syntax.Clause {
+	var result []syntax.Clause
+	for _, c := range clauses {
+		runs, isRuns := c.(*syntax.Runs)
+		isBareList := isRuns && runs.Members.Form == syntax.Bare // a list without parentheses
+		if !isBareList || hasFailoverTime(runs) {
+			result = append(result, c)
+			continue
+		}
+		for _, members := range splitMembers(runs.Members) {
+			one := *runs
+			one.Members = members
+			result = append(result, &one)
+		}
+	}
+	return result
+}
+
+// hasFailoverTime reports whether a `runs` clause gives a time to detect a failure or to switch to another member.
+func hasFailoverTime(r *syntax.Runs) bool { return r.Detect != nil || r.Switch != nil }
 
 // mapStatements returns a new list with the result of f for each statement.
 func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Statement) []syntax.Statement {
@@ -200,42 +218,50 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 // A `k of` before replicas, such as `pod x 3`, applies only to them. Before a plain name, it applies to all items up to
 // the next `k of`.
 func splitMembers(m *syntax.Members) []*syntax.Members {
-	// startsWithCount reports whether x starts with `k of`, `any of` or `all of`. A Members holds those in K and Word.
-	startsWithCount := func(x syntax.Expr) bool {
-		item, ok := x.(*syntax.Members)
-		return ok && hasCount(item)
+	first, length := firstGroup(m)
+	if first == nil { // the list starts with an expression, which the builder checks later
+		return []*syntax.Members{m}
 	}
-	copies, startsWithReplicas := m.List[0].(*syntax.Members)
-	end := 1 // the first group is m.List[:end]
-	if !startsWithReplicas && hasCount(m) {
-		for end < len(m.List) && !startsWithCount(m.List[end]) {
-			end++
-		}
-	}
-	first := *m
-	ref, named := m.List[0].(*syntax.Ref)
-	switch {
-	case end > 1:
-		first.List = m.List[:end]
-	case startsWithReplicas:
-		first = *copies
-		if !startsWithCount(copies) { // the count before the list belongs to these replicas
-			first.K, first.Word = m.K, m.Word
-		}
-	case named:
-		first = syntax.Members{Span: ref.Span, K: m.K, Word: m.Word, Part: ref}
-	default:
-		return []*syntax.Members{m} // an expression, which the builder checks later
-	}
-	if end == len(m.List) {
-		return []*syntax.Members{&first}
+	if length == len(m.List) {
+		return []*syntax.Members{first}
 	}
 	// The first group has used up the count before the list.
 	rest := *m
 	rest.K = nil
 	rest.Word = ""
-	rest.List = m.List[end:]
-	return append([]*syntax.Members{&first}, splitMembers(&rest)...)
+	rest.List = m.List[length:]
+	return append([]*syntax.Members{first}, splitMembers(&rest)...)
+}
+
+// firstGroup returns the first group in the list m, by the rules of splitMembers, and the number of items that it
+// covers. The group is nil if it would consist of one expression that is neither replicas nor a name.
+func firstGroup(m *syntax.Members) (group *syntax.Members, length int) {
+	if replicas, ok := m.List[0].(*syntax.Members); ok { // `pod x 3, db`
+		clone := *replicas
+		if !hasCount(replicas) { // the count before the list belongs to these replicas
+			clone.K, clone.Word = m.K, m.Word
+		}
+		return &clone, 1
+	}
+	length = 1
+	for hasCount(m) && length < len(m.List) && !startsWithCount(m.List[length]) {
+		length++
+	}
+	if length > 1 { // `2 of a, b, c`
+		clone := *m
+		clone.List = m.List[:length]
+		return &clone, length
+	}
+	if ref, ok := m.List[0].(*syntax.Ref); ok { // `db, cache`
+		return &syntax.Members{Span: ref.Span, K: m.K, Word: m.Word, Part: ref}, 1
+	}
+	return nil, 0
+}
+
+// startsWithCount reports whether x starts with `k of`, `any of` or `all of`.
+func startsWithCount(x syntax.Expr) bool {
+	m, ok := x.(*syntax.Members)
+	return ok && hasCount(m)
 }
 
 // expandLike returns list with the clauses of T copied into each service that is declared `like T`, except for the
@@ -245,45 +271,50 @@ func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 	for _, s := range syntax.OfType[*syntax.Service](list) {
 		services[s.Name.Text] = s
 	}
-	// clauses returns the clauses that s inherits, followed by those that it declares. heirs holds the services that
-	// inherit from s on the way here, to detect cycles.
-	var clauses func(s *syntax.Service, heirs []*syntax.Service) []syntax.Clause
-	clauses = func(s *syntax.Service, heirs []*syntax.Service) []syntax.Clause {
-		if s.Like == nil {
-			return s.Clauses
-		}
-		t := services[refText(s.Like)]
-		switch {
-		case t == nil:
-			d := b.report("E021", s.Like.Span,
-				"`like` refers to `%s`, but no service or template of that name is declared next to `%s`.",
-				refText(s.Like), s.Name.Text).
-				help("Declare `%s` in the same file and domain as `%s`.", refText(s.Like), s.Name.Text)
-			b.suggestName(d, refText(s.Like), slices.Sorted(maps.Keys(services)))
-			return s.Clauses
-		case t == s || slices.Contains(heirs, t):
-			b.report("E053", s.Like.Span, "`%s` inherits from itself through `like`.", s.Name.Text).
-				help("Remove `like` from one of the services in the cycle.")
-			return s.Clauses
-		}
-		var all []syntax.Clause
-		for _, c := range clauses(t, append(heirs, s)) {
-			if !slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) }) {
-				all = append(all, syntax.CopyMembers(c)) // a copy, so that s gets its own replicas
-			}
-		}
-		return append(all, s.Clauses...)
-	}
 	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
 		service, ok := s.(*syntax.Service)
 		if !ok || service.Like == nil {
 			return s
 		}
 		clone := *service
-		clone.Clauses = clauses(service, nil)
+		clone.Clauses = b.clausesWithInherited(service, services, nil)
 		clone.Like = nil
 		return &clone
 	})
+}
+
+// clausesWithInherited returns the clauses that s inherits through `like`, followed by those that it declares. services
+// holds the possible parents by name. heirs holds the services whose `like` has led to s, to detect cycles. If the
+// parent is unknown or closes a cycle, it reports an error and s inherits nothing.
+func (b *builder) clausesWithInherited(
+	s *syntax.Service, services map[string]*syntax.Service, heirs []*syntax.Service,
+) []syntax.Clause {
+	if s.Like == nil {
+		return s.Clauses
+	}
+	parentName := refText(s.Like)
+	parent := services[parentName]
+	if parent == nil {
+		d := b.report("E021", s.Like.Span,
+			"`like` refers to `%s`, but no service or template of that name is declared next to `%s`.",
+			parentName, s.Name.Text).
+			help("Declare `%s` in the same file and domain as `%s`.", parentName, s.Name.Text)
+		b.suggestName(d, parentName, slices.Sorted(maps.Keys(services)))
+		return s.Clauses
+	}
+	if parent == s || slices.Contains(heirs, parent) {
+		b.report("E053", s.Like.Span, "`%s` inherits from itself through `like`.", s.Name.Text).
+			help("Remove `like` from one of the services in the cycle.")
+		return s.Clauses
+	}
+	var inherited []syntax.Clause
+	for _, c := range b.clausesWithInherited(parent, services, append(heirs, s)) {
+		overridden := slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) })
+		if !overridden {
+			inherited = append(inherited, syntax.CopyMembers(c)) // a copy, so that s gets its own replicas
+		}
+	}
+	return append(inherited, s.Clauses...)
 }
 
 // overridesClause reports whether a clause that a service declares replaces a clause that it inherits through `like`.

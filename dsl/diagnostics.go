@@ -76,7 +76,7 @@ type reporter struct {
 	inRequirement bool // a requirement, such as an SLO, is being read; its errors do not invalidate the model
 
 	// errorCount counts the errors so far. Callers compare it before and after a step to see whether the step failed.
-	// A step that fails because of an error that was already reported increments it without a new diagnostic.
+	// See also failWithoutMessage.
 	errorCount int
 }
 
@@ -132,11 +132,18 @@ func (r *reporter) include(src *Source) {
 	slices.Sort(file.errorOffsets)
 }
 
+// isErrorCode reports whether a diagnostic code, such as "E021", is the code of an error.
+func isErrorCode(code string) bool { return code[0] == 'E' }
+
+// failWithoutMessage makes the current step count as failed, but adds no diagnostic. Use it if the cause is an error
+// that is reported elsewhere.
+func (r *reporter) failWithoutMessage() { r.errorCount++ }
+
 // report adds a diagnostic and returns it, so that the caller can add help. The first letter of the code gives the
 // severity: E, W or N. If the span contains a syntax error, which may be the cause, the diagnostic is discarded. A code
 // that starts with E increments errorCount in either case.
 func (r *reporter) report(code string, at syntax.Span, format string, args ...any) *diagnostic {
-	if code[0] == 'E' {
+	if isErrorCode(code) {
 		r.errorCount++
 	}
 	if r.hasSyntaxError(at) {
@@ -241,7 +248,7 @@ func (r *reporter) sorted() []model.Diagnostic {
 			}
 			shown[d.Code] = true
 		}
-		if d.Code[0] == 'E' {
+		if isErrorCode(d.Code) {
 			r.suggestDecimalPoint(d)
 		}
 		list = append(list, d.Diagnostic)
@@ -252,6 +259,27 @@ func (r *reporter) sorted() []model.Diagnostic {
 // decimalCommaPattern matches a number such as "99,9%". The submatches are the two groups of digits and the unit.
 var decimalCommaPattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(\d+),(\d+)([a-z%]+)`) })
 
+// A commaNumber is a number such as "99,9%" in a line of text.
+type commaNumber struct {
+	whole, fraction, unit  string // "99", "9" and "%"
+	startColumn, endColumn int    // counted in runes from 1; endColumn is just after the number
+}
+
+// commaNumberAt returns the number with a comma that covers the given column of line, if there is one.
+func commaNumberAt(line []byte, column int) (n commaNumber, ok bool) {
+	for _, match := range decimalCommaPattern().FindAllIndex(line, -1) {
+		from, to := match[0], match[1]
+		n.startColumn = 1 + utf8.RuneCount(line[:from])
+		n.endColumn = n.startColumn + to - from // the number is ASCII, so each byte is one column
+		if n.startColumn <= column && column < n.endColumn {
+			groups := decimalCommaPattern().FindStringSubmatch(string(line[from:to]))
+			n.whole, n.fraction, n.unit = groups[1], groups[2], groups[3]
+			return n, true
+		}
+	}
+	return commaNumber{}, false
+}
+
 // suggestDecimalPoint replaces the help and edit of d if d starts in a number with a comma, such as `99,9%`. The edit
 // changes the comma to a point. If the comma may separate thousands, the help offers both readings, with no edit.
 func (r *reporter) suggestDecimalPoint(d *diagnostic) {
@@ -260,32 +288,23 @@ func (r *reporter) suggestDecimalPoint(d *diagnostic) {
 	if file == nil || at.Line == 0 {
 		return
 	}
-	from := byteOffset(file.text, at.Line, 1) // the start of the line
-	line, _, _ := bytes.Cut(file.text[from:], []byte("\n"))
-	for _, match := range decimalCommaPattern().FindAllSubmatchIndex(line, -1) {
-		// match holds pairs of byte offsets: the whole number, then each submatch. Columns count runes from 1. The
-		// number itself is ASCII, so its length in bytes is its length in columns.
-		startColumn := 1 + utf8.RuneCount(line[:match[0]])
-		endColumn := startColumn + match[1] - match[0]
-		if at.Column < startColumn || at.Column >= endColumn {
-			continue
-		}
-		whole := string(line[match[2]:match[3]])
-		fraction := string(line[match[4]:match[5]])
-		unit := string(line[match[6]:match[7]])
-		maySeparateThousands := len(fraction) == 3 && len(whole) <= 3 && whole != "0"
-		if maySeparateThousands { // there is no safe edit
-			d.help("Numbers cannot contain a comma. Write `%s%s%s` or `%s.%s%s`, whichever you mean.",
-				whole, fraction, unit, whole, fraction, unit)
-			d.Edit = model.Edit{}
-			return
-		}
-		at.Column, at.EndColumn = startColumn, endColumn
-		at.EndLine = at.Line
-		corrected := whole + "." + fraction + unit
-		d.help("Use a decimal point instead of a comma: `%s`.", corrected).edit(at, corrected)
+	lineStart := byteOffset(file.text, at.Line, 1)
+	line, _, _ := bytes.Cut(file.text[lineStart:], []byte("\n"))
+	n, ok := commaNumberAt(line, at.Column)
+	if !ok {
 		return
 	}
+	withPoint := n.whole + "." + n.fraction + n.unit
+	maySeparateThousands := len(n.fraction) == 3 && len(n.whole) <= 3 && n.whole != "0"
+	if maySeparateThousands { // there is no safe edit
+		withoutComma := n.whole + n.fraction + n.unit
+		d.help("Numbers cannot contain a comma. Write `%s` or `%s`, whichever you mean.", withoutComma, withPoint)
+		d.Edit = model.Edit{}
+		return
+	}
+	at.Column, at.EndColumn = n.startColumn, n.endColumn
+	at.EndLine = at.Line
+	d.help("Use a decimal point instead of a comma: `%s`.", withPoint).edit(at, withPoint)
 }
 
 // hasDiagnostic reports whether a diagnostic with the given code has been reported at the position.

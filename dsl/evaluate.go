@@ -15,13 +15,13 @@ import (
 // a zero value after one. Many take an argument named what, which is the subject of their error messages, such as
 // "`repair`" or "The array size".
 //
-// A quantity has an exact value and a dimension, such as time. Its field share is set if it was written as a
-// percentage or in nines. A param is a named quantity. An uncertain param has a range of values instead of one value.
+// A quantity has an exact value and a dimension, such as time. A param is a named quantity. An uncertain param has a
+// range of values instead of one value.
 type evaluator struct {
 	*scope                                         // looks up names in the namespace here, and reports diagnostics
 	pending  []*symbol                             // the stack of params that are being evaluated
 	openFile func(from, name string) (File, error) // Options.Open
-	samples  map[[2]string]dist.Law                // empirical distributions, by referring file and path
+	samples  map[samplesKey]dist.Law               // the empirical distributions read so far; nil for an invalid file
 
 	quantiles      map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
 	guessNames     map[*syntax.Guess]string // the names of the params generated for inline ranges
@@ -31,7 +31,7 @@ type evaluator struct {
 // maxBits limits the numerator and denominator of an exact value, to about 2,400 digits.
 const maxBits = 8192
 
-// eval returns the exact value of an expression of any dimension. After an error, the value field of the result is nil.
+// eval returns the exact value of an expression of any dimension. After an error, the result is invalid.
 func (v *evaluator) eval(q syntax.Quantity) quantity {
 	var result quantity
 	switch q := q.(type) {
@@ -49,7 +49,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		return v.evalCall(q)
 	case *syntax.Negative:
 		x := v.eval(q.X)
-		if x.value == nil {
+		if x.invalid() {
 			return quantity{}
 		}
 		return quantity{value: new(big.Rat).Neg(x.value), dim: x.dim, share: x.share}
@@ -63,7 +63,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		v.report("E031", q.Span, "`%s` is a probability distribution, but a single value is needed here.", q.Name.Text).
 			help("Write the distribution directly where a time is expected, such as `repair %s(...)`.", q.Name.Text)
 	}
-	if result.value == nil {
+	if result.invalid() {
 		return quantity{}
 	}
 	if result.value.Num().BitLen() > maxBits || result.value.Denom().BitLen() > maxBits {
@@ -80,20 +80,18 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 // or `monthly` (a rate). It reports any other name.
 func (v *evaluator) evalName(q *syntax.Name) quantity {
 	unit, isRate := syntax.Period(q.Text)
-	// v.broken holds the names whose declarations may have failed to parse.
-	undeclared := func() bool { return v.here.lookup(q.Text) == nil && !v.broken[q.Text] }
-	if unit != "" && undeclared() {
+	if unit != "" && v.isUndeclared(q.Text) {
 		// Period returns either a bare unit, which needs a number before it, or a whole duration such as "3mo".
-		if _, single := units[unit]; single {
+		if _, isBareUnit := units[unit]; isBareUnit {
 			unit = "1" + unit
 		}
 		period, _ := parseNumber(unit)
 		if isRate {
-			return quantity{value: big.NewRat(1, 1)}.dividedBy(period)
+			return period.reciprocal()
 		}
 		return period
 	}
-	if syntax.Weekday(q.Text) >= 0 && undeclared() {
+	if syntax.Weekday(q.Text) >= 0 && v.isUndeclared(q.Text) {
 		v.report("E021", q.Span, "`%s` is a weekday, but a value is needed here.", q.Text).
 			help("Write a duration, such as `1w`. Weekdays belong in a calendar, as in `maintenance sun 02:00 for 1h`.")
 		return quantity{}
@@ -117,31 +115,42 @@ func (v *evaluator) evalCall(q *syntax.Call) quantity {
 	args := make([]quantity, len(q.Args))
 	for i, arg := range q.Args {
 		args[i] = v.eval(arg)
-		if args[i].value == nil {
+		if args[i].invalid() {
 			return quantity{}
 		}
 	}
-	name := q.Func.Text
-	switch name {
+	switch q.Func.Text {
 	case medianFunc:
 		return rangeMedian(args[0], args[1])
 	case "min", "max":
-		result := args[0]
-		for _, arg := range args[1:] {
-			if arg.dim != result.dim {
-				v.report("E032", q.Span, "`%s` cannot compare %s with %s.", name, result.kind(), arg.kind()).
-					help("Use values of the same kind, such as `%s(30m, 1h)`.", name)
-				return quantity{}
-			}
-			smaller := arg.value.Cmp(result.value) < 0
-			if (name == "min" && smaller) || (name == "max" && !smaller) {
-				result = arg
-			}
-		}
-		return result
+		return v.evalMinMax(q, args)
 	}
+	return v.evalRounding(q, args)
+}
 
-	// The function is floor or ceil.
+// evalMinMax evaluates the call q of min or max, whose arguments have the values args. It reports arguments of
+// different dimensions.
+func (v *evaluator) evalMinMax(q *syntax.Call, args []quantity) quantity {
+	name := q.Func.Text
+	result := args[0]
+	for _, arg := range args[1:] {
+		if arg.dim != result.dim {
+			v.report("E032", q.Span, "`%s` cannot compare %s with %s.", name, result.kind(), arg.kind()).
+				help("Use values of the same kind, such as `%s(30m, 1h)`.", name)
+			return quantity{}
+		}
+		smaller := arg.value.Cmp(result.value) < 0
+		if (name == "min" && smaller) || (name == "max" && !smaller) {
+			result = arg
+		}
+	}
+	return result
+}
+
+// evalRounding evaluates the call q of floor or ceil, whose arguments have the values args. It reports an error unless
+// there is one argument without a unit.
+func (v *evaluator) evalRounding(q *syntax.Call, args []quantity) quantity {
+	name := q.Func.Text
 	x := args[0]
 	if len(args) != 1 || x.dim != number { // number is the dimension of values without a unit
 		got := "several values"
@@ -181,7 +190,7 @@ func (v *evaluator) evalPer(q *syntax.Per) quantity {
 		return v.evalBinary(&syntax.Binary{Span: q.Span, Op: "/", X: q.X, Y: q.Word})
 	}
 	x := v.eval(q.X)
-	if x.value == nil {
+	if x.invalid() {
 		return quantity{}
 	}
 	if _, known := units[q.Unit.Text]; !known {
@@ -201,7 +210,7 @@ func (v *evaluator) evalPer(q *syntax.Per) quantity {
 // of different dimensions.
 func (v *evaluator) evalBinary(q *syntax.Binary) quantity {
 	x, y := v.eval(q.X), v.eval(q.Y)
-	if x.value == nil || y.value == nil {
+	if x.invalid() || y.invalid() {
 		return quantity{}
 	}
 	result := quantity{value: new(big.Rat), dim: x.dim, share: x.share || y.share}
@@ -238,7 +247,7 @@ func (v *evaluator) evalAs(q syntax.Quantity, what string, dim dimension) quanti
 // checkDimension returns got, the value of q, if it has the dimension dim or is already invalid. Otherwise it reports
 // an error, with what as its subject, and returns the zero quantity.
 func (v *evaluator) checkDimension(got quantity, q syntax.Quantity, what string, dim dimension) quantity {
-	if got.value != nil && got.dim != dim {
+	if got.valid() && got.dim != dim {
 		// asTyped replaces a keyword in what by the synonym that the user wrote.
 		v.report("E031", q.Extent(),
 			"%s must be %s, but `%s` is %s.", v.asTyped(what, q), dim, syntax.Written(q), got.kind()).
@@ -265,7 +274,7 @@ func (v *evaluator) toFloat(q quantity, at syntax.Quantity) float64 {
 func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) float64 {
 	got := v.evalAs(q, what, dim)
 	switch {
-	case got.value == nil:
+	case got.invalid():
 		return 0
 	case got.value.Sign() <= 0:
 		v.report("E034", q.Extent(), "%s must be greater than zero, but it is %s.", v.asTyped(what, q), got).
@@ -279,7 +288,7 @@ func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) floa
 // error and returns the zero Prob unless q is from 0 to 1. what names the value in error messages.
 func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 	got := v.evalAs(q, what, number)
-	if got.value == nil {
+	if got.invalid() {
 		return model.Prob{}
 	}
 	p, err := got.probability()
@@ -301,7 +310,8 @@ func (v *evaluator) reportNoProbability(q syntax.Quantity, what string, got quan
 	// A small number may be a count of nines or a percentage. Suggest no edit, because reading `4` as 4% would give an
 	// SLO that is almost always met.
 	const mostNines = 20
-	if got.value.Cmp(big.NewRat(mostNines, 1)) <= 0 && (v.inRequirement || what == "`availability`") {
+	mayMeanNines := v.inRequirement || what == "`availability`"
+	if mayMeanNines && got.value.Cmp(big.NewRat(mostNines, 1)) <= 0 {
 		d.help("Add a unit: `%s nines` or `%[1]s%%`, whichever you mean.", got)
 		return
 	}
@@ -329,14 +339,13 @@ var numerals = []string{"one", "two", "three", "four", "five"}
 // checks. what names the count in error messages.
 func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
-	if name, ok := q.(*syntax.Name); ok && v.here.lookup(name.Text) == nil {
-		// v.broken holds the names whose declarations may have failed to parse.
-		if i := slices.Index(numerals, name.Text); i >= 0 && !v.broken[name.Text] {
+	if name, ok := q.(*syntax.Name); ok && v.isUndeclared(name.Text) {
+		if i := slices.Index(numerals, name.Text); i >= 0 {
 			return i + 1
 		}
 	}
 	got := v.evalAs(q, what, number)
-	if got.value == nil { // the error has been reported
+	if got.invalid() { // the error has been reported
 		return 0
 	}
 	switch {

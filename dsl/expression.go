@@ -23,8 +23,8 @@ func unparen(x syntax.Expr) syntax.Expr {
 		case *syntax.ParenExpr:
 			x = p.X
 		case *syntax.Members:
-			// Keep a list of several items, or one with a count (K, Word), a size or an `in` (Place, Spread).
-			if p.Part == nil || p.K != nil || p.Word != "" || p.Size != nil || p.Place != nil || p.Spread != nil {
+			isOnlyReference := p.Part != nil && !hasCount(p) && !hasSizeOrPlace(p)
+			if !isOnlyReference {
 				return x
 			}
 			x = p.Part // expandCopies leaves such a list for a single copy
@@ -46,14 +46,13 @@ func (b *builder) singleNode(ref *syntax.Ref) int {
 		b.report("E023", ref.Span,
 			"`%s` is an array of %d, and the model does not say how many of them must be up.", name, r.count()).
 			related(b.declaredAt(r.symbol)).
-			help("Write `all of %s`, `any of %s` or `%d of %s`.", name, name, r.count()/2+1, name)
+			help("Write `all of %s`, `any of %s` or `%d of %s`.", name, name, majority(r.count()), name)
 		return model.None
-	case r.nodes != nil: // a group, service, system or store
-		b.checkNotCache(r, ref)
-		return r.nodes[0]
+	case r.namesParts(): // a single component or domain
+		return b.leaf(r.firstPart(), ref)
 	}
-	// ref names a single component or domain, which is the first part in the first range of parts.
-	return b.leaf(r.spans[0].first, ref)
+	b.checkNotCache(r, ref)
+	return r.nodes[0]
 }
 
 // checkNotCache reports an error if ref, which resolved to r, names a cache. A cache serves only some requests, so it
@@ -112,25 +111,27 @@ func (b *builder) buildChild(x syntax.Expr) int {
 	if ref, ok := x.(*syntax.Ref); ok {
 		return b.singleNode(ref)
 	}
-	// Without `k of`, replicas can be a child only if there is just one. The argument "" says that they are not the
-	// members of a declared group.
-	if m, ok := x.(*syntax.Members); ok && b.replicated[m] && !hasCount(m) {
-		if parts := b.arrayParts(m, ""); len(parts) == 1 {
+	// Without `k of`, replicas can be a child only if there is just one.
+	if m, ok := x.(*syntax.Members); ok && b.isBareReplicas(m) {
+		if parts := b.arrayParts(m, noGroup); len(parts) == 1 {
 			return b.leaf(parts[0], m)
 		}
-		b.errorCount++
+		b.failWithoutMessage()
 		return model.None
 	}
 	return b.addNode(b.buildExpression(x), x)
 }
+
+// isBareReplicas reports whether m creates replicas and does not say how many must be up, as in `pod x 3`.
+func (b *builder) isBareReplicas(m *syntax.Members) bool { return b.replicated[m] && !hasCount(m) }
 
 // buildItems returns the nodes for a list of expressions. An array or `P x n` contributes one node for each member.
 func (b *builder) buildItems(list []syntax.Expr) []int {
 	var nodes []int
 	for _, x := range list {
 		m, isMembers := x.(*syntax.Members)
-		if isMembers && b.replicated[m] && !hasCount(m) { // a bare `P x n`, without `k of`
-			nodes = append(nodes, b.leavesOf(b.arrayParts(m, ""), m)...)
+		if isMembers && b.isBareReplicas(m) {
+			nodes = append(nodes, b.leavesOf(b.arrayParts(m, noGroup), m)...)
 			continue
 		}
 		if isMembers {
@@ -152,7 +153,7 @@ func (b *builder) nodesOf(r *referent, ref *syntax.Ref) []int {
 	switch {
 	case r == nil:
 		return nil
-	case r.nodes == nil: // r names components or domains
+	case r.namesParts():
 		return b.leavesOf(b.listParts(r, ref), ref)
 	}
 	b.checkNotCache(r, ref)
@@ -217,7 +218,7 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	case b.errorCount > errorsBefore: // the members have errors, so size cannot be trusted
 		b.wholeNumber(x.K, "The number before `of`", 1, maxParts) // only to report its errors too
 	default:
-		n.K = b.requiredMembers(x, size, 1) // the k of `k of`, which must be at least 1
+		n.K = b.requiredMembers(x, size)
 	}
 	if n.Kind == model.AtLeast && n.K < size { // a group that needs all members never works with reduced capacity
 		b.recordUnlimitedGroup(x.Span, memberExpressions(x))
@@ -271,17 +272,15 @@ func (b *builder) buildMix(x *syntax.Mix) model.Node {
 // `cache` may be undeclared. It then means a fallback that never fails, and gets a note that says so.
 func (b *builder) buildFallback(x *syntax.Else) int {
 	ref, named := x.Y.(*syntax.Ref)
-	if !named || x.Covers == nil || refText(ref) != "cache" {
-		return b.buildChild(x.Y)
-	}
-	if b.here.lookup("cache") != nil || b.broken["cache"] { // it is declared, or its declaration may not have parsed
+	isImplicitCache := named && x.Covers != nil && refText(ref) == "cache" && b.isUndeclared("cache")
+	if !isImplicitCache {
 		return b.buildChild(x.Y)
 	}
 	b.report("N309", ref.Span,
 		"`cache` is not declared, so it is assumed never to fail and always to cover %s of requests.",
 		syntax.Written(x.Covers)).
 		help("If it can fail, declare it, such as `component cache { fails every 90d repair 1h }`.")
-	return b.addNode(model.NewNode(model.Series), ref) // an empty series is always up
+	return b.addAlwaysUp(ref)
 }
 
 // buildEqualMix returns a mix that sends an equal share of the requests to each member of the array that ref names. It

@@ -34,8 +34,7 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 	for _, c := range clauses {
 		switch c := c.(type) {
 		case *syntax.Fails:
-			// Start and Starts are set only for `fails to start`.
-			if c.Start != nil && slices.ContainsFunc(modes, func(m model.Mode) bool { return m.Starts != nil }) {
+			if c.Start != nil && slices.ContainsFunc(modes, isStartFailure) {
 				b.report("E055", c.Span, "`%s` has more than one `fails to start`.", s.name).
 					help("Keep only one of them.")
 			}
@@ -60,7 +59,7 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 	mayOmitFailures := s.kind == serviceKind || syntax.Has[*syntax.Errors](clauses)
 	if len(seen) == 0 && !mayOmitFailures {
 		if b.hasSyntaxError(s.extent) { // the failure clause may be the one that did not parse
-			b.errorCount++ // fail without a second message
+			b.failWithoutMessage()
 		} else {
 			b.report("E040", s.at, "The model does not say how %s `%s` fails.", s.kind, s.name).
 				help("Add a failure, such as `fails every 90d repair 1h`, or write `never fails`.")
@@ -81,6 +80,9 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 	})
 	return &part
 }
+
+// isStartFailure reports whether m comes from a `fails to start` clause.
+func isStartFailure(m model.Mode) bool { return m.Starts != nil }
 
 // availabilityMode returns the failure mode that gives s the availability p with the given repair time. Both come from
 // the clause c. There is no such mode if p is 100%, or if p or repair is invalid. An availability of 0 is an error.
@@ -145,13 +147,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	if f.Mode == syntax.Hang {
 		return b.hangMode(s, f)
 	}
-	kind := model.FailStop
-	if i := slices.Index(model.ModeNames(), string(f.Mode)); i >= 0 {
-		kind = model.ModeKind(i)
-	}
-	if f.Mode == "" && f.Detect != nil { // a detection time implies a silent failure
-		kind = model.FailSilent
-	}
+	kind := failureKind(f)
 	errorsBefore := b.errorCount
 	b.checkFailureOptions(s, f, kind)
 	m := model.Mode{
@@ -184,20 +180,40 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	if m.Resync != nil && m.Resync.Mean() == 0 {
 		m.Resync = nil
 	}
-	if m.Repair != nil {
-		up := m.Every.Mean()
-		down := m.Repair.Mean()
-		if m.Detect != nil {
-			down += m.Detect.Mean()
-		}
-		if down >= up {
-			b.report("W124", f.Span,
-				"`%s` is down at least half of the time: it fails after %s on average and takes %s to recover.",
-				s.name, secondsText(up), secondsText(down)).
-				help("Check whether the time between failures and the repair time are swapped.")
-		}
-	}
+	b.warnIfMostlyDown(s, f, m)
 	return m
+}
+
+// failureKind returns the kind of failure that f names, as in `fails silent`. Without such a word, a failure with a
+// detection time is silent, and any other is a crash (FailStop).
+func failureKind(f *syntax.Fails) model.ModeKind {
+	if f.Mode == "" && f.Detect != nil {
+		return model.FailSilent
+	}
+	// ModeNames lists the names in the order of the ModeKind constants.
+	if i := slices.Index(model.ModeNames(), string(f.Mode)); i >= 0 {
+		return model.ModeKind(i)
+	}
+	return model.FailStop
+}
+
+// warnIfMostlyDown warns if detecting and repairing the failure m takes at least as long as the time to failure, on
+// average. The mode comes from the clause f of s.
+func (b *builder) warnIfMostlyDown(s subject, f *syntax.Fails, m model.Mode) {
+	if m.Repair == nil {
+		return
+	}
+	up := m.Every.Mean()
+	down := m.Repair.Mean()
+	if m.Detect != nil {
+		down += m.Detect.Mean()
+	}
+	if down >= up {
+		b.report("W124", f.Span,
+			"`%s` is down at least half of the time: it fails after %s on average and takes %s to recover.",
+			s.name, secondsText(up), secondsText(down)).
+			help("Check whether the time between failures and the repair time are swapped.")
+	}
 }
 
 // checkFailureOptions reports the first option of the clause f that does not fit the subject s or the kind of failure.
@@ -243,7 +259,7 @@ func (b *builder) checkFailureOptions(s subject, f *syntax.Fails, kind model.Mod
 // component, and warns if the mean length of a hang is at least the mean time between hangs.
 func (b *builder) hangMode(s subject, f *syntax.Fails) model.Mode {
 	if f.Repair == nil { // the parser has reported the missing `for`
-		b.errorCount++
+		b.failWithoutMessage()
 	}
 	if s.kind != componentKind && f.Running != nil {
 		b.reportRunning(s, f.Running)
@@ -280,21 +296,20 @@ func (b *builder) timeToFailure(every syntax.Time, at syntax.Quantity) dist.Law 
 		return b.evalTime(every, "`every`", nonZero)
 	}
 	if at == nil {
-		b.errorCount++
+		b.failWithoutMessage()
 		return nil
 	}
 	got := b.evalAs(at, "The value after `at`", rate)
 	switch {
-	case got.value == nil: // invalid, and already reported
+	case got.invalid(): // invalid, and already reported
 		return nil
 	case got.value.Sign() <= 0:
 		b.report("E034", at.Extent(), "The failure rate must be greater than zero, but it is %s.", got).
 			help("For something that cannot fail, write `never fails` instead.")
 		return nil
 	}
-	one := quantity{value: big.NewRat(1, 1)}
-	// The mean time to failure is 1 / rate.
-	return b.exponential(b.toFloat(one.dividedBy(got), at), at)
+	meanTimeToFailure := b.toFloat(got.reciprocal(), at)
+	return b.exponential(meanTimeToFailure, at)
 }
 
 // readDetection returns the distribution of a `detect` time, or nil if t is nil or invalid. If t names a detector, it
@@ -305,7 +320,7 @@ func (b *builder) readDetection(t syntax.Time) (law dist.Law, by string) {
 			sym.used = true
 			i, known := b.detectors[sym]
 			if !known { // the declaration of the detector has an error
-				b.errorCount++
+				b.failWithoutMessage()
 				return nil, ""
 			}
 			return b.sys.Detectors[i].Quality.Detection, sym.fullName

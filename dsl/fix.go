@@ -80,12 +80,15 @@ func Apply(text []byte, edits []model.Edit) []byte {
 	return append(out, text[done:]...)
 }
 
-// Each suggested edit is verified by loading the model again. These constants limit the number of verified edits, and
-// the total size of the text that is loaded for them.
+// Each suggested edit is verified by loading the model again. These constants limit that work.
 const (
-	maxEdits         = 50
-	maxVerifiedBytes = 1 << 20
+	maxEdits         = 50      // the number of verified edits
+	maxVerifiedBytes = 1 << 20 // the total size of the text that is loaded for them
+	minVerifiedEdits = 4       // this many edits are verified even if that exceeds maxVerifiedBytes
 )
+
+// hasEdit reports whether d suggests an edit.
+func hasEdit(d model.Diagnostic) bool { return d.Edit.At.Line > 0 }
 
 // verifyEdits removes the suggested edits in list that do not work, and returns list. An edit does not work if, applied
 // alone, it leaves an error at or right after its position.
@@ -101,13 +104,12 @@ func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Di
 	bytesLoaded := 0
 	for i := range list {
 		edit := &list[i].Edit
-		if edit.At.Line == 0 { // the diagnostic suggests no edit
+		if !hasEdit(list[i]) {
 			continue
 		}
 		edits++
 		bytesLoaded += len(src.text)
-		// Even a very large file may be loaded four times.
-		overLimit := edits > maxEdits || bytesLoaded > max(maxVerifiedBytes, 4*len(src.text))
+		overLimit := edits > maxEdits || bytesLoaded > max(maxVerifiedBytes, minVerifiedEdits*len(src.text))
 		if edit.At.File != src.name || overLimit || !src.fixes(*edit, opts) {
 			*edit = model.Edit{}
 		}
@@ -126,8 +128,8 @@ func (src *Source) fixes(edit model.Edit, opts Options) bool {
 	}
 	_, remaining := Load(src.name, changed, opts)
 	return !slices.ContainsFunc(remaining, func(d model.Diagnostic) bool {
-		// Only errors with a position in this file count. The codes of errors start with E.
-		if d.Code[0] != 'E' || d.Pos.File != src.name || d.Pos.Line == 0 {
+		// Only errors with a position in this file count.
+		if !isErrorCode(d.Code) || d.Pos.File != src.name || d.Pos.Line == 0 {
 			return false
 		}
 		at := byteOffset(changed, d.Pos.Line, d.Pos.Column)
@@ -145,8 +147,7 @@ func Fix(name string, text []byte, opts Options) ([]byte, []model.Edit) {
 		_, list := Load(name, text, opts)
 		var edits []model.Edit
 		for _, d := range list {
-			// Take the edit of each error (its code starts with E) that has one.
-			if d.Code[0] == 'E' && d.Edit.At.Line > 0 && !slices.Contains(edits, d.Edit) {
+			if isErrorCode(d.Code) && hasEdit(d) && !slices.Contains(edits, d.Edit) {
 				edits = append(edits, d.Edit)
 			}
 		}

@@ -22,13 +22,16 @@ func hasSizeOrPlace(m *syntax.Members) bool {
 	return m.Size != nil || m.Place != nil || m.Spread != nil
 }
 
+// noGroup tells arrayParts that the members are written in an expression, and not in the declaration of a group.
+const noGroup kind = ""
+
 // arrayParts returns the parts of m, which is `P x n` or the name of an array, or nil after an error. If m gives the
-// members of a group, group is its kind, and the parts must be components. Otherwise group is "".
+// members of a group, group is its kind, and the parts must be components. Otherwise group is noGroup.
 func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
 	if b.replicated[m] { // m creates its own replicas
 		copies, made := b.replicaParts[replicaKey{members: m, in: b.here}]
 		if !made { // the reason has been reported
-			b.errorCount++
+			b.failWithoutMessage()
 			return nil
 		}
 		return b.listParts(&referent{spans: []partRange{copies}}, m)
@@ -37,7 +40,7 @@ func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
 	if r == nil {
 		return nil
 	}
-	if group != "" && !b.checkComponent(r, m.Part, group) {
+	if group != noGroup && !b.checkComponent(r, m.Part, group) {
 		return nil
 	}
 	if r.many { // an array or a set of replicas
@@ -75,7 +78,7 @@ func (b *builder) memberNodes(m *syntax.Members) []int {
 		b.warnRepeated(m.List)
 		return b.buildItems(m.List)
 	case b.replicated[m]:
-		return b.leavesOf(b.arrayParts(m, ""), m)
+		return b.leavesOf(b.arrayParts(m, noGroup), m)
 	}
 	r := b.resolve(m.Part)
 	if r != nil && !r.many {
@@ -93,8 +96,7 @@ func (b *builder) memberNodes(m *syntax.Members) []int {
 // checkComponent reports whether ref, which resolved to r, names components. If not, it reports an error that says
 // that the given kind of group needs components.
 func (b *builder) checkComponent(r *referent, ref *syntax.Ref, group kind) bool {
-	// Only components and domains resolve to parts instead of nodes.
-	if r.nodes == nil && r.symbol.kind != domainKind {
+	if r.namesParts() && r.symbol.kind != domainKind {
 		return true
 	}
 	d := b.report("E026", ref.Span,
@@ -136,8 +138,8 @@ func (b *builder) memberParts(m *syntax.Members, group kind) []int {
 }
 
 // requiredMembers evaluates the k in `k of` for a group of n members. The words `quorum` and `majority` mean a majority
-// of n. It reports an error and returns 0 unless least <= k <= n. The value of least is 1, or a majority for a vote.
-func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
+// of n. It reports an error and returns 0 unless 1 <= k <= n.
+func (b *builder) requiredMembers(m *syntax.Members, n int) int {
 	k := 0
 	name, isName := m.K.(*syntax.Name)
 	// A declared name, such as a param called quorum, takes precedence over these words.
@@ -149,25 +151,31 @@ func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
 	if k == 0 { // wholeNumber has reported an error
 		return 0
 	}
-	switch {
-	case k > n:
-		d := b.report("E050", m.K.Extent(),
-			"This group can never be up: it requires %d members but has only %d.", k, n).
-			help("Add members, or require at most %d.", n)
-		if m.Size != nil {
-			d.related(b.pos(m.Size.Extent()), fmt.Sprintf("the group has %d", n))
-		} else if m.Part != nil {
-			if sym, _ := b.here.lookupPath(m.Part.Path); sym != nil {
-				d.related(b.declaredAt(sym))
-			}
-		}
-	case k < least:
-		b.report("E051", m.K.Extent(), "A vote needs a majority, but %d of %d is not one.", k, n).
-			help("Require at least %d of the %d members.", least, n)
-	default:
+	if k <= n {
 		return k
 	}
+	d := b.report("E050", m.K.Extent(),
+		"This group can never be up: it requires %d members but has only %d.", k, n).
+		help("Add members, or require at most %d.", n)
+	if m.Size != nil {
+		d.related(b.pos(m.Size.Extent()), fmt.Sprintf("the group has %d", n))
+	} else if m.Part != nil {
+		if sym, _ := b.here.lookupPath(m.Part.Path); sym != nil {
+			d.related(b.declaredAt(sym))
+		}
+	}
 	return 0
+}
+
+// requiredVotes is like requiredMembers, but also reports an error and returns 0 if k is not a majority of n.
+func (b *builder) requiredVotes(m *syntax.Members, n int) int {
+	k := b.requiredMembers(m, n)
+	if k > 0 && k < majority(n) {
+		b.report("E051", m.K.Extent(), "A vote needs a majority, but %d of %d is not one.", k, n).
+			help("Require at least %d of the %d members.", majority(n), n)
+		return 0
+	}
+	return k
 }
 
 // checkNoCount reports an error, with the given reason and help, if m starts with `k of`.
@@ -195,9 +203,9 @@ func (b *builder) buildGroup(sym *symbol, kind model.NodeKind, m *syntax.Members
 	size := len(n.Children)
 	switch {
 	case kind == model.Vote && m.K != nil:
-		n.K = b.requiredMembers(m, size, majority(size))
+		n.K = b.requiredVotes(m, size)
 	case m.K != nil:
-		n.K = b.requiredMembers(m, size, 1)
+		n.K = b.requiredMembers(m, size)
 	case m.Word == "all":
 		n.K = size
 	case kind == model.Pool:
@@ -273,7 +281,7 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 		n.Over.At = append(n.Over.At, at)
 	}
 	if !net.nodesValid {
-		b.errorCount++ // the network's error has been reported, but the quorum is invalid too
+		b.failWithoutMessage() // the network's error has been reported, but the quorum is invalid too
 	}
 	return n
 }
@@ -296,32 +304,13 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 		b.report("E056", s.Members.Span, "`fragments` does not say how many fragments are needed to rebuild the data.").
 			help("Add that number before the members, such as `fragments 4 of disk x 6`.")
 	case b.errorCount == errorsBefore:
-		fragments = b.requiredMembers(s.Members, size, 1)
+		fragments = b.requiredMembers(s.Members, size)
 	}
 
-	// buildOperation fills in the node of "read" or "write", and returns the size of its quorum.
-	buildOperation := func(word string, count syntax.Count) int {
-		k := fragments // the default if the count is omitted
-		if count != nil {
-			k = b.wholeNumber(count, "`"+word+"`", 1, maxParts)
-		}
-		switch {
-		case k == 0: // the count is missing or invalid
-			b.errorCount++
-		case size > 0 && k > size:
-			b.report("E050", count.Extent(), "`%s %d` can never succeed: the store has only %d copies.", word, k, size).
-				help("Add copies, or write at most `%s %d`.", word, size)
-		}
-		n := &b.sys.Nodes[sym.operations[word]] // the node was reserved when the store was declared
-		n.Kind = model.Quorum
-		n.Name = sym.fullName + "." + word
-		n.Pos = b.pos(sym.name.Span)
-		n.Children = children
-		n.K = k
-		return k
-	}
-	read := buildOperation("read", s.Read)
-	write := buildOperation("write", s.Write)
+	read := b.operationQuorum("read", s.Read, fragments, size)
+	write := b.operationQuorum("write", s.Write, fragments, size)
+	b.setOperationNode(sym, "read", read, children)
+	b.setOperationNode(sym, "write", write, children)
 
 	if b.errorCount == errorsBefore {
 		if min(read, write) < fragments {
@@ -339,6 +328,33 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 	// K is the number of members that must keep their data for the store to keep it.
 	b.sys.Stores = append(b.sys.Stores, model.Store{Node: sym.node, Parts: sym.members, K: max(fragments, 1)})
 	return model.NewNode(model.Series, sym.operations["read"], sym.operations["write"])
+}
+
+// operationQuorum returns how many of the size members of a store its operation "read" or "write" needs. That is count,
+// or fragments if count is nil. The store has an error if the result is 0 or more than size.
+func (b *builder) operationQuorum(operation string, count syntax.Count, fragments, size int) int {
+	k := fragments
+	if count != nil {
+		k = b.wholeNumber(count, "`"+operation+"`", 1, maxParts)
+	}
+	switch {
+	case k == 0: // the count is missing or invalid
+		b.failWithoutMessage()
+	case size > 0 && k > size:
+		b.report("E050", count.Extent(), "`%s %d` can never succeed: the store has only %d copies.", operation, k, size).
+			help("Add copies, or write at most `%s %d`.", operation, size)
+	}
+	return k
+}
+
+// setOperationNode makes the node that was reserved for an operation of the store sym a quorum of k of the members.
+func (b *builder) setOperationNode(sym *symbol, operation string, k int, members []int) {
+	n := &b.sys.Nodes[sym.operations[operation]]
+	n.Kind = model.Quorum
+	n.Name = sym.fullName + "." + operation
+	n.Pos = b.pos(sym.name.Span)
+	n.Children = members
+	n.K = k
 }
 
 // groupClauses returns the clauses that apply to a group as a whole, such as `fails`, or nil if s is not a group.

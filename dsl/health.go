@@ -115,7 +115,7 @@ func (b *builder) checkRunsBalancing(r *syntax.Runs) {
 	case b.hasNonComponent(m):
 		b.report("E161", m.Span, "%s apply only to components, but this clause runs a service or group.", settings).
 			help("Move them to the pool of those components. For a health check between services, use a `standby`.")
-	case r.Detect != nil || r.Switch != nil:
+	case hasFailoverTime(r):
 		b.report("E161", cmp.Or(r.Detect, r.Switch).Extent(),
 			"A failover time in `runs` cannot be combined with %s.", settings).
 			help("Remove the failover time, and describe the delay with a `health check` alone.")
@@ -153,9 +153,10 @@ func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 		return model.Health{}
 	}
 	if h.Standby {
-		// The settings of a standby affect only hangs and, with a health check, silent failures. Removes means that
-		// there is a health check. CanHang is true for both hangs and silent failures.
-		if hasHangs(p) || (h.Removes() && p.CanHang()) {
+		// The settings of a standby affect only hangs and, with a health check, silent failures.
+		hasHealthCheck := h.Removes()
+		hangsOrFailsSilently := p.CanHang()
+		if hasHangs(p) || (hasHealthCheck && hangsOrFailsSilently) {
 			return *h
 		}
 		return model.Health{}
@@ -166,17 +167,22 @@ func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 		effective.Deadline = h.Wait()
 	}
 	if !p.CanHang() {
-		effective.Check.Timeout = 0
+		effective.Check.Timeout = 0 // a crashed member refuses a probe at once
 	} else if h.Eject > 0 {
-		effective.Timeout = h.Timeout
+		effective.Timeout = h.Timeout // an unresponsive member is ejected when a request times out
 	}
 	return effective
+}
+
+// hasHealthSettings reports whether any pool or standby has Health settings.
+func (b *builder) hasHealthSettings() bool {
+	return slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil })
 }
 
 // attachHealth sets Part.Health for the members of all pools and standbys that have settings. It reports a component
 // whose groups would treat its failures differently, and members that the settings cannot be applied to.
 func (b *builder) attachHealth() {
-	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil }) {
+	if !b.hasHealthSettings() {
 		return
 	}
 	firstGroup := map[int]*model.Node{} // by part
@@ -229,9 +235,8 @@ type translation struct {
 	triggered []int // the modes that shocks trigger
 }
 
-// appliesTo reports whether p can reuse t, the failure modes of another part as rewritten for its Health settings. It
-// can if both parts have the same settings and declared failure modes, and agree in the other two arguments. crewed
-// says whether p has a repair crew, and triggered lists its failure modes that shocks trigger.
+// appliesTo reports whether p can reuse the rewritten failure modes of t.part. It can if all inputs of the rewriting are
+// the same: the Health settings, the declared failure modes, and the arguments crewed and triggered.
 func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
 	if t.part == nil || t.crewed != crewed || !slices.Equal(t.triggered, triggered) {
 		return false
@@ -243,24 +248,12 @@ func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool
 // to include their effect. It also lowers the retries of pools to those that start before the deadline. It reports
 // failure modes that cannot be rewritten, and adds notes about approximations.
 func (b *builder) applyHealth() {
-	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil }) {
+	if !b.hasHealthSettings() {
 		return
 	}
 	b.setRequestGaps()
-	crewed := map[int]bool{}
-	for _, crew := range b.sys.Crews {
-		for _, part := range crew.Parts {
-			crewed[part] = true
-		}
-	}
-	triggered := map[int][]int{} // by part: the modes that shocks trigger
-	for _, shock := range b.sys.Shocks {
-		for _, strike := range shock.Strikes {
-			for k, part := range shock.Parts {
-				triggered[part] = append(triggered[part], strike.Modes[k])
-			}
-		}
-	}
+	crewed := b.partsWithCrew()
+	triggered := b.modesTriggeredByShocks()
 	cache := &b.root.source.health        // keeps rewritten modes between loads of the same file
 	latest := map[model.Pos]translation{} // by the position of the part's first failure mode
 	for i := range b.sys.Parts {
@@ -284,6 +277,30 @@ func (b *builder) applyHealth() {
 	}
 	b.limitRetries()
 	b.noteHealthLimits(crewed)
+}
+
+// partsWithCrew returns the set of parts that have a repair crew.
+func (b *builder) partsWithCrew() map[int]bool {
+	crewed := map[int]bool{}
+	for _, crew := range b.sys.Crews {
+		for _, part := range crew.Parts {
+			crewed[part] = true
+		}
+	}
+	return crewed
+}
+
+// modesTriggeredByShocks returns, by part, the indexes of its failure modes that shocks and common causes trigger.
+func (b *builder) modesTriggeredByShocks() map[int][]int {
+	triggered := map[int][]int{}
+	for _, shock := range b.sys.Shocks {
+		for _, strike := range shock.Strikes {
+			for k, part := range shock.Parts {
+				triggered[part] = append(triggered[part], strike.Modes[k]) // Modes has one entry for each of the Parts
+			}
+		}
+	}
+	return triggered
 }
 
 // setRequestGaps sets Health.Gap, the mean time between two requests to one member, for each pool with ejection and
@@ -358,10 +375,11 @@ func (b *builder) limitRetries() {
 			continue
 		}
 		deadline := n.Health.Deadline
+		timePerTry := roundedDown(deadline / float64(n.Retry+1))
 		b.reportAt("N343", n.Pos,
 			"`retry %d` counts as `retry %d`: after tries that hang, no further retry starts before the deadline of %s.",
 			n.Retry, inTime, secondsText(deadline)).
-			help("To use all retries, write `timeout %s` or less.", secondsText(roundedDown(deadline/float64(n.Retry+1))))
+			help("To use all retries, write `timeout %s` or less.", secondsText(timePerTry))
 		n.Retry = inTime
 	}
 }

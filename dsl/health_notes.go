@@ -44,7 +44,7 @@ func (b *builder) neededDirectly() map[int]bool {
 		if n.Kind == model.Pool && n.Health != nil {
 			continue
 		}
-		for _, child := range slices.Concat(n.Children, n.Uses) {
+		for _, child := range dependenciesOf(n) {
 			if leaf := &b.sys.Nodes[child]; leaf.Kind == model.Leaf {
 				direct[leaf.Part] = true
 			}
@@ -103,8 +103,8 @@ func (b *builder) noteDomainFailures(n *model.Node) {
 	for _, domain := range slices.Sorted(maps.Keys(membersIn)) {
 		d := &b.sys.Parts[domain]
 		for _, m := range d.Modes {
-			// A mode with a Round is maintenance, and not a failure.
-			if m.Kind == model.FailStop && m.Round == nil && membersIn[domain] < len(n.Children) {
+			isCrash := m.Kind == model.FailStop && m.Round == nil // a mode with a Round is maintenance
+			if isCrash && membersIn[domain] < len(n.Children) {
 				b.reportAt("N342", m.Pos,
 					"Pools remove the members in `%s` as soon as it fails. "+
 						"Their health checks and ejection apply only to a member's own failures.", d.Template).
@@ -125,8 +125,7 @@ func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool)
 	for _, m := range p.Declared {
 		// The repair never happens, or waits for working hours or for a crew.
 		waits := m.Repair == nil || m.Shift != nil || (crewed && m.NeedsRepairer())
-		failsToStart := m.Starts != nil
-		if waits && m.Kind != model.FailByzantine && !failsToStart {
+		if waits && m.Kind != model.FailByzantine && !isStartFailure(m) {
 			b.reportAt("N344", m.Pos,
 				"While `%s` waits for a repair, one trial request every %s goes to it and fails. "+
 					"The results do not include these requests.", model.Unindexed(p.Name), secondsText(n.Health.Eject)).
@@ -157,9 +156,9 @@ func (b *builder) noteUnnoticedHangs(standby int) {
 	}
 }
 
-// roundedDown returns a positive number with all but its first two significant digits set to zero.
+// roundedDown rounds a positive number down to two significant digits. For example, 1234 becomes 1200.
 func roundedDown(x float64) float64 {
-	const rounding = 1 + 1e-12 // so that 0.3 does not become 0.29
-	unit := math.Pow(10, math.Floor(math.Log10(x))-1)
+	const rounding = 1 + 1e-12                        // so that 0.3 does not become 0.29
+	unit := math.Pow(10, math.Floor(math.Log10(x))-1) // the place value of the second digit: 100 for 1234
 	return math.Floor(x/unit*rounding) * unit
 }

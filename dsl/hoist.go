@@ -27,34 +27,35 @@ func (b *builder) hoistClauses(list []syntax.Statement) []syntax.Statement {
 			b.singleComponents[c.Name.Text] = c.Size == nil // false for an array
 		}
 	}
-	// visit hoists the clauses of the statements in list. path holds the names of the domains around them.
-	var visit func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement
-	visit = func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement {
-		return mapStatements(list, func(s syntax.Statement) syntax.Statement {
-			_, name := syntax.Declares(s)
-			if name == nil {
-				return s
-			}
-			// Build a reference to s from the top level of the file.
-			ref := &syntax.Ref{Span: name.Span, Path: slices.Concat(path, name.Ref().Path)}
-			switch d := s.(type) {
-			case *syntax.Component:
-				clone := *d
-				clone.Clauses = b.hoist(d.Clauses, ref, d, &out)
-				clone.Inside = visit(d.Inside, ref.Path)
-				return &clone
-			case *syntax.Service:
-				clone := *d
-				clone.Clauses = b.hoist(d.Clauses, ref, d, &out)
-				return &clone
-			}
-			b.hoist(groupClauses(s), ref, s, &out)
-			return s
-		})
-	}
-	list = visit(list, nil)
+	list = b.hoistFromAll(list, nil, &out)
 	b.assignToCrews(list, out.crews)
 	return append(list, out.statements...)
+}
+
+// hoistFromAll calls hoist for each declaration in list and in its domains. It returns list with the hoisted clauses
+// removed from components, domains and services. domains is the path of the domains around list.
+func (b *builder) hoistFromAll(list []syntax.Statement, domains []syntax.Segment, out *hoisted) []syntax.Statement {
+	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
+		_, name := syntax.Declares(s)
+		if name == nil {
+			return s
+		}
+		// Build a reference to s from the top level of the file.
+		ref := &syntax.Ref{Span: name.Span, Path: slices.Concat(domains, name.Ref().Path)}
+		switch d := s.(type) {
+		case *syntax.Component:
+			clone := *d
+			clone.Clauses = b.hoist(d.Clauses, ref, d, out)
+			clone.Inside = b.hoistFromAll(d.Inside, ref.Path, out)
+			return &clone
+		case *syntax.Service:
+			clone := *d
+			clone.Clauses = b.hoist(d.Clauses, ref, d, out)
+			return &clone
+		}
+		b.hoist(groupClauses(s), ref, s, out) // a group keeps its clauses
+		return s
+	})
 }
 
 // assignToCrews adds the components of each `crew NAME` clause to the `repairs` list of that crew. It replaces the
@@ -124,7 +125,7 @@ func (b *builder) hoist(clauses []syntax.Clause, ref *syntax.Ref, decl syntax.St
 		case *syntax.RepairedBy: // a `crew` clause
 			b.hoistCrew(c, ref, decl, out)
 		case *syntax.Require:
-			if syntax.Typed(decl) != "template" { // only the services that inherit the requirement must meet it
+			if !isTemplateService(decl) { // only the services that inherit the requirement must meet it
 				out.statements = append(out.statements, requirementOf(c, ref))
 			}
 		default:
@@ -139,7 +140,7 @@ func (b *builder) hoist(clauses []syntax.Clause, ref *syntax.Ref, decl syntax.St
 func requirementOf(c *syntax.Require, ref *syntax.Ref) *syntax.Require {
 	r := &syntax.Require{Subject: c.Subject, Measure: c.Measure, Survives: c.Survives}
 	r.Span = c.Span
-	name := ref.Path[len(ref.Path)-1].Text
+	name := lastName(ref)
 	if r.Subject != nil && refText(r.Subject) != name {
 		return r
 	}
@@ -265,21 +266,8 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 	if !service {
 		return []*syntax.Ref{declRef}
 	}
-	var members []*syntax.Members
-	for _, clause := range s.Clauses {
-		switch c := clause.(type) {
-		case *syntax.Runs:
-			members = append(members, c.Members)
-		case *syntax.Needs:
-			for _, need := range c.Items {
-				if m, ok := need.X.(*syntax.Members); ok && m.Size != nil && need.ToStart == nil { // as in `1 of db x 2`
-					members = append(members, m)
-				}
-			}
-		}
-	}
 	var list []*syntax.Ref
-	for _, m := range members {
+	for _, m := range instanceLists(s) {
 		part := m.Part
 		if part == nil || (among != nil && !containsRef(among, part)) {
 			continue
@@ -291,4 +279,23 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 		list = append(list, part)
 	}
 	return list
+}
+
+// instanceLists returns the member lists that give the instances of a service: those of its `runs` clauses, and hard
+// dependencies that create replicas, as in `needs 1 of db x 2`.
+func instanceLists(s *syntax.Service) []*syntax.Members {
+	var lists []*syntax.Members
+	for _, clause := range s.Clauses {
+		switch c := clause.(type) {
+		case *syntax.Runs:
+			lists = append(lists, c.Members)
+		case *syntax.Needs:
+			for _, need := range c.Items {
+				if m, ok := need.X.(*syntax.Members); ok && m.Size != nil && need.ToStart == nil {
+					lists = append(lists, m)
+				}
+			}
+		}
+	}
+	return lists
 }

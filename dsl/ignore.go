@@ -74,24 +74,16 @@ func (r *reporter) readIgnoreComments(src *Source) []*ignoreComment {
 	if !slices.ContainsFunc(file.Comments, isDirective) {
 		return nil
 	}
-	commentOnly := map[int]bool{} // by line
-	for _, c := range file.Comments {
-		before := src.text[:c.Pos.Offset]
-		lineStart := bytes.LastIndexByte(before, '\n') + 1
-		commentOnly[c.Pos.Line] = len(bytes.TrimSpace(before[lineStart:])) == 0
-	}
-	startLines := map[int]int{} // by line: where the first statement that ends on it starts
-	// Go backward, so that the first of several statements that end on one line is written last.
-	for _, s := range slices.Backward(file.Statements) {
-		startLines[s.Extent().EndPos.Line] = s.Extent().Pos.Line
-	}
+	commentOnly := src.commentOnlyLines()
+	startLines := statementStartLines(file)
 	var comments []*ignoreComment
 	for _, c := range file.Comments {
 		match := directivePattern().FindStringSubmatch(c.Text)
 		if match == nil {
 			continue
 		}
-		if match[1] == "" {
+		code := match[1]
+		if code == "" {
 			r.report("W121", c.Span,
 				"This comment has no effect: `nines:` must be followed by `ignore` and the code of a warning.").
 				help("Write it as `# nines: ignore W103 REASON`. Errors and notes cannot be ignored.")
@@ -107,7 +99,28 @@ func (r *reporter) readIgnoreComments(src *Source) []*ignoreComment {
 		if start, endsStatement := startLines[last]; endsStatement && followsCode {
 			first = start
 		}
-		comments = append(comments, &ignoreComment{comment: c, code: match[1], firstLine: first, lastLine: last})
+		comments = append(comments, &ignoreComment{comment: c, code: code, firstLine: first, lastLine: last})
 	}
 	return comments
+}
+
+// commentOnlyLines reports by line number whether the line has a comment and nothing else.
+func (src *Source) commentOnlyLines() map[int]bool {
+	commentOnly := map[int]bool{}
+	for _, c := range src.file.Comments {
+		before := src.text[:c.Pos.Offset]
+		lineStart := bytes.LastIndexByte(before, '\n') + 1
+		commentOnly[c.Pos.Line] = len(bytes.TrimSpace(before[lineStart:])) == 0
+	}
+	return commentOnly
+}
+
+// statementStartLines maps the last line of each top-level statement to its first line. If several statements end on
+// one line, the first of them counts.
+func statementStartLines(file *syntax.File) map[int]int {
+	startLines := map[int]int{}
+	for _, s := range slices.Backward(file.Statements) { // backward, so that the first statement overwrites the others
+		startLines[s.Extent().EndPos.Line] = s.Extent().Pos.Line
+	}
+	return startLines
 }

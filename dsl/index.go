@@ -160,24 +160,20 @@ func (x *Index) addMention(sym *symbol, at syntax.Span) {
 
 // addReferences records a mention for each reference in statements, which belong to s, and in their domains.
 func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
-	// in returns a callback that records the mentions in a path, resolved from the given namespace.
-	in := func(s *namespace) func(path []syntax.Segment) {
-		return func(path []syntax.Segment) { x.addPath(s, path) }
-	}
 	for _, statement := range statements {
 		if use, ok := statement.(*syntax.Use); ok {
 			// The params that a `use` sets are declared in the used file, but their values belong to this one.
 			for _, set := range use.Settings {
 				if used := s.symbols[s.names[use.Name.Text]]; len(used.inner) > 0 {
-					syntax.References(set.Param, in(used.inner[0]))
+					x.addPathsIn(used.inner[0], set.Param)
 				}
-				syntax.References(set.Value, in(s))
+				x.addPathsIn(s, set.Value)
 			}
-			rest := *use
-			rest.Settings = nil
-			statement = &rest
+			withoutSettings := *use
+			withoutSettings.Settings = nil
+			statement = &withoutSettings
 		}
-		syntax.References(statement, in(s))
+		x.addPathsIn(s, statement)
 		if name := subjectOfShortSLO(statement); name != nil {
 			x.addPath(s, name.Ref().Path)
 		}
@@ -187,6 +183,11 @@ func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 			x.addReferences(sym.inner[0], d.Inside)
 		}
 	}
+}
+
+// addPathsIn calls addPath for each reference in node, with names resolved from s.
+func (x *Index) addPathsIn(s *namespace, node syntax.Node) {
+	syntax.References(node, func(path []syntax.Segment) { x.addPath(s, path) })
 }
 
 // subjectOfShortSLO returns the service that `slo shop 99.9%` or `require shop >= 99.9%` names, or nil for any other
@@ -225,8 +226,7 @@ func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 func (s *symbol) templates() (list []*symbol) {
 	syntax.Structures(s.decl, func(e syntax.Expr) {
 		if m, ok := e.(*syntax.Members); ok && m.Size != nil {
-			// rest begins with the name of sym, so a length of 1 means that the whole path was resolved.
-			if sym, rest := s.space.lookupPath(m.Part.Path); sym != nil && len(rest) == 1 {
+			if sym := s.space.lookupExact(m.Part.Path); sym != nil {
 				list = append(list, sym)
 			}
 		}
@@ -332,8 +332,8 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 	for i, text := range path {
 		segments[i].Text = text
 	}
-	sym, rest := s.lookupPath(segments)
-	if sym == nil || len(rest) != 1 { // the path does not resolve to its end
+	sym := s.lookupExact(segments)
+	if sym == nil {
 		return nil
 	}
 	if len(sym.inner) > 0 {

@@ -3,6 +3,7 @@ package dsl
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"math/big"
 	"path/filepath"
@@ -14,7 +15,7 @@ import (
 )
 
 // A law is a probability distribution. A syntax.Law is its text, and a dist.Law is its value. A quantity is an exact
-// value with a dimension, such as duration, rate or number. Its field value is nil after an error.
+// value with a dimension, such as duration, rate or number. It is invalid after an error.
 
 // A zeroPolicy says whether a time may be 0s.
 type zeroPolicy bool
@@ -53,9 +54,9 @@ func (v *evaluator) evalRepair(t syntax.Time) dist.Law {
 	got := v.eval(t)
 	name, isName := t.(*syntax.Name)
 	isSchedule := isName && v.here.lookup(name.Text) == nil // a word such as `daily`, not a param
-	// Convert a rate to the mean time, 1 / rate.
-	if got.value != nil && got.dim == rate && got.value.Sign() > 0 && !isSchedule {
-		got = quantity{value: big.NewRat(1, 1)}.dividedBy(got)
+	isRepairRate := got.valid() && got.dim == rate && got.value.Sign() > 0 && !isSchedule
+	if isRepairRate {
+		got = got.reciprocal() // the mean time to repair
 	}
 	return v.timeWithMean(v.checkDimension(got, t, what, duration), t, what, nonZero)
 }
@@ -64,7 +65,7 @@ func (v *evaluator) evalRepair(t syntax.Time) dist.Law {
 // error and returns nil if q is negative, or is zero where that is not allowed.
 func (v *evaluator) timeWithMean(q quantity, t syntax.Time, what string, zero zeroPolicy) dist.Law {
 	switch {
-	case q.value == nil: // invalid, and already reported
+	case q.invalid(): // invalid, and already reported
 		return nil
 	case q.value.Sign() == 0 && zero == zeroAllowed:
 		return dist.Fixed{} // always 0s
@@ -149,7 +150,7 @@ func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
 		case dist.Count:
 			args = append(args, float64(v.wholeNumber(arg.Value, what, 1, maxCountArgument)))
 		case dist.Time: // unlike a Duration, it need not be positive
-			if q := v.evalAs(arg.Value, what, duration); q.value != nil {
+			if q := v.evalAs(arg.Value, what, duration); q.valid() {
 				args = append(args, v.toFloat(q, arg.Value))
 			}
 		case dist.Samples:
@@ -273,37 +274,48 @@ func exampleOf(family *dist.Family) string {
 // maxSamples limits the number of values in a file of durations.
 const maxSamples = 1_000_000
 
+// A samplesKey identifies a file of durations. Its name is relative to the model file that refers to it.
+type samplesKey struct{ modelFile, name string }
+
 // empirical reads a file with one duration per line, and returns the given form of the family with these samples. It
-// skips empty lines and comments, and reads each file only once. It returns nil after an error.
-// The file must be in the folder of the model or below it, and can have at most maxSamples values.
+// reads each file only once. It returns nil after an error.
 func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int) dist.Law {
-	name := file.Value()
-	// The name is relative to the model file that contains it, so both are part of the key.
-	key := [2]string{file.Pos.Filename, name}
+	key := samplesKey{modelFile: file.Pos.Filename, name: file.Value()}
 	if law, known := v.samples[key]; known {
 		if law == nil { // the file is invalid, which was reported when it was first read
-			v.errorCount++
+			v.failWithoutMessage()
 		}
 		return law
 	}
-	v.samples[key] = nil // marks the file as invalid, unless it is read successfully below
-	fail := func(format string, args ...any) dist.Law {
-		v.report("E039", file.Span, "Cannot read durations from `%s`: %s.", name, fmt.Sprintf(format, args...)).
-			help("Use a file in the model's folder or a subfolder, with one duration per line, such as `25m`.")
-		return nil
+	var law dist.Law
+	samples, err := v.readSamples(key)
+	if err == nil {
+		law, err = family.New(form, samples...)
 	}
-	if !filepath.IsLocal(name) {
-		return fail("it is outside the model's folder")
+	if err != nil {
+		v.report("E039", file.Span, "Cannot read durations from `%s`: %s.", key.name, err).
+			help("Use a file in the model's folder or a subfolder, with one duration per line, such as `25m`.")
+		law = nil
+	}
+	v.samples[key] = law
+	return law
+}
+
+// readSamples returns the durations in a file, in seconds. It skips empty lines and comments. The file must be in the
+// folder of the model or below it, and can have at most maxSamples values.
+func (v *evaluator) readSamples(key samplesKey) ([]float64, error) {
+	if !filepath.IsLocal(key.name) {
+		return nil, errors.New("it is outside the model's folder")
 	}
 	if v.openFile == nil {
-		return fail("this model was loaded without access to other files")
+		return nil, errors.New("this model was loaded without access to other files")
 	}
-	text, err := v.openFile(file.Pos.Filename, name)
+	file, err := v.openFile(key.modelFile, key.name)
 	if err != nil {
-		return fail("%s", err)
+		return nil, err
 	}
 	var samples []float64
-	lines := bufio.NewScanner(bytes.NewReader(text.Text))
+	lines := bufio.NewScanner(bytes.NewReader(file.Text))
 	for n := 1; lines.Scan(); n++ {
 		line, _, _ := strings.Cut(lines.Text(), "#")
 		line = strings.TrimSpace(line)
@@ -311,21 +323,13 @@ func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int
 			continue
 		}
 		if len(samples) == maxSamples {
-			return fail("it has more than %d values", maxSamples)
+			return nil, fmt.Errorf("it has more than %d values", maxSamples)
 		}
 		seconds, err := Duration(line)
 		if err != nil {
-			return fail("line %d: %s", n, err)
+			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
 		samples = append(samples, seconds)
 	}
-	if err := lines.Err(); err != nil {
-		return fail("%s", err)
-	}
-	law, err := family.New(form, samples...)
-	if err != nil {
-		return fail("%s", err)
-	}
-	v.samples[key] = law
-	return law
+	return samples, lines.Err()
 }

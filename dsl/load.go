@@ -152,7 +152,7 @@ func newBuilder(src *Source, opts Options) *builder {
 		evaluator: &evaluator{
 			scope:     &scope{reporter: newReporter(src), here: root, broken: map[string]bool{}},
 			openFile:  opts.Open,
-			samples:   map[[2]string]dist.Law{},
+			samples:   map[samplesKey]dist.Law{},
 			quantiles: opts.Quantiles,
 		},
 		sys:            &model.System{Mission: model.Year},
@@ -204,8 +204,11 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	}
 	// Each pass depends on the results of the passes before it.
 	passes := []func(){
-		// Rewrite the shorthand, then declare all names, with the param values that opts overrides.
-		func() { b.declareAll(b.root, b.desugar(src.file), b.overrides(b.root, src.file.Statements, opts)) },
+		func() {
+			statements := b.desugar(src.file)
+			overrides := b.overrides(b.root, src.file.Statements, opts)
+			b.declareAll(b.root, statements, overrides)
+		},
 		b.classifyComponents,
 		b.setParams,
 		b.readNetworks,

@@ -26,15 +26,8 @@ func (b *builder) readMaintenances() {
 	}
 	b.applyExcludedMaintenance()
 	b.addInspections()
-	noneAnnounced := b.sys == b.sys.Unannounced() // Unannounced returns the system itself if it has nothing to remove
-	if noneAnnounced && !b.failed() {
-		for _, q := range b.sys.Requirements {
-			if q.Measure == model.Planned {
-				b.reportAt("E062", q.Pos,
-					"`planned` measures the downtime of announced maintenance, but no maintenance is `announced`.").
-					help("Add `announced` to a `maintenance`, or remove this requirement.")
-			}
-		}
+	if !b.failed() {
+		b.checkPlannedRequirements()
 	}
 	// NewCalendar fails if the combined cycle has more than model.MostDues windows.
 	if _, ok := model.NewCalendar(b.sys.Maintenances); !ok && !b.failed() {
@@ -43,6 +36,21 @@ func (b *builder) readMaintenances() {
 			"The maintenance schedules take too long to line up again: "+
 				"their combined cycle has more than %d windows.", model.MostDues).
 			help("Use periods that are multiples of each other, such as `1d`, `1w` and `4w`.")
+	}
+}
+
+// checkPlannedRequirements reports each requirement on the measure `planned` if no maintenance is `announced`.
+func (b *builder) checkPlannedRequirements() {
+	// Unannounced removes the announced maintenance, and returns the system itself if there is none.
+	if hasAnnounced := b.sys.Unannounced() != b.sys; hasAnnounced {
+		return
+	}
+	for _, q := range b.sys.Requirements {
+		if q.Measure == model.Planned {
+			b.reportAt("E062", q.Pos,
+				"`planned` measures the downtime of announced maintenance, but no maintenance is `announced`.").
+				help("Add `announced` to a `maintenance`, or remove this requirement.")
+		}
 	}
 }
 
@@ -79,10 +87,12 @@ func (b *builder) applyExcludedMaintenance() {
 // readLaterDays adds a schedule for each day after the first in a maintenance such as `mon-fri 23:00`. It reports such
 // days if the maintenance is not weekly.
 func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
-	if s.On == nil || !slices.Contains(s.On.Later[:], true) || b.failed() {
+	hasLaterDays := s.On != nil && slices.Contains(s.On.Later[:], true)
+	if !hasLaterDays || b.failed() {
 		return
 	}
-	if b.weekdayOf(s.Every) >= 0 || b.positive(s.Every, "`every`", duration) != model.Week {
+	_, periodIsWeekday := b.weekdayOf(s.Every) // `every sat` already names the only day
+	if periodIsWeekday || b.positive(s.Every, "`every`", duration) != model.Week {
 		b.report("E090", s.On.Span, "A maintenance on several days, such as `%s`, must repeat every week.", s.On.Text).
 			help("Remove the period, or name only one day.")
 		return
@@ -105,48 +115,18 @@ func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 // instances to take out. A rolling maintenance takes out one instance at a time.
 func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	if s.For == nil || s.Every == nil {
-		b.errorCount++ // the parser has reported the missing setting
+		b.failWithoutMessage() // the parser has reported the missing setting
 		return
 	}
 	errorsBefore := b.errorCount
-	every := s.Every
-	if b.weekdayOf(every) >= 0 { // `every sat` has a period of one week
-		every = &syntax.Number{Span: every.Extent(), Text: "1w"}
-	}
-	dates := b.readPeriod(every, s.From)
-	dates.Every = b.alignToWeeks(s, dates.Every)
-	m := model.Maintenance{
-		Name:     sym.fullName,
-		Every:    dates.Every,
-		First:    cmp.Or(b.firstRound(s, dates.Every), dates.First),
-		Together: 1, // the number of parts that are out of service at a time
-		Pos:      b.pos(s.Name.Span),
-	}
+	m := b.readSchedule(sym, s)
 	workTime := b.evalTime(s.For, "`for`", nonZero)
 	mode := b.takeoutModeOf(s)
-	for _, ref := range s.Takes {
-		for _, part := range b.takenOut(ref, mode) {
-			if !slices.Contains(m.Takes, part) {
-				m.Takes = append(m.Takes, part)
-			}
-		}
-	}
+	m.Takes = b.allTakenOut(s.Takes, mode)
+	m.Together = b.batchSize(s, len(m.Takes))
 	// With Anyway set, the work goes ahead even while another part in m.Takes is down.
-	m.Anyway = mode == takeWhole
-	if s.Together != nil {
-		m.Together = len(m.Takes) // without a number, all at once
-		if s.Together.Count != nil {
-			m.Together = b.wholeNumber(s.Together.Count, "`at a time`", 1, maxParts)
-		}
-	}
-	for _, manner := range s.Manner {
-		switch manner.Word {
-		case "anyway":
-			m.Anyway = true
-		case "announced":
-			m.Announced = true
-		}
-	}
+	m.Anyway = mode == takeWhole || hasOption(s, "anyway")
+	m.Announced = hasOption(s, "announced")
 	if b.errorCount > errorsBefore || len(m.Takes) == 0 {
 		return
 	}
@@ -175,6 +155,47 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	}
 }
 
+// readSchedule returns a maintenance with the name, position, period and first start of the statement s, which declares
+// sym.
+func (b *builder) readSchedule(sym *symbol, s *syntax.Maintenance) model.Maintenance {
+	every := s.Every
+	if _, isWeekday := b.weekdayOf(every); isWeekday { // `every sat` has a period of one week
+		every = &syntax.Number{Span: every.Extent(), Text: "1w"}
+	}
+	dates := b.readPeriod(every, s.From)
+	period := b.alignToWeeks(s, dates.Every)
+	return model.Maintenance{
+		Name:  sym.fullName,
+		Every: period,
+		First: cmp.Or(b.firstRound(s, period), dates.First), // a named day or time takes precedence
+		Pos:   b.pos(s.Name.Span),
+	}
+}
+
+// allTakenOut returns the distinct parts that a maintenance in the given mode takes out for the references in its list.
+func (b *builder) allTakenOut(refs []*syntax.Ref, mode takeoutMode) []int {
+	var parts []int
+	for _, ref := range refs {
+		for _, part := range b.takenOut(ref, mode) {
+			if !slices.Contains(parts, part) {
+				parts = append(parts, part)
+			}
+		}
+	}
+	return parts
+}
+
+// batchSize returns how many of its total parts the maintenance s takes out at a time, or 0 after an error.
+func (b *builder) batchSize(s *syntax.Maintenance, total int) int {
+	switch {
+	case s.Together == nil:
+		return 1
+	case s.Together.Count == nil: // all at once
+		return total
+	}
+	return b.wholeNumber(s.Together.Count, "`at a time`", 1, maxParts)
+}
+
 // checkCanWait reports whether the maintenance s can wait for the repair of the parts that it takes out and of their
 // domains. If one of them can be down but has no repair time, it reports an error and returns false.
 func (b *builder) checkCanWait(parts []int, s *syntax.Maintenance) bool {
@@ -193,14 +214,14 @@ func (b *builder) checkCanWait(parts []int, s *syntax.Maintenance) bool {
 }
 
 // weekdayOf returns the day of the week that the period of a maintenance names, as in `every sat`, counting from 0 for
-// Monday. It returns -1 for any other period.
-func (b *builder) weekdayOf(every syntax.Quantity) int {
+// Monday. For any other period, ok is false. A declared name, such as a param called sat, is not a weekday.
+func (b *builder) weekdayOf(every syntax.Quantity) (day int, ok bool) {
 	name, named := every.(*syntax.Name)
-	// A name that is declared, or whose declaration may have a syntax error (broken), is not a weekday.
-	if !named || b.here.lookup(name.Text) != nil || b.broken[name.Text] {
-		return -1
+	if !named || !b.isUndeclared(name.Text) {
+		return 0, false
 	}
-	return syntax.Weekday(name.Text)
+	day = syntax.Weekday(name.Text)
+	return day, day >= 0
 }
 
 // readPeriod evaluates the period of a recurring event and the time of its first occurrence, in seconds. If from is
@@ -227,19 +248,22 @@ func (b *builder) addInspections() {
 	for i := range b.sys.Parts {
 		var known []model.Inspection
 		for _, mode := range b.sys.Parts[i].Modes {
-			if d := mode.Inspection; d != nil && !slices.Contains(known, *d) {
-				known = append(known, *d)
-				b.addMaintenance(model.Maintenance{
-					Name:     "inspection of " + b.sys.Parts[i].Name,
-					Every:    d.Every,
-					First:    d.First,
-					Takes:    []int{i},
-					Together: 1,
-					Anyway:   true,
-					Inspects: true,
-					Pos:      mode.Pos,
-				}, dist.Fixed{}, syntax.Span{}) // the work takes no time, and has no source position
+			d := mode.Inspection
+			if d == nil || slices.Contains(known, *d) {
+				continue
 			}
+			known = append(known, *d)
+			inspection := model.Maintenance{
+				Name:     "inspection of " + b.sys.Parts[i].Name,
+				Every:    d.Every,
+				First:    d.First,
+				Takes:    []int{i},
+				Together: 1,
+				Anyway:   true,
+				Inspects: true,
+				Pos:      mode.Pos,
+			}
+			b.addMaintenance(inspection, dist.Fixed{Time: 0}, syntax.Span{}) // it has no statement in the source
 		}
 	}
 }
@@ -287,10 +311,13 @@ const (
 // hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.
 func hasBatchSize(s *syntax.Maintenance) bool { return s.Together != nil && s.Together.Count != nil }
 
-// isRolling reports whether a maintenance has the option `rolling`.
-func isRolling(s *syntax.Maintenance) bool {
-	return slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == "rolling" })
+// hasOption reports whether a maintenance has the given one-word option, such as "announced".
+func hasOption(s *syntax.Maintenance, word string) bool {
+	return slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == word })
 }
+
+// isRolling reports whether a maintenance has the option `rolling`.
+func isRolling(s *syntax.Maintenance) bool { return hasOption(s, "rolling") }
 
 // takeoutModeOf returns which parts the maintenance s takes out. The first rule that applies decides:
 //
@@ -344,26 +371,31 @@ func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies
 		return parts, nil
 	}
 	for _, made := range sym.replicaSets {
-		for i := range made.count {
-			parts = append(parts, made.first+i)
-		}
+		parts = made.appendTo(parts)
 	}
-	// `web x 2` in the service shop puts the copies into a generated domain named "shop.web". Inside that domain, the
-	// copied service or group is the symbol whose full name ends with an index, such as "shop.web[1]".
+	slices.Sort(parts)
+	return slices.Compact(parts), copiesMadeBy(sym)
+}
+
+// copiesMadeBy returns the copies of services and groups that the declaration of sym creates.
+//
+// `web x 2` in the service shop puts the copies into a generated domain named "shop.web". Inside that domain, the
+// copied service or group is the symbol whose full name ends with an index, such as "shop.web[1]".
+func copiesMadeBy(sym *symbol) []*symbol {
+	var copies []*symbol
 	for _, domain := range sym.space.symbols {
 		if !strings.HasPrefix(domain.name.Text, sym.name.Text+".") {
 			continue
 		}
-		for _, inner := range domain.inner {
-			for _, root := range inner.symbols {
-				if root.node != model.None && strings.HasSuffix(root.fullName, "]") {
-					copies = append(copies, root)
+		for _, contents := range domain.inner {
+			for _, s := range contents.symbols {
+				if s.node != model.None && strings.HasSuffix(s.fullName, "]") {
+					copies = append(copies, s)
 				}
 			}
 		}
 	}
-	slices.Sort(parts)
-	return slices.Compact(parts), copies
+	return copies
 }
 
 // takenOut returns the parts that a maintenance in the given mode takes out for one reference in its list.
@@ -372,8 +404,8 @@ func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies
 func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	errorsBefore := b.errorCount
 	r := b.resolve(ref)
-	// Components and domains have no nodes. They, and invalid references, are left to partsOf.
-	if b.errorCount > errorsBefore || r == nil || r.nodes == nil {
+	// Components, domains and invalid references are left to partsOf.
+	if b.errorCount > errorsBefore || r == nil || r.namesParts() {
 		return b.partsOf(ref)
 	}
 	kind := r.symbol.kind
@@ -433,46 +465,56 @@ func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
 // The start follows from the day and time that s names, as in `every sat` or `sat 23:00`. The result is 0 if s names
 // neither, or if the period is invalid. It reports a time that conflicts with `from` or does not fit the period.
 func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
-	weekday := b.weekdayOf(s.Every)
-	onWeekday := weekday >= 0
-	// Without a time (On), only a weekday can set the start. The weekday is ignored if `from` sets the start. It is
-	// also ignored if the model is Timeless: nothing in it depends on the time of the week or the length of outages.
-	if s.On == nil && (!onWeekday || s.From != nil || b.sys.Timeless()) {
-		return 0
-	}
 	if every == 0 { // invalid, and already reported
 		return 0
 	}
-	since := 0.0         // seconds from the start of the week
-	period := model.Week // every must be a multiple of this
+	weekday, onWeekday := b.weekdayOf(s.Every)
+	if s.On == nil {
+		// In a Timeless model, nothing depends on the time of the week or on the length of outages.
+		weekdaySetsStart := onWeekday && s.From == nil && !b.sys.Timeless()
+		if !weekdaySetsStart {
+			return 0
+		}
+	}
+	start := 0.0         // seconds from the start of the week
+	repeat := model.Week // the time after which the named day and time come again
 	switch {
-	case onWeekday && (s.On == nil || s.On.Daily): // the period gives the day
-		since = float64(weekday) * model.Week / 7
+	case onWeekday && (s.On == nil || s.On.Daily): // `every sat`, perhaps with a time of day
+		start = float64(weekday) * model.Week / 7
 	case s.On.Daily: // a time of day alone
-		period /= 7
+		repeat /= 7
 	}
 	if s.On != nil {
 		weeksLater := max(s.On.Nth-1, 0) // Nth is 2 for the second such weekday of a month, and 0 if not given
-		since += s.On.Since + float64(weeksLater)*model.Week
-		if s.From != nil {
-			b.report("E055", s.From.Extent(),
-				"`from` and `%s` both set the time of the first maintenance window.", s.On.Text).
-				help("Keep only one of them.")
-		} else if math.Mod(every, period) != 0 && !isMonthly(every) {
-			unit := "weeks"
-			if s.On.Daily {
-				unit = "days"
-			}
-			b.report("E090", s.On.Span,
-				"A window that repeats every %s does not always fall on `%s`.", secondsText(every), s.On.Text).
-				help("Use a whole number of %s, such as `every 4w`.", unit)
-		}
+		start += s.On.Since + float64(weeksLater)*model.Week
+		b.checkWindowTime(s, every, repeat)
 	}
-	since = math.Mod(since, every)
-	if since == 0 { // a round that is due at time 0 starts one period later
+	start = math.Mod(start, every)
+	if start == 0 { // a round that is due at time 0 starts one period later
 		return every
 	}
-	return since
+	return start
+}
+
+// checkWindowTime checks the day and time s.On, which come again after repeat seconds. It reports an error if s also
+// has `from`, or if its period, every, is neither a multiple of repeat nor a number of months.
+func (b *builder) checkWindowTime(s *syntax.Maintenance, every, repeat float64) {
+	if s.From != nil {
+		b.report("E055", s.From.Extent(),
+			"`from` and `%s` both set the time of the first maintenance window.", s.On.Text).
+			help("Keep only one of them.")
+		return
+	}
+	if math.Mod(every, repeat) == 0 || isMonthly(every) {
+		return
+	}
+	unit := "weeks"
+	if s.On.Daily {
+		unit = "days"
+	}
+	b.report("E090", s.On.Span,
+		"A window that repeats every %s does not always fall on `%s`.", secondsText(every), s.On.Text).
+		help("Use a whole number of %s, such as `every 4w`.", unit)
 }
 
 // isMonthly reports whether a period in seconds is a whole number of months.
@@ -491,9 +533,10 @@ func (b *builder) alignToWeeks(s *syntax.Maintenance, every float64) float64 {
 	}
 	aligned := math.Round(every/step) * step
 	if aligned != every {
+		days := aligned / model.Week * 7
 		b.report("N331", s.On.Span,
 			"This maintenance is calculated as `every %.0fd`, so that it keeps its place in the weekly hours. "+
-				"That is %.3g times a year instead of %.3g.", aligned/model.Week*7, model.Year/aligned, model.Year/every).
+				"That is %.3g times a year instead of %.3g.", days, model.Year/aligned, model.Year/every).
 			help("To confirm that period, write it in place of the months.")
 	}
 	return aligned

@@ -11,50 +11,9 @@ import (
 // readCosts adds up the running costs of the model, and stores them and the cost of downtime in each target (a service
 // or system with results). It then checks the requirements on costs, unless the model has errors.
 func (b *builder) readCosts() {
-	money := &model.Money{}
-	partCounts := map[string]int{} // the number of parts (things that fail), by the full name of their declaration
-	for i := range b.sys.Parts {
-		if p := &b.sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
-			partCounts[p.Template]++ // Template is the name of the declaration
-		}
-	}
-	addCost := func(each syntax.Quantity, count int) {
-		money.Running += b.readPrice(each) * float64(count) // the running cost per second
-		money.Priced = true
-	}
-	var unknown []string               // components without a cost
-	downtimeCosts := map[int]float64{} // by node: the cost of one second of downtime
-	for sym := range b.allSymbols() {
-		switch d := sym.decl.(type) {
-		case *syntax.Component:
-			if costs := b.costsClause(d.Clauses); costs != nil {
-				addCost(costs.Rate, partCounts[sym.fullName])
-			} else if sym.kind == componentKind && partCounts[sym.fullName] > 0 {
-				unknown = append(unknown, model.Unindexed(sym.fullName)) // without array indexes
-			}
-		case *syntax.Service:
-			if costs := b.costsClause(d.Clauses); costs != nil {
-				addCost(costs.Rate, 1)
-			}
-			for _, c := range syntax.OfType[*syntax.DowntimeCosts](d.Clauses) {
-				downtimeCosts[sym.node] = b.readPrice(c.Rate)
-			}
-		case *syntax.System:
-			if d.Costs != nil {
-				downtimeCosts[sym.node] = b.readPrice(d.Costs)
-			}
-		case *syntax.Crew:
-			if d.Costs != nil {
-				addCost(d.Costs, b.wholeNumber(d.Size, "The crew size", 1, maxParts))
-			}
-		}
-	}
-	if money.Priced { // missing costs matter only if something has a cost
-		slices.Sort(unknown)
-		money.Unknown = slices.Compact(unknown)
-	}
+	money, downtimeCosts := b.collectCosts()
 	money.Currency = b.readCurrency()
-	if !money.Priced && len(downtimeCosts) == 0 {
+	if !money.Priced && len(downtimeCosts) == 0 { // the model has no costs at all
 		money = nil
 	}
 	for i := range b.sys.Targets {
@@ -75,11 +34,68 @@ func (b *builder) readCosts() {
 	}
 }
 
+// collectCosts evaluates the costs in all declarations. It returns the running costs of the whole model, without a
+// currency, and the cost of one second of downtime by node.
+func (b *builder) collectCosts() (money *model.Money, downtimeCosts map[int]float64) {
+	money = &model.Money{}
+	downtimeCosts = map[int]float64{}
+	partCounts := b.partsPerDeclaration()
+	var unpriced []string // components without a cost
+	for sym := range b.allSymbols() {
+		switch d := sym.decl.(type) {
+		case *syntax.Component:
+			if costs := b.costsClause(d.Clauses); costs != nil {
+				b.addRunningCost(money, costs.Rate, partCounts[sym.fullName])
+			} else if sym.kind == componentKind && partCounts[sym.fullName] > 0 {
+				unpriced = append(unpriced, model.Unindexed(sym.fullName)) // without array indexes
+			}
+		case *syntax.Service:
+			if costs := b.costsClause(d.Clauses); costs != nil {
+				b.addRunningCost(money, costs.Rate, 1)
+			}
+			for _, c := range syntax.OfType[*syntax.DowntimeCosts](d.Clauses) {
+				downtimeCosts[sym.node] = b.readPrice(c.Rate)
+			}
+		case *syntax.System:
+			if d.Costs != nil { // a system has only a cost of downtime
+				downtimeCosts[sym.node] = b.readPrice(d.Costs)
+			}
+		case *syntax.Crew:
+			if d.Costs != nil {
+				b.addRunningCost(money, d.Costs, b.wholeNumber(d.Size, "The crew size", 1, maxParts))
+			}
+		}
+	}
+	if money.Priced { // missing costs matter only if something has a cost
+		slices.Sort(unpriced)
+		money.Unknown = slices.Compact(unpriced)
+	}
+	return money, downtimeCosts
+}
+
+// partsPerDeclaration returns how many components or domains each declaration creates, by its full name. That includes
+// array members and replicas.
+func (b *builder) partsPerDeclaration() map[string]int {
+	counts := map[string]int{}
+	for i := range b.sys.Parts {
+		if p := &b.sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
+			counts[p.Template]++ // Template is the name of the declaration
+		}
+	}
+	return counts
+}
+
+// addRunningCost adds count items with the given price to the running cost per second in money.
+func (b *builder) addRunningCost(money *model.Money, price syntax.Quantity, count int) {
+	money.Running += b.readPrice(price) * float64(count)
+	money.Priced = true
+}
+
 // readPrice evaluates a cost such as `420/mo` in money per second. It returns 0 after an error.
 func (b *builder) readPrice(q syntax.Quantity) float64 {
 	got := b.eval(q)
 	switch {
-	case got.value == nil: // invalid, and already reported
+	case got.invalid(): // invalid, and already reported
 		return 0
 	case got.dim != rate:
 		b.report("E031", q.Extent(),

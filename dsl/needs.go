@@ -17,53 +17,65 @@ import (
 // after an item with options, or before the next `k of`.
 func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 	var list []*syntax.Need
-	for i := 0; i < len(items); i++ {
-		need := items[i]
-		m, isMembers := need.X.(*syntax.Members)
-		// The item has the form `k of NAME`, and creates no replicas.
-		countsName := isMembers && m.Part != nil && hasCount(m) && !b.replicated[m]
-		hasOptions := need.Said() // options such as `via` or `tolerates`
-		isLast := i+1 == len(items)
-		startsList := countsName && !isLast && !hasOptions && b.namesOneMember(m.Part)
-		if !startsList {
-			list = append(list, need)
-			continue
+	for len(items) > 0 {
+		need, length := items[0], 1
+		if len(items) > 1 && b.startsBareList(need) {
+			need, length = mergeBareList(items)
 		}
-		group := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, List: []syntax.Expr{m.Part}, Form: syntax.Bare}
-		merged := *need
-		for i+1 < len(items) && !merged.Said() {
-			next := items[i+1]
-			if other, ok := next.X.(*syntax.Members); ok && hasCount(other) {
-				break
-			}
-			group.List = append(group.List, next.X)
-			group.EndPos = next.X.Extent().EndPos
-			merged = *next // the options of the last item apply to the whole group
-			merged.Span.Pos = need.Span.Pos
-			i++
-		}
-		merged.X = group
-		list = append(list, &merged)
+		list = append(list, need)
+		items = items[length:]
 	}
 	return list
+}
+
+// hasOptions reports whether a dependency has any option, such as `via`, `tolerates` or `to start`.
+func hasOptions(need *syntax.Need) bool { return need.Said() }
+
+// startsBareList reports whether need has the form `k of NAME`, where NAME is a single member. The count must then be
+// meant for a list that continues in the following items.
+func (b *builder) startsBareList(need *syntax.Need) bool {
+	m, isMembers := need.X.(*syntax.Members)
+	countsName := isMembers && m.Part != nil && hasCount(m) && !b.replicated[m]
+	return countsName && !hasOptions(need) && b.namesOneMember(m.Part)
+}
+
+// mergeBareList merges the list at the start of items into one item, and also returns how many items that covers. The
+// first item must satisfy startsBareList.
+func mergeBareList(items []*syntax.Need) (merged *syntax.Need, length int) {
+	first := items[0]
+	m := first.X.(*syntax.Members)
+	group := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, List: []syntax.Expr{m.Part}, Form: syntax.Bare}
+	last := first
+	for _, next := range items[1:] {
+		if hasOptions(last) || startsWithCount(next.X) {
+			break
+		}
+		group.List = append(group.List, next.X)
+		group.EndPos = next.X.Extent().EndPos
+		last = next
+	}
+	whole := *last // the options of the last item apply to the whole group
+	whole.Span.Pos = first.Span.Pos
+	whole.X = group
+	return &whole, len(group.List)
 }
 
 // namesOneMember reports whether ref names one thing, as opposed to an array or a group whose members `k of` can count.
 // It returns false if ref cannot be resolved, or if it leads through an array of domains without an index.
 func (b *builder) namesOneMember(ref *syntax.Ref) bool {
-	sym, rest := b.here.lookupPath(ref.Path)
-	// The slice rest begins with the name of sym, so a length of 1 means that the whole path was resolved.
-	if sym == nil || len(rest) != 1 {
+	sym := b.here.lookupExact(ref.Path)
+	if sym == nil {
 		return false
 	}
-	// Walk outward through the domains that enclose sym. A path through an array of them, without an index, names
-	// several things.
-	for s := sym.space; s.owner != nil && s != b.here; s = s.parent {
-		if s.owner.array && len(ref.Path) > 1 && ref.Path[0].Index == nil {
-			return false // one in each domain of an array
+	// A path such as `region.db` names one db in each region, if region or a domain inside it is an array.
+	if startsWithUnindexedDomain := len(ref.Path) > 1 && ref.Path[0].Index == nil; startsWithUnindexedDomain {
+		for s := sym.space; s.owner != nil && s != b.here; s = s.parent {
+			if s.owner.array {
+				return false
+			}
 		}
 	}
-	wholeArray := sym.array && rest[0].Index == nil
+	wholeArray := sym.array && !endsWithIndex(ref)
 	return !wholeArray && groupMembers(sym.decl) == nil
 }
 
@@ -85,7 +97,8 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 			help("Move the dependency with `via` into its own service, then write `needs SERVICE recovers in %s`.",
 				syntax.Written(need.Recovers))
 	} else {
-		node = b.withRecovery(b.withTolerance(node, need.Tolerates), need.Recovers)
+		node = b.withTolerance(node, need.Tolerates)
+		node = b.withRecovery(node, need.Recovers)
 		// With a failover, buildFailover has already applied `hits`.
 		if need.Hits != nil && !switched && !b.reportIfHitsIsDuration(need) {
 			node = b.buildPartialNeed(node, need.Hits)
@@ -94,8 +107,7 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 	if need.Via != nil {
 		node = b.buildCachedNeed(node, need)
 	}
-	e := edge{service: sym.node, callee: node}
-	b.traffic.needs[e] = append(b.traffic.needs[e], b.readDemand(need.Demand))
+	b.traffic.recordDemand(edge{service: sym.node, callee: node}, b.readDemand(need.Demand))
 	return node
 }
 
@@ -125,8 +137,7 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	if share.Q == 0 { // Q is the complement of the share
 		return node
 	}
-	// The requests that do not reach node go to an empty series.
-	n := model.NewNode(model.Mix, node, b.addNode(model.NewNode(model.Series), hits))
+	n := model.NewNode(model.Mix, node, b.addAlwaysUp(hits)) // the other requests always succeed
 	n.Shares = []model.Prob{share, share.Not()}
 	mix := b.addNode(n, hits)
 	b.traffic.fullLoad[mix] = true // the demand on node is not reduced to its share
@@ -179,27 +190,33 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 	if b.errorCount > errorsBefore || delay == 0 {
 		return node
 	}
-	alwaysUp := b.addNode(model.NewNode(model.Series), x)
-	mix := model.NewNode(model.Mix)
+	alwaysUp := b.addAlwaysUp(x)
+	var routes []int // by member: the node for its requests
 	for _, member := range members {
-		mix.Children = append(mix.Children, b.addFailoverRoute(member, alwaysUp, delay, x))
-		mix.Shares = append(mix.Shares, share)
+		routes = append(routes, b.addFailoverRoute(member, alwaysUp, delay, x))
 	}
-	rest := 1 - share.P*float64(len(members)) // the share that no member affects; negative if the shares overlap
-	switch {
-	case hits != nil && rest > shareTolerance:
-		// No member affects the remaining requests.
-		mix.Children = append(mix.Children, alwaysUp)
-		mix.Shares = append(mix.Shares, model.Prob{P: rest, Q: 1 - rest})
-	case hits != nil && rest < -shareTolerance:
-		// The shares overlap, so each member affects its share of the requests independently.
+	unaffected := 1 - share.P*float64(len(members)) // the share of requests that no member affects
+
+	// If the shares add up to more than 100%, they overlap. Each member then affects its share independently.
+	if hits != nil && unaffected < -shareTolerance {
 		series := []int{node}
-		for _, route := range mix.Children {
+		for _, route := range routes {
 			n := model.NewNode(model.Mix, route, alwaysUp)
 			n.Shares = []model.Prob{share, share.Not()}
 			series = append(series, b.addNode(n, x))
 		}
 		return b.addNode(model.NewNode(model.Series, series...), x)
+	}
+
+	// Otherwise each request takes one route, or none.
+	mix := model.NewNode(model.Mix)
+	for _, route := range routes {
+		mix.Children = append(mix.Children, route)
+		mix.Shares = append(mix.Shares, share)
+	}
+	if hits != nil && unaffected > shareTolerance {
+		mix.Children = append(mix.Children, alwaysUp)
+		mix.Shares = append(mix.Shares, model.Prob{P: unaffected, Q: 1 - unaffected})
 	}
 	return b.addNode(model.NewNode(model.Series, node, b.addNode(mix, x)), x)
 }
@@ -213,14 +230,9 @@ func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Ex
 		b.probes[member] = true // the wrapper only reports the component's health
 	}
 	route := model.NewNode(model.Standby, member, spare)
-	// The spare is hot (Rate 1). The standby fails back as soon as the member is up again (Returns).
-	route.Waiting = &model.Waiting{
-		Returns:  true,
-		Rate:     1,
-		Detect:   dist.Fixed{Time: delay},
-		Switch:   dist.Fixed{},
-		Succeeds: model.Prob{P: 1},
-	}
+	route.Waiting = instantFailover()
+	route.Waiting.Detect = dist.Fixed{Time: delay}
+	route.Waiting.Returns = true // it fails back as soon as the member is up again
 	route.Name = model.RoutingPrefix + b.sys.NameOf(member)
 	return b.addNode(route, x)
 }

@@ -127,7 +127,7 @@ func (b *builder) readDetectors() {
 				"`timing partial` needs a maximum delay, but the delays of network `%s` are unbounded.", n.Name).
 				related(n.Pos, "the network is declared here").
 				help("Add the maximum, such as `timing partial 200ms`.")
-			// The method Heard returns the probability that a heartbeat arrives in time.
+		// The method Heard returns the probability that a heartbeat arrives in time.
 		case n.Timing == model.Asynchronous && d.Heard(n) == 0:
 			b.report("E082", s.Timeout.Extent(),
 				"No heartbeat can arrive over network `%s` before the `timeout` expires.", n.Name).
@@ -316,7 +316,7 @@ func (b *builder) buildConnected(over *syntax.Name, ends []*syntax.Ref, x syntax
 		return n
 	}
 	if len(net.leaves) == 0 {
-		b.errorCount++ // count the error even if readTopology has already reported it
+		b.failWithoutMessage() // count the error even if readTopology has already reported it
 		if net.nodesValid {
 			b.reportNoNodes(sym, x)
 		}

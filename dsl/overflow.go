@@ -61,7 +61,7 @@ func (b *builder) resolveOverflows() {
 		}
 	}
 	b.removeUntimedOverflows(loaded)
-	joined := map[[2]int]int{}
+	joined := map[primaryPair]int{}
 	for _, node := range loaded {
 		loads := b.sys.Nodes[node].Loads
 		for i := range loads {
@@ -91,12 +91,7 @@ func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool
 // members depend on, including the primaries that determine their load. If it cannot track a primary,
 // removeUntimedOverflows removes that overflow front and warns about it.
 func (b *builder) removeUntimedOverflows(loaded []int) {
-	var roots []int // the members of all standbys, and the dependencies of their failovers
-	for node := range b.sys.Nodes {
-		if n := &b.sys.Nodes[node]; n.Waiting != nil { // a standby
-			roots = slices.Concat(roots, n.Children, n.Waiting.Needs)
-		}
-	}
+	roots := b.standbyInputs()
 	inside := b.sys.Below(roots...)                 // by node: it is a root, or a hard or soft dependency of one
 	watched := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
 	for _, node := range loaded {
@@ -104,8 +99,11 @@ func (b *builder) removeUntimedOverflows(loaded []int) {
 		// unwatchable reports whether tracking primary would add a node that a standby cannot handle.
 		unwatchable := func(primary int) bool {
 			for below := range reachable([]int{primary}, b.sys.Dependencies) {
+				if inside[below] { // the standby tracks it anyway
+					continue
+				}
 				addsWeeklyDemand := b.sys.Nodes[below].Weekly() && !n.Weekly() // a load that varies over the week
-				if !inside[below] && (b.hidesFromStandby(below) || addsWeeklyDemand) {
+				if b.hidesFromStandby(below) || addsWeeklyDemand {
 					return true
 				}
 			}
@@ -149,34 +147,41 @@ func (b *builder) hidesFromStandby(node int) bool {
 	return false
 }
 
-// joinOverflows replaces several overflow fronts by one, a new node `first else second`. Treating the fronts as
-// independent would be wrong if both fail the same requests, as when they share a dependency with a bad deploy. The
-// map joined holds the nodes that were already added, by their two children.
-func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []model.Front {
+// A primaryPair holds the nodes of two primaries, in the order in which a request tries them.
+type primaryPair struct{ first, second int }
+
+// joinOverflows returns fronts with all overflow fronts replaced by one at the end. Its primary is a node
+// `first else second else ...` over their primaries. Treating the fronts as independent would be wrong if they fail the
+// same requests, as when they share a dependency with a bad deploy. See joinPrimaries for joined.
+func (b *builder) joinOverflows(fronts []model.Front, joined map[primaryPair]int) []model.Front {
 	var result []model.Front
-	first := model.None
+	combined := model.None // the node for all primaries so far
 	for _, f := range fronts {
 		switch {
 		case !f.Overflow:
 			result = append(result, f)
-		case first == model.None:
-			first = f.Cache
+		case combined == model.None:
+			combined = f.Cache
 		default:
-			pair := [2]int{first, f.Cache}
-			if _, known := joined[pair]; !known {
-				n := model.NewNode(model.Else, first, f.Cache)
-				n.Covers = model.ProbOf(1)
-				n.Pos = b.sys.Nodes[first].Pos
-				joined[pair] = len(b.sys.Nodes)
-				b.sys.Nodes = append(b.sys.Nodes, n)
-			}
-			first = joined[pair]
+			combined = b.joinPrimaries(primaryPair{first: combined, second: f.Cache}, joined)
 		}
 	}
-	if first != model.None {
-		result = append(result, model.Front{Cache: first, Overflow: true})
+	if combined != model.None {
+		result = append(result, model.Front{Cache: combined, Overflow: true})
 	}
 	return result
+}
+
+// joinPrimaries returns the node `first else second` for pair. It adds that node on first use, and records it in joined.
+func (b *builder) joinPrimaries(pair primaryPair, joined map[primaryPair]int) int {
+	if _, known := joined[pair]; !known {
+		n := model.NewNode(model.Else, pair.first, pair.second)
+		n.Covers = model.ProbOf(1)
+		n.Pos = b.sys.Nodes[pair.first].Pos
+		joined[pair] = len(b.sys.Nodes)
+		b.sys.Nodes = append(b.sys.Nodes, n)
+	}
+	return joined[pair]
 }
 
 // harmlessOverloads reports for each node whether an overload of it is harmless while everything is up. It is harmless
@@ -185,21 +190,23 @@ func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []m
 //   - the primary of a fallback that covers all requests, because the fallback serves the rejected ones
 //   - a waiting member of a standby, because it gets no requests yet
 func (b *builder) harmlessOverloads() []bool {
-	// harmlessRoots are the nodes whose rejected requests are served elsewhere, or that get none while all is up.
-	var harmlessRoots, sources []int
+	var harmlessRoots []int // the nodes whose rejected requests are served elsewhere, or that get no requests
+	var sources []int       // the services at which requests start
+
 	passesOn := make([][]int, len(b.sys.Nodes)) // by node: the dependencies whose rejections it passes on
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
 		switch {
 		case n.Kind == model.Else && n.Covers.Q == 0: // the fallback covers 100%
-			harmlessRoots = append(harmlessRoots, n.Children[0])
-			passesOn[node] = n.Children[1:]
+			primary, fallback := n.Children[0], n.Children[1]
+			harmlessRoots = append(harmlessRoots, primary)
+			passesOn[node] = []int{fallback}
 		case b.sys.Stacked(node): // a standby with a whole service among its members
-			active := max(n.K, 1) // the first children are the active members; a K of 0 means 1
-			harmlessRoots = append(harmlessRoots, n.Children[active:]...)
-			passesOn[node] = n.Children[:active]
+			active, waiting := n.Children[:activeCount(n)], n.Children[activeCount(n):]
+			harmlessRoots = append(harmlessRoots, waiting...)
+			passesOn[node] = active
 		default:
-			passesOn[node] = slices.Concat(n.Children, n.Uses)
+			passesOn[node] = dependenciesOf(n)
 		}
 		// Requests start at a service that declares a demand, or that gets no load from a caller. Nodes that were added
 		// after the loads were calculated, such as the `drops` of a maintenance, have no inflow.

@@ -105,7 +105,8 @@ func (b *builder) checkOverrides() {
 			sets[s.in] = append(sets[s.in], set.Setting)
 		}
 	}
-	for _, s := range b.statements { // not over the map, so that the order is deterministic
+	// Check the `set` statements of each namespace once. Ranging over the map would give a random order.
+	for _, s := range b.statements {
 		if list := sets[s.in]; list != nil {
 			delete(sets, s.in)
 			restore := b.within(s.in)
@@ -134,16 +135,17 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 		if !inModelFile {
 			at = set.Span
 		}
-		switch sym, rest := in.lookupPath(set.Param.Path); {
+		sym, rest := in.lookupPath(set.Param.Path)
+		resolvedToEnd := len(rest) == 1
+		switch {
 		case sym != nil && !sym.valid: // already reported
-			b.errorCount++
-		case sym != nil && len(rest) == 1 && sym.kind == paramKind: // the whole path names a param
-			// evalParam has already checked the override that is in effect. Check the dimension of any other one here,
-			// unless the param is invalid (its quantity holds no number).
-			if sym.param.override != set.Value && sym.param.value.value != nil {
+			b.failWithoutMessage()
+		case sym != nil && resolvedToEnd && sym.kind == paramKind:
+			// evalParam has already checked the override that is in effect. Check the dimension of any other one here.
+			if inEffect := sym.param.override == set.Value; !inEffect && sym.param.value.valid() {
 				b.evalOverride(sym, set.Value, sym.param.value.dim)
 			}
-		case sym != nil && inModelFile && !b.broken[name]: // broken: a syntax error may hide a param of this name
+		case sym != nil && inModelFile && !b.broken[name]:
 			b.report("E071", at, "`%s` is a %s, but only params can be set.", name, sym.kind).
 				related(b.declaredAt(sym)).
 				help("Declare a param for the value that you want to change, and set that param.")

@@ -11,8 +11,8 @@ import (
 	"nines/model"
 )
 
-// A param is a named value in a model. A quantity holds an exact number in its field value, which is nil after an
-// error. Its field dim is the dimension, such as a duration or a rate.
+// A param is a named value in a model. A quantity is an exact number with a dimension (dim), such as a duration or a
+// rate. It is invalid after an error.
 
 // The type param holds the evaluation state of one `param` declaration. Params are evaluated on first use.
 type param struct {
@@ -55,8 +55,8 @@ func (v *evaluator) evalParam(sym *symbol) quantity {
 	case p.state == unevaluated:
 		v.computeParam(sym)
 	}
-	if p.value.value == nil { // the param is invalid, so the caller's expression is too
-		v.errorCount++
+	if p.value.invalid() { // the param is invalid, so the caller's expression is too
+		v.failWithoutMessage()
 	}
 	if p.uncertain {
 		v.uncertainReads++
@@ -92,7 +92,7 @@ func (v *evaluator) computeParam(sym *symbol) {
 	// v.uncertainReads counts the reads of uncertain params. If the evaluation raises it, this param is uncertain too.
 	readsBefore := v.uncertainReads
 	value := v.eval(p.declared)
-	if value.value != nil && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
+	if value.valid() && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
 		v.report("E032", p.declared.Extent(),
 			"Param `%s` must be a number, a duration, a rate or a probability, but it is %s.",
 			sym.name.Text, value.dim).
@@ -100,11 +100,11 @@ func (v *evaluator) computeParam(sym *symbol) {
 		value = quantity{}
 	}
 	switch {
-	case value.value != nil && p.override != nil:
+	case value.valid() && p.override != nil:
 		v.here = p.overrideSpace
 		v.uncertainReads = readsBefore // the uncertainty of the replaced value does not count
 		value = v.evalOverride(sym, p.override, value.dim)
-	case value.value != nil && p.bounds != nil:
+	case value.valid() && p.bounds != nil:
 		value = v.sampleRange(sym, value)
 		v.uncertainReads++
 	}
@@ -158,81 +158,91 @@ func (v *evaluator) evalGuess(q *syntax.Guess) quantity {
 
 // sampleRange checks the uncertainty range of a param against its declared value, and stores the bounds. It returns
 // the quantile that Options.Quantiles requests for the param, or else value. After an error, it returns no value.
-// The bounds must have the dimension of value and enclose it, with 0 < low < high. For a percentage, high must be
-// below 100%.
 func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 	p := sym.param
 	low, high := v.eval(p.bounds.Low), v.eval(p.bounds.High)
-	problem := func(format string, args ...any) *diagnostic {
-		return v.report("E092", p.bounds.Span, format, args...)
-	}
-	one := big.NewRat(1, 1)
-	switch {
-	case low.value == nil || high.value == nil:
-		return quantity{}
-	case low.dim != value.dim || high.dim != value.dim:
-		problem("Both bounds of the range of `%s` must be %s, like its value.", sym.name.Text, value.kind()).
-			help("Use the same kind of unit throughout, such as `30m (10m to 90m)`.")
-		return quantity{}
-	case low.value.Cmp(high.value) >= 0:
-		problem("The range of `%s` must go from a lower value to a higher one.", sym.name.Text).
-			help("Write the lower bound first, such as `30m (10m to 90m)`.")
-		return quantity{}
-	case low.value.Cmp(value.value) > 0 || high.value.Cmp(value.value) < 0:
-		problem("The value %s is outside its uncertainty range, %s to %s.", value, low, high).
-			help("Change the value, or widen the range to include it.")
-		return quantity{}
-		// value.share is true for a probability.
-	case low.value.Sign() <= 0 || value.share && high.value.Cmp(one) >= 0:
-		bound := high
-		if low.value.Sign() <= 0 {
-			bound = low
-		}
-		problem("An uncertainty range cannot have %s as a bound. "+
-			"Its bounds are the 5th and 95th percentiles, not hard limits.", bound).
-			help("Use bounds above zero, and below 100%% for a probability.")
+	if low.invalid() || high.invalid() || !v.checkRange(sym, value, low, high) {
 		return quantity{}
 	}
 	p.low, p.high = low, high
 	if share, requested := v.quantiles[model.Unindexed(sym.fullName)]; requested {
 		// A plain number whose range is below 1 is treated as a probability.
-		isProbability := value.dim == number && high.value.Cmp(one) < 0
+		isProbability := value.dim == number && high.value.Cmp(big.NewRat(1, 1)) < 0
 		value.value = rangeQuantile(low.value, high.value, share, isProbability)
 	}
 	return value
 }
 
+// checkRange reports whether low to high is a valid uncertainty range for the param sym, and reports an error if it is
+// not. The bounds must have the dimension of value and enclose it, with 0 < low < high. For a percentage, high must be
+// below 100%.
+func (v *evaluator) checkRange(sym *symbol, value, low, high quantity) bool {
+	at := sym.param.bounds.Span
+	startsAtZero := low.value.Sign() <= 0
+	reaches100Percent := value.share && high.value.Cmp(big.NewRat(1, 1)) >= 0
+	switch {
+	case low.dim != value.dim || high.dim != value.dim:
+		v.report("E092", at, "Both bounds of the range of `%s` must be %s, like its value.", sym.name.Text, value.kind()).
+			help("Use the same kind of unit throughout, such as `30m (10m to 90m)`.")
+	case low.value.Cmp(high.value) >= 0:
+		v.report("E092", at, "The range of `%s` must go from a lower value to a higher one.", sym.name.Text).
+			help("Write the lower bound first, such as `30m (10m to 90m)`.")
+	case low.value.Cmp(value.value) > 0 || high.value.Cmp(value.value) < 0:
+		v.report("E092", at, "The value %s is outside its uncertainty range, %s to %s.", value, low, high).
+			help("Change the value, or widen the range to include it.")
+	case startsAtZero || reaches100Percent:
+		bound := high
+		if startsAtZero {
+			bound = low
+		}
+		v.report("E092", at, "An uncertainty range cannot have %s as a bound. "+
+			"Its bounds are the 5th and 95th percentiles, not hard limits.", bound).
+			help("Use bounds above zero, and below 100%% for a probability.")
+	default:
+		return true
+	}
+	return false
+}
+
 // rangeQuantile returns the quantile at share, from 0 to 1, of the lognormal distribution whose 5th and 95th
 // percentiles are low and high. If probability is true, the odds p/(1-p) are lognormal instead.
 func rangeQuantile(low, high *big.Rat, share float64, probability bool) *big.Rat {
-	one := big.NewRat(1, 1)
-	log := func(x *big.Rat) float64 {
-		if probability {
-			x = new(big.Rat).Quo(x, new(big.Rat).Sub(one, x))
-		}
-		f, _ := x.Float64()
-		return math.Log(f)
+	if !probability {
+		x := normalQuantile(logOf(low), logOf(high), share)
+		return new(big.Rat).SetFloat64(math.Exp(x))
 	}
+	logOdds := normalQuantile(logOf(oddsOf(low)), logOf(oddsOf(high)), share)
+	if logOdds > 0 { // p is above 1/2, so calculate 1-p to keep its precision
+		complement := new(big.Rat).SetFloat64(1 / (1 + math.Exp(logOdds)))
+		return new(big.Rat).Sub(big.NewRat(1, 1), complement)
+	}
+	return new(big.Rat).SetFloat64(1 / (1 + math.Exp(-logOdds)))
+}
+
+// normalQuantile returns the quantile at share of the normal distribution whose 5th and 95th percentiles are a and b.
+// Its mean is (a+b)/2, and its standard deviation is (b-a)/2/z95. The standard normal quantile is
+// Sqrt2*Erfinv(2*share-1).
+func normalQuantile(a, b, share float64) float64 {
 	const z95 = 1.6448536269514722 // the 95th percentile of the standard normal distribution
-	a, b := log(low), log(high)
-	// x is the quantile of the normal distribution whose 5th and 95th percentiles are a and b. Its mean is (a+b)/2,
-	// and its standard deviation is (b-a)/2/z95. The standard normal quantile is Sqrt2*Erfinv(2*share-1).
-	x := (a+b)/2 + (b-a)/2*math.Sqrt2*math.Erfinv(2*share-1)/z95
-	value := new(big.Rat)
-	switch {
-	case !probability:
-		return value.SetFloat64(math.Exp(x))
-	case x > 0: // near 1, calculate the complement to keep its precision
-		return value.Sub(one, value.SetFloat64(1/(1+math.Exp(x))))
-	}
-	// x is the logarithm of the odds. Convert it back to a probability.
-	return value.SetFloat64(1 / (1 + math.Exp(-x)))
+	return (a+b)/2 + (b-a)/2*math.Sqrt2*math.Erfinv(2*share-1)/z95
+}
+
+// oddsOf returns p/(1-p).
+func oddsOf(p *big.Rat) *big.Rat {
+	complement := new(big.Rat).Sub(big.NewRat(1, 1), p)
+	return new(big.Rat).Quo(p, complement)
+}
+
+// logOf returns the natural logarithm of x.
+func logOf(x *big.Rat) float64 {
+	f, _ := x.Float64()
+	return math.Log(f)
 }
 
 // evalOverride evaluates q as a new value for the param sym, and reports an error unless it has the dimension dim.
 func (v *evaluator) evalOverride(sym *symbol, q syntax.Quantity, dim dimension) quantity {
 	value := v.eval(q)
-	if value.value != nil && value.dim != dim {
+	if value.valid() && value.dim != dim {
 		v.report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.name.Text, dim, value.kind()).
 			related(v.declaredAt(sym)).
 			help("%s", dimensions[dim].hint)
@@ -257,18 +267,26 @@ func (b *builder) setParams() {
 		if sym.kind != paramKind {
 			continue
 		}
-		if q := b.evalParam(sym); q.value != nil {
-			param := model.Param{Name: sym.fullName, Value: b.toFloat(q, sym.param.declared), Worth: q.String()}
-			if sym.param.low.value != nil { // the param has an uncertainty range
-				param.Declared = model.Unindexed(sym.fullName) // the same name in all copies of a domain
-				text := sym.space.file().source.text
-				written := text[sym.param.declared.Extent().Pos.Offset:sym.param.bounds.EndPos.Offset]
-				param.Text = strings.Join(strings.Fields(string(written)), " ")
-				param.Low = b.toFloat(sym.param.low, sym.param.declared)
-				param.High = b.toFloat(sym.param.high, sym.param.declared)
-			}
-			b.sys.Params = append(b.sys.Params, param)
+		if q := b.evalParam(sym); q.valid() {
+			b.sys.Params = append(b.sys.Params, b.modelParam(sym, q))
 		}
 	}
 	b.checkOverrides()
+}
+
+// modelParam returns the entry of System.Params for the param sym, which has the given value.
+func (b *builder) modelParam(sym *symbol, value quantity) model.Param {
+	p := sym.param
+	result := model.Param{Name: sym.fullName, Value: b.toFloat(value, p.declared), Worth: value.String()}
+	if hasRange := p.low.valid(); !hasRange {
+		return result
+	}
+	result.Declared = model.Unindexed(sym.fullName) // the same name in all copies of a domain
+	// Text is the value and its range as written, on one line.
+	from, to := p.declared.Extent().Pos.Offset, p.bounds.EndPos.Offset
+	written := sym.space.file().source.text[from:to]
+	result.Text = strings.Join(strings.Fields(string(written)), " ")
+	result.Low = b.toFloat(p.low, p.declared)
+	result.High = b.toFloat(p.high, p.declared)
+	return result
 }

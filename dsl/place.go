@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -17,19 +18,22 @@ import (
 // singular returns a reference to "zone" if ref is "zones" and only the singular is declared. Otherwise it returns ref.
 func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
 	name := ref.Path[0].Text
-	one := strings.TrimSuffix(name, "s")
-	if len(ref.Path) > 1 || one == name || b.here.lookup(name) != nil || b.here.lookup(one) == nil {
+	singular, endsInS := strings.CutSuffix(name, "s")
+	if len(ref.Path) > 1 || !endsInS {
 		return ref
 	}
-	return &syntax.Ref{Span: ref.Span, Path: []syntax.Segment{{Span: ref.Path[0].Span, Text: one}}}
+	onlySingularDeclared := b.here.lookup(name) == nil && b.here.lookup(singular) != nil
+	if !onlySingularDeclared {
+		return ref
+	}
+	return &syntax.Ref{Span: ref.Span, Path: []syntax.Segment{{Span: ref.Path[0].Span, Text: singular}}}
 }
 
 // reportIfUnknownDomain reports an error and returns true if ref is a plain name that is not declared. The message
 // suggests declaring an array of domains, and size is the text of that array's size.
 func (b *builder) reportIfUnknownDomain(ref *syntax.Ref, size string) bool {
 	name := ref.Path[0].Text
-	// A broken name is one whose declaration may have a syntax error.
-	if len(ref.Path) > 1 || b.here.lookup(name) != nil || b.broken[name] {
+	if len(ref.Path) > 1 || !b.isUndeclared(name) {
 		return false
 	}
 	b.misplaced = true // tells later checks that the placement is unreliable
@@ -101,7 +105,7 @@ func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
-			if !ok || need.Said() { // not a plain name, or it has options
+			if !ok || hasOptions(need) {
 				b.report("E046", need.Span,
 					"A component's `needs` can only list components and domains by name, without options.").
 					help("Move this dependency to the service that uses `%s`.", sym.name.Text)
@@ -169,16 +173,20 @@ func (b *builder) checkNeeds() {
 	}
 }
 
+// beingCounted is the entry of a symbol in the map of countDomainPaths while the search is inside that symbol. A
+// finished count is at least 1.
+const beingCounted = 0
+
 // countDomainPaths searches depth-first along `in` and `needs`, and stores in paths the number of paths that start at
-// sym. The entry of a symbol is 0 while the search is inside it.
+// sym. It reports and removes the `needs` of a symbol if they close a cycle or give too many paths.
 //
-// It returns true if it finds a cycle: the search is already inside sym, or inside a domain that encloses sym. The call
-// that followed a `needs` to get there then reports the cycle.
+// It returns true if the search has come back to sym, or to a domain that encloses sym. The call that followed a
+// `needs` to get there then reports the cycle.
 func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular bool) {
 	if n, seen := paths[sym]; seen {
-		return n == 0
+		return n == beingCounted
 	}
-	paths[sym] = 0
+	paths[sym] = beingCounted
 	n := 1
 	if outer := sym.enclosingDomain(); outer != nil {
 		if b.countDomainPaths(outer, paths) {
@@ -247,7 +255,8 @@ func (p *place) at(i int) int {
 // It marks the domain as occupied. The domains of nested arrays are interleaved, so that consecutive replicas land in
 // different outer domains.
 func (b *builder) resolvePlace(ref *syntax.Ref) *place {
-	if b.reportIfUnknownDomain(ref, "3") { // 3 is only the array size in the help text
+	const exampleSize = "3" // for the help text
+	if b.reportIfUnknownDomain(ref, exampleSize) {
 		return nil
 	}
 	r := b.resolve(ref)
@@ -264,21 +273,27 @@ func (b *builder) resolvePlace(ref *syntax.Ref) *place {
 		return nil
 	}
 	r.symbol.occupied = true // so that it is not reported as unused
-	p := &place{symbol: r.symbol, first: r.spans[0].first, count: r.count(), many: r.many}
-	if len(r.spans) == 1 {
-		return p
+	p := &place{symbol: r.symbol, first: r.firstPart(), count: r.count(), many: r.many}
+	if len(r.spans) > 1 { // such as the zones of several regions
+		p.domains = interleave(r.spans)
 	}
-	// Each span is a run of consecutive domains, such as the zones of one region. Take one domain from each in turn.
-	left := slices.Clone(r.spans)
+	return p
+}
+
+// interleave returns the first part of each range, then the second part of each range that has one, and so on. No
+// range may be empty.
+func interleave(ranges []partRange) []int {
+	var parts []int
+	left := slices.Clone(ranges)
 	for len(left) > 0 {
 		for i := range left {
-			p.domains = append(p.domains, left[i].first)
+			parts = append(parts, left[i].first)
 			left[i].first++
 			left[i].count--
 		}
-		left = slices.DeleteFunc(left, func(s partRange) bool { return s.count == 0 })
+		left = slices.DeleteFunc(left, func(r partRange) bool { return r.count == 0 })
 	}
-	return p
+	return parts
 }
 
 // inDomain reports whether a part is the given domain or is inside it, at any depth.
@@ -362,11 +377,11 @@ func (b *builder) noteUnevenSpread(sym *symbol, p *place) {
 	outer := p.symbol.name.Text
 	count := sym.parts.count
 	mostPerDomain := (count + p.count - 1) / p.count // rounded up; the first domain of p gets this many
+	nested := fmt.Sprintf("domain %s[%d] { ... domain %s[%d] { ... } }", outer, p.count, name, count)
 	b.report("N306", sym.name.Span,
-		"`%s[%d]` means %[2]d in total, not %[2]d per `%s`. They are spread unevenly, with %d in `%s`.",
-		name, count, outer, mostPerDomain, b.sys.Parts[p.at(0)].Name).
-		help("For %d per `%s`, nest them as `domain %[2]s[%d] { ... domain %s[%[1]d] { ... } }` and write "+
-			"`in %[2]s.%[4]s`.", count, outer, p.count, name)
+		"`%s[%d]` means %d in total, not %d per `%s`. They are spread unevenly, with %d in `%s`.",
+		name, count, count, count, outer, mostPerDomain, b.sys.Parts[p.at(0)].Name).
+		help("For %d per `%s`, nest them as `%s` and write `in %s.%s`.", count, outer, nested, outer, name)
 }
 
 // domainChain returns sym followed by its enclosing domains, from the inside out. It stops when it reaches sym again,
@@ -408,8 +423,7 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 	if template.place == nil || template.place.symbol.referenced {
 		return
 	}
-	domains := template.place.symbol.parts
-	isDomain := func(part int) bool { return domains.first <= part && part < domains.first+domains.count }
+	isDomain := template.place.symbol.parts.contains
 	for i := range b.sys.Parts {
 		if p := &b.sys.Parts[i]; isDomain(p.Place) || slices.ContainsFunc(p.Causes, isDomain) {
 			return
@@ -418,7 +432,7 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 	name := template.name.Text
 	domain := template.place.symbol.name.Text
 	b.report("N316", template.name.Span,
-		"Failures of `%s` do not affect `%s`: the `in` of the group that uses `%[2]s` overrides `in %[1]s`.",
-		domain, name).
-		help("If `%s` takes them down wherever they run, add `needs %[1]s` to the service.", domain)
+		"Failures of `%s` do not affect `%s`: the `in` of the group that uses `%s` overrides `in %s`.",
+		domain, name, name, domain).
+		help("If `%s` takes them down wherever they run, add `needs %s` to the service.", domain, domain)
 }

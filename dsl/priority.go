@@ -190,7 +190,7 @@ func (b *builder) checkContested(contested []int) bool {
 		case n.CapacityVaries():
 			reason = "its members have different capacities"
 			help = "Give all members the same `capacity`."
-		case n.Kind == model.Service && n.Deploys != model.None && b.sys.Deploys[n.Deploys].Hits.Q > 0: // hits < 100%
+		case n.Kind == model.Service && n.Deploys != model.None && !b.deploysHitAllRequests(n):
 			reason = "it has both a `capacity` and bad deploys that hit only some requests"
 			help = "Move the `capacity` to the component that the service runs."
 		default:
@@ -203,20 +203,33 @@ func (b *builder) checkContested(contested []int) bool {
 	return true
 }
 
+// deploysHitAllRequests reports whether a bad deploy of n fails every request. n must have deploys.
+func (b *builder) deploysHitAllRequests(n *model.Node) bool {
+	return b.sys.Deploys[n.Deploys].Hits.Q == 0 // Q is the share that is not hit
+}
+
 // watchedNodes returns the nodes whose health can decide a failover: the members of all standbys, the dependencies of
 // their failovers, and everything that these depend on.
 func (b *builder) watchedNodes() map[int]bool {
-	var roots []int // the members of all standbys, and the dependencies of their failovers
-	for node := range b.sys.Nodes {
-		if n := &b.sys.Nodes[node]; n.Waiting != nil { // a standby
-			roots = slices.Concat(roots, n.Children, n.Waiting.Needs)
-		}
-	}
-	return reachable(roots, b.sys.Dependencies)
+	return reachable(b.standbyInputs(), b.sys.Dependencies)
 }
 
-// dependenciesOf returns the hard and then the soft dependencies of n.
+// standbyInputs returns the members of all standbys, and the dependencies of their failovers.
+func (b *builder) standbyInputs() []int {
+	var nodes []int
+	for node := range b.sys.Nodes {
+		if n := &b.sys.Nodes[node]; n.Waiting != nil { // a standby
+			nodes = slices.Concat(nodes, n.Children, n.Waiting.Needs)
+		}
+	}
+	return nodes
+}
+
+// dependenciesOf returns a new list of the hard and then the soft dependencies of n.
 func dependenciesOf(n *model.Node) []int { return slices.Concat(n.Children, n.Uses) }
+
+// dependencyLists returns the lists of the hard and the soft dependencies of n. Writing to their elements changes n.
+func dependencyLists(n *model.Node) [][]int { return [][]int{n.Children, n.Uses} }
 
 // findAffected sets p.affected to the contested nodes and all nodes that pass requests on to them, directly or not.
 // Requests are not passed on along a dependency that has a declared demand.
@@ -297,7 +310,7 @@ func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 	}
 	hard := len(n.Children)
 	if n.Children != nil {
-		n.Children = all[:hard:hard]
+		n.Children = slices.Clip(all[:hard]) // so that an append cannot overwrite the soft dependencies
 	}
 	if n.Uses != nil {
 		n.Uses = all[hard:]

@@ -21,6 +21,12 @@ type quantity struct {
 	share bool // it was written with % or nines, so it is a probability and not a count
 }
 
+// valid reports whether q has a value.
+func (q quantity) valid() bool { return q.value != nil }
+
+// invalid reports whether q is the result of an error, and so has no value.
+func (q quantity) invalid() bool { return q.value == nil }
+
 // A dimension holds the exponents of the base units. A rate has time -1.
 type dimension struct{ time, requests int }
 
@@ -100,7 +106,7 @@ func durationUnitFor(d *big.Rat) (name string, seconds *big.Rat) {
 func (q quantity) float() (f float64, ok bool) {
 	f, _ = q.value.Float64()
 	size := math.Abs(f)
-	return f, q.value.Sign() == 0 || 1e-300 <= size && size <= 1e300
+	return f, q.value.Sign() == 0 || (1e-300 <= size && size <= 1e300)
 }
 
 // dividedBy returns q / r with the resulting dimension. The divisor must not be zero.
@@ -108,6 +114,9 @@ func (q quantity) dividedBy(r quantity) quantity {
 	dim := dimension{time: q.dim.time - r.dim.time, requests: q.dim.requests - r.dim.requests}
 	return quantity{value: new(big.Rat).Quo(q.value, r.value), dim: dim, share: false}
 }
+
+// reciprocal returns 1 / q, such as the mean time for a rate. q must not be zero.
+func (q quantity) reciprocal() quantity { return quantity{value: big.NewRat(1, 1)}.dividedBy(q) }
 
 // probability returns q and 1-q, each rounded once from the exact value. It returns an error unless 0 <= q <= 1.
 func (q quantity) probability() (model.Prob, error) {
@@ -174,7 +183,7 @@ func parseTerm(t syntax.Term) (quantity, error) {
 	if exponent != "" {
 		if e, err := strconv.Atoi(exponent); err != nil || e > syntax.MaxExponent || e < -syntax.MaxExponent {
 			return invalidLiteral("Use a less extreme value.",
-				"the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
+				"the exponent %s is not between -%d and %d", exponent, syntax.MaxExponent, syntax.MaxExponent)
 		}
 	}
 	value, ok := new(big.Rat).SetString(t.Digits)
@@ -218,29 +227,36 @@ func unknownUnit(name string) *literalError {
 // ln10 is the natural logarithm of 10, to 100 digits.
 const ln10 = "2.302585092994045684017991454684364207601101488628772976033327900967572609677352480235997205089598298341"
 
-// tenToMinus returns 10^-x for x >= 0. The result is exact for whole x, and accurate to 300 bits otherwise. For the
-// fractional part f of x, it sums the Taylor series of 10^f = exp(f ln 10), whose terms are all positive.
+// tenToMinus returns 10^-x for x >= 0. The result is exact for whole x, and accurate to 300 bits otherwise.
 func tenToMinus(x *big.Rat) *big.Rat {
+	// 10^-x = 10^-whole / 10^fraction
 	whole := new(big.Int).Div(x.Num(), x.Denom())
-	power := new(big.Rat).SetFrac(big.NewInt(1), new(big.Int).Exp(big.NewInt(10), whole, nil))
 	fraction := new(big.Rat).Sub(x, new(big.Rat).SetInt(whole))
+	tenToWhole := new(big.Int).Exp(big.NewInt(10), whole, nil)
+	result := new(big.Rat).SetFrac(big.NewInt(1), tenToWhole)
 	if fraction.Sign() == 0 {
-		return power
+		return result
 	}
+	return result.Quo(result, tenToFraction(fraction))
+}
+
+// tenToFraction returns 10^f for 0 < f < 1, accurate to 300 bits. With y = f ln 10, it sums the Taylor series
+// exp(y) = 1 + y + y^2/2! + ..., whose terms are all positive.
+func tenToFraction(f *big.Rat) *big.Rat {
 	const precision = 320 // bits; 20 more than the result needs, to absorb rounding errors
 	newFloat := func() *big.Float { return new(big.Float).SetPrec(precision) }
 	y, _ := newFloat().SetString(ln10)
-	y.Mul(y, newFloat().SetRat(fraction))
+	y.Mul(y, newFloat().SetRat(f))
 	sum := newFloat().SetInt64(1)
 	term := newFloat().SetInt64(1)
-	// Stop when the binary exponent of a term shows that it is below the precision.
+	// MantExp returns the binary exponent, so the loop ends once a term is below 2^-precision.
 	for i := int64(1); term.MantExp(nil) > -precision; i++ {
 		term.Mul(term, y)
 		term.Quo(term, newFloat().SetInt64(i))
 		sum.Add(sum, term)
 	}
-	tenToFraction, _ := sum.Rat(nil)
-	return power.Quo(power, tenToFraction)
+	result, _ := sum.Rat(nil)
+	return result
 }
 
 // Duration parses a nonnegative duration such as "1h30m", and returns it in seconds.

@@ -43,7 +43,7 @@ func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syn
 	b.sys.Nodes[standby].Waiting.Reduced = &model.Reduced{Timer: timer}
 
 	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, its fallback serves only the share.
-	alwaysUp := b.addNode(model.NewNode(model.Series), at)
+	alwaysUp := b.addAlwaysUp(at)
 	served := model.NewNode(model.Else, b.leaf(timer, at), alwaysUp)
 	served.Covers = share
 	whole := model.NewNode(model.Series, standby, b.addNode(served, at))
@@ -52,8 +52,7 @@ func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syn
 	node := b.addBeside(whole, standby)
 
 	for caller := range node { // every node but the new series, which is the last
-		n := &b.sys.Nodes[caller]
-		for _, callees := range [][]int{n.Children, n.Uses} { // the hard and the soft dependencies
+		for _, callees := range dependencyLists(&b.sys.Nodes[caller]) {
 			for i := range callees {
 				if callees[i] == standby {
 					callees[i] = node

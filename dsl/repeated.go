@@ -7,14 +7,14 @@ import (
 // warnRepeatedAlternatives warns of a name that appears twice among the alternatives in x. It also looks inside nested
 // `parallel`, `or`, `any of` and `else` expressions.
 func (b *builder) warnRepeatedAlternatives(x syntax.Expr) {
-	b.warnRepeatedIn(alternativesOf(x, nil), "any of ")
+	b.warnRepeatedIn(appendAlternatives(nil, x), "any of ")
 }
 
 // warnRepeated warns of a name that appears twice in a list of members.
 func (b *builder) warnRepeated(list []syntax.Expr) { b.warnRepeatedIn(list, "") }
 
-// alternativesOf appends the alternatives of x to list, or x itself if it has none.
-func alternativesOf(x syntax.Expr, list []syntax.Expr) []syntax.Expr {
+// appendAlternatives appends the alternatives of x to list, or x itself if it has none.
+func appendAlternatives(list []syntax.Expr, x syntax.Expr) []syntax.Expr {
 	var items []syntax.Expr
 	switch x := unparen(x).(type) {
 	case *syntax.Parallel:
@@ -30,17 +30,18 @@ func alternativesOf(x syntax.Expr, list []syntax.Expr) []syntax.Expr {
 		return append(list, x)
 	}
 	for _, item := range items {
-		list = alternativesOf(item, list)
+		list = appendAlternatives(list, item)
 	}
 	return list
 }
 
-// An entry is a name in a list of members, with the number of later names that refer to the same thing.
+// An entry is the first occurrence of a name in a list of members. A later name repeats it if it is identical, as in
+// `db, db`, or overlaps with it, as in `disk, disk[2]`.
 type entry struct {
 	ref     *syntax.Ref
-	repeat  *syntax.Ref // the first of those later names
+	repeat  *syntax.Ref // the first later name that repeats ref; nil if there is none
 	repeats int         // how many later names are identical to ref
-	overlap string      // a member that ref and repeat have in common, if one of them is an array
+	overlap string      // the member that ref and repeat have in common, such as "disk[2]"; "" if they are identical
 }
 
 // warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the message
@@ -85,17 +86,18 @@ func (b *builder) entriesOf(list []syntax.Expr) []*entry {
 		}
 		name := refText(ref)
 		array := refText(withoutIndex(ref))
-		first := byName[name] // the earlier entry that ref repeats, if any
+		isMember := name != array
+		var first *entry // the earlier entry that ref repeats, if any
 		overlap := ""
-		if first == nil {
-			switch {
-			case name != array && byName[array] != nil: // a member, after its whole array
-				first = byName[array]
-				overlap = name
-			case name == array && arrays[array] != nil: // a whole array, after one of its members
-				first = arrays[array]
-				overlap = refText(first.ref)
-			}
+		switch {
+		case byName[name] != nil: // the same name
+			first = byName[name]
+		case isMember && byName[array] != nil: // a member, after its whole array
+			first = byName[array]
+			overlap = name
+		case !isMember && arrays[array] != nil: // a whole array, after one of its members
+			first = arrays[array]
+			overlap = refText(first.ref)
 		}
 		if first == nil {
 			e := &entry{ref: ref}

@@ -75,23 +75,25 @@ func (b *builder) applyServiceCount(s *syntax.Service, copied map[string]bool) *
 	}
 	clone := *s
 	clone.Clauses = clauses
-	all := syntax.OfType[*syntax.Runs](clauses)
+	allRuns := syntax.OfType[*syntax.Runs](clauses)
 	// In `runs pod x 3`, Members.Part is pod and Members.Size is 3. Part is nil for a list.
-	if len(all) != 1 || all[0].Members.Part == nil || followsDependency(s, count) {
+	runsOneName := len(allRuns) == 1 && allRuns[0].Members.Part != nil
+	if !runsOneName || followsDependency(s, count) {
 		b.reportUnclearCount(s, count)
 		return &clone
 	}
-	runs := *all[0]
-	members := *runs.Members
-	if members.Size != nil {
+	original := allRuns[0]
+	if original.Members.Size != nil {
 		b.reportSecondCount(s.Name, count)
 		return &clone
 	}
+	// Replace the clause by a changed copy, because the parsed tree must stay as it is.
+	members := *original.Members
 	members.Size = count.Count
+	runs := *original
 	runs.Members = &members
-	// Record the last name in the path of what the service runs.
-	copied[members.Part.Path[len(members.Part.Path)-1].Text] = true
-	clone.Clauses[slices.Index(clauses, syntax.Clause(all[0]))] = &runs
+	clone.Clauses[slices.Index(clauses, syntax.Clause(original))] = &runs
+	copied[lastName(members.Part)] = true
 	return &clone
 }
 
@@ -113,8 +115,8 @@ func (b *builder) reportUnclearCount(s *syntax.Service, count *syntax.Replicas) 
 	n := syntax.Written(count.Count)
 	d := b.report("E056", count.Span, "`%s` does not say what is replicated.", syntax.Written(count))
 	if syntax.Has[*syntax.Fails](s.Clauses) {
-		d.help("Move the failures of one replica into `component %s-pod { ... }`, and write `runs 1 of %[1]s-pod x %s`.",
-			s.Name.Text, n)
+		pod := s.Name.Text + "-pod"
+		d.help("Move the failures of one replica into `component %s { ... }`, and write `runs 1 of %s x %s`.", pod, pod, n)
 		return
 	}
 	// For the example in the help, use the last hard dependency before the count, if there is one.

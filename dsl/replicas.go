@@ -22,71 +22,86 @@ type replication struct {
 }
 
 // makeReplicas creates the parts for every `P x n` in the model, and places them round-robin in their failure domains.
-// It adds a note if an owner has, say, `a x 1` and `b x 1`, and both land in the same domain by default.
 func (b *builder) makeReplicas() {
-	var owner *symbol
-	// Both maps describe the current owner.
-	made := map[*symbol]int{}    // by template: the number of replicas so far
-	singles := map[int]*symbol{} // by domain: the first template whose only replica was placed there by default
+	// b.replications lists all entries of one owner together.
+	var maker *replicaMaker
 	for _, r := range b.replications {
-		if r.owner != owner {
-			owner = r.owner
-			clear(made)
-			clear(singles)
+		if maker == nil || maker.owner != r.owner {
+			maker = &replicaMaker{builder: b, owner: r.owner, made: map[*symbol]int{}, singles: map[int]*symbol{}}
 		}
-		b.here = owner.space // look up names where the owner is declared
-		m := r.members
-		errorsBefore := b.errorCount
-		template := b.findTemplate(m.Part)
-		count := 1
-		if m.Size != nil {
-			count = b.wholeNumber(m.Size, "The number of replicas", 1, maxParts)
-		}
-		where := b.replicaPlace(m, template)
-		b.checkNeededPlace(template, where, count, m.Span)
-		if b.errorCount > errorsBefore {
-			if template != nil {
-				// An empty set tells resolveMember that the error has been reported.
-				owner.replicaSets = append(owner.replicaSets, replicaSet{template: template})
-			}
-			continue
-		}
-
-		prototype := b.replicaPrototype(template, owner, m)
-		parts := b.addParts(&prototype, count, m)
-		if parts.count == 0 {
-			continue
-		}
-		hasOwnPlace := where != nil && where != template.place // m has an `in` of its own
-		for i := range parts.count {
-			p := &b.sys.Parts[parts.first+i]
-			p.Name = memberName(owner.fullName+"."+template.name.Text, made[template]+i)
-			if where != nil {
-				p.Place = where.at(i)
-			}
-			b.addReplicaCauses(template, p, i, hasOwnPlace)
-		}
-		b.checkPlace(parts, m.Span, owner.space)
-
-		// Round-robin placement puts every single replica in the first domain, which is easy to overlook.
-		if count == 1 && where != nil && where.many && where.count > 1 { // one replica, and several domains
-			domain := where.at(0)
-			if other := singles[domain]; other == nil {
-				singles[domain] = template
-			} else if other != template {
-				name := b.sys.Parts[domain].Name
-				b.report("N310", m.Span,
-					"`%s` and `%s` are both placed in `%s`, so they go down together when it fails.",
-					other.name.Text, template.name.Text, name).
-					help("If they run in different places, write `in %s[2]` for one of them.", model.Array(name))
-			}
-		}
-		b.replicaParts[replicaKey{members: m, in: owner.space}] = parts
-		owner.replicaSets = append(owner.replicaSets, replicaSet{template: template, partRange: parts})
-		made[template] += count
-		template.replicas = append(template.replicas, parts)
+		b.here = r.owner.space // look up names where the owner is declared
+		maker.addReplicas(r.members)
 	}
 	b.here = b.root
+}
+
+// A replicaMaker creates the replicas of one owner.
+type replicaMaker struct {
+	*builder
+	owner   *symbol
+	made    map[*symbol]int // by template: the number of replicas so far
+	singles map[int]*symbol // by domain: the first template whose only replica was placed there by default
+}
+
+// addReplicas creates and places the parts for m, a `P x n` in the declaration of the owner. It records them in
+// replicaParts, and in the symbols of the owner and the template.
+func (r *replicaMaker) addReplicas(m *syntax.Members) {
+	owner := r.owner
+	errorsBefore := r.errorCount
+	template := r.findTemplate(m.Part)
+	count := 1
+	if m.Size != nil {
+		count = r.wholeNumber(m.Size, "The number of replicas", 1, maxParts)
+	}
+	where := r.replicaPlace(m, template)
+	r.checkNeededPlace(template, where, count, m.Span)
+	if r.errorCount > errorsBefore {
+		if template != nil {
+			// An empty set tells resolveMember that the error has been reported.
+			owner.replicaSets = append(owner.replicaSets, replicaSet{template: template})
+		}
+		return
+	}
+
+	prototype := r.replicaPrototype(template, owner, m)
+	parts := r.addParts(&prototype, count, m)
+	if parts.count == 0 {
+		return
+	}
+	hasOwnPlace := where != nil && where != template.place // m has an `in` of its own
+	for i := range parts.count {
+		p := &r.sys.Parts[parts.first+i]
+		p.Name = memberName(owner.fullName+"."+template.name.Text, r.made[template]+i)
+		if where != nil {
+			p.Place = where.at(i)
+		}
+		r.addReplicaCauses(template, p, i, hasOwnPlace)
+	}
+	r.checkPlace(parts, m.Span, owner.space)
+	if hasSeveralDomains := where != nil && where.many && where.count > 1; hasSeveralDomains && count == 1 {
+		r.noteSharedFirstDomain(template, where.at(0), m)
+	}
+
+	r.replicaParts[replicaKey{members: m, in: owner.space}] = parts
+	owner.replicaSets = append(owner.replicaSets, replicaSet{template: template, partRange: parts})
+	r.made[template] += count
+	template.replicas = append(template.replicas, parts)
+}
+
+// noteSharedFirstDomain records that the only replica of template is in domain, and adds a note at m if the only
+// replica of another template is there too. Round-robin placement puts both `a x 1 in zone` and `b x 1 in zone` in the
+// first zone, which is easy to overlook.
+func (r *replicaMaker) noteSharedFirstDomain(template *symbol, domain int, m *syntax.Members) {
+	other := r.singles[domain]
+	if other == nil {
+		r.singles[domain] = template
+	} else if other != template {
+		name := r.sys.Parts[domain].Name
+		r.report("N310", m.Span,
+			"`%s` and `%s` are both placed in `%s`, so they go down together when it fails.",
+			other.name.Text, template.name.Text, name).
+			help("If they run in different places, write `in %s[2]` for one of them.", model.Array(name))
+	}
 }
 
 // replicaPrototype returns the part that is copied to make each replica of template. The argument m is the `P x n` in
@@ -126,14 +141,13 @@ func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
 			related(b.declaredAt(template)).
 			help("List existing members by name instead, such as `2 of (a, b, c)`.")
 	case !template.valid: // already reported
-		b.errorCount++
+		b.failWithoutMessage()
 	case template.array:
 		b.report("E024", ref.Span,
 			"`%s` is already an array, so it cannot be replicated with `x` or placed with `in` here.", head.Text).
 			related(b.declaredAt(template)).
 			help("Use its name alone, such as `any of %s`.", head.Text)
-		// The path continues after the component, or the component has an index.
-	case head.Text != ref.Path[len(ref.Path)-1].Text || head.Index != nil:
+	case head.Text != lastName(ref) || head.Index != nil: // as in `pod.disk x 2` or `pod[1] x 2`
 		b.report("E022", ref.Span,
 			"`%s` cannot be replicated: `x` needs the plain name of a component.", refText(ref)).
 			help("Write the name without an index or a dot, such as `%s x 2`.", head.Text)

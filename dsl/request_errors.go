@@ -40,22 +40,10 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	isCache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool {
 		return sym.kind == cacheKind && sym.node == node
 	})
-	isSingleActiveStandby := n.Kind == model.Standby && n.K <= 1 // K is the number of active members; 0 means 1
+	isSingleActiveStandby := n.Kind == model.Standby && activeCount(n) == 1
 	supported := !isCache && (n.Kind == model.Pool || isSingleActiveStandby)
 	if mixedRates || (share.P > 0 && !supported) {
-		// The builder generated this standby for a component with `fails to start`.
-		if spare, generated := strings.CutPrefix(n.Name, startPrefix); generated {
-			b.reportAt("E094", n.Pos,
-				"`errors` is not supported here: `%s` starts on demand, "+
-					"and nines cannot combine that with different error rates among the alternatives.", spare).
-				help("Give every alternative the same `errors`, or remove `errors` from this one.")
-			return model.Prob{}
-		}
-		b.reportAt("E094", n.Pos,
-			"`errors` is not supported for the members of `%s`. "+
-				"It works only in a pool or single-active standby whose members all have the same error rate.",
-			b.sys.NameOf(node)).
-			help("Move `errors` to a service that depends on the group.")
+		b.reportUnsupportedErrors(node)
 		return model.Prob{}
 	}
 	// Each try goes to another member, and the request fails only if all tries get an error.
@@ -63,6 +51,24 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 		return model.ProbOf(math.Pow(share.P, tries))
 	}
 	return share
+}
+
+// reportUnsupportedErrors reports that the error rates of the members of the group node cannot be calculated with.
+func (b *builder) reportUnsupportedErrors(node int) {
+	n := &b.sys.Nodes[node]
+	// A name with this prefix marks a standby that the builder generated for a component with `fails to start`.
+	if spare, generated := strings.CutPrefix(n.Name, startPrefix); generated {
+		b.reportAt("E094", n.Pos,
+			"`errors` is not supported here: `%s` starts on demand, "+
+				"and nines cannot combine that with different error rates among the alternatives.", spare).
+			help("Give every alternative the same `errors`, or remove `errors` from this one.")
+		return
+	}
+	b.reportAt("E094", n.Pos,
+		"`errors` is not supported for the members of `%s`. "+
+			"It works only in a pool or single-active standby whose members all have the same error rate.",
+		b.sys.NameOf(node)).
+		help("Move `errors` to a service that depends on the group.")
 }
 
 // isComponentGroup reports whether node is a group whose members are components. That excludes a standby that has a
@@ -74,7 +80,7 @@ func (b *builder) isComponentGroup(node int) bool {
 // probEither returns the probability that at least one of two independent events occurs. The zero Prob counts as 0.
 func probEither(a, b model.Prob) model.Prob {
 	if a.P == 0 || b.P == 0 {
-		return cmp.Or(a, b)
+		return cmp.Or(a, b) // the first that is not the zero Prob
 	}
 	return a.Not().And(b.Not()).Not() // 1 - (1-a)(1-b)
 }
@@ -171,7 +177,7 @@ func (p *errorPropagator) redirectDependencies(node int) {
 	if p.probes[node] { // it gets no requests, and only reports the health of a member to a failover
 		return
 	}
-	for _, list := range [][]int{n.Children, n.Uses} {
+	for _, list := range dependencyLists(&n) {
 		for i, child := range list {
 			if child >= p.firstAdded || p.shares[child].P == 0 {
 				continue
@@ -222,7 +228,7 @@ func (b *builder) moveToNewNode(service int) int {
 	if n.Deploys != model.None {
 		b.sys.Deploys[n.Deploys].Service = inner
 	}
-	for _, child := range slices.Concat(n.Children, n.Uses) {
+	for _, child := range dependenciesOf(n) {
 		t.moveDemand(edge{service: service, callee: child}, edge{service: inner, callee: child})
 	}
 	for _, rates := range []map[int]float64{t.demand, t.capacity} {

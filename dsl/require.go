@@ -37,7 +37,7 @@ func (b *builder) readRequirement(r *syntax.Require) {
 	if r.Survives != nil {
 		q.Survives = b.readSurvival(r.Survives)
 	} else {
-		hasTarget := b.errorCount == errorsBefore
+		hasTarget := b.errorCount == errorsBefore // requirementTargets has succeeded
 		b.readMeasure(&q, r.Measure, hasTarget)
 		if r.Measure.Over != nil && b.errorCount == errorsBefore { // `counting outages over`
 			targets = b.thresholdTargets(targets, r.Measure, q.Measure)
@@ -52,24 +52,10 @@ func (b *builder) readRequirement(r *syntax.Require) {
 	}
 }
 
-// requirementTargets returns the indexes of the targets that must each meet r, or nil after an error. A requirement
-// without a subject applies to the only system in its namespace or, if there is no system, to the only service.
+// requirementTargets returns the indexes of the targets that must each meet r, or nil after an error.
 func (b *builder) requirementTargets(r *syntax.Require) []int {
 	if r.Subject == nil {
-		candidates := b.reported[targetKey{in: b.here, kind: systemKind}]
-		if len(candidates) == 0 {
-			candidates = b.reported[targetKey{in: b.here, kind: serviceKind}]
-		}
-		switch {
-		case len(candidates) == 1:
-			return candidates
-		case len(b.broken) > 0: // a syntax error may hide the system
-			b.errorCount++
-		default:
-			b.report("E060", r.Span, "This requirement does not say which service or system it applies to.").
-				help("Put the name before the measure, such as `require NAME.availability >= 99.9%%`.")
-		}
-		return nil
+		return b.implicitTargets(r)
 	}
 	head := r.Subject.Path[0]
 	if b.find(head.Text, head.Span, systemKind) == nil { // systemKind only selects the help text
@@ -96,27 +82,55 @@ func (b *builder) requirementTargets(r *syntax.Require) []int {
 	return targets
 }
 
+// implicitTargets returns the one target of a requirement without a subject. That is the only system in its namespace
+// or, if there is no system, the only service. Without such a target, the requirement has an error and the result is
+// nil.
+func (b *builder) implicitTargets(r *syntax.Require) []int {
+	candidates := b.reported[targetKey{in: b.here, kind: systemKind}]
+	if len(candidates) == 0 {
+		candidates = b.reported[targetKey{in: b.here, kind: serviceKind}]
+	}
+	switch {
+	case len(candidates) == 1:
+		return candidates
+	case len(b.broken) > 0: // a syntax error may hide the system
+		b.failWithoutMessage()
+	default:
+		b.report("E060", r.Span, "This requirement does not say which service or system it applies to.").
+			help("Put the name before the measure, such as `require NAME.availability >= 99.9%%`.")
+	}
+	return nil
+}
+
+// isMeasure reports whether a requirement can check the measure with the given name.
+func isMeasure(name model.Measure) bool { return slices.Contains(model.Measures(), name) }
+
+// isAvailabilityLiteral reports whether limit is a literal in % or nines. It may have a period, as in
+// `99.9% per month`, which readBound reports later.
+func isAvailabilityLiteral(limit syntax.Quantity) bool {
+	if per, ok := limit.(*syntax.Per); ok {
+		limit = per.X
+	}
+	literal, ok := limit.(*syntax.Number)
+	if !ok {
+		return false
+	}
+	unit := literal.Terms()[0].Unit
+	return unit == "%" || unit == "nines"
+}
+
 // defaultMeasure expands `shop >= 99.9%` to `shop.availability >= 99.9%`. It returns any other requirement unchanged.
 // The name must be a declared group, service or system, and the limit must be a literal percentage or number of nines.
 func (b *builder) defaultMeasure(r *syntax.Require) *syntax.Require {
 	m := r.Measure
-	// The short form has no subject, uses >=, has no time argument (At), and is not compared with a measure (Against).
-	if r.Subject != nil || m == nil || m.Op != ">=" || m.At != nil || m.Against != nil {
+	if r.Subject != nil || m == nil || isMeasure(model.Measure(m.Name.Text)) {
 		return r
 	}
-	if slices.Contains(model.Measures(), model.Measure(m.Name.Text)) {
-		return r
-	}
-	// The name must be a group, service or system. Only those have a node.
-	if sym := b.here.lookup(m.Name.Text); sym == nil || sym.node == model.None {
-		return r
-	}
-	bound := m.Bound
-	if per, ok := bound.(*syntax.Per); ok { // `99.9% per month`; readBound reports that later
-		bound = per.X
-	}
-	// The limit must be a literal in % or nines.
-	if bound, ok := bound.(*syntax.Number); !ok || !slices.Contains([]string{"%", "nines"}, bound.Terms()[0].Unit) {
+	// At is a time argument, and Against is another measure in place of the limit.
+	isPlainMinimum := m.Op == ">=" && m.At == nil && m.Against == nil
+	sym := b.here.lookup(m.Name.Text)
+	namesNode := sym != nil && sym.node != model.None // only groups, services and systems have a node
+	if !isPlainMinimum || !namesNode || !isAvailabilityLiteral(m.Bound) {
 		return r
 	}
 	measure := *m
@@ -131,36 +145,14 @@ func (b *builder) defaultMeasure(r *syntax.Require) *syntax.Require {
 // measures, and measures or options that do not apply. It warns if the comparison is always true or looks reversed.
 // The argument hasTarget says whether q.Target is valid.
 func (b *builder) readMeasure(q *model.Requirement, m *syntax.Measure, hasTarget bool) {
-	q.Measure = model.Measure(m.Name.Text)
+	q.Measure = b.measureNamed(m.Name)
 	q.AtLeast = m.Op == ">="
-	if q.Measure == "served" { // the name before version 2 of the results
-		q.Measure = model.Availability
-		b.report("N312", m.Name.Span, "`served` is the old name of `availability`.").
-			edit(b.pos(m.Name.Span), string(q.Measure)).
-			help("Write `availability` instead.")
-	}
-	// Accept a synonym of a measure.
-	if read := model.Measure(syntax.ReadAs(m.Name.Text)); slices.Contains(model.Measures(), read) {
-		if m.Name.Text != "uptime" { // it can also mean `time_up`
-			q.Measure = read
-		}
-	}
-	if !slices.Contains(model.Measures(), q.Measure) {
+	if !isMeasure(q.Measure) {
 		b.reportUnknownMeasure(m)
 		return
 	}
-	if hasTarget && q.Measure.OfData() { // a measure of data loss
-		if t := b.sys.Targets[q.Target]; b.sys.StoresOf(t) == nil {
-			d := b.report("E062", m.Name.Span,
-				"`%s` applies only to a whole `store` or a system of stores that can lose data, which `%s` is not.",
-				m.Name.Text, t.Name).
-				help("Put the requirement on a `store`, or on several with `system data = all of (STORE, STORE)`.")
-			// The target may be one operation of a store, such as `orders.read`.
-			if store, _, isOperation := strings.Cut(t.Name, "."); isOperation && t.Kind == string(storeKind) {
-				d.help("Put the requirement on the whole store: `%s.%s`.", store, m.Name.Text)
-			}
-			return
-		}
+	if hasTarget && q.Measure.OfData() && !b.checkHoldsData(b.sys.Targets[q.Target], m.Name) {
+		return
 	}
 	if m.Against != nil {
 		b.report("E062", m.Against.Span,
@@ -181,6 +173,40 @@ func (b *builder) readMeasure(q *model.Requirement, m *syntax.Measure, hasTarget
 	if b.errorCount == errorsBefore {
 		b.warnComparison(q, m)
 	}
+}
+
+// measureNamed returns the measure that name stands for, after replacing a synonym or an old name. It adds a note for
+// an old name. The result need not be a known measure.
+func (b *builder) measureNamed(name *syntax.Name) model.Measure {
+	measure := model.Measure(name.Text)
+	if name.Text == "served" { // the name before version 2 of the results
+		measure = model.Availability
+		b.report("N312", name.Span, "`served` is the old name of `availability`.").
+			edit(b.pos(name.Span), string(measure)).
+			help("Write `availability` instead.")
+	}
+	isAmbiguous := name.Text == "uptime" // it can mean `availability` or `time_up`
+	if standard := model.Measure(syntax.ReadAs(name.Text)); isMeasure(standard) && !isAmbiguous {
+		return standard
+	}
+	return measure
+}
+
+// checkHoldsData reports whether the target t can lose data, as the named measure of data loss requires. It reports an
+// error if it cannot.
+func (b *builder) checkHoldsData(t model.Target, measure *syntax.Name) bool {
+	if b.sys.StoresOf(t) != nil {
+		return true
+	}
+	d := b.report("E062", measure.Span,
+		"`%s` applies only to a whole `store` or a system of stores that can lose data, which `%s` is not.",
+		measure.Text, t.Name).
+		help("Put the requirement on a `store`, or on several with `system data = all of (STORE, STORE)`.")
+	// The target may be one operation of a store, such as `orders.read`.
+	if store, _, isOperation := strings.Cut(t.Name, "."); isOperation && t.Kind == string(storeKind) {
+		d.help("Put the requirement on the whole store: `%s.%s`.", store, measure.Text)
+	}
+	return false
 }
 
 // readMeasureTime sets q.At from the time in parentheses after a measure, as in `durability(10y)`. It reports a measure
@@ -288,67 +314,87 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 // wrong unit.
 func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 	what := "`" + string(q.Measure) + "`"
-	dim := number
-	var got quantity
-	switch {
-	case q.Measure.Unit() == unitSecondsPerYear: // a duration per period evaluates to a plain number
-		got = b.eval(bound)
-		if got.value == nil {
-			return
-		}
-		if _, literal := bound.(*syntax.Number); literal && got.dim == duration { // `4h` means `4h/y`
-			bound = &syntax.Per{Span: bound.Extent(), X: bound, Unit: &syntax.Name{Text: "y"}}
-			got = b.eval(bound)
-		} else if literal || got.dim != number {
-			b.report("E031", bound.Extent(),
-				"%s must be a duration per year, month, week or day, but this is %s.", what, got.kind()).
-				help("Write a limit such as `4h/y` or `20m/mo`.")
-			return
-		}
-	case q.Measure.Unit() == unitNumber && periodOf(bound) != "": // a plain number, written with a period
+	switch q.Measure.Unit() {
+	case unitSecondsPerYear:
+		b.readDowntimeBound(q, bound, what)
+	case unitNumber:
+		b.readNumberBound(q, bound, what)
+	case unitSeconds:
+		q.Bound.P = b.limitValue(b.evalAs(bound, what, duration), bound, what)
+	case unitPerYear:
+		perSecond := b.limitValue(b.evalAs(bound, what, rate), bound, what)
+		q.Bound.P = perSecond * model.Year
+	case unitMoneyPerMonth:
+		perSecond := b.limitValue(b.evalAs(bound, what, rate), bound, what)
+		q.Bound.P = perSecond * model.Month
+	default:
+		q.Bound.P = b.limitValue(b.evalAs(bound, what, number), bound, what)
+	}
+}
+
+// readNumberBound is readBound for a probability or a number of nines. what names the measure in messages.
+func (b *builder) readNumberBound(q *model.Requirement, bound syntax.Quantity, what string) {
+	if periodOf(bound) != "" {
 		b.report("E031", bound.Extent(), "%s must be a plain number or percentage, not a value per period.", what).
 			help("For an SLO over 30-day windows, say how many of the windows must meet it, " +
 				"such as `>= 99.9%% in 30d with 95%%`.")
 		return
-	case q.Measure.Unit() == unitNumber && q.Measure != model.Nines: // a probability
+	}
+	if q.Measure != model.Nines {
 		q.Bound = b.probability(bound, what)
 		return
-	default:
-		switch q.Measure.Unit() {
-		case unitSeconds:
-			dim = duration
-		case unitPerYear, unitMoneyPerMonth:
-			dim = rate
-		}
-		got = b.evalAs(bound, what, dim)
-		if got.value == nil {
-			return
-		}
 	}
-	switch {
-	case q.Measure == model.Nines && got.share: // share: it was written with % or nines
+	got := b.evalAs(bound, what, number)
+	if got.valid() && got.share {
 		b.report("E031", bound.Extent(), "`nines` must be a plain number, but this is the probability %s.", got).
 			help("Write a number of nines, such as `nines >= 3.5`, or use `availability` instead.")
 		return
-	case got.value.Sign() < 0:
-		b.report("E034", bound.Extent(), "%s cannot be negative, but the limit is %s.", what, got).
-			help("Use a limit of zero or more.")
+	}
+	q.Bound.P = b.limitValue(got, bound, what)
+}
+
+// readDowntimeBound is readBound for a limit on downtime. what names the measure in messages.
+func (b *builder) readDowntimeBound(q *model.Requirement, bound syntax.Quantity, what string) {
+	// A duration per period evaluates to a plain number, the share of time that may be down.
+	got := b.eval(bound)
+	if got.invalid() {
 		return
-	case q.Measure.Unit() == unitSecondsPerYear:
-		// got is the share of time that is down. Multiply it by the length of the window to get seconds.
-		period, _ := parseNumber(cmp.Or(periodOf(bound), "1y")) // eval has already checked it
-		length := period.value
-		q.Window, _ = length.Float64()
-		got.value = new(big.Rat).Mul(got.value, length)
 	}
-	q.Bound.P = b.toFloat(got, bound)
-	// Rates are evaluated per second. Convert them to the unit of the measure, per month or per year.
-	switch {
-	case q.Measure.Unit() == unitMoneyPerMonth:
-		q.Bound.P *= model.Month
-	case dim == rate:
-		q.Bound.P *= model.Year
+	if _, literal := bound.(*syntax.Number); literal && got.dim == duration { // `4h` means `4h/y`
+		bound = &syntax.Per{Span: bound.Extent(), X: bound, Unit: &syntax.Name{Text: "y"}}
+		got = b.eval(bound)
+	} else if literal || got.dim != number {
+		b.report("E031", bound.Extent(),
+			"%s must be a duration per year, month, week or day, but this is %s.", what, got.kind()).
+			help("Write a limit such as `4h/y` or `20m/mo`.")
+		return
 	}
+	if !b.checkNotNegative(got, bound, what) {
+		return
+	}
+	window, _ := parseNumber(cmp.Or(periodOf(bound), "1y")) // eval has already checked it
+	q.Window, _ = window.value.Float64()
+	seconds := quantity{value: new(big.Rat).Mul(got.value, window.value), dim: duration}
+	q.Bound.P = b.toFloat(seconds, bound)
+}
+
+// limitValue returns got, the value of the limit bound, in base units. It returns 0 if got is invalid, or if it is
+// negative or out of range, which it reports.
+func (b *builder) limitValue(got quantity, bound syntax.Quantity, what string) float64 {
+	if got.invalid() || !b.checkNotNegative(got, bound, what) {
+		return 0
+	}
+	return b.toFloat(got, bound)
+}
+
+// checkNotNegative reports whether got, the value of the limit bound, is at least 0. It reports an error if it is not.
+func (b *builder) checkNotNegative(got quantity, bound syntax.Quantity, what string) bool {
+	if got.value.Sign() >= 0 {
+		return true
+	}
+	b.report("E034", bound.Extent(), "%s cannot be negative, but the limit is %s.", what, got).
+		help("Use a limit of zero or more.")
+	return false
 }
 
 // periodOf returns the period after the slash in a limit, such as "1mo" for `20m/mo`, or "" if there is none.
@@ -432,41 +478,52 @@ func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 // survivalParts returns the components or domains that s names, including those after `except`. It reports a name of
 // another kind, and a missing `any`.
 func (b *builder) survivalParts(s *syntax.Survives) []int {
+	if s.Kind != "" {
+		return b.allPartsOfKind(s)
+	}
+	r := b.resolve(b.singular(s.What))
+	if r == nil {
+		return nil
+	}
+	name := refText(s.What)
+	if !r.namesParts() {
+		b.report("E022", s.What.Span,
+			"`%s` is a %s, but `survives` takes a component or a domain.", name, r.symbol.kind).
+			related(b.declaredAt(r.symbol)).
+			help("Name the component or domain that fails, or write `survives any component`.")
+		return nil
+	}
+	// A whole array needs `any`. A template, which is a component that exists only as replicas, does not.
+	if r.many && !s.Any && !r.symbol.isTemplate() {
+		b.report("E023", s.What.Span,
+			"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).
+			related(b.declaredAt(r.symbol)).
+			help("Write `survives any %s` for one at a time, or `survives any %d of %s` for all at once.",
+				name, r.count(), name)
+		return nil
+	}
+	parts := b.listParts(r, s.What)
+	for _, other := range s.Copies { // the same declaration in further copies of a service
+		parts = slices.Concat(parts, b.partsOf(other))
+	}
+	return parts
+}
+
+// allPartsOfKind returns the parts for `survives any component` or `survives any domain`. It reports a missing `any`.
+func (b *builder) allPartsOfKind(s *syntax.Survives) []int {
+	if !s.Any {
+		b.report("E064", s.Span, "`survives %s` is missing the word `any`.", s.Kind).
+			help("Write `survives any %s` to check the loss of each one in turn.", s.Kind)
+	}
+	kinds := map[string]model.PartKind{"component": model.Component, "domain": model.Domain}
+	wanted := kinds[s.Kind]
 	var parts []int
-	if s.Kind != "" { // `survives any component` or `survives any domain`
-		if !s.Any {
-			b.report("E064", s.Span, "`survives %s` is missing the word `any`.", s.Kind).
-				help("Write `survives any %s` to check the loss of each one in turn.", s.Kind)
-		}
-		kind := map[string]model.PartKind{"component": model.Component, "domain": model.Domain}[s.Kind]
-		for i := range b.sys.Parts {
-			if b.sys.Parts[i].Kind == kind {
-				parts = append(parts, i)
-			}
-		}
-		b.countMentions(len(parts), s)
-	} else if r := b.resolve(b.singular(s.What)); r != nil {
-		name := refText(s.What)
-		switch {
-		case r.nodes != nil: // a group, service or system
-			b.report("E022", s.What.Span,
-				"`%s` is a %s, but `survives` takes a component or a domain.", name, r.symbol.kind).
-				related(b.declaredAt(r.symbol)).
-				help("Name the component or domain that fails, or write `survives any component`.")
-			// A whole array needs `any`. A template, which is a component that exists only as replicas, does not.
-		case r.many && !s.Any && !r.symbol.isTemplate():
-			b.report("E023", s.What.Span,
-				"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).
-				related(b.declaredAt(r.symbol)).
-				help("Write `survives any %s` for one at a time, or `survives any %d of %s` for all at once.",
-					name, r.count(), name)
-		default:
-			parts = b.listParts(r, s.What)
-			for _, other := range s.Copies {
-				parts = slices.Concat(parts, b.partsOf(other))
-			}
+	for i := range b.sys.Parts {
+		if b.sys.Parts[i].Kind == wanted {
+			parts = append(parts, i)
 		}
 	}
+	b.countMentions(len(parts), s)
 	return parts
 }
 

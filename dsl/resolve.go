@@ -19,6 +19,12 @@ type referent struct {
 	many   bool        // the reference names a whole array or set of replicas
 }
 
+// namesParts reports whether r names components or domains, as opposed to groups, services, systems or stores.
+func (r *referent) namesParts() bool { return r.nodes == nil }
+
+// firstPart returns the first part that r names. r must name parts.
+func (r *referent) firstPart() int { return r.spans[0].first }
+
 // count returns the number of parts (such as components) or nodes that the resolved reference r names.
 func (r *referent) count() int {
 	n := len(r.nodes)
@@ -37,66 +43,27 @@ func (r *referent) count() int {
 //
 // If the path passes through an array of domains without an index, the result covers all these domains in order.
 func (b *builder) resolve(ref *syntax.Ref) *referent {
-	path := ref.Path
-	head := b.find(path[0].Text, path[0].Span, componentKind) // componentKind only selects the help text
+	head := b.find(ref.Path[0].Text, ref.Path[0].Span, componentKind) // componentKind only selects the help text
 	if head == nil {
 		return nil
 	}
-	found := []*symbol{head}
-	many := false // the path has passed through an array without an index
-	example := "" // the path so far with an index on each array, for messages
-
-	// Descend through the domains and used files at the start of the path. Each copy of a domain has its own namespace,
-	// and a symbol lists these in its field inner.
-	for ; len(path) > 1 && (found[0].inner != nil || found[0].kind == useKind); path = path[1:] {
-		outer := found[0]
-		segment, next := path[0], path[1]
-		if !outer.valid {
-			b.errorCount++ // fail without a second message
-			return nil
-		}
-		var spaces []*namespace // one for each copy of outer
-		for _, sym := range found {
-			spaces = append(spaces, sym.inner...)
-		}
-		switch {
-		case segment.Index == nil:
-			many = many || outer.array
-		case many:
-			b.reportAmbiguousIndex(segment, example)
-			return nil
-		case !outer.array:
-			b.reportIndexOnSingle(outer, segment)
-			return nil
-		default:
-			i := b.evalIndex(outer, segment, len(spaces))
-			if i == 0 {
-				return nil
-			}
-			spaces = spaces[i-1 : i] // indexes in a model start at 1
-		}
-		if outer.array {
-			example += outer.name.Text + "[1]."
-		} else {
-			example += outer.name.Text + "."
-		}
-		found = b.findInside(outer, spaces, next)
-		if found == nil {
+	w := pathWalk{rest: ref.Path, found: []*symbol{head}}
+	for w.canDescend() {
+		if !b.descend(&w) {
 			return nil
 		}
 	}
-
-	last := path[len(path)-1]
-	if many && last.Index != nil { // as in `region.zone[2]`
-		if len(path) > 1 {
-			example += found[0].name.Text + "."
+	last := w.rest[len(w.rest)-1]
+	if w.many && last.Index != nil { // as in `region.zone[2]`
+		if len(w.rest) > 1 {
+			w.example += w.found[0].name.Text + "."
 		}
-		b.reportAmbiguousIndex(last, example)
+		b.reportAmbiguousIndex(last, w.example)
 		return nil
 	}
-	r := &referent{symbol: found[0], all: found, many: many}
-	for _, sym := range found {
-		member := b.resolveMember(sym, path, ref)
+	r := &referent{symbol: w.found[0], all: w.found, many: w.many}
+	for _, sym := range w.found {
+		member := b.resolveMember(sym, w.rest, ref)
 		if member == nil {
 			return nil
 		}
@@ -107,6 +74,58 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 	return r
 }
 
+// A pathWalk is the progress of resolve through the domains and used files at the start of a path.
+type pathWalk struct {
+	rest    []syntax.Segment // the end of the path, starting with the name of the symbols in found
+	found   []*symbol        // the symbol of that name in each copy of a domain that the path covers
+	many    bool             // the path has passed through an array without an index
+	example string           // the path before rest with an index on each array, such as "region[1].", for messages
+}
+
+// canDescend reports whether w is at a domain with contents or at a used file, and the path continues after it.
+func (w *pathWalk) canDescend() bool {
+	sym := w.found[0]
+	return len(w.rest) > 1 && (sym.inner != nil || sym.kind == useKind)
+}
+
+// descend advances w by one name, into the domain or used file that it is at. It returns false after an error.
+func (b *builder) descend(w *pathWalk) bool {
+	outer := w.found[0]
+	segment, next := w.rest[0], w.rest[1]
+	if !outer.valid {
+		b.failWithoutMessage()
+		return false
+	}
+	var spaces []*namespace // one for each copy of outer
+	for _, sym := range w.found {
+		spaces = append(spaces, sym.inner...)
+	}
+	switch {
+	case segment.Index == nil:
+		w.many = w.many || outer.array
+	case w.many:
+		b.reportAmbiguousIndex(segment, w.example)
+		return false
+	case !outer.array:
+		b.reportIndexOnSingle(outer, segment)
+		return false
+	default:
+		i, ok := b.evalIndex(outer, segment, len(spaces))
+		if !ok {
+			return false
+		}
+		spaces = spaces[i : i+1]
+	}
+	if outer.array {
+		w.example += outer.name.Text + "[1]."
+	} else {
+		w.example += outer.name.Text + "."
+	}
+	w.found = b.findInside(outer, spaces, next)
+	w.rest = w.rest[1:]
+	return w.found != nil
+}
+
 // findInside returns the symbol with the given name from each of spaces, which are copies of the domain or used file
 // outer. It reports an error and returns nil if outer does not declare the name.
 func (b *builder) findInside(outer *symbol, spaces []*namespace, name syntax.Segment) []*symbol {
@@ -114,7 +133,7 @@ func (b *builder) findInside(outer *symbol, spaces []*namespace, name syntax.Seg
 	i, ok := spaces[0].names[name.Text]
 	if !ok {
 		if b.broken[name.Text] { // a syntax error may hide the declaration
-			b.errorCount++
+			b.failWithoutMessage()
 			return nil
 		}
 		d := b.report("E021", name.Span, "`%s` does not contain anything named `%s`.", outer.name.Text, name.Text).
@@ -149,90 +168,99 @@ func (b *builder) reportIndexOnSingle(sym *symbol, at syntax.Segment) {
 		help("Write `%s` without the index, or declare it as an array: `%s %s[3]`.", at.Text, sym.kind, at.Text)
 }
 
-// evalIndex evaluates the index of a path segment, which must be from 1 to count, the size of the array sym. It
-// returns 0 after an error.
-func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) int {
-	i := b.wholeNumber(at.Index, "An index", 1, maxParts)
-	if i <= count {
-		return i
+// evalIndex evaluates the index of a path segment, which must be from 1 to count, the size of the array sym. The result
+// counts from 0, so `disk[1]` gives 0. After an error, ok is false.
+func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) (index int, ok bool) {
+	written := b.wholeNumber(at.Index, "An index", 1, maxParts)
+	if written == 0 { // wholeNumber has reported an error
+		return 0, false
 	}
-	b.report("E025", at.Span, "Index %d is out of range: the last one is `%s[%d]`.", i, at.Text, count).
-		related(b.declaredAt(sym)).
-		help("Use an index from 1 to %d.", count)
-	return 0
+	if written > count {
+		b.report("E025", at.Span, "Index %d is out of range: the last one is `%s[%d]`.", written, at.Text, count).
+			related(b.declaredAt(sym)).
+			help("Use an index from 1 to %d.", count)
+		return 0, false
+	}
+	return written - 1, true
 }
 
 // resolveMember resolves the end of ref, such as `disk[2]`, `orders.read` or `web.pod`. The argument path is that end,
 // and sym is the symbol of its first name. It returns nil after an error. In the result, it sets only the fields spans,
 // nodes and many.
 func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *referent {
-	r := &referent{}
 	head, last := path[0], path[len(path)-1]
+	indexesOwner := len(path) == 2 && head.Index != nil // as in `web[1].pod`
 	switch {
 	case !sym.valid: // already reported
-		b.errorCount++
+		b.failWithoutMessage()
 		return nil
-	// The path is too long, or has an index on a group or service, as in `web[1].pod`.
-	case len(path) > 2 || len(path) == 2 && head.Index != nil:
+	case len(path) > 2 || indexesOwner:
 		b.report("E021", ref.Span, "`%s` does not refer to anything in the model.", refText(ref)).
 			help("To name a replica, write `%s.COMPONENT[1]`.", sym.name.Text)
 		return nil
 	case len(path) == 2: // an operation of a store, or the replicas of a group or service
 		if node, ok := sym.operations[last.Text]; ok && last.Index == nil {
-			r.nodes = []int{node}
-			return r
+			return &referent{nodes: []int{node}}
 		}
-		r.spans = b.replicasNamed(sym, last)
-		r.many = true
-		if r.spans == nil {
+		replicas := b.replicasNamed(sym, last)
+		if replicas == nil {
 			return nil
 		}
+		return b.selectParts(sym, replicas, last)
 	case sym.isTemplate(): // a component that exists only as replicas
-		r.spans = sym.replicas
-		r.many = true
-		if r.spans == nil {
-			b.errorCount++ // makeReplicas has reported why there are none
+		if sym.replicas == nil {
+			b.failWithoutMessage() // makeReplicas has reported why there are none
 			return nil
 		}
-	case sym.kind == componentKind || sym.kind == domainKind:
-		r.spans = []partRange{sym.parts}
-		r.many = sym.array
-		if !r.many && head.Index != nil {
-			b.reportIndexOnSingle(sym, head)
-			return nil
-		}
+		return b.selectParts(sym, sym.replicas, head)
+	case sym.kind != componentKind && sym.kind != domainKind:
+		return b.resolveNode(sym, head, ref)
+	case sym.array:
+		return b.selectParts(sym, []partRange{sym.parts}, head)
 	case head.Index != nil:
-		b.report("E024", ref.Span, "`%s` is a %s, so it cannot have an index.", head.Text, sym.kind).
+		b.reportIndexOnSingle(sym, head)
+		return nil
+	}
+	return &referent{spans: []partRange{sym.parts}} // a single component or domain
+}
+
+// selectParts returns the part among ranges that the index of segment selects, or all of them if it has no index. The
+// ranges hold the members or replicas of sym. It returns nil after an error.
+func (b *builder) selectParts(sym *symbol, ranges []partRange, segment syntax.Segment) *referent {
+	all := &referent{spans: ranges, many: true}
+	if segment.Index == nil {
+		return all
+	}
+	i, ok := b.evalIndex(sym, segment, all.count())
+	if !ok {
+		return nil
+	}
+	for _, r := range ranges {
+		if i < r.count {
+			return &referent{spans: []partRange{{first: r.first + i, count: 1}}}
+		}
+		i -= r.count
+	}
+	return nil
+}
+
+// resolveNode returns the node of sym, which is not a component or domain. name is the last segment of ref. It reports
+// an error and returns nil if name has an index, or if sym has no node.
+func (b *builder) resolveNode(sym *symbol, name syntax.Segment, ref *syntax.Ref) *referent {
+	switch {
+	case name.Index != nil:
+		b.report("E024", ref.Span, "`%s` is a %s, so it cannot have an index.", name.Text, sym.kind).
 			related(b.declaredAt(sym)).
-			help("Write `%s` without the index.", head.Text)
-		return nil
+			help("Write `%s` without the index.", name.Text)
 	case sym.kind == useKind:
-		b.reportWholeFile(sym, head.Text, ref)
-		return nil
+		b.reportWholeFile(sym, name.Text, ref)
 	case sym.node == model.None: // a param, network, crew or the like
 		b.report("E022", ref.Span,
-			"`%s` is a %s, but something that can be up or down is needed here.", head.Text, sym.kind).
+			"`%s` is a %s, but something that can be up or down is needed here.", name.Text, sym.kind).
 			related(b.declaredAt(sym)).
 			help("Name a component, domain, group or service.")
-		return nil
 	default:
-		r.nodes = []int{sym.servingNode()} // includes the failures of a group as a whole
-		return r
-	}
-	// The reference names parts. An index selects one of them.
-	if last.Index == nil {
-		return r
-	}
-	i := b.evalIndex(sym, last, r.count())
-	if i == 0 {
-		return nil
-	}
-	// Find the span that holds the i-th part, counting from 1.
-	for _, s := range r.spans {
-		if i <= s.count {
-			return &referent{spans: []partRange{{first: s.first + i - 1, count: 1}}}
-		}
-		i -= s.count
+		return &referent{nodes: []int{sym.servingNode()}} // includes the failures of a group as a whole
 	}
 	return nil
 }
@@ -246,7 +274,7 @@ func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
 			continue
 		}
 		if set.count == 0 {
-			b.errorCount++ // makeReplicas has reported why there are none
+			b.failWithoutMessage() // makeReplicas has reported why there are none
 			return nil
 		}
 		spans = append(spans, set.partRange)
@@ -296,9 +324,7 @@ func (b *builder) listParts(r *referent, at syntax.Node) []int {
 	}
 	var list []int
 	for _, s := range r.spans {
-		for i := range s.count {
-			list = append(list, s.first+i)
-		}
+		list = s.appendTo(list)
 	}
 	return list
 }
@@ -316,9 +342,15 @@ func (b *builder) countMentions(n int, at syntax.Node) bool {
 			help("Put components that are listed repeatedly into one group or service, and refer to that.")
 	}
 	b.tooLarge = true
-	b.errorCount++
+	b.failWithoutMessage()
 	return false
 }
+
+// lastName returns the last name in the path of ref, without its index: "pod" for `web.pod[2]`.
+func lastName(ref *syntax.Ref) string { return ref.Path[len(ref.Path)-1].Text }
+
+// endsWithIndex reports whether the last name in ref has an index, as in `web.pod[2]`.
+func endsWithIndex(ref *syntax.Ref) bool { return ref.Path[len(ref.Path)-1].Index != nil }
 
 // refText returns a reference as text. An index that is not a plain number appears as "[...]".
 func refText(ref *syntax.Ref) string {

@@ -102,6 +102,17 @@ type usage struct {
 // A partRange is the parts first, first+1, ..., first+count-1.
 type partRange struct{ first, count int }
 
+// contains reports whether part is in r.
+func (r partRange) contains(part int) bool { return r.first <= part && part < r.first+r.count }
+
+// appendTo appends the parts of r to list, and returns the result.
+func (r partRange) appendTo(list []int) []int {
+	for i := range r.count {
+		list = append(list, r.first+i)
+	}
+	return list
+}
+
 // A replicaSet is the parts that one `P x n` created, where P is the template.
 type replicaSet struct {
 	template *symbol
@@ -131,6 +142,10 @@ type scope struct {
 	spellingSearches int             // searches for misspelled names so far
 }
 
+// isUndeclared reports whether name is certainly not declared: it is not visible here, and no syntax error can have
+// hidden its declaration.
+func (s *scope) isUndeclared(name string) bool { return s.here.lookup(name) == nil && !s.broken[name] }
+
 // reserveNodes adds placeholder nodes for a group, service, system or `let`, so that forward references work. It also
 // registers systems, services and stores as targets. It does nothing for other symbols.
 func (b *builder) reserveNodes(sym *symbol) {
@@ -145,19 +160,19 @@ func (b *builder) reserveNodes(sym *symbol) {
 	}
 	switch s := sym.decl.(type) {
 	case *syntax.System:
-		b.addTarget(sym, sym.node, "", s.Title)
+		b.addTarget(sym, sym.node, sym.fullName, s.Title.Value())
 	case *syntax.Service:
-		if syntax.Typed(s) != "template" { // a service that is declared with `template` has no results
-			b.addTarget(sym, sym.node, "", s.Title)
+		if !isTemplateService(s) {
+			b.addTarget(sym, sym.node, sym.fullName, s.Title.Value())
 		}
 	case *syntax.Store:
 		sym.operations = map[string]int{
 			"read":  b.addNode(model.NewNode(model.Missing), sym.name),
 			"write": b.addNode(model.NewNode(model.Missing), sym.name),
 		}
-		b.addTarget(sym, sym.node, "", nil)
-		b.addTarget(sym, sym.operations["read"], ".read", nil)
-		b.addTarget(sym, sym.operations["write"], ".write", nil)
+		b.addTarget(sym, sym.node, sym.fullName, noTitle)
+		b.addTarget(sym, sym.operations["read"], sym.fullName+".read", noTitle)
+		b.addTarget(sym, sym.operations["write"], sym.fullName+".write", noTitle)
 	}
 }
 
@@ -170,15 +185,17 @@ func (s *symbol) servingNode() int {
 	return s.node
 }
 
-// addTarget makes a node of sym a target. The target's name is that of sym, followed by suffix, such as ".read". The
-// title may be nil.
-func (b *builder) addTarget(sym *symbol, node int, suffix string, title *syntax.String) {
+// noTitle is the title of a target whose declaration cannot have one.
+const noTitle = ""
+
+// addTarget makes a node of sym a target with the given name and title.
+func (b *builder) addTarget(sym *symbol, node int, name, title string) {
 	b.targets[node] = len(b.sys.Targets)
 	key := targetKey{in: sym.space, kind: sym.kind}
 	b.reported[key] = append(b.reported[key], len(b.sys.Targets))
 	b.sys.Targets = append(b.sys.Targets, model.Target{
-		Name:  sym.fullName + suffix,
-		Title: title.Value(),
+		Name:  name,
+		Title: title,
 		Kind:  string(sym.kind),
 		Node:  node,
 		Pos:   b.pos(sym.name.Span),
@@ -193,9 +210,11 @@ const maxSpellingSearches = 100
 // selects the help text; the caller must check the kind of the result.
 func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	sym := s.here.lookup(name)
+	isAmbiguous := sym != nil && sym.ambiguous
+	mayBeHidden := sym == nil && s.broken[name]
 	switch {
-	case sym != nil && sym.ambiguous, sym == nil && s.broken[name]:
-		s.errorCount++ // already reported
+	case isAmbiguous || mayBeHidden:
+		s.failWithoutMessage()
 		return nil
 	case sym == nil:
 		s.reportUndeclared(name, at, wanted)
@@ -220,15 +239,7 @@ func (s *scope) reportUndeclared(name string, at syntax.Span, wanted kind) {
 			return
 		}
 	}
-	var names []string
-	for space := s.here; space != nil; space = space.parent {
-		for _, sym := range space.symbols {
-			names = append(names, sym.name.Text)
-		}
-		if space.source != nil { // the top level of a file; names outside it are not visible
-			break
-		}
-	}
+	names := s.here.visibleNames()
 	unit := syntax.Abbreviate(name) // "d" for "days"; "" if name is not a unit of time
 	near := model.Nearest(name, names)
 	number := 1 + slices.Index(numerals, name) // 2 for "two"; 0 if name is not a numeral

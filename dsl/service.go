@@ -11,7 +11,9 @@ import (
 type serviceClauses struct {
 	runs    []*syntax.Runs
 	deploys []*syntax.Deploys
-	single  map[string]syntax.Clause // by keyword: the clauses that may appear only once, including `no deploys`
+	single  map[string]syntax.Clause // by keyword: the clauses that may appear only once
+
+	noDeploys *syntax.NoDeploys // nil unless the service has `no deploys`
 }
 
 // buildService returns the node of a service. Its children, which must all be up, are its instances, its own failures
@@ -29,19 +31,7 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 		}
 	}
 	self := subject{kind: serviceKind, name: s.Name.Text, at: s.Name.Span, extent: s.Span}
-	// A service gets a part (a thing that fails) of its own only if it has failure modes or an availability (Static).
-	if part := b.readFailures(self, s.Clauses); len(part.Modes) > 0 || part.Static != nil {
-		part.Name = sym.fullName
-		part.Title = n.Title
-		part.Template = sym.fullName
-		part.Kind = model.ServiceItself
-		part.Owner = sym.node
-		part.Pos = b.pos(s.Name.Span)
-		if parts := b.addParts(part, 1, s.Name); parts.count > 0 {
-			sym.members = append(sym.members, parts.first)
-			n.Children = append(n.Children, b.leaf(parts.first, s.Name))
-		}
-	}
+	b.addOwnFailures(sym, b.readFailures(self, s.Clauses), &n)
 	b.addDependencies(sym, s, &n)
 	b.addServiceDeploys(sym, clauses, pools, &n)
 
@@ -65,53 +55,78 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 	return n
 }
 
+// addOwnFailures adds part, which describes the failures of the service sym itself, to the system and to the children
+// of the service's node n. It does nothing if part has neither failure modes nor an availability (Static).
+func (b *builder) addOwnFailures(sym *symbol, part *model.Part, n *model.Node) {
+	if len(part.Modes) == 0 && part.Static == nil {
+		return
+	}
+	part.Name = sym.fullName
+	part.Title = n.Title
+	part.Template = sym.fullName
+	part.Kind = model.ServiceItself
+	part.Owner = sym.node
+	part.Pos = b.pos(sym.name.Span)
+	if parts := b.addParts(part, 1, sym.name); parts.count > 0 {
+		sym.members = append(sym.members, parts.first)
+		n.Children = append(n.Children, b.leaf(parts.first, sym.name))
+	}
+}
+
 // classifyClauses sorts the clauses of a service by type. It reports and drops a repeated clause that may appear only
 // once, and the later of `deploys` and `no deploys`.
 func (b *builder) classifyClauses(s *syntax.Service) serviceClauses {
+	const deploysHelp = "Keep either `deploys` or `no deploys`."
 	clauses := serviceClauses{single: map[string]syntax.Clause{}}
 	for _, c := range s.Clauses {
-		var keyword string
 		switch c := c.(type) {
 		case *syntax.Runs:
 			clauses.runs = append(clauses.runs, c)
-			continue
 		case *syntax.Deploys:
-			// A service can have several `deploys`, but none after `no deploys`. That conflict is reported below.
-			if noDeploys := clauses.single["deploys"]; noDeploys == nil {
+			if clauses.noDeploys != nil {
+				b.reportRepeatedSetting(s, "deploys", clauses.noDeploys, c).help(deploysHelp)
+			} else {
 				clauses.deploys = append(clauses.deploys, c)
-				continue
 			}
-			keyword = "deploys"
 		case *syntax.NoDeploys:
-			keyword = "deploys"
-		case *syntax.UpAt:
-			keyword = "up at"
-		case *syntax.Demand:
-			keyword = "demand"
-		case *syntax.Open:
-			keyword = "hours"
-		case *syntax.Capacity:
-			keyword = "capacity"
-		default:
-			continue
-		}
-		first := clauses.single[keyword]
-		help := "Keep only one of them."
-		if keyword == "deploys" {
-			help = "Keep either `deploys` or `no deploys`."
 			if clauses.deploys != nil {
-				first = clauses.deploys[0]
+				b.reportRepeatedSetting(s, "deploys", clauses.deploys[0], c).help(deploysHelp)
+			} else if clauses.noDeploys != nil {
+				b.reportRepeatedSetting(s, "deploys", clauses.noDeploys, c).help(deploysHelp)
+			} else {
+				clauses.noDeploys = c
 			}
 		}
-		if first == nil {
-			clauses.single[keyword] = c
-			continue
+		if keyword := singleSettingKeyword(c); keyword != "" {
+			if first := clauses.single[keyword]; first != nil {
+				b.reportRepeatedSetting(s, keyword, first, c).help("Keep only one of them.")
+			} else {
+				clauses.single[keyword] = c
+			}
 		}
-		b.report("E055", c.Extent(), "Service `%s` has more than one `%s` setting.", s.Name.Text, keyword).
-			related(b.pos(first.Extent()), "the first one is here").
-			help("%s", help)
 	}
 	return clauses
+}
+
+// singleSettingKeyword returns the keyword of c if c belongs in serviceClauses.single, and "" otherwise.
+func singleSettingKeyword(c syntax.Clause) string {
+	switch c.(type) {
+	case *syntax.UpAt:
+		return "up at"
+	case *syntax.Demand:
+		return "demand"
+	case *syntax.Open:
+		return "hours"
+	case *syntax.Capacity:
+		return "capacity"
+	}
+	return ""
+}
+
+// reportRepeatedSetting reports that the clause later of the service s sets the same thing as the clause first.
+func (b *builder) reportRepeatedSetting(s *syntax.Service, keyword string, first, later syntax.Clause) *diagnostic {
+	return b.report("E055", later.Extent(), "Service `%s` has more than one `%s` setting.", s.Name.Text, keyword).
+		related(b.pos(first.Extent()), "the first one is here")
 }
 
 // addDependencies builds the `needs`, `uses` and `calls` of the service sym, whose declaration is s. It adds hard
@@ -152,7 +167,7 @@ func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools [
 	streams := clauses.deploys // each `deploys` clause describes one stream of deploys
 	if streams == nil {
 		file := sym.space.file()
-		if clauses.single["deploys"] != nil || file.deploys == nil { // `no deploys`, or no default
+		if clauses.noDeploys != nil || file.deploys == nil {
 			return
 		}
 		defer b.within(file)() // look up names where the default is written
@@ -176,29 +191,41 @@ func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools [
 // of instances inside that node. If the clause names services or groups instead of components, it works like `needs`,
 // and pool is model.None.
 func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
-	m := r.Members
-	pool = model.None
+	members := r.Members
 	b.checkRunsBalancing(r)
-	if b.hasNonComponent(m) {
-		if !hasCount(m) { // without `k of`, one member is enough
-			anyOf := *m
-			anyOf.Word = "any"
-			m = &anyOf
-		}
-		// `runs web` of a single service or group is a plain dependency. Anything else is a `k of` expression.
-		if m.List == nil && !b.replicated[r.Members] && b.namesOneMember(m.Part) {
-			node = b.singleNode(m.Part)
-		} else {
-			node = b.applyCapacityShare(b.addNode(b.buildExpression(m), r), r)
-		}
+	if b.hasNonComponent(members) {
+		members = withDefaultCount(members)
+		pool = model.None
+		node = b.buildRunsOfServices(members, r)
 	} else {
-		pool = b.addNode(b.buildPool(sym, m, r.Retry, r.Balancing()), r)
+		pool = b.addNode(b.buildPool(sym, members, r.Retry, r.Balancing()), r)
 		node = b.applyCapacityShare(pool, r)
 	}
-	if node != model.None && (r.Switch != nil || r.Detect != nil) {
-		node = b.buildFailover(node, m, r.Detect, r.Switch, r.Hits)
+	if node != model.None && hasFailoverTime(r) {
+		node = b.buildFailover(node, members, r.Detect, r.Switch, r.Hits)
 	}
 	return b.withTolerance(node, r.Tolerates), pool
+}
+
+// withDefaultCount returns m if it says how many members must be up, and otherwise a copy of m with `any of`.
+func withDefaultCount(m *syntax.Members) *syntax.Members {
+	if hasCount(m) {
+		return m
+	}
+	anyOf := *m
+	anyOf.Word = "any"
+	return &anyOf
+}
+
+// buildRunsOfServices returns the node for the clause r, which runs services or groups. m is its member list with a
+// count. `runs web` of a single service or group is a plain dependency. Anything else is a `k of` expression.
+func (b *builder) buildRunsOfServices(m *syntax.Members, r *syntax.Runs) int {
+	isPlainName := m.List == nil && !b.replicated[r.Members]
+	if isPlainName && b.namesOneMember(m.Part) {
+		return b.singleNode(m.Part)
+	}
+	group := b.addNode(b.buildExpression(m), r)
+	return b.applyCapacityShare(group, r)
 }
 
 // hasNonComponent reports whether the members of a `runs` clause include a service, group or expression.
@@ -214,9 +241,8 @@ func (b *builder) hasNonComponent(m *syntax.Members) bool {
 			return true
 		})
 	}
-	// The slice rest has length 1 if the whole path was resolved. Components and domains have no node of their own.
-	sym, rest := b.here.lookupPath(m.Part.Path)
-	return sym != nil && len(rest) == 1 && sym.node != model.None
+	sym := b.here.lookupExact(m.Part.Path)
+	return sym != nil && sym.node != model.None // components and domains have no node of their own
 }
 
 // readUpAt evaluates an `up at` threshold: the share of requests that must succeed for a service to count as up. It

@@ -33,7 +33,7 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 	switch {
 	case r == nil:
 		return nil
-	case r.nodes == nil: // components or domains
+	case r.namesParts():
 		return b.listParts(r, ref)
 	case len(r.symbol.members) > 0:
 		var parts []int
@@ -49,14 +49,14 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 			related(b.declaredAt(r.symbol)).
 			help("List the components, domains or groups by name.")
 	}
-	b.errorCount++
+	b.failWithoutMessage()
 	return nil
 }
 
 // distinctParts returns the parts that refs name, in order and without duplicates.
 func (b *builder) distinctParts(refs []*syntax.Ref) []int {
 	if refs == nil {
-		b.errorCount++ // the parser has reported the missing list
+		b.failWithoutMessage() // the parser has reported the missing list
 	}
 	// b.inList marks the parts that are already in the result. It is reused between calls, so it is cleared below.
 	if more := len(b.sys.Parts) - len(b.inList); more > 0 {
@@ -201,11 +201,14 @@ func (b *builder) applyShocks() {
 			continue
 		}
 		// The parts of a common cause are identical, so the first one represents them all.
-		first := original[s.parts[0]]
-		if s.common && first.Static != nil {
-			b.addStaticCommonCause(s, *first.Static)
-		} else {
-			b.addShock(s, first.Modes)
+		declared := original[s.parts[0]]
+		switch {
+		case !s.common:
+			b.addShock(s)
+		case declared.Static != nil:
+			b.addStaticCommonCause(s, *declared.Static)
+		default:
+			b.addCommonCause(s, declared.Modes)
 		}
 	}
 	// The modes have changed, so rebuild the state machines.
@@ -276,34 +279,58 @@ func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	}
 }
 
-// addShock adds s to the system, and gives each of its parts the failure modes that s triggers. A shock triggers one
-// new mode. A common cause triggers a copy of each of originalModes, the modes that its parts were declared with.
-func (b *builder) addShock(s shock, originalModes []model.Mode) {
+// addShock adds the `shock` statement s to the system, and gives each of its parts a failure mode that s triggers.
+func (b *builder) addShock(s shock) {
 	at := b.pos(s.at.Extent())
-	joint := model.Shock{Name: s.name, Common: s.common, Parts: s.parts, Pos: at, Each: s.share, Repair: s.repair}
-	modes := []model.Mode{{Kind: model.FailStop, Every: s.every, Repair: s.repair, Loses: model.ProbOf(0), Pos: at}}
-	if s.common {
-		joint.Each = model.Prob{P: 1} // every event hits all the parts
-		joint.Share = s.share
-		modes = originalModes
+	mode := model.Mode{
+		Kind:   model.FailStop,
+		Every:  thinned(s.every, s.share), // a shock hits a given part only with the probability s.share
+		Repair: s.repair,
+		Loses:  model.ProbOf(0),
+		Pos:    at,
 	}
-	for _, m := range modes {
-		// partEvery is the time between failures of one part in this mode. Its rate is that of m times the share.
-		partEvery := dist.Exponential{MeanTime: m.Every.Mean() / s.share.P}
-		// A strike is the stream of events that triggers one mode in the parts. The events of a shock keep their own
-		// rate, because each may spare a part. An event of a common cause hits every part, so its rate equals the
-		// failure rate of one part.
-		strike := model.Strike{Every: m.Every}
-		if s.common {
-			strike.Every = partEvery
-		}
-		m.Every = partEvery
-		for _, part := range s.parts {
-			p := &b.sys.Parts[part]
-			strike.Modes = append(strike.Modes, len(p.Modes)) // the index of the mode that is added next
-			p.Modes = append(p.Modes, m)
-		}
-		joint.Strikes = append(joint.Strikes, strike)
+	// A strike is the stream of events that triggers one mode in each part.
+	strike := model.Strike{Every: s.every, Modes: b.addModeToAll(s.parts, mode)}
+	b.sys.Shocks = append(b.sys.Shocks, model.Shock{
+		Name:    s.name,
+		Parts:   s.parts,
+		Pos:     at,
+		Each:    s.share,
+		Repair:  s.repair,
+		Strikes: []model.Strike{strike},
+	})
+}
+
+// addCommonCause adds the common cause s to the system. For each of declaredModes, the modes that its parts were
+// declared with, it gives each part a copy that has the common share of the failure rate and that s triggers.
+func (b *builder) addCommonCause(s shock, declaredModes []model.Mode) {
+	joint := model.Shock{
+		Name:   s.name,
+		Common: true,
+		Parts:  s.parts,
+		Pos:    b.pos(s.at.Extent()),
+		Each:   model.Prob{P: 1}, // every event hits all the parts
+		Share:  s.share,
+	}
+	for _, mode := range declaredModes {
+		mode.Every = thinned(mode.Every, s.share)
+		joint.Strikes = append(joint.Strikes, model.Strike{Every: mode.Every, Modes: b.addModeToAll(s.parts, mode)})
 	}
 	b.sys.Shocks = append(b.sys.Shocks, joint)
+}
+
+// thinned returns the exponential time between events whose rate is the given share of the mean rate of every.
+func thinned(every dist.Law, share model.Prob) dist.Law {
+	return dist.Exponential{MeanTime: every.Mean() / share.P}
+}
+
+// addModeToAll appends mode to the failure modes of each of parts, and returns the index that it has in each.
+func (b *builder) addModeToAll(parts []int, mode model.Mode) []int {
+	var indexes []int
+	for _, part := range parts {
+		p := &b.sys.Parts[part]
+		indexes = append(indexes, len(p.Modes))
+		p.Modes = append(p.Modes, mode)
+	}
+	return indexes
 }

@@ -40,6 +40,20 @@ func (s *namespace) lookup(name string) *symbol {
 	return nil
 }
 
+// visibleNames returns all names that lookup can find from s, innermost first.
+func (s *namespace) visibleNames() []string {
+	var names []string
+	for ; s != nil; s = s.parent {
+		for _, sym := range s.symbols {
+			names = append(names, sym.name.Text)
+		}
+		if s.source != nil { // the top level of a file; names outside it are not visible
+			break
+		}
+	}
+	return names
+}
+
 // follow returns the symbol for each name in a dotted path, and stops at the first name that it cannot find. It
 // ignores indexes, and looks into the first copy of each domain.
 func (s *namespace) follow(path []syntax.Segment) []*symbol {
@@ -76,6 +90,16 @@ func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []synta
 		return nil, path[n:]
 	}
 	return found[n-1], path[n-1:]
+}
+
+// lookupExact returns the symbol that the last name in path declares, ignoring indexes. It returns nil if any name in
+// the path is not a declaration, as for the replicas `web.pod`.
+func (s *namespace) lookupExact(path []syntax.Segment) *symbol {
+	found := s.follow(path)
+	if len(found) < len(path) {
+		return nil
+	}
+	return found[len(found)-1]
 }
 
 // homeDomain returns the innermost failure domain that contains everything declared in s, as an index into

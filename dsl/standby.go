@@ -19,7 +19,7 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.Standby, slices.Clone(b.memberNodes(s.Members))...)
 	b.recordUnlimitedGroup(s.Members.Span, memberExpressions(s.Members))
-	for m, child := range n.Children {
+	for position, child := range n.Children {
 		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
 			continue
 		}
@@ -34,15 +34,14 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 		sym.members = append(sym.members, part)
 		// The first member is active, so it needs a repair time. For a spare, a plain availability (Static) is the
 		// probability that it starts.
-		if m == 0 && p.Static != nil {
+		if position == 0 && p.Static != nil {
 			b.checkRepairTime(part, s.Members)
 		}
 	}
 	if s.Members.K != nil && b.errorCount == errorsBefore {
-		n.K = b.requiredMembers(s.Members, len(n.Children), 1 /* least */)
+		n.K = b.requiredMembers(s.Members, len(n.Children))
 	}
-	// K is the number of active members, and 0 means 1.
-	if b.errorCount == errorsBefore && len(n.Children) <= max(n.K, 1) {
+	if b.errorCount == errorsBefore && len(n.Children) <= activeCount(&n) {
 		b.report("W117", s.Members.Span,
 			"Standby `%s` has no spare to fail over to: every member is active.", sym.name.Text).
 			help("Add a member as a spare.")
@@ -51,22 +50,32 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	return n
 }
 
-// readStandbySettings sets n.Waiting, which describes the spares and the failover, from the declaration s.
-func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
-	// By default, spares fail at their normal rate, and a failover is immediate and always succeeds.
-	w := &model.Waiting{
-		Fenced:   s.Fenced != nil,  // a replaced member stops at once
-		Returns:  s.Returns != nil, // it fails back to the first member
-		Rate:     1,                // a factor on the failure rate of spares
+// activeCount returns how many members of the standby n are active at once. Its K is 0 unless the model has `k of`.
+func activeCount(n *model.Node) int { return max(n.K, 1) }
+
+// instantFailover returns the default settings of a standby: spares fail at their normal rate, and a failover is
+// immediate and always succeeds.
+func instantFailover() *model.Waiting {
+	return &model.Waiting{
+		Rate:     1, // a factor on the failure rate of spares
 		Detect:   dist.Fixed{},
 		Switch:   dist.Fixed{},
 		Succeeds: model.Prob{P: 1},
 	}
+}
+
+// readStandbySettings sets n.Waiting, which describes the spares and the failover, from the declaration s.
+func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
+	w := instantFailover()
+	w.Fenced = s.Fenced != nil   // a replaced member stops at once
+	w.Returns = s.Returns != nil // it fails back to the first member
 	n.Waiting = w
-	if s.Waiting != nil && s.Waiting.Mode != "hot" {
-		if s.Waiting.Mode == "cold" {
-			w.Rate = 0
-		} else {
+	if s.Waiting != nil {
+		switch s.Waiting.Mode {
+		case "hot": // the default
+		case "cold":
+			w.Rate = 0 // spares do not fail
+		default: // warm
 			w.Rate = b.probability(s.Waiting.Rate, "`warm`").P
 		}
 	}
@@ -136,28 +145,36 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 		if !lacksRepairTime(p) {
 			continue
 		}
-		refuse := func(why, help string) {
+		if why, help := b.startChanceObstacle(sym.node, leaf); why != "" {
 			b.report("E066", s.Members.Span,
 				"`%s` has no repair time, so its availability is read as the chance that it starts on failover. "+
 					"That is not supported %s.", p.Name, why).
 				help("%s", help)
 		}
-		switch {
-		case n.K > 1:
-			refuse(fmt.Sprintf("with %d active members", n.K), "Give it a typical outage length, such as `repair 1h`.")
-		case n.Waiting.By != "": // it has a detector
-			refuse("with a detector, which can have false positives",
-				"Use a plain detection time, such as `detect 30s`, or give it a `repair` time.")
-		default:
-			for user := range b.sys.Nodes {
-				if user != sym.node && slices.Contains(b.sys.Dependencies(user), leaf) {
-					refuse("when something else depends on it too", "Declare a separate component for the other use.")
-					break
-				}
-			}
-		}
 	}
 }
+
+// startChanceObstacle returns why the member leaf of a standby cannot have just a probability of starting, as the end
+// of a message, and the help for that message. Both are "" if nothing is in the way.
+func (b *builder) startChanceObstacle(standby, leaf int) (why, help string) {
+	n := &b.sys.Nodes[standby]
+	if n.K > 1 {
+		return fmt.Sprintf("with %d active members", n.K), "Give it a typical outage length, such as `repair 1h`."
+	}
+	if hasDetector(n) {
+		return "with a detector, which can have false positives",
+			"Use a plain detection time, such as `detect 30s`, or give it a `repair` time."
+	}
+	for user := range b.sys.Nodes {
+		if user != standby && slices.Contains(b.sys.Dependencies(user), leaf) {
+			return "when something else depends on it too", "Declare a separate component for the other use."
+		}
+	}
+	return "", ""
+}
+
+// hasDetector reports whether the `detect` of the standby n names a failure detector.
+func hasDetector(n *model.Node) bool { return n.Waiting.By != "" }
 
 // checkFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
 // b.failoverGroups. A part can be in only one such group, except that standbys can share members. The parts and their
@@ -250,7 +267,7 @@ func (b *builder) resolveFailedFailovers() {
 			continue
 		}
 		w.Else = b.commonRepairTime(n)
-		canFollowRepair := n.K <= 1 && w.By == "" // one active member and no detector
+		canFollowRepair := activeCount(n) == 1 && !hasDetector(n)
 		if w.Else != nil || canFollowRepair {
 			continue
 		}
@@ -327,12 +344,16 @@ func (b *builder) addStandbyTargets() {
 	before := len(b.sys.Targets)
 	for sym := range b.allSymbols() {
 		if s, ok := sym.decl.(*syntax.Standby); ok && (required[s.Name] || b.sys.Stacked(sym.node)) {
-			b.addTarget(sym, sym.servingNode(), "", nil)
+			b.addTarget(sym, sym.servingNode(), sym.fullName, noTitle)
 		}
 	}
-	if len(b.sys.Targets) == before {
-		return
+	if len(b.sys.Targets) > before {
+		b.sortTargets()
 	}
+}
+
+// sortTargets sorts the targets into file order, and updates the target indexes that the builder holds.
+func (b *builder) sortTargets() {
 	// Nodes are reserved in file order, so their indexes give that order.
 	slices.SortStableFunc(b.sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })
 	moved := make([]int, len(b.sys.Targets)) // the new index of each target, by its old index
@@ -340,7 +361,6 @@ func (b *builder) addStandbyTargets() {
 		moved[b.targets[t.Node]] = i
 		b.targets[t.Node] = i
 	}
-	// b.reported also holds lists of target indexes.
 	for _, list := range b.reported {
 		for i, old := range list {
 			list[i] = moved[old]

@@ -5,7 +5,6 @@ import (
 
 	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/dist"
 )
 
 // A part is one thing that can fail, and a leaf is the node of one part. A part's Modes are its ways to fail.
@@ -42,9 +41,6 @@ func (b *builder) canFailToStart(node int) bool {
 //
 // A member of a standby starts at each failover. So does b in `any of (a, b)` or `a else b`, if a is always running.
 // Any other part starts only once.
-//
-// Two kinds of standby are reported as errors: one that combines `fails to start` with a detector, and one whose first
-// member can fail to start while another member is always running.
 func (b *builder) applyStartFailures() {
 	waits := map[int]bool{} // the parts that start at a failover
 	for node := range b.sys.Nodes {
@@ -60,19 +56,8 @@ func (b *builder) applyStartFailures() {
 		if n.Kind != model.Standby {
 			continue
 		}
-		isAlwaysRunning := func(child int) bool { return !b.canFailToStart(child) }
-		hasRunningMember := slices.ContainsFunc(n.Children, isAlwaysRunning)
-		switch {
-		case n.Waiting.By != "": // By is the name of the standby's detector
-			b.reportAt("E066", n.Pos,
-				"`%s` cannot combine `fails to start` with a detector, which can have false positives.", n.Name).
-				help("Use a plain detection time, such as `detect 30s`.")
-		case hasRunningMember && b.canFailToStart(n.Children[0]):
-			b.reportAt("E066", n.Pos,
-				"The first member of `%s` is the active one, "+
-					"but it has `fails to start` while another member is always running.", n.Name).
-				help("List the member that is always running first.")
-		}
+		hasRunningMember := slices.ContainsFunc(n.Children, b.isAlwaysRunning)
+		b.checkStartingStandby(n)
 		for _, child := range n.Children {
 			if !b.canFailToStart(child) {
 				continue
@@ -88,6 +73,25 @@ func (b *builder) applyStartFailures() {
 		if b.sys.Parts[part].Start() != model.None && !waits[part] {
 			b.startOnce(part)
 		}
+	}
+}
+
+// isAlwaysRunning reports whether a node does not have to be started, which is true unless it has `fails to start`.
+func (b *builder) isAlwaysRunning(node int) bool { return !b.canFailToStart(node) }
+
+// checkStartingStandby checks the standby n, which has a member with `fails to start`. It reports an error if n has a
+// detector, or if its first member can fail to start while another member is always running.
+func (b *builder) checkStartingStandby(n *model.Node) {
+	switch {
+	case hasDetector(n):
+		b.reportAt("E066", n.Pos,
+			"`%s` cannot combine `fails to start` with a detector, which can have false positives.", n.Name).
+			help("Use a plain detection time, such as `detect 30s`.")
+	case b.canFailToStart(n.Children[0]) && slices.ContainsFunc(n.Children, b.isAlwaysRunning):
+		b.reportAt("E066", n.Pos,
+			"The first member of `%s` is the active one, "+
+				"but it has `fails to start` while another member is always running.", n.Name).
+			help("List the member that is always running first.")
 	}
 }
 
@@ -121,16 +125,17 @@ func (b *builder) asStandby(node int) *model.Node {
 		}
 	}
 	standby := model.NewNode(model.Standby, slices.Concat(running, spares)...)
-	// The spares are hot, and a failover is immediate.
-	standby.Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
+	standby.Waiting = instantFailover()
 	standby.Pos = n.Pos
 	standby.Name = startPrefix + b.sys.NameOf(spares[0])
-	// The original node becomes a series whose only child is the standby, which is about to be appended.
+	added := b.addBeside(standby, node)
+
+	// The original node becomes a series whose only child is the standby.
+	n = &b.sys.Nodes[node] // addBeside may have moved the nodes
 	n.Kind = model.Series
 	n.K = 0
 	n.Covers = model.Prob{}
-	n.Children = []int{len(b.sys.Nodes)}
-	added := b.addBeside(standby, node)
+	n.Children = []int{added}
 	return &b.sys.Nodes[added]
 }
 

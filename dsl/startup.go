@@ -62,14 +62,14 @@ func (b *builder) addStartNeeds(sym *symbol, needs *syntax.Needs) {
 func (b *builder) checkStartNeedForm(items []*syntax.Need, k int) bool {
 	need := items[k]
 	name := syntax.Written(need.X)
-	plain := *need
-	plain.ToStart = nil
-	if plain.Said() { // it has some other option
+	withoutToStart := *need
+	withoutToStart.ToStart = nil
+	if hasOptions(&withoutToStart) {
 		b.report("E095", need.Span, "A dependency with `to start` cannot have other options.").
 			help("Write `needs %s to start` by itself. If requests need `%[1]s` too, add a second `needs`.", name)
 		return false
 	}
-	if k > 0 && !items[k-1].Said() { // as in `needs a, b to start`
+	if k > 0 && !hasOptions(items[k-1]) { // as in `needs a, b to start`
 		before := syntax.Written(items[k-1].X)
 		b.report("E095", need.ToStart.Span, "It is not clear whether `to start` also applies to `%s`.", before).
 			help("If it does, write `needs %s to start, %s to start`. Otherwise give `%[1]s` a `needs` of its own.",
@@ -85,11 +85,9 @@ func startedParts(sym *symbol) []int {
 	if sym.kind == serviceKind {
 		return sym.members
 	}
-	var parts []int
-	for _, r := range append([]partRange{sym.parts}, sym.replicas...) {
-		for i := range r.count {
-			parts = append(parts, r.first+i)
-		}
+	parts := sym.parts.appendTo(nil)
+	for _, replicas := range sym.replicas {
+		parts = replicas.appendTo(parts)
 	}
 	return parts
 }

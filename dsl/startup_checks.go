@@ -56,7 +56,7 @@ func (b *builder) warnUnplacedInstances() {
 			if n.Kind != model.Leaf || b.sys.Parts[n.Part].Kind != model.Domain {
 				continue
 			}
-			isInside := func(part int) bool { return slices.Contains(b.sys.WithEnclosing(part), n.Part) }
+			isInside := func(part int) bool { return b.inDomain(part, n.Part) }
 			if slices.ContainsFunc(waiting, isInside) {
 				continue
 			}
@@ -77,7 +77,7 @@ func (b *builder) warnUnplacedInstances() {
 func (b *builder) checkStartedPart(part int) bool {
 	p := &b.sys.Parts[part]
 	at := b.sys.Nodes[p.StartNeeds[0]].Pos
-	// In the first case, the restart is not a separate step in the failure mode, so it cannot wait for a dependency.
+	// With changed modes or a detected hang, the restart is not a separate step, so it cannot wait for a dependency.
 	modesChanged := p.Declared != nil // if the modes were changed, p.Declared holds the originals
 	isDetectedHang := func(m model.Mode) bool {
 		return m.Kind == model.FailHang && m.Repair != nil && m.Repair.Mean() > 0
@@ -112,28 +112,34 @@ func (b *builder) checkStartNeed(p *model.Part, node int) bool {
 		at = p.Pos
 		subject = "A service with `cold start`"
 	}
-	refuse := func(what, help string) bool {
-		b.reportAt("E096", at, "%s cannot depend on %s.", subject, what).help("%s", help)
-		return false
-	}
 	for _, below := range b.sys.HardBelow(node) {
-		switch n := &b.sys.Nodes[below]; {
-		case n.Kind == model.Not:
-			return refuse("a `not`", "Remove the `not`.")
-		case n.Kind == model.Tolerant:
-			return refuse("a dependency with `tolerates` or `recovers in`",
-				"Name the dependency itself before `to start`, or remove that option.")
-		case n.Weekly() && root.UpAt > 0:
-			return refuse("a `demand` that varies by the hour, if it has `up at`",
-				"Give the service one `demand` for all hours.")
-			// Bad deploys make a dependency unavailable only if it has `up at`, or if they hit all requests (Hits.Q ==
-			// 0).
-		case n.Deploys != model.None && (root.UpAt > 0 || b.sys.Deploys[n.Deploys].Hits.Q == 0):
-			return refuse("the bad deploys of `"+n.Name+"`",
-				"Give `"+n.Name+"` `no deploys`, and describe its bad deploys as failures, such as `fails every 90d repair 20m`.")
+		if what, help := b.startNeedObstacle(&b.sys.Nodes[below], root.UpAt); what != "" {
+			b.reportAt("E096", at, "%s cannot depend on %s.", subject, what).help("%s", help)
+			return false
 		}
 	}
 	return b.checkTimedParts(b.sys.PartsBehind(node), at)
+}
+
+// startNeedObstacle describes for a message what keeps a start dependency from depending on n, and returns the help for
+// that message. Both are "" if nothing does. upAt is the `up at` share of the start dependency, or 0 if it has none.
+func (b *builder) startNeedObstacle(n *model.Node, upAt float64) (what, help string) {
+	hasUpAt := upAt > 0
+	switch {
+	case n.Kind == model.Not:
+		return "a `not`", "Remove the `not`."
+	case n.Kind == model.Tolerant:
+		return "a dependency with `tolerates` or `recovers in`",
+			"Name the dependency itself before `to start`, or remove that option."
+	case n.Weekly() && hasUpAt:
+		return "a `demand` that varies by the hour, if it has `up at`", "Give the service one `demand` for all hours."
+	// Bad deploys make a dependency unavailable only if it has `up at`, or if they hit all requests.
+	case n.Deploys != model.None && (hasUpAt || b.deploysHitAllRequests(n)):
+		return "the bad deploys of `" + n.Name + "`",
+			"Give `" + n.Name + "` `no deploys`, and describe its bad deploys as failures, " +
+				"such as `fails every 90d repair 20m`."
+	}
+	return "", ""
 }
 
 // checkTimedParts reports whether each of parts has a repair time and is free of announced maintenance, which the

@@ -107,10 +107,9 @@ func (b *builder) buildDeclaration(sym *symbol) model.Node {
 // checkUpAtIndented reports an error if the `up at` of a system is on a later line and not indented. The parser
 // attaches it to the system, but the user probably meant it as the default for the file.
 func (b *builder) checkUpAtIndented(s *syntax.System) {
-	at := s.UpAt.Extent().Pos
-	// The variable at is the position of the value, not of the keyword. If `up at` starts in the same column as
-	// `system`, its value starts len("up at ") columns later.
-	if at.Line > s.Pos.Line && at.Column <= s.Pos.Column+len("up at ") {
+	value := s.UpAt.Extent().Pos
+	keywordColumn := value.Column - len("up at ") // the syntax tree has only the position of the value
+	if value.Line > s.Pos.Line && keywordColumn <= s.Pos.Column {
 		b.report("E089", s.UpAt.Extent(),
 			"This `up at` looks like a default for the file, but it would apply only to system `%s`.", s.Name.Text).
 			help("Move it above the first system to make it the default, or onto the line of `%s`.", s.Name.Text)
@@ -179,8 +178,9 @@ func (b *builder) addDomainNeeds() {
 }
 
 // failsWithDomain reports whether a node is known to go down with a failure domain. That is true of a part in the
-// domain, and of a group whose members are all in it. It is also true of a service that is declared in the domain, once
-// addDomainNeeds has added it to the map handled. That keeps two services from each relying on the other.
+// domain, and of a group whose members are all in it. It is also true of a service that is declared in the domain and
+// is in handled, the set of services that are already known to go down with their domains. Without that set, two
+// services that need each other could both be left without the domain.
 func (b *builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
 	if node == model.None { // it has an error
 		return false
@@ -221,6 +221,9 @@ func (b *builder) addNode(n model.Node, at syntax.Node) int {
 	b.spaces = append(b.spaces, b.here)
 	return len(b.sys.Nodes) - 1
 }
+
+// addAlwaysUp adds a node that is always up, an empty series, and returns its index.
+func (b *builder) addAlwaysUp(at syntax.Node) int { return b.addNode(model.NewNode(model.Series), at) }
 
 // leaf returns the leaf node of a part. The first call for a part creates the node, at the given source position.
 func (b *builder) leaf(part int, at syntax.Node) int {

@@ -14,7 +14,7 @@ func (b *builder) withTolerance(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
 	}
-	if got := b.evalAs(time, "`tolerates`", duration); got.value == nil || got.value.Sign() == 0 {
+	if got := b.evalAs(time, "`tolerates`", duration); got.invalid() || got.value.Sign() == 0 {
 		return node
 	}
 	n := model.NewNode(model.Tolerant, node)
@@ -28,7 +28,7 @@ func (b *builder) withRecovery(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
 	}
-	if got := b.evalAs(time, "`recovers in`", duration); got.value == nil || got.value.Sign() == 0 {
+	if got := b.evalAs(time, "`recovers in`", duration); got.invalid() || got.value.Sign() == 0 {
 		return node
 	}
 	n := model.NewNode(model.Tolerant, node)
@@ -48,7 +48,7 @@ func timeOption(n *model.Node) (keyword string, seconds float64) {
 // reportIfHitsIsDuration reports an error and returns true if the `hits` of a dependency is a duration instead of a
 // share of the requests, as in `needs grid else battery for 8h`, where `for` is a synonym of `hits`.
 func (b *builder) reportIfHitsIsDuration(need *syntax.Need) bool {
-	if got := b.eval(need.Hits); got.value == nil || got.dim != duration {
+	if got := b.eval(need.Hits); got.invalid() || got.dim != duration {
 		return false
 	}
 	// There is no automatic edit, because `tolerates` is only a guess and would drop a fallback.

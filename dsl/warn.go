@@ -91,7 +91,8 @@ func (b *builder) warnRetryStorms() {
 	chains := b.sys.Chains() // for each call, the chain of calls to it that multiplies retries the most
 	for i, c := range chains {
 		// c.Retrying counts the calls in the chain that have retries, and c.Most is the largest number of attempts.
-		if n := &b.sys.Nodes[c.Call]; c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
+		n := &b.sys.Nodes[c.Call]
+		if c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
 			b.reportAt("W131", n.Pos,
 				"Retries multiply along %s: one request can cause up to %d attempts, which risks a retry storm.",
 				b.sys.Route(chains, i), c.Most).

@@ -46,20 +46,27 @@ func (b *builder) warnFallbacks() {
 		if n.Kind != model.Else || len(set) == 0 {
 			continue
 		}
-		if !known[n.Children[0]] || !known[n.Children[1]] { // possible on a dependency cycle
-			continue
+		primary, fallback := n.Children[0], n.Children[1]
+		if known[primary] && known[fallback] { // not always so on a dependency cycle
+			b.warnSharedFailurePoints(n, set)
 		}
-		if n.Children[0] == n.Children[1] && b.sys.Nodes[n.Children[0]].Kind == model.Leaf {
-			continue // the warning about a repeated name (W111) is more specific
-		}
-		var names []string
-		for _, part := range set {
-			names = append(names, b.sys.Parts[part].Name)
-		}
-		b.reportAt("W108", n.Pos,
-			"The primary and its fallback can fail together: both depend on %s.", quotedList(names, 3)).
-			help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 	}
+}
+
+// warnSharedFailurePoints warns that each of the given parts takes down both the primary and the fallback of n.
+func (b *builder) warnSharedFailurePoints(n *model.Node, parts []int) {
+	primary, fallback := n.Children[0], n.Children[1]
+	if primary == fallback && b.sys.Nodes[primary].Kind == model.Leaf {
+		return // the warning about a repeated name (W111) is more specific
+	}
+	var names []string
+	for _, part := range parts {
+		names = append(names, b.sys.Parts[part].Name)
+	}
+	const most = 3 // names in the message
+	b.reportAt("W108", n.Pos,
+		"The primary and its fallback can fail together: both depend on %s.", quotedList(names, most)).
+		help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 }
 
 // combinedFailurePoints returns the sorted single points of failure of n. The argument points holds them for each
@@ -132,18 +139,19 @@ func (f *factors) factorsOf(node int) []int {
 		n := &f.sys.Nodes[node]
 		f.work += 1 + len(n.Children)
 		needsAll := n.Kind == model.AtLeast && n.K == len(n.Children)
-		series := n.Kind == model.Series || n.Kind == model.Service || needsAll
+		isSeries := n.Kind == model.Series || n.Kind == model.Service || needsAll
 		someOf := n.Kind == model.AtLeast && !needsAll
-		fullFallback := n.Kind == model.Else && n.Covers.P == 1       // it covers all requests
-		hasDeploysOrLoad := n.Deploys != model.None || n.Loads != nil // either can fail even a series
+		fullFallback := n.Kind == model.Else && n.Covers.P == 1 // it covers all requests
 		switch {
 		case someOf || fullFallback: // a redundant structure
 			list = append(list, f.number(node))
-		case hasDeploysOrLoad || (!series && !f.neverFails(node)):
+		case n.Deploys != model.None || n.Loads != nil: // deploys or an overload can fail even a series
+			list = append(list, node)
+		case !isSeries && !f.neverFails(node):
 			list = append(list, node)
 		}
 		for _, child := range n.Children {
-			if series && !seen[child] {
+			if isSeries && !seen[child] {
 				seen[child] = true
 				stack = append(stack, child)
 			}
@@ -200,8 +208,9 @@ func (b *builder) warnSameAlternatives() {
 			key := fmt.Sprint(needs)
 			earlier, ok := seen[key]
 			seen[key] = position
-			// Skip a child with new factors, one that never fails, and one that is simply listed twice.
-			if !ok || len(needs) == 0 || n.Children[earlier] == child {
+			isDistinctTwin := ok && n.Children[earlier] != child // another node with the same factors
+			canFail := len(needs) > 0
+			if !isDistinctTwin || !canFail {
 				continue
 			}
 			b.reportAt("W136", n.Pos,

@@ -20,8 +20,8 @@ func (b *builder) warnUnusedCapacity() {
 	needed := b.sys.Needed()
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		// Skip nodes without a load, and unnamed nodes that nothing depends on.
-		if n.Loads == nil || n.Name == "" && !needed[i] {
+		isOrphan := n.Name == "" && !needed[i] // an unnamed node that nothing depends on
+		if n.Loads == nil || isOrphan {
 			continue
 		}
 		loaded[n.Name] = true
@@ -53,7 +53,8 @@ func (b *builder) warnUnusedCapacity() {
 	// A demand that varies over the week has an effect even without a capacity, because it weights the results.
 	// A demand also matters if a group ejects failed members, because it sets how soon a request finds such a member.
 	ejects := slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil && n.Health.Eject > 0 })
-	if b.traffic.firstDemand != nil && !hasCapacity && !ejects && len(b.traffic.weekly) == 0 {
+	demandMatters := hasCapacity || ejects || len(b.traffic.weekly) > 0
+	if b.traffic.firstDemand != nil && !demandMatters {
 		b.report("W129", b.traffic.firstDemand.Extent(),
 			"`demand` has no effect on the results: no component or service has a `capacity`.").
 			help("Add a limit to the components that serve these requests, such as `capacity 100 rps`.")
@@ -81,8 +82,7 @@ func everythingUp(sys *model.System) model.Snapshot {
 	}
 	for node := range sys.Nodes {
 		if n := &sys.Nodes[node]; n.Kind == model.Standby {
-			// The first K members are active. A K of 0 means 1.
-			for member := range max(n.K, 1) {
+			for member := range activeCount(n) {
 				s.Active[node] = append(s.Active[node], member)
 			}
 		}
@@ -109,8 +109,7 @@ func (b *builder) warnOverload() {
 	busiest := b.sys.Busiest() // the system at the time of its peak demand
 	callers := make([][]int, len(b.sys.Nodes))
 	for i := range busiest.Nodes {
-		n := &busiest.Nodes[i]
-		for _, child := range slices.Concat(n.Children, n.Uses) {
+		for _, child := range dependenciesOf(&busiest.Nodes[i]) {
 			callers[child] = append(callers[child], i)
 		}
 	}
@@ -120,23 +119,30 @@ func (b *builder) warnOverload() {
 		sameRequests, visited := b.sameRequestsAs(worst.node, callers)
 		work += visited
 
-		var others []string
-		for _, o := range overloads[1:] {
-			if !sameRequests[o.node] {
-				continue
-			}
-			name := b.capacityName(&b.sys.Nodes[o.node])
-			// Keep one name more than is shown, so that reportOverload can add "and others".
-			isNew := name != b.capacityName(&b.sys.Nodes[worst.node]) && !slices.Contains(others, name)
-			if isNew && len(others) <= maxOverloadNames {
-				others = append(others, name)
-			}
-		}
 		isRelated := func(o overload) bool { return sameRequests[o.node] }
+		others := b.relatedOverloadNames(overloads, isRelated)
 		sharing := b.sharingHelp(overloads, isRelated)
 		overloads = slices.DeleteFunc(overloads, isRelated)
 		b.reportOverload(worst, others, sharing)
 	}
+}
+
+// relatedOverloadNames returns the distinct names of the overloads that satisfy isRelated, except for the name of
+// overloads[0]. It stops at one name more than a warning shows, so that reportOverload can add "and others".
+func (b *builder) relatedOverloadNames(overloads []overload, isRelated func(overload) bool) []string {
+	worst := &b.sys.Nodes[overloads[0].node]
+	var names []string
+	for _, o := range overloads[1:] {
+		if !isRelated(o) {
+			continue
+		}
+		name := b.capacityName(&b.sys.Nodes[o.node])
+		isNew := name != b.capacityName(worst) && !slices.Contains(names, name)
+		if isNew && len(names) <= maxOverloadNames {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // sameRequestsAs returns all nodes that get requests from the same `demand` as node. It also returns the number of
@@ -152,8 +158,7 @@ func (b *builder) sameRequestsAs(node int, callers [][]int) (nodes map[int]bool,
 	})
 	// Go down from there, but not into a service that declares a demand of its own.
 	nodes = reachable(slices.Collect(maps.Keys(above)), func(node int) []int {
-		n := &b.sys.Nodes[node]
-		return slices.DeleteFunc(slices.Concat(n.Children, n.Uses), hasDemand)
+		return slices.DeleteFunc(dependenciesOf(&b.sys.Nodes[node]), hasDemand)
 	})
 	return nodes, len(above) + len(nodes)
 }
@@ -174,11 +179,11 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 			shares, _ := up.Shares(cache) // the engines report a cycle that does not settle
 			return shares
 		})
-		// This is the capacity with every member up.
-		capacity := b.sys.Carries(n, func(int) model.Condition { return model.Up })
-		// Start with all requests succeeding, and shed those beyond the capacity. The field None is the unanswered
-		// share.
-		rejected := model.Always(model.OK).Shed(capacity, demand).None
+		allUp := func(int) model.Condition { return model.Up }
+		capacity := b.sys.Carries(n, allUp)
+		// Start with all requests succeeding, and shed those beyond the capacity.
+		outcomes := model.Always(model.OK).Shed(capacity, demand)
+		rejected := outcomes.None // the share that gets no response
 		if rejected > 0 && !harmless[i] {
 			overloads = append(overloads, overload{node: i, demand: demand, capacity: capacity, rejected: rejected})
 		}

@@ -89,7 +89,7 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 	case model.BFT:
 		return len(n.Children) - model.MaxFaulty(len(n.Children)), true
 	case model.Standby:
-		return max(n.K, 1), true // a K of 0 means 1
+		return activeCount(n), true
 	}
 	return 0, false
 }
@@ -137,17 +137,22 @@ func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 			help("Add a replica or require fewer. If this is intended, add `# nines: ignore W119 REASON`.")
 	case k < size:
 		if n.Kind == model.Quorum && size%2 == 0 && k == majority(size) {
-			failures := "one failure"
-			if size-k > 1 {
-				failures = fmt.Sprintf("%d failures", size-k)
-			}
-			b.reportAt("W130", n.Pos,
-				"A quorum of %d members tolerates %s, which is no more than a quorum of %d does.",
-				size, failures, size-1).
-				help("Use an odd number of members: %d or %d.", size-1, size+1)
+			b.warnEvenQuorum(n)
 		}
 		b.warnShared(n, k, replaceable, home)
 	}
+}
+
+// warnEvenQuorum warns that n, a majority quorum with an even number of members, is no safer than with one member less.
+func (b *builder) warnEvenQuorum(n *model.Node) {
+	size := len(n.Children)
+	failures := "one failure"
+	if tolerated := size - n.K; tolerated > 1 {
+		failures = fmt.Sprintf("%d failures", tolerated)
+	}
+	b.reportAt("W130", n.Pos,
+		"A quorum of %d members tolerates %s, which is no more than a quorum of %d does.", size, failures, size-1).
+		help("Use an odd number of members: %d or %d.", size-1, size+1)
 }
 
 // warnShared warns if a member of the group n, which needs k members, never fails, or if the loss of one domain leaves
@@ -167,39 +172,23 @@ func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
 			return
 		}
 	}
-	inside := map[int]int{} // by domain: the number of members in it, at any depth
-	direct := map[int]int{} // by domain: the number of members placed directly in it
-	var domains []int       // the keys of inside, in a deterministic order
-	for _, child := range n.Children {
-		leaf := &b.sys.Nodes[child]
-		if leaf.Kind != model.Leaf {
-			return
-		}
-		place := b.sys.Parts[leaf.Part].Place // the failure domain that the member is in
-		direct[place]++
-		for ; place != model.None; place = b.sys.Parts[place].Place {
-			inside[place]++
-			if inside[place] == 1 {
-				domains = append(domains, place)
-			}
-		}
+	if b.hasCompositeChild(n) {
+		return
 	}
+	spread := b.spreadOf(n)
 	size := len(n.Children)
-	templateDomain := model.None // the domain after `in` in the declaration of the first member
-	firstMember := &b.sys.Parts[b.sys.Nodes[n.Children[0]].Part]
-	if template := b.byName[firstMember.Template]; template != nil && template.place != nil {
-		templateDomain = template.place.at(0)
-	}
-	for _, domain := range domains {
+	templateDomain := b.declaredDomain(n.Children[0])
+	for _, domain := range spread.domains {
 		d := &b.sys.Parts[domain]
-		count := inside[domain]
+		count := spread.inside[domain]
 		neverFails := d.Static == nil && len(d.Modes) == 0 // it has neither an availability nor failure modes
 		intended := (replaceable && count == size) || domain == home || domain == templateDomain
 		if neverFails || intended {
 			continue
 		}
+		survivors := size - count
 		switch {
-		case count == size && direct[domain] == size: // all members are directly in this domain
+		case spread.direct[domain] == size:
 			w := b.reportAt("W103", n.Pos,
 				"One failure of `%s` takes down the whole group: %s %s are in that domain.",
 				d.Name, allOf(size), b.memberNoun(n))
@@ -208,18 +197,50 @@ func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
 				w.help("Spread them over several failure domains with `in %s`.", sym.name.Text)
 			}
 			return
-		case count < size && size-count < k: // too few members are outside this domain
+		case 0 < survivors && survivors < k:
 			w := b.reportAt("W123", n.Pos,
 				"This group does not survive the loss of `%s`: that leaves %d of its %d %s, and it needs %d.",
-				d.Name, size-count, size, b.memberNoun(n), k).
+				d.Name, survivors, size, b.memberNoun(n), k).
 				help("Add replicas or failure domains until at least %d remain after the loss of any one domain.", k)
-			if direct[domain] == 0 { // the members are in domains nested inside this one
+			if spread.direct[domain] == 0 { // the members are in domains nested inside this one
 				w.help("Spread the inner domains evenly over `%s`, "+
 					"so that at least %d remain after the loss of any one.", d.Template, k)
 			}
 			return
 		}
 	}
+}
+
+// A memberSpread says how the members of a group are distributed over failure domains.
+type memberSpread struct {
+	domains []int       // the domains that contain a member, in a deterministic order
+	inside  map[int]int // by domain: the number of members in it, at any depth
+	direct  map[int]int // by domain: the number of members placed directly in it
+}
+
+// spreadOf counts the members of the group n in each failure domain. All members must be leaves.
+func (b *builder) spreadOf(n *model.Node) memberSpread {
+	spread := memberSpread{inside: map[int]int{}, direct: map[int]int{}}
+	for _, leaf := range n.Children {
+		domain := b.sys.Parts[b.sys.Nodes[leaf].Part].Place
+		spread.direct[domain]++
+		for ; domain != model.None; domain = b.sys.Parts[domain].Place {
+			if spread.inside[domain] == 0 {
+				spread.domains = append(spread.domains, domain)
+			}
+			spread.inside[domain]++
+		}
+	}
+	return spread
+}
+
+// declaredDomain returns the first domain in which the declaration of a leaf's component places it, or model.None.
+func (b *builder) declaredDomain(leaf int) int {
+	part := &b.sys.Parts[b.sys.Nodes[leaf].Part]
+	if sym := b.byName[part.Template]; sym != nil && sym.place != nil {
+		return sym.place.at(0)
+	}
+	return model.None
 }
 
 // memberNoun returns the word for the members of the group n in a message. That is "replicas" if their names differ
