@@ -33,7 +33,8 @@ const (
 	maxCandidates         = 24   // limit on the candidates tried, and on the redundancy groups tried per candidate
 	maxCandidatesInStacks = 8    // limit on the candidates inside stacks, each of which takes several evaluations
 	minSavedShare         = 1e-3 // share of the downtime below which a fix is not worth an evaluation
-	coarseStates          = 5000 // limit on the Markov chains of a coarse evaluation, see adviser.unavailability
+	coarseStates          = 5000 // limit on the Markov chains of a coarse evaluation, see adviser.coarseEstimate
+	fixesWorkShare        = 0.5  // share of the remaining work budget that the fixes of one target may use
 )
 
 // An adviser evaluates the possible fixes for one target.
@@ -43,13 +44,11 @@ type adviser struct {
 	opts             Options
 	ctx              context.Context     // limited to the work that the fixes may take
 	improvements     []model.Improvement // the fixes evaluated so far
-	open             []model.Improvement // the fixes for which the solver has only wide bounds, or reaches a limit
+	openFixes        []model.Improvement // the fixes for which the solver has only wide bounds, or reaches a limit
 
 	doneSteps, allSteps int // for Options.FixProgress; see countSteps
 
-	// The result of a coarse evaluation of the unchanged system, see unavailability. Both are 0 until it is needed.
-	coarseUnavailability float64
-	coarseError          float64
+	coarseBaseline diagramEstimate // of the unchanged system; zero until coarseEstimate needs it
 }
 
 // addFixes evaluates the possible fixes for the target, and records them in its explanation x. It uses at most half of
@@ -62,22 +61,59 @@ type adviser struct {
 // If independent components fail less or are repaired sooner, the same BDD is evaluated with new probabilities. Any
 // other fix needs a new system, which is loaded from the edited text.
 func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
-	a := &adviser{failureAnalysis: f, proposer: newProposer(f.Sys, opts), opts: opts, ctx: effort.Part(f.Ctx, 0.5)}
-	untried := 0.0 // the summed criticality of the candidates that were not fully tried
+	a := &adviser{
+		failureAnalysis: f,
+		proposer:        newProposer(f.Sys, opts),
+		opts:            opts,
+		ctx:             effort.Part(f.Ctx, fixesWorkShare),
+	}
 	candidates := f.candidates(x.Importance)
 	// The solver may have divided the system (Division) and replaced whole stacks by equivalent parts. Look for fixes
 	// inside them in the user's own system, which is Division.Given.
+	editsUndivided := f.Division != nil && opts.Text != nil
 	var inStacks []*candidate
-	if f.Division != nil && opts.Text != nil {
+	if editsUndivided {
 		inStacks = candidatesInStacks(f.Division.Given, failover.Standbys(f.Division.Given, f.target.Target))
-		inStacks = inStacks[:min(len(inStacks), maxCandidatesInStacks)]
+		inStacks = firstN(inStacks, maxCandidatesInStacks)
 	}
 	if opts.FixProgress != nil {
-		a.allSteps = countSteps(a.sys, candidates[:min(len(candidates), maxCandidates)])
+		a.allSteps = countSteps(a.sys, firstN(candidates, maxCandidates))
 		if inStacks != nil {
 			a.allSteps += countSteps(f.Division.Given, inStacks)
 		}
 	}
+
+	untried := a.tryMostCritical(candidates)
+	a.tryRetriesAndCapacity()
+	if editsUndivided {
+		a.proposer.sys = f.Division.Given // all fixes from here on change the user's own system
+		for _, c := range inStacks {
+			a.tryAll(c)
+		}
+	}
+	for _, fix := range a.layoutFixes(f.target.Target) {
+		a.evaluateEdits(fix)
+	}
+	x.Improvements = sortedByEffect(a.improvements)
+	x.Open = a.openFixes
+	x.Untried = min(untried, 1)
+	// The work ran out, so report that something is untried even if all candidates were tried.
+	if a.ctx.Err() != nil {
+		x.Untried = max(x.Untried, minSavedShare)
+	}
+
+	// A softening turns a hard dependency into a soft one. x.Budget holds the causes of downtime.
+	if opts.Soften && !f.unrepaired {
+		x.Softenings = a.evaluateSoftenings(x.Budget)
+	}
+}
+
+// firstN returns the first n elements of list, or all of list if it is shorter.
+func firstN[T any](list []T, n int) []T { return list[:min(len(list), n)] }
+
+// tryMostCritical evaluates and records the fixes for the first maxCandidates of candidates, or for fewer if the work
+// runs out. It returns the summed criticality of the candidates that it did not try in full.
+func (a *adviser) tryMostCritical(candidates []*candidate) (untried float64) {
 	for i, c := range candidates {
 		if i >= maxCandidates || a.ctx.Err() != nil {
 			untried += c.weight
@@ -87,32 +123,17 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 			untried += c.weight
 		}
 	}
-	a.tryRetriesAndCapacity()
-	if f.Division != nil && opts.Text != nil {
-		a.sys = f.Division.Given
-		for _, c := range inStacks {
-			a.tryAll(c)
-		}
-	}
-	for _, fix := range a.layoutFixes(f.target.Target) {
-		a.evaluateChange(fix, a.loadEdited(fix.Edits))
-	}
-	x.Improvements = sortedByEffect(a.improvements)
-	x.Open = a.open
-	x.Untried = min(untried, 1)
-	// The work ran out, so report that something is untried even if all candidates were tried.
-	if a.ctx.Err() != nil {
-		x.Untried = max(x.Untried, minSavedShare)
-	}
+	return untried
+}
 
-	// A softening turns a hard dependency into a soft one. x.Budget holds the causes of downtime.
-	if opts.Soften && !f.unrepaired {
-		a.improvements = nil
-		for _, fix := range a.softenings(f.target.Target, x.Budget) {
-			a.evaluateChange(fix, a.loadEdited(fix.Edits))
-		}
-		x.Softenings = sortedByEffect(a.improvements)
+// evaluateSoftenings returns the fixes that turn a hard dependency into a soft one, the most effective first. It picks
+// the dependencies by the given causes of downtime. It discards the earlier contents of a.improvements.
+func (a *adviser) evaluateSoftenings(causes []model.Cost) []model.Improvement {
+	a.improvements = nil
+	for _, fix := range a.softenings(a.target.Target, causes) {
+		a.evaluateEdits(fix)
 	}
+	return sortedByEffect(a.improvements)
 }
 
 // countSteps returns the total number of steps for the progress report on evaluating fixes. Each candidate is one
@@ -138,7 +159,8 @@ func (a *adviser) finishStep() {
 // sortedByEffect sorts fixes by the unavailability that they lead to, the lowest first, and returns them.
 func sortedByEffect(fixes []model.Improvement) []model.Improvement {
 	slices.SortStableFunc(fixes, func(a, b model.Improvement) int {
-		return cmp.Or(result.Descending(b.Unavailability, a.Unavailability), result.CompareEvents(a.Subject, b.Subject))
+		lowestFirst := result.Descending(b.Unavailability, a.Unavailability) // swapped arguments make it ascending
+		return cmp.Or(lowestFirst, result.CompareEvents(a.Subject, b.Subject))
 	})
 	return fixes
 }
@@ -152,13 +174,13 @@ func (a *adviser) tryAll(c *candidate) bool {
 		a.tryTiming(c, how)
 	}
 	if fix, ok := a.fewerBadDeploys(c); ok {
-		a.evaluateChange(fix, a.loadEdited(fix.Edits))
+		a.evaluateEdits(fix)
 	}
 	a.finishStep()
 	groups := c.splitByGroup(a.sys)
 	for _, g := range a.mostCriticalGroups(groups) {
 		if fix, ok := a.twoMoreVoters(g); ok {
-			a.evaluateChange(fix, a.loadEdited(fix.Edits))
+			a.evaluateEdits(fix)
 		}
 		recorded := a.tryOneMore(g)
 		// With several groups, also report what this one group would save if it never failed.
@@ -190,11 +212,11 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 // nothing if the user asked how to meet a requirement (Options.Asked), because nobody can apply this change. It also
 // skips a c inside a stack, which is a whole service that is a member of a standby.
 func (a *adviser) tryPerfect(c *candidate) {
-	// a.sys differs from a.Sys, the system of the BDD, while the candidates inside stacks are tried.
-	if a.opts.Asked != nil || a.sys != a.Sys {
+	changesSolvedSystem := a.proposer.sys == a.failureAnalysis.Sys // false for the candidates inside stacks
+	if a.opts.Asked != nil || !changesSolvedSystem {
 		return
 	}
-	fix := c.newImprovement(a.sys, model.Perfect, nil)
+	fix := c.newImprovement(a.sys, model.Perfect)
 	if c.needsNewDiagram {
 		a.evaluateChange(fix, c.applyTo(a.sys, model.Perfect))
 	} else {
@@ -219,7 +241,7 @@ func (a *adviser) tryTiming(c *candidate, how model.Change) {
 		halved := func(b *structure.Block) []float64 { return b.FromMember(withHalvedTime(a.sys, b.Member(), how)) }
 		a.addImprovement(fix, a.unavailabilityWith(c.blocks, halved))
 	case fix.Edits != nil:
-		a.evaluateChange(fix, a.loadEdited(fix.Edits))
+		a.evaluateEdits(fix)
 	default:
 		a.evaluateChange(fix, c.applyTo(a.sys, how))
 	}
@@ -271,21 +293,23 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 // capacity for overloaded nodes. It drops a fix that has the same change and effect as an earlier fix.
 func (a *adviser) tryRetriesAndCapacity() {
 	for _, p := range a.retriesAndCapacity(a.Structure, a.target) {
-		before := len(a.improvements)
-		recorded := a.evaluateChange(p.fix, p.changed)
-		if !recorded || len(a.improvements) == before {
+		count := len(a.improvements)
+		effectKnown := a.evaluateChange(p.fix, p.changed)
+		if !effectKnown || len(a.improvements) == count { // the fix was not appended
 			continue
 		}
 		// The same calls can both lose messages and time out. One retry then fixes both.
-		sameEffect := func(other model.Improvement) bool {
-			latest := a.improvements[before]
-			// Descending returns 0 for numbers that are equal up to rounding.
-			return other.Change == latest.Change && result.Descending(other.Unavailability, latest.Unavailability) == 0
-		}
-		if slices.ContainsFunc(a.improvements[:before], sameEffect) {
-			a.improvements = a.improvements[:before]
+		earlier, latest := a.improvements[:count], a.improvements[count]
+		if slices.ContainsFunc(earlier, func(fix model.Improvement) bool { return haveSameEffect(fix, latest) }) {
+			a.improvements = earlier
 		}
 	}
+}
+
+// haveSameEffect reports whether two fixes make the same kind of change, and lead to the same unavailability up to
+// rounding.
+func haveSameEffect(a, b model.Improvement) bool {
+	return a.Change == b.Change && result.Descending(a.Unavailability, b.Unavailability) == 0
 }
 
 // ForRequirement returns the system to explain for the given requirement, which may be nil. Normally that is sys
@@ -297,34 +321,45 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// evaluateChange evaluates the fix i. The argument changed is the system with that fix applied. The fix goes to
-// a.improvements if its effect is known well enough, or to a.open if only a simulation could tell. It is skipped if the
-// system is nil, or if Options.Only rejects it.
+// evaluateEdits loads the model with the text edits of fix, and passes it to evaluateChange.
+func (a *adviser) evaluateEdits(fix model.Improvement) {
+	a.evaluateChange(fix, a.loadEdited(fix.Edits))
+}
+
+// evaluateChange evaluates fix. The argument changed is the system with that fix applied. The fix goes to
+// a.improvements if its effect is known well enough, or to a.openFixes if only a simulation could tell. It is skipped
+// if the system is nil, or if Options.Only rejects it.
 //
-// The effect is measured by the requirement Options.Asked if that is set, and otherwise by availability.
-// evaluateChange returns true only if it found the effect on availability.
-func (a *adviser) evaluateChange(i model.Improvement, changed *model.System) bool {
-	if changed == nil || !a.opts.allows(i) {
+// The effect is measured by the requirement Options.Asked if that is set, and the result is then always false.
+// Otherwise it is measured by availability, and the result reports whether that effect was found.
+func (a *adviser) evaluateChange(fix model.Improvement, changed *model.System) (availabilityKnown bool) {
+	if changed == nil || !a.opts.allows(fix) {
 		return false
 	}
 	if a.opts.Asked != nil {
-		i.Unavailability = a.downProbability
-		switch addRequiredValue(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
-		case rated:
-			a.improvements = append(a.improvements, i)
-		case onlyBounded:
-			a.leaveOpen(i)
-		}
+		a.evaluateForRequirement(fix, changed)
 		return false
 	}
-	down, how := a.unavailability(changed)
-	switch how {
+	down, quality := a.unavailability(changed)
+	switch quality {
 	case rated:
-		a.addImprovement(i, down)
+		a.addImprovement(fix, down)
 	case onlyBounded:
-		a.leaveOpen(i)
+		a.leaveOpen(fix)
 	}
-	return how == rated
+	return quality == rated
+}
+
+// evaluateForRequirement calculates the measure that Options.Asked requires in changed, the system with fix applied.
+// The fix goes to a.improvements if that value is known well enough, or to a.openFixes if only a simulation could tell.
+func (a *adviser) evaluateForRequirement(fix model.Improvement, changed *model.System) {
+	fix.Unavailability = a.downProbability // the baseline from which addRequiredValue calculates the downtime saved
+	switch addRequiredValue(a.ctx, &fix, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
+	case rated:
+		a.improvements = append(a.improvements, fix)
+	case onlyBounded:
+		a.leaveOpen(fix)
+	}
 }
 
 // A rating says what the solver knows about the effect of a change.
@@ -336,21 +371,21 @@ const (
 	rated                     // the effect is known well enough
 )
 
-// leaveOpen appends the fix i to a.open with its effect set to NaN, because only a simulation could tell that effect.
-// It ignores model.Perfect and changes that soften a dependency.
+// leaveOpen appends the fix i to a.openFixes with its effect set to NaN, because only a simulation could tell that
+// effect. It ignores model.Perfect and changes that soften a dependency.
 func (a *adviser) leaveOpen(i model.Improvement) {
 	if i.Change != model.Perfect && !i.Change.Softens() { // a softening is not worth a simulation of its own
 		setEffect(&i, math.NaN(), math.NaN())
-		a.open = append(a.open, i)
+		a.openFixes = append(a.openFixes, i)
 	}
 }
 
-// rate says whether u, the unavailability after a change, is precise enough to show the effect of the change. before is
-// the unavailability without the change.
+// rateUnavailability says whether u, the unavailability after a change, is precise enough to show the effect of the
+// change. before is the unavailability without the change.
 //
 // u is precise enough if it has no bounds, or bounds of negligible width. Otherwise it is too imprecise if its bounds
 // are wide (Loose). It is also too imprecise if it is only a bound, and the change may be for the better or the worse.
-func rate(u model.Value, before float64) rating {
+func rateUnavailability(u model.Value, before float64) rating {
 	if !u.Bounded || u.High-u.Low <= minSavedShare*before {
 		return rated
 	}
@@ -382,7 +417,8 @@ func setEffect(i *model.Improvement, before, after float64) {
 
 // unavailabilityWith returns the target's unavailability if the given blocks have other distributions. pi(b) returns
 // the new probability of each value of the block b.
-func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
+func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block,
+	pi func(*structure.Block) []float64) (down float64) {
 	// For a single block, reuse the probabilities of being down given each of its values.
 	// b.First, the index of the block's first Boolean variable, identifies the block.
 	if len(blocks) == 1 {
@@ -391,15 +427,7 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 		}
 		return down
 	}
-	// Build the probabilities of all Boolean variables in each scenario, unless an earlier call has done so. f.Coins
-	// has one entry for each variable. f.trial evaluates the BDD with a given set of such probabilities.
-	if f.trial == nil || len(f.varsByScenario[0]) != len(f.Coins) { // the diagram may have gained variables
-		f.varsByScenario = nil
-		for _, s := range f.scenarios {
-			f.varsByScenario = append(f.varsByScenario, f.Vars(f.Coins, s.Pi))
-		}
-		f.trial = f.M.Weigh(f.varsByScenario[0])
-	}
+	f.prepareTrial()
 	// Encode converts the distribution of a block to the probabilities of its Boolean variables.
 	changed := make([][]bdd.Prob, len(blocks))
 	for k, b := range blocks {
@@ -411,92 +439,126 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 		for k, b := range blocks {
 			copy(vars[b.First:], changed[k])
 		}
-		f.trial.ChangeAll(vars)
+		f.trialWeights.ChangeAll(vars)
 		// Right is "a request succeeds", so Q is the share of the requests that fail.
-		down += s.Weight * f.trial.Prob(f.target.Right).Q
+		down += s.Weight * f.trialWeights.Prob(f.target.Right).Q
 	}
 	return down
 }
 
-// unavailability returns the target's unavailability in a changed system, and how well it is known.
-//
-// If the target's Markov chains are truncated, and the system is not divided into submodels, it uses coarseEstimate.
-func (a *adviser) unavailability(changed *model.System) (down float64, how rating) {
-	limits := a.opts.Limits
-	// Use the ordinary solver for submodels, and for a repairable system without truncation.
-	repairableAndComplete := a.target.Truncation == nil && !a.unrepaired
-	if a.Division != nil || repairableAndComplete {
-		request := result.Request{
-			Measures: []model.Measure{model.Unavailability},
-			LongRun:  true,
-			ByCells:  a.Division != nil,       // solve it in submodels, like the original
-			Rough:    a.RoughWillDo(a.target), // use the faster method if that is accurate enough
-		}
-		r, err := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, request, limits)
-		if structure.IsLimit(err) && a.ctx.Err() == nil { // the changed system is too large, but it can be simulated
-			return 0, onlyBounded
-		}
-		u, known := r.Find(model.Unavailability)
-		if !known {
-			return 0, unrated
-		}
-		return u.Value, rate(u, a.downProbability)
+// prepareTrial sets f.varsByScenario to the unchanged probabilities of all Boolean variables in each scenario. It also
+// creates f.trialWeights, which evaluates the BDD with such probabilities. It keeps the results of an earlier call,
+// unless the diagram has gained variables since.
+func (f *failureAnalysis) prepareTrial() {
+	variables := len(f.Coins) // Coins has one entry for each variable
+	if f.trialWeights != nil && len(f.varsByScenario[0]) == variables {
+		return
 	}
-	if a.target.Truncation == nil { // nothing is repaired, so use the probability at the end of the mission
-		down, _, how = a.inOneDiagram(changed, limits)
-		return down, how
+	f.varsByScenario = nil
+	for _, s := range f.scenarios {
+		f.varsByScenario = append(f.varsByScenario, f.Vars(f.Coins, s.Pi))
 	}
-	return a.coarseEstimate(changed, limits)
+	f.trialWeights = f.M.Weigh(f.varsByScenario[0])
+}
+
+// unavailability returns the target's unavailability in a changed system, and how well it is known. It solves the
+// changed system in the way that suits the original.
+func (a *adviser) unavailability(changed *model.System) (down float64, quality rating) {
+	truncated := a.target.Truncation != nil // the Markov chains leave out unlikely states
+	switch {
+	case a.Division != nil: // the system is divided into submodels
+		return a.solveInFull(changed)
+	case truncated:
+		return a.coarseEstimate(changed)
+	case a.unrepaired: // use the probability at the end of the mission
+		estimate := a.inOneDiagram(changed, a.opts.Limits)
+		return estimate.down, estimate.quality
+	}
+	return a.solveInFull(changed)
+}
+
+// solveInFull runs the ordinary solver on a changed system. It returns the target's steady-state unavailability, and
+// how well it is known.
+func (a *adviser) solveInFull(changed *model.System) (down float64, quality rating) {
+	request := result.Request{
+		Measures: []model.Measure{model.Unavailability},
+		LongRun:  true,
+		ByCells:  a.Division != nil,       // solve it in submodels, like the original
+		Rough:    a.RoughWillDo(a.target), // use the faster method if that is accurate enough
+	}
+	r, err := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, request, a.opts.Limits)
+	if structure.IsLimit(err) && a.ctx.Err() == nil { // the changed system is too large, but it can be simulated
+		return 0, onlyBounded
+	}
+	u, known := r.Find(model.Unavailability)
+	if !known {
+		return 0, unrated
+	}
+	return u.Value, rateUnavailability(u, a.downProbability)
 }
 
 // coarseEstimate estimates the target's unavailability in a changed system from evaluations with small Markov chains.
 // It scales the original unavailability by the ratio of the coarse results for the changed and the original system.
 // The estimate is unrated if those two results are too close to tell apart.
-func (a *adviser) coarseEstimate(changed *model.System, limits structure.Limits) (down float64, how rating) {
+func (a *adviser) coarseEstimate(changed *model.System) (down float64, quality rating) {
+	limits := a.opts.Limits
 	limits.MaxStates = coarseStates
-	if a.coarseUnavailability == 0 {
-		a.coarseUnavailability, a.coarseError, how = a.inOneDiagram(a.sys, limits)
-		if how != rated {
+	if a.coarseBaseline.down == 0 {
+		a.coarseBaseline = a.inOneDiagram(a.sys, limits)
+		if a.coarseBaseline.quality != rated {
 			return 0, unrated
 		}
 	}
-	down, errorBound, how := a.inOneDiagram(changed, limits)
-	// The results must differ by a fifth of their summed error bounds. The true errors are well within that margin.
-	distinct := a.coarseUnavailability > 0 && math.Abs(down-a.coarseUnavailability) >= (errorBound+a.coarseError)/5
-	if how == rated && !distinct {
-		how = unrated
+	before := a.coarseBaseline
+	after := a.inOneDiagram(changed, limits)
+
+	// The share of the time that is left out bounds the error. The true errors are well below a fifth of their bounds.
+	const boundOverError = 5
+	likelyError := (after.leftOut + before.leftOut) / boundOverError
+	distinct := before.down > 0 && math.Abs(after.down-before.down) >= likelyError
+	quality = after.quality
+	if quality == rated && !distinct {
+		quality = unrated
 	}
-	return a.downProbability * down / a.coarseUnavailability, how
+	return a.downProbability * after.down / before.down, quality
 }
 
-// inOneDiagram evaluates the target in sys with a single BDD. It returns the probability that the target is down, and
-// the share of the time that truncation leaves out. The result is unrated if sys lacks the target or the evaluation
-// fails. It is onlyBounded if components that interact also age.
-func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down, leftOut float64, how rating) {
+// A diagramEstimate is the result of evaluating a target with a single BDD. Both numbers are 0 unless it is rated.
+type diagramEstimate struct {
+	down    float64 // the probability that the target is down
+	leftOut float64 // the share of the time that truncated Markov chains leave out
+	quality rating
+}
+
+// inOneDiagram evaluates the target in sys with a single BDD. The result is unrated if sys lacks the target or the
+// evaluation fails. It is onlyBounded if components that interact also age.
+func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) diagramEstimate {
+	failed := diagramEstimate{quality: unrated}
 	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == a.target.Target.Name })
 	if i < 0 {
-		return 0, 0, unrated
+		return failed
 	}
 	s, err := structure.Build(a.ctx, sys, sys.Targets[i:i+1], structure.Plan{Limits: limits, Refused: a.Refused})
 	if err != nil {
-		return 0, 0, unrated
+		return failed
 	}
-	l, err := longrun.Solve(s, result.Request{At: a.Request.At, Measures: []model.Measure{model.Unavailability}})
+	solution, err := longrun.Solve(s, result.Request{At: a.Request.At, Measures: []model.Measure{model.Unavailability}})
 	if err != nil {
-		return 0, 0, unrated
+		return failed
 	}
-	t := l.Targets[0]
+	t := solution.Targets[0]
 	s.FindBlocks(t)
+	leftOut := 0.0
 	if t.Truncation != nil {
 		leftOut = t.Truncation.Share
 	}
-	f := newFailureAnalysis(l, t)
+	f := newFailureAnalysis(solution, t)
 	if s.Err() != nil {
-		return 0, 0, unrated
+		return failed
 	}
 	// Phases lists the interacting components whose changing failure rates are only approximated.
 	if _, aging := f.Phases(t); aging != nil {
-		return 0, 0, onlyBounded
+		return diagramEstimate{quality: onlyBounded}
 	}
-	return f.downProbability, leftOut, rated
+	return diagramEstimate{down: f.downProbability, leftOut: leftOut, quality: rated}
 }

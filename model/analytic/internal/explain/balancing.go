@@ -6,7 +6,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/result"
-	"nines/model/analytic/internal/structure"
 )
 
 // A pool is a group of replicas behind a load balancer. A member with an undetected failure still gets requests, which
@@ -18,9 +17,9 @@ const maxPools = 4
 // A balancedPool is a pool that sends requests to members with undetected failures. One declaration in the model file
 // may create several copies of a pool, such as one in each region. A balancedPool covers all of those copies.
 type balancedPool struct {
-	node    *model.Node // the first copy
-	members []int       // the parts in all copies
-	lost    float64     // a rough share of the requests that go to members with undetected failures
+	node      *model.Node // the first copy
+	members   []int       // the parts in all copies
+	lostShare float64     // a rough share of the requests that go to members with undetected failures
 }
 
 // balancingFixes proposes a shorter health check interval and one more retry for pools that t depends on. It picks the
@@ -28,7 +27,7 @@ type balancedPool struct {
 func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 	var fixes []model.Improvement
 	pools := balancedPools(p.sys, t)
-	for _, pool := range pools[:min(len(pools), maxPools)] {
+	for _, pool := range firstN(pools, maxPools) {
 		n := pool.node
 		var changes []model.Change
 		if n.Health != nil && n.Health.Check.Every > 0 {
@@ -60,7 +59,7 @@ func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 	var pools []*balancedPool
 	byPosition := map[model.Pos]*balancedPool{}
-	for _, node := range structure.Below(sys.Hard(), t.Node, nil) {
+	for _, node := range hardDependencies(sys, t) {
 		n := &sys.Nodes[node]
 		if n.Kind != model.Pool {
 			continue
@@ -80,17 +79,22 @@ func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 			pools = append(pools, pool)
 		}
 		pool.members = append(pool.members, members...)
-		// A request fails if its first try and all its retries go to members with undetected failures. The first
-		// member represents all of them.
-		lost := undetectedProbability(&sys.Parts[members[0]])
-		share := lost
-		for range min(n.Retry, len(members)-1) {
-			share *= lost
-		}
-		pool.lost += share
+		// The first member represents all of them.
+		pool.lostShare += lostRequestShare(&sys.Parts[members[0]], min(n.Retry, len(members)-1))
 	}
-	slices.SortStableFunc(pools, func(a, b *balancedPool) int { return result.Descending(a.lost, b.lost) })
+	slices.SortStableFunc(pools, func(a, b *balancedPool) int { return result.Descending(a.lostShare, b.lostShare) })
 	return pools
+}
+
+// lostRequestShare returns the probability that the first try of a request and all its retries go to members with
+// undetected failures. Each member of the pool is taken to fail like the given one, and independently.
+func lostRequestShare(member *model.Part, retries int) float64 {
+	undetected := undetectedProbability(member)
+	share := undetected
+	for range retries {
+		share *= undetected
+	}
+	return share
 }
 
 // isHang reports whether a failure in mode m is undetected at first and ends by itself.

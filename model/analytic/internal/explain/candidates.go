@@ -9,7 +9,6 @@ import (
 	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
-	"nines/model/analytic/internal/value"
 )
 
 // A candidate is something that a fix may change: a component, the deploys of services, the failovers of a group, a
@@ -58,13 +57,26 @@ type declaration struct {
 	pos         model.Pos
 }
 
-// A candidateList collects the candidates of a system, one per declaration. Its field declarations serves only to
-// number them.
+// A candidateList collects the candidates of a system, one per declaration.
 type candidateList struct {
 	sys            *model.System
 	outsideDiagram bool // the blocks are placeholders that belong to no BDD
-	declarations   value.Sums[declaration]
-	all            []*candidate // in the order of declarations
+	byDeclaration  map[declaration]*candidate
+	all            []*candidate // in the order of their creation
+}
+
+// candidateFor returns the candidate for a declaration, and creates it if there is none yet.
+func (l *candidateList) candidateFor(key declaration) *candidate {
+	if c := l.byDeclaration[key]; c != nil {
+		return c
+	}
+	if l.byDeclaration == nil {
+		l.byDeclaration = map[declaration]*candidate{}
+	}
+	c := new(candidate)
+	l.byDeclaration[key] = c
+	l.all = append(l.all, c)
+	return c
 }
 
 // add records the event e in a candidate, and returns that candidate. A candidate is something that a fix may change,
@@ -79,12 +91,7 @@ func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos 
 	if pos.Line > 0 {
 		key.name = ""
 	}
-	// Adding 0 only looks up the index of key. A new key gets the next index.
-	i := l.declarations.Add(key, 0)
-	if i == len(l.all) {
-		l.all = append(l.all, new(candidate))
-	}
-	c := l.all[i]
+	c := l.candidateFor(key)
 	if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1] != b {
 		c.blocks = append(c.blocks, b)
 	}
@@ -134,7 +141,7 @@ func (l *candidateList) sorted() []*candidate {
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidateList{sys: sys, outsideDiagram: true}
 	for _, standby := range standbys {
-		for _, node := range structure.Below(sys, standby, nil) {
+		for _, node := range nodesBelow(sys, standby) {
 			n := &sys.Nodes[node]
 			b := &structure.Block{Part: model.None, Deploys: n.Deploys}
 			switch {
@@ -142,8 +149,8 @@ func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 				b.Part = n.Part
 				list.addPart(b, n.Part, failureRate(sys, n.Part))
 			case sys.Timed(node) && node != standby: // a standby or electing quorum inside a stack
-				// Rank its failovers by the failure rate of its first component.
-				c := list.add(b, structure.TakeoverEvent(n), n.Name, n.Pos, failureRate(sys, sys.Inside(node)[0]))
+				firstComponent := sys.Inside(node)[0] // its failure rate ranks the failovers
+				c := list.add(b, structure.TakeoverEvent(n), n.Name, n.Pos, failureRate(sys, firstComponent))
 				c.standbys = append(c.standbys, node)
 			case n.Kind == model.Service && n.Deploys != model.None:
 				d := &sys.Deploys[n.Deploys]
@@ -154,21 +161,26 @@ func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	return list.sorted()
 }
 
-// causeShares holds the share of the downtime of each cause, by the name and the kind of the cause.
-type causeShares map[[2]string]float64
+// An eventKey identifies a cause of downtime by its name and its kind (model.Event.Cause).
+type eventKey struct {
+	name, cause string
+}
+
+// causeShares holds the share of the downtime of each cause.
+type causeShares map[eventKey]float64
 
 // sharesOf returns the share of the downtime of each of causes, keyed by the name and the kind of the cause. The
 // detection time of a component counts toward the component.
 func sharesOf(causes []model.Cost) causeShares {
 	shares := causeShares{}
 	for _, cost := range causes {
-		shares[[2]string{cost.Subject(), cost.Cause}] += cost.Share
+		shares[eventKey{name: cost.Subject(), cause: cost.Cause}] += cost.Share
 	}
 	return shares
 }
 
 // of returns the share of the downtime that e causes, or 0 if it is unknown.
-func (s causeShares) of(e model.Event) float64 { return s[[2]string{e.Name, e.Cause}] }
+func (s causeShares) of(e model.Event) float64 { return s[eventKey{name: e.Name, cause: e.Cause}] }
 
 // sum returns the share of the downtime that all of events cause.
 func (s causeShares) sum(events []model.Event) float64 {
@@ -195,7 +207,7 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 		}
 	}
 	noPart := &structure.Block{Part: model.None, Deploys: model.None}
-	for _, node := range structure.Below(sys.Hard(), t.Node, nil) {
+	for _, node := range hardDependencies(sys, t) {
 		switch n := &sys.Nodes[node]; {
 		case sys.Timed(node): // a standby or an electing quorum
 			e := structure.TakeoverEvent(n)
@@ -210,7 +222,8 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 		// Takes lists the components that the maintenance takes out of service.
 		if !m.Inspects && slices.ContainsFunc(m.Takes, func(part int) bool { return needed[part] }) {
 			// The Slots of a maintenance are the parts that represent its work.
-			c := list.add(noPart, structure.WorkEvent(m.Name, m.Pos), m.Name, m.Pos, shares.sum(partEvents(sys, m.Slots)))
+			share := shares.sum(partEvents(sys, m.Slots))
+			c := list.add(noPart, structure.WorkEvent(m.Name, m.Pos), m.Name, m.Pos, share)
 			c.maintenances = append(c.maintenances, k)
 		}
 	}
@@ -218,8 +231,8 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 	return list.sorted()
 }
 
-// affected returns the causes of downtime that a change to c acts on. how is the kind of change. A start dependency is
-// something that a component needs only to start. The causes always include:
+// affectedCauses returns the causes of downtime that a change to c acts on. how is the kind of change. A start
+// dependency is something that a component needs only to start. The causes always include:
 //
 //   - the events of c
 //   - the work of its maintenance
@@ -233,7 +246,7 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 //   - Faster repair acts on the queue of the components' crew.
 //   - A new replica acts on the other parts that take the components down, such as their maintenance. It also acts on
 //     their failure domains if gainsAgainstDomains holds.
-func (c *candidate) affected(sys *model.System, how model.Change) []model.Event {
+func (c *candidate) affectedCauses(sys *model.System, how model.Change) []model.Event {
 	events := slices.Clone(c.events)
 	for _, k := range c.maintenances {
 		events = append(events, partEvents(sys, sys.Maintenances[k].Slots)...)
@@ -246,34 +259,48 @@ func (c *candidate) affected(sys *model.System, how model.Change) []model.Event 
 		}
 	}
 	if how == model.HalfDetect && c.parts != nil { // an undetected failure of the active member counts as failover time
-		for node := range sys.Nodes {
-			if n := &sys.Nodes[node]; sys.Timed(node) && leavesOf(sys, n, c.parts) != nil {
-				events = append(events, structure.TakeoverEvent(n))
-			}
-		}
+		events = append(events, failoversAround(sys, c.parts)...)
 	}
-	if how == model.HalfRepair { // shorter repairs also shorten the queue of their crew
+	if how == model.HalfRepair && c.parts != nil { // shorter repairs also shorten the queue of their crew
 		for k := range sys.Crews {
-			if c.parts != nil && slices.Contains(sys.Crews[k].Parts, c.parts[0]) {
+			if slices.Contains(sys.Crews[k].Parts, c.parts[0]) {
 				events = append(events, sys.Crews[k].Event())
 			}
 		}
 	}
 	// Components wait less for a start dependency that is down less, and a replica may be up while others wait.
 	events = append(events, waitsShortenedBy(sys, c, how)...)
-	if how.Adds() { // a new replica also helps while maintenance or a failure domain takes out the others
-		var around []int
-		survivesDomains := c.gainsAgainstDomains(sys, how)
-		for _, part := range c.parts {
-			// Causes are the other parts that take this one down, such as its maintenance.
-			around = append(around, sys.Parts[part].Causes...)
-			if survivesDomains {
-				around = append(around, sys.Enclosing(part)...)
-			}
-		}
-		events = append(events, partEvents(sys, lists.Unique(around))...)
+	if how.Adds() {
+		events = append(events, c.outagesCoveredByNewReplica(sys, how)...)
 	}
 	return events
+}
+
+// failoversAround returns the failover events of the standbys and electing quorums that have one of parts as a member.
+func failoversAround(sys *model.System, parts []int) []model.Event {
+	var events []model.Event
+	for node := range sys.Nodes {
+		n := &sys.Nodes[node]
+		if sys.Timed(node) && childrenAmong(sys, n, parts) != nil {
+			events = append(events, structure.TakeoverEvent(n))
+		}
+	}
+	return events
+}
+
+// outagesCoveredByNewReplica returns the events that take the components of c down, but that a new replica may stay up
+// through. These are their Causes, such as their maintenance, and their failure domains if gainsAgainstDomains holds.
+// how is the change that adds the replica.
+func (c *candidate) outagesCoveredByNewReplica(sys *model.System, how model.Change) []model.Event {
+	var covered []int
+	survivesDomains := c.gainsAgainstDomains(sys, how)
+	for _, part := range c.parts {
+		covered = append(covered, sys.Parts[part].Causes...)
+		if survivesDomains {
+			covered = append(covered, sys.Enclosing(part)...)
+		}
+	}
+	return partEvents(sys, lists.Unique(covered))
 }
 
 // failureRate returns the failures per second of a part while it is up, over all its failure modes.
@@ -335,14 +362,17 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 // Inspections are left out.
 func (l *candidateList) addGroupEvents(b *structure.Block, whole model.Event, criticality map[string]float64) {
 	g := b.Group
-	events := g.Events()            // the failovers, then the shocks, then the maintenance
+	events := g.Events() // the failovers, then the shocks, then the maintenance
+	failoverEvents := events[:len(g.Groups)]
+	shockEvents := events[len(g.Groups):]
+	maintenanceEvents := shockEvents[len(g.Shocks):]
 	for k, node := range g.Groups { // the standbys and electing quorums
-		e := events[k]
+		e := failoverEvents[k]
 		c := l.add(b, e, e.Name, e.Pos, criticality[whole.String()])
 		c.standbys = append(c.standbys, node)
 	}
 	for k, shock := range g.Shocks {
-		e := events[len(g.Groups)+k]
+		e := shockEvents[k]
 		c := l.add(b, e, e.Name, e.Pos, criticality[e.String()])
 		c.shocks = append(c.shocks, shock)
 	}
@@ -351,8 +381,8 @@ func (l *candidateList) addGroupEvents(b *structure.Block, whole model.Event, cr
 		if m.Inspects { // an inspection is changed with its component
 			continue
 		}
-		e := events[len(g.Groups)+len(g.Shocks)+k]
-		c := l.add(b, e, e.Name, e.Pos, 0)
+		e := maintenanceEvents[k]
+		c := l.add(b, e, e.Name, e.Pos, 0) // its weight comes from its slots, the parts that represent its work
 		c.maintenances = append(c.maintenances, maintenance)
 		for _, slot := range m.Slots {
 			c.weight += criticality[structure.PartEvent(l.sys, slot).String()]
@@ -376,7 +406,11 @@ func (c *candidate) splitByGroup(sys *model.System) []*candidate {
 	declared := func(part int) declaration {
 		return declaration{name: model.Unindexed(sys.Parts[part].Group), pos: sys.Parts[part].Pos}
 	}
-	copyOf := func(part int) [2]string { return [2]string{sys.Parts[part].Group, sys.Parts[part].Template} }
+	// The members of one copy of a group share the group's indexed name, and the name in their own declaration.
+	type groupCopy struct{ group, template string }
+	copyOf := func(part int) groupCopy {
+		return groupCopy{group: sys.Parts[part].Group, template: sys.Parts[part].Template}
+	}
 	var groups []*candidate
 	for _, parts := range lists.Group(c.parts, declared) {
 		isMember := lists.Set(parts)
@@ -417,16 +451,24 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 		return failoverAllows(&sys.Nodes[c.standbys[0]], how)
 	case c.shocks != nil: // the repair belongs to the components that it strikes
 		return false
-	case how != model.HalfRepair && how != model.HalfDetect:
+	}
+	// What remains are deploys, components and failure domains, which have only repair and detection times.
+	if how != model.HalfRepair && how != model.HalfDetect {
 		return false
-	case c.isDeploys():
-		d := &sys.Deploys[c.blocks[0].Deploys]
-		if how == model.HalfRepair {
-			return d.Rollback.Mean() > 0
-		}
-		return d.Detect.Mean() > 0
+	}
+	if c.isDeploys() {
+		return deploysAllow(&sys.Deploys[c.blocks[0].Deploys], how)
 	}
 	return partAllows(sys, c.parts[0], how)
+}
+
+// deploysAllow reports whether a change applies to the bad deploys d. how is HalfRepair, which halves the rollback
+// time, or HalfDetect. The time to be halved must be above 0.
+func deploysAllow(d *model.Deploys, how model.Change) bool {
+	if how == model.HalfRepair {
+		return d.Rollback.Mean() > 0
+	}
+	return d.Detect.Mean() > 0
 }
 
 // maintenanceAllows reports whether the fix how applies to the scheduled maintenance m. HalfRepair and HalfOften
@@ -478,9 +520,11 @@ func (c *candidate) sourcePositions(sys *model.System, how model.Change) []model
 	if c.parts != nil && (how == model.HalfRepair || how == model.HalfDetect) {
 		for _, part := range c.parts {
 			for mode, m := range sys.Parts[part].DeclaredModes() {
-				// A mode with a Round is maintenance, not a failure. The repair after a shock has a fix of its own.
+				isMaintenance := m.Round != nil
 				shock := sys.ShockOf(part, mode)
-				if m.Round == nil && (shock == model.None || sys.Shocks[shock].Common) {
+				// Unless a shock is a common cause, it has its own repair time, with a fix of its own.
+				hasShockRepair := shock != model.None && !sys.Shocks[shock].Common
+				if !isMaintenance && !hasShockRepair {
 					positions = append(positions, m.Pos)
 				}
 			}
@@ -494,36 +538,44 @@ func (c *candidate) sourcePositions(sys *model.System, how model.Change) []model
 	return slices.Compact(positions)
 }
 
-// newImprovement returns a fix for c, with its effect left unset. how is the kind of change, and edits make that change
-// in the model file.
+// newImprovement returns a fix for c, with its text edits and its effect left unset. how is the kind of change.
 //
 // The subject of the fix is the first event of c. If the events differ in more than an array index, the subject gets a
 // name that covers them all, such as the declared name or "3 services".
-func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []model.Edit) model.Improvement {
+func (c *candidate) newImprovement(sys *model.System, how model.Change) model.Improvement {
 	fix := model.Improvement{
 		Subject: c.events[0],
 		Parts:   max(len(c.parts), 1),
 		Change:  how,
-		Edits:   edits,
-		Affects: c.affected(sys, how),
+		Affects: c.affectedCauses(sys, how),
 	}
 	if c.shocks == nil { // a shock keeps its name
-		// Unindexed removes all indexes from a name such as region[1].web[2]. Array removes only the last index.
-		switch {
-		case c.namesDiffer(model.Unindexed) && c.parts != nil: // several groups have replicas of one component
-			fix.Subject.Name = model.Unindexed(sys.Parts[c.parts[0]].Template)
-		case c.namesDiffer(model.Unindexed):
-			fix.Subject.Name = fmt.Sprintf("%d services", len(c.blocks))
-		case c.namesDiffer(model.Array): // members of arrays in several copies of a domain
-			fix.Subject.Name = model.Unindexed(fix.Subject.Name)
-		case c.namesDiffer(func(name string) string { return name }): // members of one array
-			fix.Parts = len(c.events)
-		}
+		c.widenSubject(sys, &fix)
 	}
 	if how.Adds() { // the count is that of each copy of the group
 		fix.Parts = len(c.partsByCopy[0])
 	}
 	return fix
+}
+
+// widenSubject makes fix, whose subject is the first event of c, cover all events of c. It changes the name of the
+// subject, or the count fix.Parts if the events are the members of one array.
+func (c *candidate) widenSubject(sys *model.System, fix *model.Improvement) {
+	// From a name such as region[1].web[2], Unindexed removes all indexes, and Array removes only the last.
+	differentDeclarations := c.namesDiffer(model.Unindexed)
+	differentArrays := c.namesDiffer(model.Array)
+	differentMembers := c.namesDiffer(func(name string) string { return name })
+	// Go from the widest difference to the narrowest.
+	switch {
+	case differentDeclarations && c.parts != nil: // several groups have replicas of one component
+		fix.Subject.Name = model.Unindexed(sys.Parts[c.parts[0]].Template)
+	case differentDeclarations:
+		fix.Subject.Name = fmt.Sprintf("%d services", len(c.blocks))
+	case differentArrays: // such as region[1].web[1] and region[2].web[1]
+		fix.Subject.Name = model.Unindexed(fix.Subject.Name)
+	case differentMembers: // such as web[1] and web[2]
+		fix.Parts = len(c.events)
+	}
 }
 
 // namesDiffer reports whether the events of c still have different names after shorten has removed indexes from them.

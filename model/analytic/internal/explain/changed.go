@@ -25,51 +25,67 @@ func (c *candidate) applyTo(given *model.System, how model.Change) *model.System
 	sys.Shocks = slices.Clone(sys.Shocks)
 	sys.Maintenances = slices.Clone(sys.Maintenances)
 
-	possible := true
-	// shorten halves a time, or sets it to 0 for model.Perfect.
-	shorten := func(law *dist.Law) {
-		switch l := (*law).(type) {
-		case dist.Exponential:
-			*law = dist.Exponential{MeanTime: l.MeanTime / 2}
-		case dist.Fixed:
-			*law = dist.Fixed{Time: l.Time / 2}
-		default:
-			// Any other distribution cannot be halved. A missing one needs no change.
-			possible = possible && l == nil
-		}
-	}
-	if how == model.Perfect {
-		shorten = func(law *dist.Law) { *law = dist.Fixed{} }
-	}
+	times := &timeShortener{toZero: how == model.Perfect}
 	for _, b := range c.blocks { // the variables of the decision diagram that c belongs to
-		// For bad deploys, halve the rollback time or else the detection time.
-		if b.Deploys != model.None { // only the mean time counts
-			law := &sys.Deploys[b.Deploys].Detect
-			if how == model.HalfRepair {
-				law = &sys.Deploys[b.Deploys].Rollback
-			}
-			*law = dist.Fixed{Time: (*law).Mean() / 2}
+		if b.Deploys != model.None {
+			changeDeploys(&sys.Deploys[b.Deploys], how)
 		}
 	}
 	for _, node := range c.standbys {
-		changeFailover(&sys.Nodes[node], how, shorten)
+		changeFailover(&sys.Nodes[node], how, times.shorten)
 	}
 	for _, k := range slices.Backward(c.maintenances) { // backward, because model.Perfect deletes them
-		changeMaintenance(sys, k, how, shorten)
+		changeMaintenance(sys, k, how, times.shorten)
 	}
 	for _, k := range c.shocks {
-		sys.Shocks[k].Each = model.Prob{Q: 1} // it strikes no component
+		sys.Shocks[k].Each = model.Prob{P: 0, Q: 1} // it strikes each component with the probability 0
 	}
 	for _, part := range c.parts {
 		// Declared is set if health settings have rewritten the part's failure modes. The times in those modes are not
 		// the times in the model file, so they cannot be halved here.
-		possible = possible && (how == model.Perfect || sys.Parts[part].Declared == nil)
-		changePart(sys, part, how, shorten)
+		if how != model.Perfect && sys.Parts[part].Declared != nil {
+			return nil
+		}
+		changePart(sys, part, how, times.shorten)
 	}
-	if !possible {
+	if times.failed {
 		return nil
 	}
 	return sys
+}
+
+// A timeShortener halves durations, or sets them to 0.
+type timeShortener struct {
+	toZero bool
+	failed bool // it has met a distribution that it cannot halve
+}
+
+// shorten changes the distribution of a duration in place. It can halve only an exponential or a fixed duration. For
+// any other it sets s.failed.
+func (s *timeShortener) shorten(duration *dist.Law) {
+	if s.toZero {
+		*duration = dist.Fixed{Time: 0}
+		return
+	}
+	switch d := (*duration).(type) {
+	case nil: // a missing duration needs no change
+	case dist.Exponential:
+		*duration = dist.Exponential{MeanTime: d.MeanTime / 2}
+	case dist.Fixed:
+		*duration = dist.Fixed{Time: d.Time / 2}
+	default:
+		s.failed = true
+	}
+}
+
+// changeDeploys halves the rollback time of bad deploys if how is model.HalfRepair, and otherwise their detection
+// time. Only the mean of these times counts, so the result is a fixed time.
+func changeDeploys(d *model.Deploys, how model.Change) {
+	if how == model.HalfRepair {
+		d.Rollback = dist.Fixed{Time: d.Rollback.Mean() / 2}
+	} else {
+		d.Detect = dist.Fixed{Time: d.Detect.Mean() / 2}
+	}
 }
 
 // changeFailover changes the failovers of n, a standby or an electing quorum. It calls shorten on each failover or
@@ -218,43 +234,52 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	sys := structure.Clone(given)
 	leaf := addReplica(sys, parts)
 	for i, n := range given.Nodes {
-		uses := leavesOf(given, &n, parts) // the indexes of the children that are among parts
-		members := len(n.Children)
 		n.Children = slices.Clone(n.Children)
-		if uses == nil {
-			sys.Nodes[i] = n
-			continue
-		}
-		if n.Over != nil { // a group over a network
+		uses := childrenAmong(given, &n, parts)
+		if uses != nil && !attachReplica(sys, &n, uses, len(parts), leaf) {
 			return nil
-		}
-		// An at-least node counts as a redundancy group if all its children are among parts.
-		hasOnlyParts := len(uses) == members && members > 1
-		if n.Kind.IsGroup() || (n.Kind == model.AtLeast && hasOnlyParts) {
-			if len(uses) < len(parts) { // the group has only some of parts
-				return nil
-			}
-			n.Children = append(n.Children, leaf)
-			// K is the number of members that must work.
-			needsMajority := n.Kind == model.Vote || (n.Kind == model.Quorum && n.K == members/2+1)
-			if needsMajority {
-				n.K = max(n.K, len(n.Children)/2+1)
-			}
-		} else {
-			if len(parts) > 1 { // several parts outside a group
-				return nil
-			}
-			// Replace each use of the part by "the part or its replica".
-			for _, k := range uses {
-				pair := model.NewNode(model.AtLeast, n.Children[k], leaf)
-				pair.K = 1
-				n.Children[k] = structure.AddNode(sys, pair)
-			}
 		}
 		sys.Nodes[i] = n
 	}
 	return sys
 }
+
+// attachReplica makes the node n use a new replica, whose leaf node is leaf. There are replicas existing ones, and uses
+// holds the indexes in n.Children at which n refers to them. It may add nodes to sys. It returns false if n cannot take
+// the replica.
+func attachReplica(sys *model.System, n *model.Node, uses []int, replicas, leaf int) bool {
+	if n.Over != nil { // a group over a network
+		return false
+	}
+	members := len(n.Children)
+	hasOnlyReplicas := len(uses) == members && members > 1
+	isRedundancyGroup := n.Kind.IsGroup() || (n.Kind == model.AtLeast && hasOnlyReplicas)
+	if isRedundancyGroup {
+		if len(uses) < replicas { // the group has only some of them
+			return false
+		}
+		n.Children = append(n.Children, leaf)
+		// K is the number of members that must work.
+		needsMajority := n.Kind == model.Vote || (n.Kind == model.Quorum && n.K == majorityOf(members))
+		if needsMajority {
+			n.K = max(n.K, majorityOf(len(n.Children)))
+		}
+		return true
+	}
+	if replicas > 1 { // several parts outside a group
+		return false
+	}
+	// Replace each use of the part by "the part or its replica".
+	for _, k := range uses {
+		pair := model.NewNode(model.AtLeast, n.Children[k], leaf)
+		pair.K = 1
+		n.Children[k] = structure.AddNode(sys, pair)
+	}
+	return true
+}
+
+// majorityOf returns the smallest number that is more than half of members.
+func majorityOf(members int) int { return members/2 + 1 }
 
 // addReplica adds a replica to sys, and returns its leaf node. It copies the last element of parts, with the same
 // shocks, crew and maintenance.
@@ -266,9 +291,11 @@ func addReplica(sys *model.System, parts []int) int {
 	p := sys.Parts[last]
 	p.Name = "one more " + p.Template
 	p.Causes = slices.Clone(p.Causes)
-	// spread means that the group is a single part, or is already in several failure domains (Place).
-	spread := len(parts) == 1 || slices.ContainsFunc(parts, func(other int) bool { return sys.Parts[other].Place != p.Place })
-	if p.Place != model.None && !declaredIn(&p, &sys.Parts[p.Place]) && spread {
+	// A part's Place is its failure domain.
+	inOtherDomain := func(other int) bool { return sys.Parts[other].Place != p.Place }
+	shouldSpread := len(parts) == 1 || slices.ContainsFunc(parts, inOtherDomain)
+	canMove := p.Place != model.None && !declaredIn(&p, &sys.Parts[p.Place])
+	if canMove && shouldSpread {
 		p.Place = nextDomain(sys, p.Place)
 	}
 	added, leaf := structure.AddPart(sys, p)
@@ -283,30 +310,38 @@ func addReplica(sys *model.System, parts []int) int {
 			sys.Crews[i].Parts = slices.Insert(slices.Clone(crew.Parts), k+1, added)
 		}
 	}
+	copyMaintenance(sys, last, added)
+	return leaf
+}
+
+// copyMaintenance makes each maintenance of the part original also cover the part replica, which is a copy of it.
+//
+// A maintenance lists its parts in Takes. For each it has a slot in Slots, which is a part that represents the work on
+// it. The slot is among the maintained part's Causes, so it takes that part down. The replica gets a slot of its own.
+func copyMaintenance(sys *model.System, original, replica int) {
 	sys.Maintenances = slices.Clone(sys.Maintenances)
 	for i, m := range sys.Maintenances {
-		k := slices.Index(m.Takes, last)
+		k := slices.Index(m.Takes, original)
 		if k < 0 {
 			continue
 		}
-		// Takes lists the maintained parts. Each has a slot in Slots, which is a part that represents the work on it.
-		// The slot is among the maintained part's Causes, so it takes that part down. The replica needs a slot of its
-		// own.
-		work := sys.Parts[m.Slots[k]]
-		work.Name = m.Name + " of " + p.Name
+		originalSlot := m.Slots[k]
+		work := sys.Parts[originalSlot]
+		work.Name = m.Name + " of " + sys.Parts[replica].Name
 		slot := len(sys.Parts)
 		sys.Parts = append(sys.Parts, work)
-		p.Causes[slices.Index(p.Causes, m.Slots[k])] = slot // the added part shares this slice
-		if m.Inspects {                                     // each part has an inspection of its own
-			m.Takes = []int{added}
+		causes := sys.Parts[replica].Causes
+		causes[slices.Index(causes, originalSlot)] = slot
+
+		if m.Inspects { // each part has an inspection of its own
+			m.Takes = []int{replica}
 			m.Slots = []int{slot}
 			sys.Maintenances = append(sys.Maintenances, m)
 		} else {
-			sys.Maintenances[i].Takes = append(slices.Clip(m.Takes), added)
+			sys.Maintenances[i].Takes = append(slices.Clip(m.Takes), replica)
 			sys.Maintenances[i].Slots = append(slices.Clip(m.Slots), slot)
 		}
 	}
-	return leaf
 }
 
 // nextDomain returns the failure domain that follows the given one in its array. The first follows the last.

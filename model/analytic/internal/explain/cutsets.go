@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"math"
 	"math/big"
 	"slices"
@@ -25,6 +24,7 @@ const (
 	maxPrimeNodes = 5_000_000 // prime implicants can take many times the nodes of the function
 	maxSummedCuts = 1000      // limit on the cut sets of interacting components, which are summed one by one
 	fallbackOrder = 4         // the first limit on the order to try if there are too many cut sets
+	anyOrder      = 0         // as Options.Order and model.Cuts.Order: a cut set may have any number of events
 )
 
 // cuts finds the minimal cut sets of up to opts.Order events, lists the likeliest, and adds up the probabilities of
@@ -35,7 +35,7 @@ const (
 // they were independent. Each is NaN if it cannot be calculated.
 func (e *events) cuts(opts Options) model.Cuts {
 	c := model.Cuts{Coherent: e.isCoherent(), Bound: math.NaN(), Sum: math.NaN()}
-	if !c.Coherent && e.independent() {
+	if !c.Coherent && e.hasOneEventPerBlock() {
 		c.Primes = e.countPrimeImplicants()
 	}
 	sets, all, order := e.minimalCutSets(opts)
@@ -48,7 +48,8 @@ func (e *events) cuts(opts Options) model.Cuts {
 	c.Listed = e.describeCuts(sets.Best(all, weights, opts.Cuts))
 	// Joint cut sets are those with more than one event.
 	if opts.Joint > 0 {
-		c.Joint = e.describeCuts(sets.Best(sets.Minus(all, e.singleCuts(sets)), weights, opts.Joint))
+		joint := sets.Minus(all, e.singleCuts(sets))
+		c.Joint = e.describeCuts(sets.Best(joint, weights, opts.Joint))
 	}
 
 	if e.chains != nil { // some components interact, so Markov chains give their joint probabilities
@@ -56,8 +57,8 @@ func (e *events) cuts(opts Options) model.Cuts {
 		return c
 	}
 	c.Sum = sets.Sum(all, weights)
-	foundAll := order == 0
-	if e.independent() && foundAll {
+	foundAll := order == anyOrder
+	if e.hasOneEventPerBlock() && foundAll {
 		// AnyOf is the probability that any cut set occurs, as if they were independent.
 		if bound, ok := sets.AnyOf(all, weights); ok {
 			c.Bound = bound
@@ -76,7 +77,7 @@ func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []
 	}
 	probabilities := make([]float64, len(listed))
 	for i, set := range listed {
-		probabilities[i] = e.jointProbability(e.at(set)).P
+		probabilities[i] = e.jointProbability(e.eventsAt(set)).P
 	}
 	return process.Sum(probabilities)
 }
@@ -86,7 +87,9 @@ func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []
 func (e *events) isCoherent() bool {
 	// A failure can help only through a `not`, or by turning a wrong answer into no answer. Skip the full test if
 	// neither can happen. b.Group is set for a block of interacting components, which is assumed to have wrong answers.
-	mayAnswerWrongly := func(b *structure.Block) bool { return b.Group != nil || slices.Contains(b.Conditions, model.Wrong) }
+	mayAnswerWrongly := func(b *structure.Block) bool {
+		return b.Group != nil || slices.Contains(b.Conditions, model.Wrong)
+	}
 	doubtful := e.HasNot() || slices.ContainsFunc(e.blocks, mayAnswerWrongly)
 	return !doubtful || e.M.Coherent(e.topEvent, e.choices)
 }
@@ -105,23 +108,27 @@ func (e *events) countPrimeImplicants() *big.Int {
 	return sets.Count(primes)
 }
 
-// minimalCutSets finds the minimal cut sets of up to opts.Order events, where 0 means any number. If they take too many
-// nodes, it tries lower orders down to 1. It returns the store that holds the sets, their family, and the order used.
-// The store is nil if even order 1 fails.
-func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
-	order := opts.Order
+// minimalCutSets finds the minimal cut sets of up to opts.Order events. If they take too many nodes, it tries lower
+// orders down to 1. It returns the store that holds the sets, their family, and the order used. The store is nil if
+// even order 1 fails.
+func (e *events) minimalCutSets(opts Options) (store *bdd.Families, cutSets bdd.Family, order int) {
+	order = opts.Order
 	for {
-		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
+		maxSize := order
+		if order == anyOrder {
+			maxSize = -1 // Minimal takes a negative size to mean no limit
+		}
+		store = bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
 		// e.possible excludes the states that cannot occur.
-		all := sets.Minimal(e.M, e.M.And(e.topEvent, e.possible), e.choices, cmp.Or(order, -1)) // -1 means any number
-		if sets.Err() == nil {
-			return sets, all, order
+		cutSets = store.Minimal(e.M, e.M.And(e.topEvent, e.possible), e.choices, maxSize)
+		if store.Err() == nil {
+			return store, cutSets, order
 		}
 		switch order {
-		case 0:
+		case anyOrder:
 			order = fallbackOrder
 		case 1:
-			return nil, all, 0
+			return nil, cutSets, 0
 		default:
 			order = min(order-1, fallbackOrder)
 		}
@@ -133,13 +140,17 @@ func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 func (e *events) describeCuts(sets [][]int) []model.Cut {
 	var cuts []model.Cut
 	for _, indexes := range sets {
-		set := e.at(indexes)
+		set := e.eventsAt(indexes)
 		events := make([]model.Event, len(set))
 		for i, x := range set {
 			events[i] = x.Event
 		}
 		slices.SortStableFunc(events, result.CompareEvents)
-		cuts = append(cuts, model.Cut{Events: events, Probability: e.jointProbability(set).P, Failing: e.failedShare(set...)})
+		cuts = append(cuts, model.Cut{
+			Events:      events,
+			Probability: e.jointProbability(set).P,
+			Failing:     e.failedShare(set...),
+		})
 	}
 	return cuts
 }
@@ -147,28 +158,29 @@ func (e *events) describeCuts(sets [][]int) []model.Cut {
 // failedShare returns the share of the requests that fail when exactly the events in set have happened and no message
 // is lost.
 func (e *events) failedShare(set ...basicEvent) float64 {
-	// On the first call, set up e.working, the probabilities of the Boolean variables while nothing has failed and no
-	// message is lost. e.given evaluates the diagram with such probabilities.
-	if e.given == nil {
-		e.working = e.Vars(e.CoinsLosing(0), structure.Perfect)
-		e.given = e.M.Weigh(e.working)
+	// On the first call, set up e.allWorkingVars, the probabilities of the Boolean variables while nothing has failed
+	// and no message is lost. e.givenWeights evaluates the diagram with such probabilities.
+	if e.givenWeights == nil {
+		const lossFactor = 0 // multiplies the probability of each lost message
+		e.allWorkingVars = e.Vars(e.CoinsLosing(lossFactor), structure.Perfect)
+		e.givenWeights = e.M.Weigh(e.allWorkingVars)
 	}
-	vars := slices.Clone(e.working)
+	vars := slices.Clone(e.allWorkingVars)
 	last := 0
 	// Overwrite the variables of each failed block. They begin at the index First.
 	for _, x := range set {
-		copy(vars[x.block.First:], structure.Encode(e.piGiven(x)))
+		copy(vars[x.block.First:], structure.Encode(e.valuesGiven(x)))
 		last = max(last, x.block.First)
 	}
 	// Recalculate the diagram only down to the last variable that this call or the previous call has changed.
-	e.given.Change(vars, max(last, e.lastVars))
-	e.lastVars = last
-	return min(e.given.Prob(e.success).Q, 1)
+	e.givenWeights.Change(vars, max(last, e.lastChangedVar))
+	e.lastChangedVar = last
+	return min(e.givenWeights.Prob(e.success).Q, 1) // rounding may push the probability above 1
 }
 
-// piGiven returns the probability of each value of the block of x, given that x has happened. If x has probability 0,
-// the result gives probability 1 to the first value of x.
-func (e *events) piGiven(x basicEvent) []float64 {
+// valuesGiven returns the probability of each value of the block of x, given that x has happened. If x has probability
+// 0, the result gives probability 1 to the first value of x.
+func (e *events) valuesGiven(x basicEvent) []float64 {
 	pi := make([]float64, len(x.block.Pi))
 	for _, v := range x.values {
 		pi[v] = e.pi(x.block)[v]
@@ -185,18 +197,18 @@ func (e *events) piGiven(x basicEvent) []float64 {
 // The argument outages is the target's outage frequency, and importance states the share of it that each event begins.
 // Each entry gets the product of the two, or NaN if its event is not in importance.
 func (e *events) singlePointsOfFailure(importance []model.Importance, outages float64) []model.Single {
-	outagesBegun := map[[2]string]float64{} // by the name and the cause of an event
+	outagesBegun := map[eventKey]float64{} // per second
 	for _, i := range importance {
 		// Skip the entries for single failure modes. i.Outages is a share of all outages.
 		if !i.Mode {
-			outagesBegun[[2]string{i.Name, i.Cause}] = i.Outages * outages
+			outagesBegun[eventKey{name: i.Name, cause: i.Cause}] = i.Outages * outages
 		}
 	}
 	sets := bdd.NewFamilies(bdd.Options{Context: e.Ctx})
 	// Best returns the likeliest sets, here all of them. Each holds the index of one event.
 	likeliestFirst := sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))
 	var singles []model.Single
-	for _, x := range e.at(slices.Concat(likeliestFirst...)) {
+	for _, x := range e.eventsAt(slices.Concat(likeliestFirst...)) {
 		failing := e.failedShare(x)
 		members := []model.Event{x.Event}
 		// A population is a block of identical components, and One is the block of a single member.
@@ -207,7 +219,7 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 			}
 		}
 		for _, event := range members {
-			rate, known := outagesBegun[[2]string{event.Name, event.Cause}]
+			rate, known := outagesBegun[eventKey{name: event.Name, cause: event.Cause}]
 			if !known {
 				rate = math.NaN()
 			}
@@ -216,6 +228,9 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 	}
 	return singles
 }
+
+// singlePointsWithoutRates is like singlePointsOfFailure, but leaves every outage frequency NaN.
+func (e *events) singlePointsWithoutRates() []model.Single { return e.singlePointsOfFailure(nil, 0) }
 
 // singleCuts returns the cut sets of one event. It leaves out the events that represent several failures among
 // identical components.
@@ -231,7 +246,8 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 			}
 		}
 	}
-	return sets.Minimal(e.M, e.topEvent, choices, 1)
+	const maxSize = 1
+	return sets.Minimal(e.M, e.topEvent, choices, maxSize)
 }
 
 // addPaths counts the minimal path sets, and lists the likeliest of them in c. opts.Paths is the number to list. It

@@ -12,6 +12,16 @@ import (
 	"nines/model/bdd"
 )
 
+// The kinds of model.Event and model.Cost that this package tests for, as they appear in the field Cause.
+const (
+	causeFailover = "takeover" // a standby or quorum is changing its active member
+	causeModule   = "module"   // a whole set of interacting components, treated as one event
+	causeMessages = "messages" // calls are lost in transit
+	causeTimeout  = "timeout"  // calls time out
+	causeErrors   = "errors"   // calls return an error
+	causeOverload = "demand"   // the load is above the capacity
+)
+
 // An events value holds the basic events of a top event, the condition whose cut sets are wanted.
 //
 // The top event is a Boolean function of blocks, which are variables such as the condition of a component. Value 0 of a
@@ -32,9 +42,9 @@ type events struct {
 	list         []basicEvent       // the events of all blocks, in the order of choices
 
 	// failedShare keeps these between calls, to avoid recalculating the whole diagram.
-	working  []bdd.Prob   // by variable: its probability if nothing has failed and no message is lost
-	given    *bdd.Weights // the probabilities given the events of the latest call
-	lastVars int          // the first variable of the last block in which given differs from working
+	allWorkingVars []bdd.Prob   // by variable: its probability if nothing has failed and no message is lost
+	givenWeights   *bdd.Weights // the probabilities given the events of the latest call
+	lastChangedVar int          // the first variable of the last block that the latest call changed
 }
 
 // A basicEvent is a set of values of one block that all have the same effect on the top event. For most components it
@@ -52,7 +62,9 @@ type basicEvent struct {
 // effect form none, and neither does a failover that cannot happen.
 func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks []*structure.Block) *events {
 	e := &events{staticModel: m, analysis: f, topEvent: top, success: success, possible: bdd.True, blocks: blocks}
-	firstAlike := m.M.Alike(top) // by block and value: the first value that has the same effect
+	// firstAlike holds, by block and value, the lowest value that has the same effect on the top event. For example,
+	// {0, 1, 1, 0} means that the values 1 and 2 form one event, and that value 3 is as harmless as no failure.
+	firstAlike := m.M.Alike(top)
 	for _, b := range blocks {
 		// b.First, the first variable of the block, identifies it in the diagram.
 		choice := bdd.Choice{Group: b.First, Values: []int{0}}
@@ -70,12 +82,12 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 			event.Probability = process.Sum(lists.Pick(e.pi(b), event.values))
 			// Leave out a failover that cannot happen. For example, a group never fails over if its members only fail
 			// together.
-			failoverNeverSeen := event.Cause == "takeover" && event.Probability == 0 // "takeover" marks a failover
+			failoverNeverSeen := event.Cause == causeFailover && event.Probability == 0
 			if failoverNeverSeen && m.chains != nil && !m.everHappens(b) {
 				continue
 			}
-			event.How = identify(b, event.values)
-			event.Detail = describe(b, event.values)
+			event.How = eventIdentifier(b, event.values)
+			event.Detail = eventDescription(b, event.values)
 			choice.Values = append(choice.Values, value)
 			e.list = append(e.list, event)
 		}
@@ -88,13 +100,13 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 // the model, such as the condition of a component. Value 0 means no failure.
 func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
-// identify returns the identifier of the event that b has one of the given values. The identifier appears in stored
-// results, so it must not be reworded.
+// eventIdentifier returns the identifier of the event that b has one of the given values. The identifier appears in
+// stored results, so it must not be reworded.
 //
 // Examples are "(2 or more down)" for a population of identical components, and "(1 to 3 live)" for the number of bad
 // deploys in production. For any other block, it joins the conditions that the values represent with "or". The result
 // is empty if the values cover every failure of b, unless b is a population.
-func identify(b *structure.Block, values []int) string {
+func eventIdentifier(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
 	switch {
@@ -122,10 +134,10 @@ func identify(b *structure.Block, values []int) string {
 	return result.Names(alternatives, "or")
 }
 
-// describe returns a readable text for the event that b has one of values, such as "2 or more down" for a population,
-// "exactly 1 at once" for bad deploys, or "failed undetected" for a component. Like identify, it returns "" if values
-// covers every failure of b, unless b is a population.
-func describe(b *structure.Block, values []int) string {
+// eventDescription returns a readable text for the event that b has one of values, such as "2 or more down" for a
+// population, "exactly 1 at once" for bad deploys, or "failed undetected" for a component. Like eventIdentifier, it
+// returns "" if values covers every failure of b, unless b is a population.
+func eventDescription(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
 	switch {
@@ -175,12 +187,15 @@ func stateInWords(state fmt.Stringer) string {
 // It also lists a working standby whose capacity has changed, such as "db running on replica".
 func failuresIn(g *structure.Group, state model.Joint, wordFor func(fmt.Stringer) string) (all []string) {
 	// SeenGroups and SeenParts list the standbys, quorums and components that are visible from outside. g.Groups[k] is
-	// the node of standby or quorum k, and g.Start() is the initial state.
+	// the node of standby or quorum k.
 	for _, k := range g.SeenGroups {
-		if o := g.Outcome(state, k); o != model.OK {
-			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+wordFor(o))
-		} else if g.ActiveCapacity(state, k) != g.ActiveCapacity(g.Start(), k) {
-			n := &g.System.Nodes[g.Groups[k]]
+		n := &g.System.Nodes[g.Groups[k]]
+		if outcome := g.Outcome(state, k); outcome != model.OK {
+			all = append(all, n.Name+" "+wordFor(outcome))
+			continue
+		}
+		initialCapacity := g.ActiveCapacity(g.Start(), k)
+		if g.ActiveCapacity(state, k) != initialCapacity {
 			var active []string
 			for _, member := range g.Active(state, k) {
 				active = append(active, g.System.NameOf(n.Children[member]))
@@ -188,9 +203,10 @@ func failuresIn(g *structure.Group, state model.Joint, wordFor func(fmt.Stringer
 			all = append(all, n.Name+" running on "+model.JoinNames(active))
 		}
 	}
-	for k, i := range g.SeenParts {
-		if c := g.Condition(state, k); c != model.Up {
-			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+wordFor(c))
+	for k, local := range g.SeenParts { // local is an index into g.Parts
+		if condition := g.Condition(state, k); condition != model.Up {
+			part := &g.System.Parts[g.Parts[local]]
+			all = append(all, part.Name+" "+wordFor(condition))
 		}
 	}
 	return all
@@ -208,12 +224,12 @@ func (e *events) probabilities() []float64 {
 	return all
 }
 
-// independent reports whether every block has at most one basic event. Two events of one block exclude each other, so
-// they are not independent.
-func (e *events) independent() bool {
+// hasOneEventPerBlock reports whether every block has at most one basic event. Two events of one block exclude each
+// other, so they are not independent.
+func (e *events) hasOneEventPerBlock() bool {
 	// Values holds the value 0 and one entry for each event.
 	return !slices.ContainsFunc(e.choices, func(c bdd.Choice) bool { return len(c.Values) > 2 })
 }
 
-// at returns the events with the given indexes in e.list.
-func (e *events) at(set []int) []basicEvent { return lists.Pick(e.list, set) }
+// eventsAt returns the events with the given indexes in e.list.
+func (e *events) eventsAt(set []int) []basicEvent { return lists.Pick(e.list, set) }

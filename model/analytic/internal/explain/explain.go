@@ -32,7 +32,9 @@ import (
 // Options say what to explain. The fields from Cuts to Text are documented in analytic.ExplainOptions.
 type Options struct {
 	structure.Limits
-	Cuts, Joint, Order, Paths int // how many cut sets, joint cut sets and path sets to list; Order limits a cut set's size
+	// Cuts is the number of cut sets to list, Joint the number of cut sets with several events, and Paths the number of
+	// path sets. Order is the most events in a cut set, or 0 for no limit.
+	Cuts, Joint, Order, Paths int
 
 	CutsOnly bool                         // leave out the causes of downtime and the importance measures
 	Advise   bool                         // also find fixes
@@ -105,19 +107,19 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 //   - The structure is not coherent, and its prime implicants were not counted.
 func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	name := x.Target.Name
-	note := func(code, help, format string, args ...any) {
+	note := func(code, summary, help string) {
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note,
 			Code:     code,
-			Summary:  fmt.Sprintf(format, args...),
+			Summary:  summary,
 			Help:     help,
 			Pos:      x.Target.Pos,
 		})
 	}
 	if math.IsNaN(x.Down) {
-		note(model.Aging.Code(), "To get them, use constant failure rates such as `fails every 1y`.",
-			"Fixes, importance and the probabilities of cut sets were not calculated for %s: %s.",
+		summary := fmt.Sprintf("Fixes, importance and the probabilities of cut sets were not calculated for %s: %s.",
 			name, model.Aging.Because())
+		note(model.Aging.Code(), summary, "To get them, use constant failure rates such as `fails every 1y`.")
 	}
 	var indispensable []string
 	for _, i := range x.Importance {
@@ -126,22 +128,25 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 		}
 	}
 	if indispensable != nil {
-		note("N211", "Compare components by their criticality instead.",
-			"The risk reduction worth (RRW) of %s is infinite: %s cannot go down without that failure.",
-			model.JoinNames(indispensable), name)
+		summary := fmt.Sprintf("The risk reduction worth (RRW) of %s is infinite: "+
+			"%s cannot go down without that failure.", model.JoinNames(indispensable), name)
+		note("N211", summary, "Compare components by their criticality instead.")
 	}
-	const smaller = "Explain one of its dependencies instead, or raise the limit."
+	const tooLargeHelp = "Explain one of its dependencies instead, or raise the limit."
 	switch {
 	case x.Cuts.Count == nil:
-		note("N212", smaller, "The minimal cut sets of %s are not listed: finding them exceeds the solver's limit of %d nodes.",
-			name, opts.MaxNodes)
+		summary := fmt.Sprintf("The minimal cut sets of %s are not listed: "+
+			"finding them exceeds the solver's limit of %d nodes.", name, opts.MaxNodes)
+		note("N212", summary, tooLargeHelp)
 	case x.Cuts.Order != opts.Order:
-		note("N212", smaller, "Only the minimal cut sets of %s with up to %d failures are counted: finding larger ones "+
-			"exceeds the solver's limit of %d nodes.", name, x.Cuts.Order, opts.MaxNodes)
+		summary := fmt.Sprintf("Only the minimal cut sets of %s with up to %d failures are counted: "+
+			"finding larger ones exceeds the solver's limit of %d nodes.", name, x.Cuts.Order, opts.MaxNodes)
+		note("N212", summary, tooLargeHelp)
 	}
 	if !x.Cuts.Coherent && x.Cuts.Primes == nil {
-		note("N213", "Use the minimal cut sets instead.", "The prime implicants of %s were not counted: there are too many, "+
-			"or some components have more states than up and down.", name)
+		summary := fmt.Sprintf("The prime implicants of %s were not counted: "+
+			"there are too many, or some components have more states than up and down.", name)
+		note("N213", summary, "Use the minimal cut sets instead.")
 	}
 	return notes
 }
@@ -164,12 +169,12 @@ type failureAnalysis struct {
 	downProbability float64            // the share of the requests that fail
 
 	// conditionOnBlocks sets these. They are indexed by the first variable of a block, and then by its value.
-	downGivenValue     [][]float64 // the probability of being down
-	riseOverFirstValue [][]float64 // downGivenValue minus its entry for no failure
+	downGivenValue [][]float64 // the probability of being down
+	slopes         [][]float64 // downGivenValue minus its entry for no failure
 
 	// unavailabilityWith keeps these between calls.
 	varsByScenario [][]bdd.Prob // the probabilities of the variables without any change
-	trial          *bdd.Weights // the probabilities after the latest change
+	trialWeights   *bdd.Weights // the probabilities after the latest change
 }
 
 // A weightedScenario is a scenario together with the weights that give the probability of any BDD function in it.
@@ -235,10 +240,9 @@ func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 		f.scenarios = append(f.scenarios, weightedScenario{Scenario: &situation.Scenarios[i], Weights: weights})
 	}
 	for _, domain := range situation.Blocks {
-		// isInside reports whether b is a submodel in this domain. Around holds indexes into f.Domains.
-		isInside := func(b *structure.Block) bool {
-			return b.IsCell() && slices.Contains(b.Group.Around, slices.Index(f.Domains, domain.Part))
-		}
+		domainIndex := slices.Index(f.Domains, domain.Part)
+		// isInside reports whether b is a submodel (a cell) in this domain.
+		isInside := func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.Around, domainIndex) }
 		if !slices.Contains(f.blocks, domain) && slices.ContainsFunc(f.blocks, isInside) {
 			f.blocks = append(slices.Clip(f.blocks), domain)
 		}
@@ -247,7 +251,10 @@ func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 
 // hasScenarios reports whether the target's probabilities must be averaged over f.scenarios, such as the states of
 // shared failure domains. Its components are then independent only within each scenario, and not on average.
-func (f *failureAnalysis) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
+func (f *failureAnalysis) hasScenarios() bool {
+	onlyAverage := f.scenarios[0].Scenario == &f.average // as newFailureAnalysis leaves it without useScenarios
+	return !onlyAverage
+}
 
 // probability returns the probability that the Boolean function "of" is true. It is the weighted mean over
 // f.scenarios, such as the states of shared failure domains.
@@ -258,6 +265,9 @@ func (f *failureAnalysis) probability(of bdd.Ref) float64 {
 	}
 	return mean
 }
+
+// allRequests is the threshold at which Structure.Up demands that every request succeeds.
+const allRequests = 0
 
 // explain returns the explanation of the target, without fixes: its single points of failure, cut sets, losses of
 // failure domains and overloads. It adds the importance measures unless opts.CutsOnly is set, and the path sets if
@@ -276,7 +286,7 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 		// target interact, so the original structure can take its place.
 		static = &staticModel{Structure: f.Structure}
 	}
-	unaffected := static.Up(t.Target.Node, 0) // the states in which all requests succeed
+	unaffected := static.Up(t.Target.Node, allRequests)
 	blocks := f.blocks
 	// If components interact, the static model has Markov chains and blocks of its own. Support lists the blocks that a
 	// function depends on.
@@ -315,19 +325,22 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
 	// Package budget divides the downtime among its causes. The tally collects the shares, and writes them to r.Budget.
 	tally := budget.NewTally(f.Sys, f.target.Target)
-	budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: f.target, Down: f.downProbability, Tally: tally}}, &f.average)
+	whole := budget.Share{Of: f.target, Down: f.downProbability, Tally: tally}
+	budget.NewDivider(f.Structure).Divide([]budget.Share{whole}, &f.average)
 	r := result.New(f.target.Target)
-	tally.Report(r, math.NaN())
+	yearlyDowntime := math.NaN()
+	tally.Report(r, yearlyDowntime)
 	return r.Budget
 }
 
 // eventsThatOverload returns the failure events that each suffice to overload node, so that it drops requests. static
 // is the model in which they are searched.
 func (f *failureAnalysis) eventsThatOverload(static *staticModel, node int) []model.Event {
-	sheds := static.Shedding[node]
-	var events []model.Event
 	// The overload is the top event here, and its single points of failure are the events wanted.
-	for _, single := range f.eventsOf(static, sheds, sheds.Not(), static.Support(sheds)).singlePointsOfFailure(nil, 0) {
+	overloaded := static.Shedding[node]
+	basicEvents := f.eventsOf(static, overloaded, overloaded.Not(), static.Support(overloaded))
+	var events []model.Event
+	for _, single := range basicEvents.singlePointsWithoutRates() {
 		events = append(events, single.Event)
 	}
 	return events
@@ -336,26 +349,9 @@ func (f *failureAnalysis) eventsThatOverload(static *staticModel, node int) []mo
 // forgetProbabilities clears, or sets to NaN, every number in x that depends on the given groups of interacting
 // components. The failure rates of those components change with age, which their Markov chains only approximate.
 func forgetProbabilities(x *model.Explanation, aging []*structure.Group) {
-	inside := map[string]bool{}
-	for _, g := range aging {
-		for _, p := range g.Parts {
-			inside[g.System.Parts[p].Name] = true
-		}
-		// Events lists the failovers, then the shocks, then the maintenance.
-		failoversAndShocks := g.Events()[:len(g.Groups)+len(g.Shocks)]
-		for _, e := range failoversAndShocks {
-			inside[e.Name] = true
-		}
-	}
+	names := eventNamesIn(aging)
+	dependsOnAging := func(e *model.Event) bool { return e.Cause == causeModule || names[e.Name] }
 	unknown := math.NaN()
-	// forget sets the probability of e, and a number that is derived from it, to NaN if e depends on aging.
-	forget := func(e *model.Event, derived *float64) {
-		// The cause "module" marks an event that represents a whole set of interacting components.
-		if e.Cause == "module" || inside[e.Name] {
-			e.Probability = unknown
-			*derived = unknown
-		}
-	}
 	x.Down = unknown
 	x.Cuts.Sum = unknown
 	x.Cuts.Bound = unknown
@@ -363,12 +359,18 @@ func forgetProbabilities(x *model.Explanation, aging []*structure.Group) {
 	x.Importance = nil
 	for i := range x.Singles {
 		x.Singles[i].Outages = unknown
-		forget(&x.Singles[i].Event, &x.Singles[i].Outages)
+		if e := &x.Singles[i].Event; dependsOnAging(e) {
+			e.Probability = unknown
+		}
 	}
 	for _, cuts := range [][]model.Cut{x.Cuts.Listed, x.Cuts.Joint} {
 		for i := range cuts {
-			for k := range cuts[i].Events {
-				forget(&cuts[i].Events[k], &cuts[i].Probability)
+			cut := &cuts[i]
+			for k := range cut.Events {
+				if e := &cut.Events[k]; dependsOnAging(e) {
+					e.Probability = unknown
+					cut.Probability = unknown
+				}
 			}
 		}
 	}
@@ -378,4 +380,20 @@ func forgetProbabilities(x *model.Explanation, aging []*structure.Group) {
 	for i := range x.Overloads {
 		x.Overloads[i].Probability = unknown
 	}
+}
+
+// eventNamesIn returns the names of the components, failovers and shocks in the given sets of interacting components.
+func eventNamesIn(groups []*structure.Group) map[string]bool {
+	names := map[string]bool{}
+	for _, g := range groups {
+		for _, p := range g.Parts {
+			names[g.System.Parts[p].Name] = true
+		}
+		// Events lists the failovers, then the shocks, then the maintenance.
+		failoversAndShocks := g.Events()[:len(g.Groups)+len(g.Shocks)]
+		for _, e := range failoversAndShocks {
+			names[e.Name] = true
+		}
+	}
+	return names
 }

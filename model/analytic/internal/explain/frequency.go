@@ -23,16 +23,17 @@ import (
 // The key anyCause holds the total.
 type outageFrequency map[cause]float64
 
-// add adds rate to the total and to the cause c. If c is a failure mode of one of several interacting parts, it also adds
-// rate to that part as a whole.
+// add adds rate to the total and to the cause c. If c is a failure mode of one of several interacting parts, it also
+// adds rate to that part as a whole.
 func (f outageFrequency) add(c cause, rate float64) {
 	f[anyCause] += rate
 	if c != anyCause {
 		f[c] += rate
 	}
 	if c.part != model.None && c.mode != model.None {
-		c.mode = model.None
-		f[c] += rate
+		wholePart := c
+		wholePart.mode = model.None
+		f[wholePart] += rate
 	}
 }
 
@@ -54,12 +55,33 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		return nil, 0
 	}
 	byBlock = map[*structure.Block]outageFrequency{}
-	moves := map[*structure.Block]ratesByCause{}
+	for _, b := range f.blocks {
+		byBlock[b] = outageFrequency{}
+	}
+	f.addOutagesWithinScenarios(byBlock)
+	f.addOutagesOnDates(byBlock)
+
+	for _, b := range f.blocks {
+		total += byBlock[b][anyCause]
+		if b.Group != nil {
+			byBlock[b].averageLumped(b.Group)
+		} else if b.Population != nil {
+			for _, s := range b.Population.Sections {
+				total += f.frequencyOfMember(b, s)[anyCause] * float64(len(s.Parts))
+			}
+		}
+	}
+	return byBlock, total
+}
+
+// addOutagesWithinScenarios adds to byBlock the outages per second that begin while the scenario stays the same,
+// averaged over the scenarios. It leaves out populations.
+func (f *failureAnalysis) addOutagesWithinScenarios(byBlock map[*structure.Block]outageFrequency) {
+	moves := map[*structure.Block]ratesByCause{} // the entries of groups are replaced in each scenario
 	// flows holds the transitions of each group, by cause. The method Flows.Under converts them to frequencies, given
 	// the probabilities of the group's states.
 	flows := map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
-		byBlock[b] = outageFrequency{}
 		if b.Group != nil {
 			flows[b] = flowsOf(b.Group)
 		} else if b.Population == nil {
@@ -84,31 +106,22 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		f.addOutages(byBlock, s.Weights, s.Weight, moves)
 		f.addOutages(byBlock, s.Weights, s.Weight, jumps)
 	}
-	// Add the outages that begin with a jump between scenarios, such as the start of maintenance. SituationOf returns
-	// the target's scenarios and their calendar. Dates has one list of jumps for each date.
-	for _, jumps := range f.SituationOf(f.target).Dates {
-		for _, j := range jumps {
-			if byBlock[j.Block] != nil {
-				// j.Passed lists the transitions of the jump, and j.Scenario is the condition just before it. Weigh and
-				// VarsIn give the diagram the probabilities in that scenario. The weight is 1, because j.Passed already
-				// holds frequencies per second over the whole calendar.
-				onDate := map[*structure.Block]ratesByCause{j.Block: jumpsOf(j.Block.Group, j.Passed)}
-				f.addOutages(byBlock, f.M.Weigh(f.VarsIn(&j.Scenario)), 1, onDate)
-			}
-		}
-	}
+}
 
-	for _, b := range f.blocks {
-		total += byBlock[b][anyCause]
-		if b.Group != nil {
-			byBlock[b].averageLumped(b.Group)
-		} else if b.Population != nil {
-			for _, s := range b.Population.Sections {
-				total += f.frequencyOfMember(b, s)[anyCause] * float64(len(s.Parts))
+// addOutagesOnDates adds to byBlock the outages per second that begin with a jump from one scenario to the next, such
+// as the start of maintenance. It skips the blocks that byBlock lacks.
+func (f *failureAnalysis) addOutagesOnDates(byBlock map[*structure.Block]outageFrequency) {
+	const weight = 1 // a jump already has frequencies per second over the whole calendar
+	for _, jumpsOnDate := range f.SituationOf(f.target).Dates {
+		for _, jump := range jumpsOnDate {
+			if byBlock[jump.Block] == nil {
+				continue
 			}
+			moves := map[*structure.Block]ratesByCause{jump.Block: jumpsOf(jump.Block.Group, jump.Passed)}
+			justBefore := f.M.Weigh(f.VarsIn(&jump.Scenario)) // the probabilities in the scenario that the jump ends
+			f.addOutages(byBlock, justBefore, weight, moves)
 		}
 	}
-	return byBlock, total
 }
 
 // addOutages adds to byBlock the outages per second that moves cause. Each transition counts with its frequency, times
@@ -126,8 +139,9 @@ func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequenc
 		// given[v] is the diagram below x with b fixed at the value v. The nil makes Cases allocate a new slice.
 		given := f.Cases(x.Func, b, nil)
 		for i, m := range moves[b].Keys {
-			// Diff is the probability that the target is up before the transition and down after it.
-			byBlock[b].add(m.cause, weight*x.Reach*moves[b].Totals[i]*w.Diff(given[m.from], given[m.to]))
+			frequency := moves[b].Totals[i]
+			takesDown := w.Diff(given[m.from], given[m.to]) // the probability of being up before and down after
+			byBlock[b].add(m.cause, weight*x.Reach*frequency*takesDown)
 		}
 	})
 }
@@ -140,7 +154,7 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 		mostModes = max(mostModes, len(g.System.Parts[part].Modes))
 	}
 	rates := make([]float64, len(g.Parts))
-	for mode := model.None; mode < mostModes; mode++ { // model.None is the part as a whole
+	for mode := model.None; mode < mostModes; mode++ { // model.None, which is -1, selects the part as a whole
 		for part := range rates {
 			rates[part] = f[partCause(part, mode)]
 		}
@@ -154,13 +168,13 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 // frequencyOfMember returns the outage frequency due to one member of b, a population of identical components. The
 // member is in the section s, which holds the members in one failure domain.
 func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
+	// The member matters only while nothing else takes its section down. s.Spared is true in those states.
+	upAndSpared := f.M.And(f.target.Up, s.Spared)
+	memberPi := f.average.Pi(b.Member()) // the probability of each value of one member
 	// loses is the probability that the member's failure takes the target down. gains is the probability that the
 	// failure brings the target up, which is possible only if the target is not monotone in the member. In that case it
 	// is the member's recovery that takes the target down, so gains applies to recoveries.
-	//
-	// The member matters only while nothing else takes its section down, so the function to examine is "the target is
-	// up and s.Spared". The last argument is the average distribution of one member's values.
-	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
+	loses, gains := f.Swings(f.weights, upAndSpared, b, memberPi)
 	frequency := outageFrequency{}
 	moves := f.movesOf(b.Member())
 	for i, m := range moves.Keys {
@@ -188,10 +202,11 @@ func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	automaton := &f.Sys.Parts[b.Part].Automaton
 	for _, m := range renewal.LongRun(automaton).Moves {
 		mode := automaton.States[m.To].Mode
-		if m.To == 0 {
+		if isRecovery := m.To == 0; isRecovery { // state 0 is up
 			mode = automaton.States[m.From].Mode
 		}
-		moves.Add(causedMove{from: b.ValueOf[m.From], to: b.ValueOf[m.To], cause: partCause(model.None, mode)}, m.Rate)
+		move := causedMove{from: b.ValueOf[m.From], to: b.ValueOf[m.To], cause: partCause(model.None, mode)}
+		moves.Add(move, m.Rate)
 	}
 	return moves
 }
@@ -214,7 +229,7 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 			c.part, c.mode, c.event = g.Cause(state, clock)
 			// The end of the work on one part can begin the work on the next. The new work is then the cause.
 			if work := maintenanceBegun(g, state, next); work != model.None {
-				c = partCause(work, 0)
+				c = maintenanceCause(work)
 			}
 			flows.Add(causedMove{from: from, to: to, cause: c}, i, rate)
 		})
@@ -238,10 +253,14 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 			// With the states exchanged, this finds the maintenance that ends.
 			work = maintenanceBegun(g, after, before)
 		}
-		moves.Add(causedMove{from: from, to: to, cause: partCause(work, 0)}, jump.Rate)
+		moves.Add(causedMove{from: from, to: to, cause: maintenanceCause(work)}, jump.Rate)
 	}
 	return moves
 }
+
+// maintenanceCause returns the cause for the part that represents some maintenance work. work is its index in the Parts
+// of its group. The work is the first mode of that part.
+func maintenanceCause(work int) cause { return partCause(work, 0) }
 
 // maintenanceBegun returns the index in g.Parts of the maintenance that begins between the states from and to, or
 // model.None.

@@ -22,58 +22,76 @@ import (
 // value 0. Pi holds the probability of each value of a block. In a bdd.Prob, P is a probability and Q is 1 - P.
 
 // conditionOnBlocks sets f.downGivenValue to the probability that the target is down given each value of each block.
-// It sets f.riseOverFirstValue to the same probabilities minus the one for value 0, which means no failure. A block is
+// It sets f.slopes to the same probabilities minus the one for value 0, which means no failure. A block is
 // a random variable of the model, such as the condition of a component.
 func (f *failureAnalysis) conditionOnBlocks() {
 	// Right is "a request succeeds". The results are indexed by b.First, the first variable of each block b.
 	down := f.target.Right.Not()
-	f.downGivenValue, f.riseOverFirstValue = f.weights.Given(down)
+	f.downGivenValue, f.slopes = f.weights.Given(down)
 	if f.hasScenarios() {
 		f.conditionOverScenarios(down)
 	}
 }
 
-// conditionOverScenarios replaces downGivenValue and riseOverFirstValue by their averages over the scenarios. down is
+// conditionOverScenarios replaces downGivenValue and slopes by their averages over the scenarios. down is
 // the function that is true when a request fails.
 func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
-	weight := map[*structure.Block][]float64{} // of each value, over all scenarios
+	// valueProbability is the probability of each value of a block, summed over the scenarios so far. It is filled in
+	// only for the blocks whose distribution differs between the scenarios.
+	valueProbability := map[*structure.Block][]float64{}
 	for _, b := range f.blocks {
 		f.downGivenValue[b.First] = make([]float64, len(b.Pi))
-		f.riseOverFirstValue[b.First] = make([]float64, len(b.Pi))
-		weight[b] = make([]float64, len(b.Pi))
+		f.slopes[b.First] = make([]float64, len(b.Pi))
+		valueProbability[b] = make([]float64, len(b.Pi))
 	}
 	for i := range f.scenarios {
-		s := &f.scenarios[i]
-		var slopes [][]float64
-		s.downGivenValue, slopes = s.Given(down)
-		for _, b := range f.blocks {
-			if s.downGivenValue[b.First] == nil { // within this scenario, the value of b makes no difference
-				s.downGivenValue[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
-			}
-			for v, p := range s.downGivenValue[b.First] {
-				// Processes has an entry for each block whose distribution differs between the scenarios. The value of
-				// such a block makes some scenarios likelier than others, so apply Bayes' rule.
-				if own, depends := s.Processes[b]; depends {
-					weight[b][v] += s.Weight * own.Pi[v]
-					f.downGivenValue[b.First][v] += s.Weight * own.Pi[v] * p
-				} else {
-					f.downGivenValue[b.First][v] += s.Weight * p
-					f.riseOverFirstValue[b.First][v] += s.Weight * slopes[b.First][v]
-				}
-			}
-		}
+		f.addScenario(&f.scenarios[i], down, valueProbability)
 	}
+	// Complete Bayes' rule: P(down | v) = P(down and v) / P(v).
 	for _, b := range f.blocks {
-		if _, depends := f.scenarios[0].Processes[b]; depends {
-			given := f.downGivenValue[b.First]
-			for v := range given {
-				// Dividing by the probability of the value gives a conditional probability. cmp.Or avoids dividing by
-				// 0.
-				given[v] /= cmp.Or(weight[b][v], 1)
-				f.riseOverFirstValue[b.First][v] = given[v] - given[0]
+		if _, varies := f.scenarios[0].Processes[b]; !varies {
+			continue
+		}
+		given := f.downGivenValue[b.First]
+		for v := range given {
+			given[v] = conditional(given[v], valueProbability[b][v])
+			f.slopes[b.First][v] = given[v] - given[0]
+		}
+	}
+}
+
+// addScenario sets s.downGivenValue, and adds the share of s to the sums of conditionOverScenarios.
+//
+// Most blocks have the same distribution in every scenario. For them it adds the conditional probabilities and slopes,
+// times the weight of s. The value of any other block makes some scenarios likelier than others, so Bayes' rule
+// applies. For such a block it adds P(s and v and down) to f.downGivenValue, and P(s and v) to valueProbability.
+func (f *failureAnalysis) addScenario(s *weightedScenario, down bdd.Ref,
+	valueProbability map[*structure.Block][]float64) {
+	var slopes [][]float64
+	s.downGivenValue, slopes = s.Given(down)
+	for _, b := range f.blocks {
+		if s.downGivenValue[b.First] == nil { // within this scenario, the value of b makes no difference
+			s.downGivenValue[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
+		}
+		inScenario, varies := s.Processes[b] // it has only the blocks whose distribution varies
+		for v, p := range s.downGivenValue[b.First] {
+			if varies {
+				valueProbability[b][v] += s.Weight * inScenario.Pi[v]
+				f.downGivenValue[b.First][v] += s.Weight * inScenario.Pi[v] * p
+			} else {
+				f.downGivenValue[b.First][v] += s.Weight * p
+				f.slopes[b.First][v] += s.Weight * slopes[b.First][v]
 			}
 		}
 	}
+}
+
+// conditional returns P(A | B) from P(A and B) and P(B). If B is impossible, it returns joint, which is then 0.
+func conditional(joint, condition float64) float64 {
+	if condition == 0 {
+		return joint
+	}
+	return joint / condition
 }
 
 // importance returns the importance measures of every component and failure mode, the most critical component first. It
@@ -90,10 +108,11 @@ func (f *failureAnalysis) importance() []model.Importance {
 			all = append(all, f.importanceOfMembers(b, total)...)
 			continue
 		}
-		all = append(all, f.importanceOf(b, f.downGivenValue[b.First], f.riseOverFirstValue[b.First], frequencies[b], total))
+		given, slopes := f.downGivenValue[b.First], f.slopes[b.First]
+		all = append(all, f.importanceOf(b, given, slopes, frequencies[b], total))
 	}
 	slices.SortStableFunc(all, func(x, y []model.Importance) int {
-		a, b := &x[0], &y[0]
+		a, b := &x[0], &y[0] // the components themselves
 		return cmp.Or(
 			result.Descending(a.Criticality, b.Criticality),
 			result.Descending(a.Birnbaum, b.Birnbaum),
@@ -110,10 +129,10 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	p := b.Population
 	member := f.average.Pi(b.Member()) // the distribution of one member's values
 	succeeds := f.target.Right
-	// weightsGiven returns the probabilities given the state of one member. That member works if the argument is 1, and
-	// has failed if it is 0.
+	// weightsGiven returns the probabilities of the diagram, given how many out of one chosen member work.
 	weightsGiven := func(working int) *bdd.Weights {
-		values := func(*structure.Block) []float64 { return p.ValuesGiven(1, working, member) }
+		const chosen = 1
+		values := func(*structure.Block) []float64 { return p.ValuesGiven(chosen, working, member) }
 		return f.Weigh(structure.Override([]*structure.Block{b}, values, f.average.Pi))
 	}
 	ifWorking := weightsGiven(1)
@@ -152,63 +171,98 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float64, frequency outageFrequency,
 	total float64) []model.Importance {
 	pi := f.average.Pi(b)
-	// conditionOn takes the joint probability of an event with each value of b. It returns three numbers: the
-	// probability of the event, the probability that the target is down given the event, and the mean slope given the
-	// event. If the event never occurs, it assumes that b has defaultValue.
-	conditionOn := func(joint []float64, defaultValue int) (p, down, slope float64) {
-		p = process.Sum(joint)
-		if p == 0 {
-			return 0, given[defaultValue], slopes[defaultValue]
-		}
-		for v, q := range joint {
-			down += q / p * given[v]
-			slope += q / p * slopes[v]
-		}
-		return p, down, slope
-	}
-	anyFailure := subevent{Event: f.Subject(b), cause: anyCause, jointProbs: append([]float64{0}, pi[1:]...)}
-	subevents := append([]subevent{anyFailure}, f.subevents(b)...)
-	var downIf, downUnless []float64 // by subevent after anyFailure
+	failedValues := append([]float64{0}, pi[1:]...) // pi without the value 0
+	anyFailure := subevent{Event: f.Subject(b), cause: anyCause, jointProbs: failedValues}
+	subevents := f.subevents(b)
+	var averagedWith, averagedWithout []float64 // by subevent; nil unless they must be averaged over scenarios
 	if b.Group != nil && f.hasScenarios() {
-		downIf, downUnless = f.downGivenSubevents(b, len(subevents)-1)
+		averagedWith, averagedWithout = f.downGivenSubevents(b, len(subevents))
 	}
 
-	var list []model.Importance
+	list := []model.Importance{f.measuresOf(anyFailure, effectOf(anyFailure, pi, given, slopes), frequency, total)}
 	for k, e := range subevents {
-		// For an impossible event, assume the block's last value. For a certain one, assume value 0 for its absence.
-		p, downWith, slopeWith := conditionOn(e.jointProbs, len(pi)-1)
-		notP, downWithout, slopeWithout := conditionOn(complement(e.jointProbs, pi), 0)
-		// With scenarios, use the conditional probabilities that were averaged over them. These can also serve as the
-		// slopes, because only the difference of the two slopes matters below.
-		if k > 0 && downIf != nil {
-			downWith, downWithout = downIf[k-1], downUnless[k-1]
-			slopeWith, slopeWithout = downWith, downWithout
-			notP = 0 // so the effect counts as known only if the event can occur
+		effect := effectOf(e, pi, given, slopes)
+		if averagedWith != nil {
+			effect.downWith = averagedWith[k]
+			effect.downWithout = averagedWithout[k]
+			effect.birnbaum = effect.downWith - effect.downWithout
+			effect.known = effect.probability > 0
 		}
-		// RAW and RRW are ratios, so 1 means no effect.
-		m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
-		m.Probability = p
-		// If the block has only two values, even an impossible event has a known effect.
-		effectKnown := p > 0 || (notP > 0 && len(pi) == 2)
-		if effectKnown {
-			m.Birnbaum = slopeWith - slopeWithout
-			// The risk achievement worth and the risk reduction worth.
-			m.RAW = downWith / f.downProbability
-			m.RRW = f.downProbability / downWithout
-		}
-		m.Criticality = p * m.Birnbaum / f.downProbability
-		m.FussellVesely = m.Criticality
-		m.DIF = p * m.RAW // the diagnostic importance factor
-		if total > 0 {
-			m.Outages = frequency[e.cause] / total
-		}
-		list = append(list, m)
+		list = append(list, f.measuresOf(e, effect, frequency, total))
 	}
 	withoutFailovers := b.Group != nil && len(b.Group.Groups) == 0 // Groups lists standbys and electing quorums
 	if withoutFailovers && len(list) > 1 && list[1].Name == list[0].Name {
 		return list[1:] // the block is a single component, which would be listed twice
 	}
 	return list
+}
+
+// An eventEffect says how an event changes the probability that the target is down.
+type eventEffect struct {
+	probability float64 // of the event
+	known       bool    // the numbers below are meaningful
+	downWith    float64 // P(down | event)
+	downWithout float64 // P(down | no event)
+	birnbaum    float64 // downWith - downWithout, if possible calculated from slopes, which lose fewer digits
+}
+
+// effectOf returns the effect of e, a subevent of some block. The slices are indexed by the values of that block. pi
+// holds their probabilities, and given and slopes are as for importanceOf.
+func effectOf(e subevent, pi, given, slopes []float64) eventEffect {
+	// If the event is impossible, assume the block's last value for it. If it is certain, assume 0 for its absence.
+	with := conditionOn(e.jointProbs, given, slopes, len(pi)-1)
+	without := conditionOn(complement(e.jointProbs, pi), given, slopes, 0)
+	return eventEffect{
+		probability: with.probability,
+		// If the block has only two values, even an impossible event has a known effect.
+		known:       with.probability > 0 || (without.probability > 0 && len(pi) == 2),
+		downWith:    with.down,
+		downWithout: without.down,
+		birnbaum:    with.slope - without.slope,
+	}
+}
+
+// conditionalMeans describes the target given some condition on a block.
+type conditionalMeans struct {
+	probability float64 // of the condition
+	down        float64 // the probability that the target is down
+	slope       float64 // the mean slope
+}
+
+// conditionOn averages given and slopes over the values of a block, given a condition. joint holds the probability of
+// that condition together with each value. If the condition is impossible, the block is taken to have fallbackValue.
+func conditionOn(joint, given, slopes []float64, fallbackValue int) conditionalMeans {
+	p := process.Sum(joint)
+	if p == 0 {
+		return conditionalMeans{probability: 0, down: given[fallbackValue], slope: slopes[fallbackValue]}
+	}
+	means := conditionalMeans{probability: p}
+	for v, q := range joint {
+		means.down += q / p * given[v]
+		means.slope += q / p * slopes[v]
+	}
+	return means
+}
+
+// measuresOf returns the importance measures of e, which has the given effect. frequency and total are as for
+// importanceOf.
+func (f *failureAnalysis) measuresOf(e subevent, effect eventEffect, frequency outageFrequency,
+	total float64) model.Importance {
+	// The risk achievement worth (RAW) and the risk reduction worth (RRW) are ratios, so 1 means no effect.
+	m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
+	m.Probability = effect.probability
+	if effect.known {
+		m.Birnbaum = effect.birnbaum
+		m.RAW = effect.downWith / f.downProbability
+		m.RRW = f.downProbability / effect.downWithout
+	}
+	m.Criticality = effect.probability * m.Birnbaum / f.downProbability
+	m.FussellVesely = m.Criticality
+	m.DIF = effect.probability * m.RAW // the diagnostic importance factor
+	if total > 0 {
+		m.Outages = frequency[e.cause] / total
+	}
+	return m
 }
 
 // complement returns, for each value of a block, the probability that the block has the value and an event does not
@@ -225,26 +279,37 @@ func complement(joint, pi []float64) []float64 {
 // b is a block of interacting components, and count is its number of subevents. Both results are averaged over the
 // scenarios.
 func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) (with, without []float64) {
-	const present, absent = 0, 1
-	down := make([][2]float64, count)
-	weight := make([][2]float64, count)
+	present := make([]conditionSums, count)
+	absent := make([]conditionSums, count)
 	for _, s := range f.scenarios {
+		downGivenValue := s.downGivenValue[b.First]
 		for k, e := range groupEvents(b.Group, s.StatesOf(b.Group), f.Domains) {
-			for side, pi := range [...][]float64{present: e.jointProbs, absent: complement(e.jointProbs, s.Pi(b))} {
-				for v, p := range pi {
-					weight[k][side] += s.Weight * p
-					down[k][side] += s.Weight * p * s.downGivenValue[b.First][v]
-				}
-			}
+			present[k].add(s.Weight, e.jointProbs, downGivenValue)
+			absent[k].add(s.Weight, complement(e.jointProbs, s.Pi(b)), downGivenValue)
 		}
 	}
 	with = make([]float64, count)
 	without = make([]float64, count)
-	for k := range down {
-		with[k] = down[k][present] / cmp.Or(weight[k][present], 1)
-		without[k] = down[k][absent] / cmp.Or(weight[k][absent], 1)
+	for k := range count {
+		with[k] = conditional(present[k].andDown, present[k].probability)
+		without[k] = conditional(absent[k].andDown, absent[k].probability)
 	}
 	return with, without
+}
+
+// conditionSums adds up two probabilities of a condition on a block over the scenarios.
+type conditionSums struct {
+	probability float64 // the condition holds
+	andDown     float64 // it holds, and the target is down
+}
+
+// add adds a scenario with the given weight. For each value of the block, joint holds its probability together with
+// the condition, and downGivenValue the probability that the target is then down.
+func (c *conditionSums) add(weight float64, joint, downGivenValue []float64) {
+	for v, p := range joint {
+		c.probability += weight * p
+		c.andDown += weight * p * downGivenValue[v]
+	}
 }
 
 // A subevent is one way in which a block can have failed. For a component with several failure modes, it is a mode. For
@@ -353,33 +418,48 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 		if states[i] == 0 { // true of most states in a scenario, which fixes the states of the domains
 			continue
 		}
-		state := g.Chain.State(i)
-		struck := make([]bool, len(others)) // true for a shock that holds some part down
-		for part, list := range ofParts {
-			if state[part] == 0 || list == nil {
-				continue
-			}
-			// list[0] is the part as a whole, and its modes follow.
-			list[0].jointProbs[v] += states[i]
-			if len(list) > 1 {
-				mode := g.System.Parts[g.Parts[part]].Automaton.States[state[part]].Mode
-				list[1+mode].jointProbs[v] += states[i]
-			}
-			if k := g.ShockOf(state, part); k != model.None {
-				struck[len(g.Groups)+k] = true
-			}
-		}
-		for k := range others {
-			if struck[k] || (k < len(g.Groups) && structure.TakesOver(g.Coupled, state, k)) {
-				others[k].jointProbs[v] += states[i]
-			}
-		}
+		addGroupState(g, g.Chain.State(i), states[i], v, ofParts, others)
 	}
 
 	averageIdenticalParts(g, ofParts)
 	// A shock that several submodels share is not reported as an event of this one.
 	others = slices.DeleteFunc(others, func(e subevent) bool { return g.SharesShock(e.Event) })
 	return append(slices.Concat(ofParts...), others...)
+}
+
+// addGroupState adds the probability of one state of g to each subevent that has happened in that state. value is the
+// block's value in the state. ofParts holds the subevents of each part: first the part as a whole, and then any modes.
+// others holds the subevents for the failovers, and then those for the shocks.
+func addGroupState(g *structure.Group, state model.Joint, probability float64, value int,
+	ofParts [][]subevent, others []subevent) {
+	failovers, shocks := others[:len(g.Groups)], others[len(g.Groups):]
+	holdsPartDown := make([]bool, len(shocks))
+	for part, list := range ofParts {
+		isUp := state[part] == 0
+		if isUp || list == nil {
+			continue
+		}
+		whole, modes := list[0], list[1:]
+		whole.jointProbs[value] += probability
+		if len(modes) > 0 {
+			automaton := &g.System.Parts[g.Parts[part]].Automaton
+			mode := automaton.States[state[part]].Mode
+			modes[mode].jointProbs[value] += probability
+		}
+		if k := g.ShockOf(state, part); k != model.None {
+			holdsPartDown[k] = true
+		}
+	}
+	for k := range failovers {
+		if structure.TakesOver(g.Coupled, state, k) {
+			failovers[k].jointProbs[value] += probability
+		}
+	}
+	for k := range shocks {
+		if holdsPartDown[k] {
+			shocks[k].jointProbs[value] += probability
+		}
+	}
 }
 
 // averageIdenticalParts gives the subevents of identical parts of g their mean probabilities, because the lumped chain

@@ -39,59 +39,84 @@ func independentSystem(given *model.System) (*model.System, map[int]*addedPart) 
 		}
 	}
 
-	added := map[int]*addedPart{}
-	// add adds a component for the event e, which is down with the given probability.
-	add := func(e model.Event, kind model.PartKind, probability float64, what addedPart) (part, leaf int) {
-		p := model.NewStaticPart(e.Name, model.ProbOf(min(probability, maxRoughProbability)).Not())
-		p.Title = e.Title
-		p.Pos = e.Pos
-		p.Kind = kind
-		what.cause = e.Cause
-		added[len(sys.Parts)] = &what
-		return structure.AddPart(sys, p)
-	}
+	rewriter := independentRewriter{given: given, sys: sys, added: map[int]*addedPart{}}
 	for k := range given.Shocks {
-		shock := &given.Shocks[k]
-		if len(shock.Parts) == 0 {
-			continue
-		}
-		shockPart, _ := add(structure.ShockEvent(shock), model.CommonCause, roughShockProbability(given, shock),
-			addedPart{shock: shock})
-		// A part is down while any of its Causes is down.
-		for _, part := range shock.Parts {
-			sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), shockPart)
-		}
+		rewriter.addShock(&given.Shocks[k])
 	}
 	for node := range given.Nodes {
-		if !given.Timed(node) { // not a standby or an electing quorum
-			continue
+		if given.Timed(node) { // a standby or an electing quorum
+			rewriter.randomizeReducedService(node)
+			rewriter.addFailovers(node)
 		}
-		if timer := given.ReducedTimer(node); timer != model.None && given.Parts[timer].Modes != nil {
-			// The timer is a part that is down during the reduced service after a failover. This system has no real
-			// failovers to start it, so let it go down at random, as often as the standby fails over.
-			mode := given.Parts[timer].Modes[0]
-			if rate := roughFailoverRate(given, node); rate > 0 {
-				mode.Every = dist.Exponential{MeanTime: 1 / rate}
-			}
-			structure.SetModes(&sys.Parts[timer], mode)
-		}
-		probability := roughFailoverProbability(given, node)
-		if probability == 0 {
-			continue
-		}
-		group := &given.Nodes[node]
-		_, failovers := add(structure.TakeoverEvent(group), model.Component, probability, addedPart{node: node})
-		// Move the group to a new node. Its old index becomes a series of the group and the component for its
-		// failovers.
-		members := structure.AddNode(sys, sys.Nodes[node])
-		both := model.NewNode(model.Series, members, failovers)
-		both.Name = group.Name
-		both.Title = group.Title
-		both.UpAt = group.UpAt
-		both.Pos = group.Pos
-		sys.Nodes[node] = both
 	}
-	return sys, added
+	return sys, rewriter.added
+}
+
+// An independentRewriter adds the components of independentSystem that represent failovers and shocks.
+type independentRewriter struct {
+	given *model.System      // the original, which stays unchanged
+	sys   *model.System      // the system being built
+	added map[int]*addedPart // by index of sys.Parts
+}
+
+// addPart adds a component for the event e, which is down with the given probability. It records description in
+// r.added, and returns the indexes of the component and of its leaf node.
+func (r *independentRewriter) addPart(e model.Event, kind model.PartKind, probability float64,
+	description addedPart) (part, leaf int) {
+	down := model.ProbOf(min(probability, maxRoughProbability))
+	p := model.NewStaticPart(e.Name, down.Not())
+	p.Title = e.Title
+	p.Pos = e.Pos
+	p.Kind = kind
+	description.cause = e.Cause
+	r.added[len(r.sys.Parts)] = &description
+	return structure.AddPart(r.sys, p)
+}
+
+// addShock adds a component that represents shock, and takes down all parts that the shock strikes.
+func (r *independentRewriter) addShock(shock *model.Shock) {
+	if len(shock.Parts) == 0 {
+		return
+	}
+	probability := roughShockProbability(r.given, shock)
+	shockPart, _ := r.addPart(structure.ShockEvent(shock), model.CommonCause, probability, addedPart{shock: shock})
+	// A part is down while any of its Causes is down.
+	for _, part := range shock.Parts {
+		r.sys.Parts[part].Causes = append(slices.Clip(r.sys.Parts[part].Causes), shockPart)
+	}
+}
+
+// randomizeReducedService makes the reduced service that follows a failover of the standby at node begin at random, as
+// often as the standby fails over. The new system has no real failovers to start it. It does nothing if the standby has
+// no reduced service.
+func (r *independentRewriter) randomizeReducedService(node int) {
+	timer := r.given.ReducedTimer(node) // a part that is down during the reduced service
+	if timer == model.None || r.given.Parts[timer].Modes == nil {
+		return
+	}
+	mode := r.given.Parts[timer].Modes[0]
+	if rate := roughFailoverRate(r.given, node); rate > 0 {
+		mode.Every = dist.Exponential{MeanTime: 1 / rate}
+	}
+	structure.SetModes(&r.sys.Parts[timer], mode)
+}
+
+// addFailovers puts the standby or electing quorum at node in series with a component that represents its failovers.
+// The series takes the index node, and the group moves to a new node. It does nothing if failovers cause no downtime.
+func (r *independentRewriter) addFailovers(node int) {
+	probability := roughFailoverProbability(r.given, node)
+	if probability == 0 {
+		return
+	}
+	group := &r.given.Nodes[node]
+	_, failovers := r.addPart(structure.TakeoverEvent(group), model.Component, probability, addedPart{node: node})
+	members := structure.AddNode(r.sys, r.sys.Nodes[node])
+	both := model.NewNode(model.Series, members, failovers)
+	both.Name = group.Name
+	both.Title = group.Title
+	both.UpAt = group.UpAt
+	both.Pos = group.Pos
+	r.sys.Nodes[node] = both
 }
 
 // roughShockProbability estimates the share of the time in which a shock holds all of its components down. That is the
@@ -100,7 +125,8 @@ func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
 	probability := 0.0
 	for _, strike := range shock.Strikes {
 		// Take the duration from the first component struck. Without repair, it stays down for the whole mission.
-		mode := &sys.Parts[shock.Parts[0]].Modes[strike.Modes[0]]
+		first := &sys.Parts[shock.Parts[0]]
+		mode := &first.Modes[strike.Modes[0]] // strike.Modes is indexed like shock.Parts
 		duration := sys.Mission
 		if mode.Repair != nil {
 			duration = meanOf(mode.Detect) + mode.Repair.Mean()
@@ -167,10 +193,16 @@ func undetectedProbability(p *model.Part) float64 {
 	return probability
 }
 
+// nodesBelow returns root and all nodes that it depends on, in ascending order.
+func nodesBelow(sys *model.System, root int) []int { return structure.Below(sys, root, nil) }
+
+// hardDependencies returns the node of t and all nodes that it reaches through hard dependencies, in ascending order.
+func hardDependencies(sys *model.System, t model.Target) []int { return nodesBelow(sys.Hard(), t.Node) }
+
 // partsAndDomains returns the components that node depends on and the failure domains around them, in ascending order.
 func partsAndDomains(sys *model.System, node int) []int {
 	var parts []int
-	for _, below := range structure.Below(sys, node, nil) {
+	for _, below := range nodesBelow(sys, node) {
 		if n := &sys.Nodes[below]; n.Kind == model.Leaf {
 			parts = append(parts, sys.WithEnclosing(n.Part)...)
 		}
@@ -246,8 +278,8 @@ func longestOutage(sys *model.System, part int) float64 {
 	return longest
 }
 
-// longMaintenance is the quantile of the duration of maintenance that mayOverlapHours allows for.
-const longMaintenance = 0.999
+// longMaintenanceQuantile is the quantile of the duration of maintenance that mayOverlapHours allows for.
+const longMaintenanceQuantile = 0.999
 
 // mayOverlapHours reports whether a round (one run) of the maintenance m can be under way during the given weekly
 // hours. It is false only for rounds at fixed times of the week that end before the hours begin, even if they take
@@ -258,8 +290,9 @@ func mayOverlapHours(sys *model.System, m *model.Maintenance, hours *model.Hours
 		return true
 	}
 	duration := 0.0
-	for _, slot := range m.Slots {
-		duration += sys.Parts[slot].Modes[0].Repair.Quantile(longMaintenance)
+	for _, slot := range m.Slots { // each slot is a part whose repair time is the work on one component
+		work := sys.Parts[slot].Modes[0].Repair
+		duration += work.Quantile(longMaintenanceQuantile)
 	}
 	// Check each round in one week. m.First is the time of the first.
 	for offset := 0.0; offset < model.Week; offset += m.Every {
@@ -274,36 +307,42 @@ func mayOverlapHours(sys *model.System, m *model.Maintenance, hours *model.Hours
 	return false
 }
 
-// toleratedTimes returns how long an outage of each dependency can last without taking t down. A model allows such
-// outages with the option `tolerates`. The times are in seconds, by index of sys.Parts and by index of sys.Nodes.
+// tolerances holds how long an outage of each dependency can last without taking a target down, in seconds.
+type tolerances struct {
+	ofPart map[int]float64 // by index of System.Parts
+	ofNode map[int]float64 // by index of System.Nodes
+}
+
+// toleratedTimes returns the tolerances of t. A model allows short outages with the option `tolerates`.
 //
 // Along a path of hard dependencies, the `tolerates` times add up and the recovery times are subtracted. The path with
 // the shortest time decides.
-func toleratedTimes(sys *model.System, t model.Target) (ofPart, ofNode map[int]float64) {
-	ofPart = map[int]float64{}
-	ofNode = map[int]float64{}
-	var visit func(node int, tolerated float64)
-	visit = func(node int, tolerated float64) {
-		// The path that tolerates the least decides, so visit a node again only with a shorter time.
-		if least, seen := ofNode[node]; seen && least <= tolerated {
-			return
-		}
-		ofNode[node] = tolerated
-		n := &sys.Nodes[node]
-		if n.Kind == model.Leaf {
-			for _, part := range slices.Concat(sys.WithEnclosing(n.Part), sys.Parts[n.Part].Causes) {
-				if least, seen := ofPart[part]; !seen || tolerated < least {
-					ofPart[part] = tolerated
-				}
-			}
-		}
-		for _, child := range sys.Dependencies(node) {
-			isSoft := slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child)
-			if !isSoft {
-				visit(child, max(0, tolerated+n.Tolerates-n.Recovers)) // a recovery tail makes outages longer
+func toleratedTimes(sys *model.System, t model.Target) tolerances {
+	times := tolerances{ofPart: map[int]float64{}, ofNode: map[int]float64{}}
+	times.lower(sys, t.Node, 0)
+	return times
+}
+
+// lower records that some path to node tolerates only outages of the given length. It passes that time on to the hard
+// dependencies of node. It does nothing if a path with no longer a time is already known.
+func (t tolerances) lower(sys *model.System, node int, tolerated float64) {
+	if least, seen := t.ofNode[node]; seen && least <= tolerated {
+		return
+	}
+	t.ofNode[node] = tolerated
+	n := &sys.Nodes[node]
+	if n.Kind == model.Leaf {
+		// The component goes down with its failure domains and with its Causes, such as its maintenance.
+		for _, part := range slices.Concat(sys.WithEnclosing(n.Part), sys.Parts[n.Part].Causes) {
+			if least, seen := t.ofPart[part]; !seen || tolerated < least {
+				t.ofPart[part] = tolerated
 			}
 		}
 	}
-	visit(t.Node, 0)
-	return ofPart, ofNode
+	for _, child := range sys.Dependencies(node) {
+		isSoft := slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child)
+		if !isSoft {
+			t.lower(sys, child, max(0, tolerated+n.Tolerates-n.Recovers)) // a recovery tail makes outages longer
+		}
+	}
 }

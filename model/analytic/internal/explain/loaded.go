@@ -6,27 +6,27 @@ import (
 	"nines/model"
 )
 
-// maxKeptParts limits the components of all systems that a keptText holds, to about 100 MB.
-const maxKeptParts = 150_000
+// maxCachedParts limits the components of all systems that a cachingText holds, to about 100 MB.
+const maxCachedParts = 150_000
 
-// A keptText wraps a Text, the source of a model that can be edited and loaded again. It keeps the systems that it has
-// loaded. Several services often get the same fix, and loading the edited model takes longer than evaluating it.
-type keptText struct {
+// A cachingText wraps a Text, the source of a model that can be edited and loaded again. It keeps the systems that it
+// has loaded. Several services often get the same fix, and loading the edited model takes longer than evaluating it.
+type cachingText struct {
 	Text
 	systems map[string]*model.System // by the edits; an entry is nil if they give no valid model
 	parts   int                      // the total number of components in the kept systems
 }
 
 // Load returns the edited system, or nil if the edited text is not a valid model. It caches the result until the cache
-// holds maxKeptParts components. The result is a shallow copy. The caller may assign to its fields, but must not
+// holds maxCachedParts components. The result is a shallow copy. The caller may assign to its fields, but must not
 // change what they refer to.
-func (t *keptText) Load(edits []model.Edit) *model.System {
+func (t *cachingText) Load(edits []model.Edit) *model.System {
 	key := fmt.Sprint(edits)
 	sys, known := t.systems[key]
 	if !known {
 		sys = t.Text.Load(edits)
 	}
-	if !known && t.parts < maxKeptParts {
+	if !known && t.parts < maxCachedParts {
 		t.systems[key] = sys
 		if sys != nil {
 			t.parts += len(sys.Parts)
@@ -42,5 +42,5 @@ func (t *keptText) Load(edits []model.Edit) *model.System {
 // KeepingSystems wraps text, the source of a model, so that the same edits are loaded only once. The result is not safe
 // for concurrent use.
 func KeepingSystems(text Text) Text {
-	return &keptText{Text: text, systems: map[string]*model.System{}}
+	return &cachingText{Text: text, systems: map[string]*model.System{}}
 }

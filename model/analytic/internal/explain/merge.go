@@ -20,7 +20,7 @@ import (
 // HasModuleEvents reports whether a single point of failure in x has the cause "module", which treats a whole set of
 // interacting components as one event. That happens if the set has too many states to tell its components apart.
 func HasModuleEvents(x *model.Explanation) bool {
-	return slices.ContainsFunc(x.Singles, func(s model.Single) bool { return s.Cause == "module" })
+	return slices.ContainsFunc(x.Singles, func(s model.Single) bool { return s.Cause == causeModule })
 }
 
 // TakeCutSets replaces the single points of failure, the cut sets and the losses of failure domains of x by those of
@@ -30,11 +30,13 @@ func TakeCutSets(x, outline *model.Explanation) {
 		single := &outline.Singles[i]
 		// Take the whole entry from x if it has one. Otherwise take the probability from its importance measures.
 		name := single.String()
-		if k := slices.IndexFunc(x.Singles, func(s model.Single) bool { return s.String() == name }); k >= 0 {
+		isSameSingle := func(s model.Single) bool { return s.String() == name }
+		if k := slices.IndexFunc(x.Singles, isSameSingle); k >= 0 {
 			*single = x.Singles[k]
 			continue
 		}
-		if k := slices.IndexFunc(x.Importance, func(m model.Importance) bool { return m.String() == name }); k >= 0 {
+		isSameEvent := func(m model.Importance) bool { return m.String() == name }
+		if k := slices.IndexFunc(x.Importance, isSameEvent); k >= 0 {
 			single.Probability = x.Importance[k].Probability
 		}
 	}
@@ -79,7 +81,8 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 	// Skip the fixes that x already has. Open holds the fixes that have not been evaluated.
 	listed := slices.Concat(x.Improvements, x.Softenings, x.Open)
 	for _, fix := range outline.Open {
-		if slices.ContainsFunc(listed, func(other model.Improvement) bool { return slices.Equal(other.Edits, fix.Edits) }) {
+		hasSameEdits := func(other model.Improvement) bool { return slices.Equal(other.Edits, fix.Edits) }
+		if slices.ContainsFunc(listed, hasSameEdits) {
 			continue
 		}
 		// A fix that acts on a cause inside a tolerated dependency also acts on the event that represents it.
@@ -106,7 +109,7 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 // model is not valid is dropped.
 func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvement, opts Options) {
 	request := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true}
-	for _, fix := range fixes[:min(len(fixes), maxToleratedFixes)] {
+	for _, fix := range firstN(fixes, maxToleratedFixes) {
 		changed := opts.Text.Load(fix.Edits)
 		if changed == nil {
 			continue
@@ -114,7 +117,7 @@ func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvem
 		r, _ := opts.Evaluate(ctx, changed, x.Target.Name, request, opts.Limits) // an error leaves r empty
 		after, known := r.Find(model.Unavailability)
 		switch {
-		case known && rate(after, x.Down) == rated: // precise enough to compare with x.Down, the old unavailability
+		case known && rateUnavailability(after, x.Down) == rated: // precise enough to compare with the old x.Down
 			setEffect(&fix, x.Down, after.Value)
 			x.AddFix(fix)
 		case !fix.Change.Softens():

@@ -32,11 +32,12 @@ const waitingShare = 0.25
 // Outline returns what follows from the structure of the system alone for each of the targets, see analytic.Outline.
 // The argument at is the length of the mission in seconds. A target whose decision diagram is too large gets only
 // fixes. Outline returns an error only if ctx ends or the system is not valid.
-func Outline(ctx context.Context, whole *model.System, targets []model.Target, at float64, opts Options) ([]model.Explanation, error) {
-	o := &outliner{ctx: ctx, opts: opts, at: at, whole: ForRequirement(whole, opts.Asked)}
+func Outline(ctx context.Context, whole *model.System, targets []model.Target, at float64,
+	opts Options) ([]model.Explanation, error) {
+	o := &outliner{ctx: ctx, opts: opts, missionTime: at, original: ForRequirement(whole, opts.Asked)}
 	// Timeless removes all dependence on the length of outages and the time of the week. Hard removes soft
 	// dependencies.
-	o.independent, o.added = independentSystem(structure.Timeless(o.whole).Hard())
+	o.independent, o.added = independentSystem(structure.Timeless(o.original).Hard())
 	outlines, err := o.inOneDiagram(targets)
 	if !structure.IsLimit(err) {
 		return outlines, err
@@ -63,8 +64,8 @@ func Outline(ctx context.Context, whole *model.System, targets []model.Target, a
 type outliner struct {
 	ctx         context.Context
 	opts        Options
-	at          float64            // the length of the mission in seconds
-	whole       *model.System      // the system as it is
+	missionTime float64            // the length of the mission in seconds
+	original    *model.System      // the system as it is
 	independent *model.System      // see independentSystem
 	added       map[int]*addedPart // the components that represent failovers and shocks in the independent system
 }
@@ -84,13 +85,19 @@ func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, er
 	if err != nil {
 		return nil, err
 	}
-	solution, err := longrun.Solve(s, result.Request{At: o.at, Measures: []model.Measure{model.Unavailability}, LongRun: true, Budget: true})
+	request := result.Request{
+		At:       o.missionTime,
+		Measures: []model.Measure{model.Unavailability},
+		LongRun:  true,
+		Budget:   true,
+	}
+	solution, err := longrun.Solve(s, request)
 	if err != nil {
 		return nil, err
 	}
 	// domains is a version of the system in which only failure domains fail. It shows what the loss of each domain
 	// does.
-	domains, err := onlyDomainsFail(o.ctx, o.whole, roots, o.opts.Limits)
+	domains, err := onlyDomainsFail(o.ctx, o.original, roots, o.opts.Limits)
 	if err != nil {
 		return nil, err
 	}
@@ -124,19 +131,21 @@ func (o *outliner) outline(t model.Target, f *failureAnalysis, domains *structur
 	x := emptyOutline(t)
 	static := &staticModel{Structure: f.Structure, addedParts: o.added}
 	// affected is true in the states in which some requests fail.
-	affected := o.withoutTolerated(t, f, f.Up(t.Node, 0).Not())
+	affected := f.Up(t.Node, allRequests).Not()
+	affected = o.withoutTolerated(t, f, affected)
 	affected = o.withoutMaintenanceAfterHours(t, f, affected)
 	// OK is the function "a request succeeds".
 	events := f.eventsOf(static, affected, f.OK(t.Node), f.blocks)
 	events.possible = o.possibleMaintenance(f.Structure, f.blocks)
-	x.Singles = events.singlePointsOfFailure(nil, 0)
+	x.Singles = events.singlePointsWithoutRates()
 	x.Cuts = events.cuts(o.opts)
 	x.Losses = lossesOf(domains, t, events, x.Singles)
 	if o.opts.Paths > 0 {
 		events.addPaths(&x.Cuts, o.opts)
 	}
 	for _, node := range f.Overloadable(f.target.Target) {
-		x.Overloads = append(x.Overloads, model.Overload{Name: f.CapacityName(node), Alone: f.eventsThatOverload(static, node)})
+		overload := model.Overload{Name: f.CapacityName(node), Alone: f.eventsThatOverload(static, node)}
+		x.Overloads = append(x.Overloads, overload)
 	}
 	forgetRoughProbabilities(&x)
 
@@ -158,7 +167,8 @@ func (o *outliner) withoutDiagram(t model.Target) model.Explanation {
 		e := structure.PartEvent(o.independent, part)
 		causes = append(causes, model.Cost{Name: e.Name, Cause: e.Cause, Share: failureRate(o.independent, part)})
 	}
-	x.Open = o.unevaluatedFixes(t, causes, nil)
+	var noAnalysis *failureAnalysis
+	x.Open = o.unevaluatedFixes(t, causes, noAnalysis)
 	return x
 }
 
@@ -166,20 +176,20 @@ func (o *outliner) withoutDiagram(t model.Target) model.Explanation {
 // Boolean function that is true when some requests fail. The result is the same function with those components and
 // failovers fixed as working.
 func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
-	if o.whole.Timeless() { // nothing depends on the length of an outage
+	if o.original.Timeless() { // nothing depends on the length of an outage
 		return affected
 	}
-	ofPart, ofNode := toleratedTimes(o.whole, t)
+	times := toleratedTimes(o.original, t)
 	working := map[int]bool{} // the first variable of a block is true if nothing in the block has failed
 	for _, b := range f.blocks {
 		var tolerated, longest float64
 		switch added := o.added[b.Part]; {
 		case added == nil && b.Part != model.None: // a component of the model
-			tolerated = ofPart[b.Part]
-			longest = longestOutage(o.whole, b.Part)
+			tolerated = times.ofPart[b.Part]
+			longest = longestOutage(o.original, b.Part)
 		case added != nil && added.shock == nil: // the failovers of a group
-			tolerated = ofNode[added.node]
-			longest = longestFailover(o.whole, added.node)
+			tolerated = times.ofNode[added.node]
+			longest = longestFailover(o.original, added.node)
 		}
 		if tolerated > 0 && longest <= tolerated {
 			working[b.First] = true
@@ -196,9 +206,9 @@ func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalys
 		return affected
 	}
 	working := map[int]bool{} // as in withoutTolerated
-	for i := range o.whole.Maintenances {
-		m := &o.whole.Maintenances[i]
-		if m.Inspects || mayOverlapHours(o.whole, m, t.Hours) {
+	for i := range o.original.Maintenances {
+		m := &o.original.Maintenances[i]
+		if m.Inspects || mayOverlapHours(o.original, m, t.Hours) {
 			continue
 		}
 		for _, b := range f.blocks {
@@ -214,20 +224,21 @@ func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalys
 // Only one round is under way at a time, and it takes out a limited number of components.
 func (o *outliner) possibleMaintenance(s *structure.Structure, blocks []*structure.Block) bdd.Ref {
 	possible := bdd.True
-	var rounds []bdd.Ref
-	for _, m := range o.whole.Maintenances {
-		var out []bdd.Ref
+	var rounds []bdd.Ref // by maintenance: a round of it is under way
+	for _, m := range o.original.Maintenances {
+		var outOfService []bdd.Ref // one for each component that m takes out
 		for _, b := range blocks {
 			if slices.Contains(m.Slots, b.Part) {
-				out = append(out, s.When(b, func(value int) bool { return value != 0 }))
+				outOfService = append(outOfService, s.When(b, func(value int) bool { return value != 0 }))
 			}
 		}
-		// At most m.Together components are out at once.
-		possible = s.M.And(possible, s.M.AtLeast(max(m.Together, 1)+1, out).Not())
-		rounds = append(rounds, s.M.Or(out...))
+		maxAtOnce := max(m.Together, 1)
+		tooManyOut := s.M.AtLeast(maxAtOnce+1, outOfService)
+		possible = s.M.And(possible, tooManyOut.Not())
+		rounds = append(rounds, s.M.Or(outOfService...))
 	}
-	// No two rounds are under way together.
-	return s.M.And(possible, s.M.AtLeast(2, rounds).Not())
+	roundsOverlap := s.M.AtLeast(2, rounds)
+	return s.M.And(possible, roundsOverlap.Not())
 }
 
 // roughCauses returns the events of the independent system with their criticality as their share. Then come the repair
@@ -242,20 +253,22 @@ func (o *outliner) roughCauses(f *failureAnalysis) []model.Cost {
 	var causes []model.Cost
 	// Entries with Mode set are single failure modes, which their component already includes.
 	for _, i := range f.importance() {
-		if !i.Mode {
-			cause := addedCauses[model.Event{Name: i.Name, Title: i.Title, Cause: i.Cause, Pos: i.Pos}]
-			causes = append(causes, model.Cost{Name: i.Name, Cause: cmp.Or(cause, i.Cause), Share: max(i.Criticality, 0)})
+		if i.Mode {
+			continue
 		}
+		event := model.Event{Name: i.Name, Title: i.Title, Cause: i.Cause, Pos: i.Pos} // without its probability
+		kind := cmp.Or(addedCauses[event], i.Cause)
+		causes = append(causes, model.Cost{Name: i.Name, Cause: kind, Share: max(i.Criticality, 0)})
 	}
 	shares := sharesOf(causes)
-	for k := range o.whole.Crews {
-		crew := &o.whole.Crews[k]
-		repaired := shares.sum(partEvents(o.whole, crew.Parts))
+	for k := range o.original.Crews {
+		crew := &o.original.Crews[k]
+		repaired := shares.sum(partEvents(o.original, crew.Parts))
 		causes = append(causes, model.Cost{Name: crew.Name, Cause: crew.Event().Cause, Share: waitingShare * repaired})
 	}
 	// Budget holds the causes of downtime.
 	for _, cost := range f.target.Budget {
-		if slices.Contains([]string{"messages", "timeout", "errors", "demand"}, cost.Cause) {
+		if isFailedCall(cost) || cost.Cause == causeOverload {
 			causes = append(causes, cost)
 		}
 	}
@@ -271,7 +284,7 @@ func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.I
 	shares := sharesOf(causes)
 	candidates := candidatesBelow(p.sys, t, shares)
 	var fixes []model.Improvement
-	for _, c := range candidates[:min(len(candidates), maxCandidates)] {
+	for _, c := range firstN(candidates, maxCandidates) {
 		for _, how := range timingChanges {
 			if fix, _, ok := p.timingFix(c, how); ok {
 				fixes = append(fixes, fix)
@@ -285,24 +298,32 @@ func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.I
 			g.weight = shares.sum(g.events)
 		}
 		slices.SortStableFunc(groups, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
-		for _, g := range groups[:min(len(groups), maxGroupsInOutline)] {
-			if fix, ok := p.twoMoreVoters(g); ok {
-				fixes = append(fixes, fix)
-			}
-			if isOddQuorum(p.sys, g.partsByCopy[0]) { // one more member would tolerate no more failures
-				continue
-			}
-			fix, ok := p.oneMore(g)
-			if !ok {
-				continue
-			}
-			// loadOneMore checks that the edited model is valid. It also adds the new replica's details to the fix.
-			if changed := p.loadOneMore(g, &fix); changed != nil {
-				fixes = append(fixes, fix)
-			}
+		for _, g := range firstN(groups, maxGroupsInOutline) {
+			fixes = append(fixes, p.replicaFixes(g)...)
 		}
 	}
 	return append(fixes, p.fasterShockRepairs(t)...)
+}
+
+// replicaFixes proposes two more members for the redundancy group g if it needs a majority. It also proposes one more
+// member, unless g is a majority quorum of an odd size, which would then tolerate no more failures.
+func (p *proposer) replicaFixes(g *candidate) []model.Improvement {
+	var fixes []model.Improvement
+	if fix, ok := p.twoMoreVoters(g); ok {
+		fixes = append(fixes, fix)
+	}
+	if isOddQuorum(p.sys, g.partsByCopy[0]) {
+		return fixes
+	}
+	fix, ok := p.oneMore(g)
+	if !ok {
+		return fixes
+	}
+	// loadOneMore checks that the edited model is valid. It also adds the new replica's details to the fix.
+	if changed := p.loadOneMore(g, &fix); changed != nil {
+		fixes = append(fixes, fix)
+	}
+	return fixes
 }
 
 // fasterShockRepairs proposes halving the repair time of each shock that strikes a component that t depends on. It
@@ -339,7 +360,7 @@ func (p *proposer) fasterShockRepairs(t model.Target) []model.Improvement {
 // causes of downtime. f is the analysis of t in the independent system. If it is nil, no retries or capacity are
 // proposed. Softenings are proposed only with Options.Soften.
 func (o *outliner) unevaluatedFixes(t model.Target, causes []model.Cost, f *failureAnalysis) []model.Improvement {
-	p := newProposer(o.whole, o.opts)
+	p := newProposer(o.original, o.opts)
 	fixes := slices.Concat(p.layoutFixes(t), p.candidateFixes(t, causes))
 	if f != nil {
 		for _, found := range p.retriesAndCapacity(f.Structure, f.target) {

@@ -27,7 +27,8 @@ func (p *proposer) layoutFixes(t model.Target) []model.Improvement {
 	fixes := append(p.moreRepairers(parts), p.balancingFixes(t)...)
 	sets := replicaSets(p.sys, t)
 	// The members of an array of failure domains have one declaration, so its position identifies the array.
-	for _, sameArray := range lists.Group(sets, func(s replicaSet) model.Pos { return p.sys.Parts[s.domains[0]].Pos }) {
+	arrayOf := func(s replicaSet) model.Pos { return p.sys.Parts[s.domains[0]].Pos }
+	for _, sameArray := range lists.Group(sets, arrayOf) {
 		if fix, ok := p.spreadOut(sameArray); ok {
 			fixes = append(fixes, fix)
 		}
@@ -45,8 +46,11 @@ func (p *proposer) moreRepairers(parts []int) []model.Improvement {
 	var fixes []model.Improvement
 	for k := range p.sys.Crews {
 		crew := &p.sys.Crews[k]
-		// Queue lists the components that may have to wait for a repairer of crew k.
-		if len(fixes) == maxCrews || !slices.ContainsFunc(p.sys.Queue(k), func(part int) bool { return needed[part] }) {
+		if len(fixes) == maxCrews {
+			break
+		}
+		mayWait := p.sys.Queue(k) // the components that may have to wait for a repairer of crew k
+		if !slices.ContainsFunc(mayWait, func(part int) bool { return needed[part] }) {
 			continue
 		}
 		// For a crew, Parts is the number of repairers.
@@ -67,13 +71,13 @@ func (p *proposer) moreRepairers(parts []int) []model.Improvement {
 
 // A replicaSet is a group of replicas that are placed in the members of one array of failure domains.
 type replicaSet struct {
-	name    string
-	pos     model.Pos // where the replicas are created
-	size    int       // the number of replicas
-	needed  int       // how many of them must be up
-	domains []int     // the whole array, as indexes of System.Parts
-	used    int       // the number of domains that hold a replica
-	fullest int       // the most replicas in one domain
+	name            string
+	pos             model.Pos // where the replicas are created
+	size            int       // the number of replicas
+	needed          int       // how many of them must be up
+	domains         []int     // the whole array, as indexes of System.Parts
+	usedDomains     int       // the number of domains that hold a replica
+	mostInOneDomain int       // the most replicas in one domain
 }
 
 // replicaSets returns the redundant groups among the hard dependencies of t whose replicas could be placed in other
@@ -81,7 +85,7 @@ type replicaSet struct {
 // in an array of two or more domains, and are not declared inside a domain of that array.
 func replicaSets(sys *model.System, t model.Target) []replicaSet {
 	var sets []replicaSet
-	for _, node := range structure.Below(sys.Hard(), t.Node, nil) {
+	for _, node := range hardDependencies(sys, t) {
 		n := &sys.Nodes[node]
 		redundant := n.Kind.IsGroup() || n.Kind == model.AtLeast
 		hasSpare := len(n.Children) > max(n.K, 1) // K is the number of members that must be up
@@ -106,11 +110,11 @@ func replicaSets(sys *model.System, t model.Target) []replicaSet {
 			if member := &sys.Nodes[child]; member.Kind == model.Leaf && sys.Parts[member.Part].Pos == first.Pos {
 				place := sys.Parts[member.Part].Place
 				replicasIn[place]++
-				set.fullest = max(set.fullest, replicasIn[place])
+				set.mostInOneDomain = max(set.mostInOneDomain, replicasIn[place])
 				alike++
 			}
 		}
-		set.used = len(replicasIn)
+		set.usedDomains = len(replicasIn)
 		if alike == set.size && len(set.domains) > 1 {
 			sets = append(sets, set)
 		}
@@ -145,7 +149,7 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 	needed := 1
 	// Find the node that has all members as children, to learn how many of them it needs.
 	for i := range sys.Nodes {
-		if n := &sys.Nodes[i]; size > 1 && len(leavesOf(sys, n, members)) == size {
+		if n := &sys.Nodes[i]; size > 1 && len(childrenAmong(sys, n, members)) == size {
 			needed = max(n.K, 1)
 			break
 		}
@@ -169,7 +173,7 @@ func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool)
 	var names []string
 	var at []model.Pos
 	for _, set := range sets {
-		if set.used < min(set.size, len(set.domains)) {
+		if set.usedDomains < min(set.size, len(set.domains)) {
 			names = append(names, set.name)
 			at = append(at, set.pos)
 		}
@@ -177,8 +181,9 @@ func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool)
 	if at == nil {
 		return fix, false
 	}
+	allNames := result.Names(lists.Unique(names), "and")
 	fix = model.Improvement{
-		Subject: model.Event{Name: result.Names(lists.Unique(names), "and"), Cause: model.Component.Cause(), Pos: at[0]},
+		Subject: model.Event{Name: allNames, Cause: model.Component.Cause(), Pos: at[0]},
 		Parts:   1,
 		Change:  model.SpreadOut,
 		Where:   model.Unindexed(p.sys.Parts[sets[0].domains[0]].Name),
@@ -196,13 +201,19 @@ func (p *proposer) oneMoreDomain(sets []replicaSet) (fix model.Improvement, ok b
 	wouldSurvive := func(set replicaSet) bool {
 		spare := set.size - set.needed
 		fullestThen := mostPerDomain(set.size, len(domains)+1)
-		// The set uses every domain, cannot lose its fullest one now, and could then.
-		return set.used == len(domains) && set.fullest > spare && fullestThen <= spare
+		usesEveryDomain := set.usedDomains == len(domains)
+		survivesNow := set.mostInOneDomain <= spare
+		survivesThen := fullestThen <= spare
+		return usesEveryDomain && !survivesNow && survivesThen
 	}
 	if !slices.ContainsFunc(sets, wouldSurvive) {
 		return fix, false
 	}
-	fix = model.Improvement{Subject: structure.PartEvent(p.sys, domains[0]), Parts: len(domains), Change: model.AddDomain}
+	fix = model.Improvement{
+		Subject: structure.PartEvent(p.sys, domains[0]),
+		Parts:   len(domains),
+		Change:  model.AddDomain,
+	}
 	fix.Subject.Name = model.Unindexed(fix.Subject.Name)
 	fix.Affects = domainEvents(p.sys, sets)
 	fix.Edits = p.newEdits(model.AddDomain, []model.Pos{fix.Subject.Pos})

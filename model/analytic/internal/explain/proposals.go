@@ -46,24 +46,23 @@ func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvem
 	if !c.allows(p.sys, how) {
 		return fix, false, false
 	}
-	fix = c.newImprovement(p.sys, how, nil)
-	derived := c.hasDerivedTimes(p.sys)
+	fix = c.newImprovement(p.sys, how)
+	affectsOthers = c.hasDerivedTimes(p.sys)
 	if p.text == nil {
-		return fix, derived, true
+		return fix, affectsOthers, true
 	}
 	fix.Edits = p.newEdits(how, c.sourcePositions(p.sys, how))
 	if fix.Edits == nil {
 		return fix, false, false
 	}
-	names, others := p.partsDeclaredTogether(c)
-	if len(names) < 2 {
-		return fix, derived, true
+	if names, others := p.partsDeclaredTogether(c); len(names) > 1 {
+		affectsOthers = true
+		fix.Subject.Name = result.List(names, "and")
+		fix.Subject.Title = ""
+		fix.Parts = 1
+		fix.Affects = slices.Concat(fix.Affects, partEvents(p.sys, others))
 	}
-	fix.Subject.Name = result.List(names, "and")
-	fix.Subject.Title = ""
-	fix.Parts = 1
-	fix.Affects = slices.Concat(fix.Affects, partEvents(p.sys, others))
-	return fix, true, true
+	return fix, affectsOthers, true
 }
 
 // partsDeclaredTogether finds the components outside c that share its `fails` clause, which states how they fail. That
@@ -76,8 +75,7 @@ func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others [
 	modes := p.sys.Parts[c.parts[0]].DeclaredModes()
 	for i := range p.sys.Parts {
 		part := &p.sys.Parts[i]
-		// Components share a `fails` clause if their first failure modes have the same source position.
-		if own := part.DeclaredModes(); len(own) == 0 || len(modes) == 0 || own[0].Pos != modes[0].Pos {
+		if !shareFailsClause(part.DeclaredModes(), modes) {
 			continue
 		}
 		_, inCandidate := slices.BinarySearch(c.parts, i)
@@ -91,6 +89,11 @@ func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others [
 		}
 	}
 	return names, others
+}
+
+// shareFailsClause reports whether two lists of failure modes come from the same `fails` clause in the model file.
+func shareFailsClause(a, b []model.Mode) bool {
+	return len(a) > 0 && len(b) > 0 && a[0].Pos == b[0].Pos
 }
 
 // fewerBadDeploys proposes halving the share of bad deploys of the service that the candidate c represents. If several
@@ -143,11 +146,10 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 		var changed *model.System
 		var at []model.Pos // the source positions to edit
 		switch {
-		// These causes are calls that are lost, time out or return an error.
-		case cost.Cause == "messages" || cost.Cause == "timeout" || cost.Cause == "errors":
+		case isFailedCall(cost):
 			fix.Change = model.Retry
 			changed, at = withRetry(p.sys, cause)
-		case cost.Cause == "demand" && !capacityProposed: // one fix covers all overloaded nodes
+		case cost.Cause == causeOverload && !capacityProposed: // one fix covers all overloaded nodes
 			capacityProposed = true
 			nodes := s.Overloaded(target.Target)
 			var names []string
@@ -169,6 +171,11 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 		all = append(all, proposal{fix: fix, changed: changed})
 	}
 	return all
+}
+
+// isFailedCall reports whether a cause of downtime is calls that are lost, time out or return an error.
+func isFailedCall(cost model.Cost) bool {
+	return cost.Cause == causeMessages || cost.Cause == causeTimeout || cost.Cause == causeErrors
 }
 
 // newEdits returns the text edits that make a change at the given source positions, and remembers them. how is the kind

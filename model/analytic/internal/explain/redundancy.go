@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -24,7 +23,7 @@ func (p *proposer) oneMore(c *candidate) (fix model.Improvement, ok bool) {
 		return fix, false
 	}
 	// A group inside a replicated failure domain has several copies. partsByCopy lists the members of each.
-	fix = c.newImprovement(p.sys, redundancyChange(part, len(c.partsByCopy[0])), nil)
+	fix = c.newImprovement(p.sys, redundancyChange(part, len(c.partsByCopy[0])))
 	if p.text == nil {
 		return fix, true
 	}
@@ -54,17 +53,22 @@ func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.Syst
 	if fix.Change != model.OneMore {
 		return changed
 	}
-	fix.Where = domainsOfAddedParts(p.sys, changed, &p.sys.Parts[c.partsByCopy[0][0]])
-	// If the group has a copy in each of several outer domains, name only the innermost domain. For example,
-	// "region[1].zone[2]" becomes "zone[2] of each copy".
-	if len(c.partsByCopy) > 1 {
-		innermost := fix.Where[strings.LastIndexByte(fix.Where, '.')+1:]
-		fix.Where = "each copy"
-		if innermost != "" {
-			fix.Where = innermost + " of each copy"
-		}
+	replica := &p.sys.Parts[c.partsByCopy[0][0]] // the first member of the first copy
+	fix.Where = domainsOfAddedParts(p.sys, changed, replica)
+	if len(c.partsByCopy) > 1 { // the group has a copy in each of several outer domains
+		fix.Where = inEachCopy(fix.Where)
 	}
 	return changed
+}
+
+// inEachCopy keeps only the innermost failure domain of a name, and says that it applies to each copy of a group. For
+// example, "region[1].zone[2]" becomes "zone[2] of each copy", and "" becomes "each copy".
+func inEachCopy(domain string) string {
+	innermost := domain[strings.LastIndexByte(domain, '.')+1:]
+	if innermost == "" {
+		return "each copy"
+	}
+	return innermost + " of each copy"
 }
 
 // redundancyChange returns the change that adds redundancy to the component p, which has count replicas. That is
@@ -103,25 +107,33 @@ func (p *proposer) twoMoreVoters(c *candidate) (fix model.Improvement, ok bool) 
 		// Quorums and votes qualify, and so does any other declared group that needs a majority. K is the number of
 		// members that must work.
 		isGroup := n.Kind == model.Quorum || n.Kind == model.Vote || p.sys.Parts[members[0]].Group != ""
-		isMajority := len(n.Children) == len(members) && n.K == len(members)/2+1
-		return isGroup && isMajority && leavesOf(p.sys, &n, members[:1]) != nil
+		isMajority := len(n.Children) == len(members) && n.K == majorityOf(len(members))
+		if !isGroup || !isMajority {
+			return false
+		}
+		hasFirstMember := childrenAmong(p.sys, &n, members[:1]) != nil
+		return hasFirstMember
 	}
 	if p.text == nil || len(c.parts) < 2 || !slices.ContainsFunc(p.sys.Nodes, needsMajority) {
 		return fix, false
 	}
 	edits := p.newEdits(model.TwoMore, c.sourcePositions(p.sys, model.TwoMore))
-	return c.newImprovement(p.sys, model.TwoMore, edits), edits != nil
+	fix = c.newImprovement(p.sys, model.TwoMore)
+	fix.Edits = edits
+	return fix, edits != nil
 }
 
 // isOddQuorum reports whether members are an odd number of components that form a majority quorum.
 func isOddQuorum(sys *model.System, members []int) bool {
-	return len(members)%2 == 1 && slices.ContainsFunc(sys.Nodes, func(n model.Node) bool {
-		return n.Kind == model.Quorum && n.K == len(members)/2+1 && len(leavesOf(sys, &n, members)) == len(members)
-	})
+	isTheirQuorum := func(n model.Node) bool {
+		needsMajority := n.Kind == model.Quorum && n.K == majorityOf(len(members))
+		return needsMajority && len(childrenAmong(sys, &n, members)) == len(members)
+	}
+	return len(members)%2 == 1 && slices.ContainsFunc(sys.Nodes, isTheirQuorum)
 }
 
-// leavesOf returns the indexes in n.Children of the leaves whose part is in parts, or nil if there are none.
-func leavesOf(sys *model.System, n *model.Node, parts []int) []int {
+// childrenAmong returns the indexes in n.Children of the leaves whose part is in parts, or nil if there are none.
+func childrenAmong(sys *model.System, n *model.Node, parts []int) []int {
 	var indexes []int
 	for i, child := range n.Children {
 		if child != model.None && sys.Nodes[child].Kind == model.Leaf && slices.Contains(parts, sys.Nodes[child].Part) {
@@ -134,7 +146,7 @@ func leavesOf(sys *model.System, n *model.Node, parts []int) []int {
 // areInSeries reports whether two or more of parts are children of the same series node. An added part would then only
 // be one more that can fail.
 func areInSeries(sys *model.System, parts []int) bool {
-	needsSeveral := func(n model.Node) bool { return n.Kind == model.Series && len(leavesOf(sys, &n, parts)) > 1 }
+	needsSeveral := func(n model.Node) bool { return n.Kind == model.Series && len(childrenAmong(sys, &n, parts)) > 1 }
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, needsSeveral)
 }
 
@@ -163,21 +175,30 @@ func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 // changed are the system before and after the fix. The argument like is one of the replicas. Parts that are declared
 // inside their domain do not count.
 func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
-	added := map[string]int{} // by the name of the domain
-	count := func(s *model.System, sign int) {
-		for i := range s.Parts {
-			p := &s.Parts[i]
-			// A replica has the same declared name (Template), and the same group if there is one.
-			isReplica := p.Template == like.Template && p.Kind == like.Kind && (like.Group == "" || p.Group == like.Group)
-			if isReplica && p.Place != model.None && !declaredIn(p, &s.Parts[p.Place]) {
-				added[s.Parts[p.Place].Name] += sign
-			}
+	before := replicasByDomain(sys, like)
+	var grown []string
+	for domain, count := range replicasByDomain(changed, like) {
+		if count > before[domain] {
+			grown = append(grown, domain)
 		}
 	}
-	count(changed, 1)
-	count(sys, -1)
-	maps.DeleteFunc(added, func(_ string, n int) bool { return n <= 0 })
-	return result.List(slices.SortedFunc(maps.Keys(added), result.CompareNames), "and")
+	slices.SortFunc(grown, result.CompareNames)
+	return result.List(grown, "and")
+}
+
+// replicasByDomain counts the replicas of the part like in sys, by the name of their failure domain. It leaves out the
+// replicas that are in no domain, or are declared inside theirs.
+func replicasByDomain(sys *model.System, like *model.Part) map[string]int {
+	counts := map[string]int{}
+	for i := range sys.Parts {
+		p := &sys.Parts[i]
+		// A replica has the same declared name (Template), and the same group if there is one.
+		isReplica := p.Template == like.Template && p.Kind == like.Kind && (like.Group == "" || p.Group == like.Group)
+		if isReplica && p.Place != model.None && !declaredIn(p, &sys.Parts[p.Place]) {
+			counts[sys.Parts[p.Place].Name]++
+		}
+	}
+	return counts
 }
 
 // declaredIn reports whether p, or its group, is declared inside domain and so cannot be placed in another domain.

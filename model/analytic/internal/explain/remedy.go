@@ -19,7 +19,7 @@ const (
 	// minRemedyShare is the least relative improvement in the required measure for which a fix counts as a remedy.
 	minRemedyShare = 0.001
 
-	// maxSlowFixes limits the fixes that are evaluated for point and interval availability, which are slow to calculate.
+	// maxSlowFixes limits the fixes that are evaluated for point and interval availability, which take long.
 	maxSlowFixes = 5
 )
 
@@ -62,7 +62,8 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	if names == nil {
 		return
 	}
-	for _, x := range explain(nil, names...) {
+	var byAvailability *model.Requirement // without a requirement, explain rates the fixes by availability
+	for _, x := range explain(byAvailability, names...) {
 		for _, v := range byTarget[x.Target.Name] {
 			remedyAvailability(v, &x)
 		}
@@ -127,7 +128,7 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 		v.OpenFixes = x.Open
 		fixes := slices.DeleteFunc(x.Improvements, func(i model.Improvement) bool { return i.Change == model.Perfect })
 		if slow {
-			fixes = fixes[:min(len(fixes), maxSlowFixes)]
+			fixes = firstN(fixes, maxSlowFixes)
 		}
 		for _, fix := range fixes {
 			// Unless the measure is slow, explain has already set fix.Value, the measure after the fix.
@@ -141,8 +142,9 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 			if valueRating != rated {
 				continue
 			}
-			// Keep the fix if it is the best so far and improves the measure by at least minRemedyShare.
-			if score := badness(q, fix.Value); score < best && score <= (1-minRemedyShare)*badness(q, v.Value) {
+			score := badness(q, fix.Value)
+			helpsEnough := score <= (1-minRemedyShare)*badness(q, v.Value)
+			if score < best && helpsEnough {
 				best = score
 				v.Remedy = &fix
 				v.Enough = q.Judge(&model.Result{Values: []model.Value{*fix.Value}}).Status == model.Pass
@@ -192,7 +194,8 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 	if u, known := r.Find(model.Unavailability); known && u.Loose() {
 		setEffect(fix, math.NaN(), math.NaN())
 	} else if known {
-		// fix holds an earlier effect, from which the unavailability without the fix follows.
+		// Saved is the downtime in seconds per year that the fix was last found to save. Adding it back gives the
+		// unavailability without the fix.
 		before := fix.Unavailability + fix.Saved/model.Year
 		setEffect(fix, before, u.Value)
 	}
@@ -203,7 +206,8 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 // remedySurvival sets v.Remedy for a missed `survives` requirement. The remedy is the first of survivalFixes that meets
 // the requirement. Failing that, it is the fix that leaves the fewest combinations of failures that take the target
 // down. There is no remedy if no fix lowers their number. The map loaded caches the changed systems by their edits.
-func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, loaded map[string]*model.System) {
+func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, opts Options,
+	loaded map[string]*model.System) {
 	target := sys.Targets[v.Requirement.Target]
 	requirementIndex := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
 		return q.Pos == v.Requirement.Pos && q.Target == v.Requirement.Target
@@ -283,7 +287,8 @@ func survivalFixes(sys *model.System, v *model.Verdict, opts Options) []survival
 	return slices.Concat(spreads, replicas, newDomains)
 }
 
-// quickUnavailability returns the unavailability of a target if a small calculation gives it exactly, and otherwise NaN.
+// quickUnavailability returns the unavailability of a target if a small calculation gives it exactly, and otherwise
+// NaN.
 func quickUnavailability(ctx context.Context, sys *model.System, target string, opts Options) float64 {
 	small := structure.Limits{MaxNodes: 1 << 17, MaxStates: 300, Cache: opts.Cache}
 	request := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true}
@@ -320,5 +325,5 @@ func failedComponents(sys *model.System, t model.Target, names []string) []*mode
 		seen[p.Pos] = true
 		failed = append(failed, p)
 	}
-	return failed[:min(len(failed), maxCandidates)]
+	return firstN(failed, maxCandidates)
 }

@@ -41,16 +41,16 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 	slices.SortStableFunc(dependencies, func(a, b weighted) int { return result.Descending(a.share, b.share) })
 
 	var fixes []model.Improvement
-	for _, d := range dependencies[:min(len(dependencies), maxSoftened)] {
+	for _, d := range firstN(dependencies, maxSoftened) {
 		n := &p.sys.Nodes[d.node]
 		subject := model.Event{Name: n.Name, Title: n.Title, Cause: model.Component.Cause(), Pos: n.Pos}
 		if n.Kind == model.Leaf {
 			subject = structure.PartEvent(p.sys, n.Part)
 		}
 		subject.Name = model.Unindexed(subject.Name)
+		holdsData := p.sys.StandbyOf(model.Target{Node: d.node}) != model.None || n.Kind == model.Quorum
 		for _, how := range []model.Change{model.Optional, model.Tolerate} {
-			isStandby := p.sys.StandbyOf(model.Target{Node: d.node}) != model.None
-			if how == model.Optional && (isStandby || n.Kind == model.Quorum) {
+			if how == model.Optional && holdsData {
 				continue
 			}
 			fix := model.Improvement{Subject: subject, Parts: 1, Change: how, Affects: d.affects}
@@ -73,37 +73,41 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 // because the service would be nothing without it.
 func softenableDependencies(sys *model.System, t model.Target) []int {
 	hard := sys.Hard() // the system without its soft dependencies
-	isService := func(node int) bool { return sys.Nodes[node].Kind == model.Service }
 	var found []int
-	for _, service := range structure.Below(hard, t.Node, nil) {
-		if !isService(service) || len(sys.Nodes[service].Children) < 2 {
+	for _, service := range nodesBelow(hard, t.Node) {
+		if sys.Nodes[service].Kind != model.Service || len(sys.Nodes[service].Children) < 2 {
 			continue
 		}
-		for _, node := range sys.Nodes[service].Children {
+		for _, child := range sys.Nodes[service].Children {
 			// A node may be a copy that represents the requests of one priority. Original returns the node that it
-			// copies.
-			node = sys.Original(withoutOptions(sys, sys.Original(node)))
+			// copies. Both the wrappers for options and the dependency inside them may be such copies.
+			unwrapped := withoutOptions(sys, sys.Original(child))
+			node := sys.Original(unwrapped)
 			if node == sys.Original(service) { // the bad deploys that the copies of the service share
 				continue
 			}
-			n := &sys.Nodes[node]
-			var softenable bool
-			switch n.Kind {
-			case model.Leaf:
-				// A component qualifies unless it represents the service's own failures.
-				softenable = sys.Parts[n.Part].Kind == model.Component && sys.Parts[n.Part].Owner != service
-			case model.Service:
-				needsService := func(below int) bool { return below != node && isService(below) }
-				softenable = !slices.ContainsFunc(structure.Below(hard, node, nil), needsService)
-			default:
-				softenable = n.Name != "" // a named group
-			}
-			if softenable && !slices.Contains(found, node) {
+			if isSoftenable(sys, hard, node, service) && !slices.Contains(found, node) {
 				found = append(found, node)
 			}
 		}
 	}
 	return found
+}
+
+// isSoftenable reports whether node, a direct dependency of service, is of a kind that could become a soft dependency.
+// hard is sys without its soft dependencies.
+func isSoftenable(sys, hard *model.System, node, service int) bool {
+	n := &sys.Nodes[node]
+	switch n.Kind {
+	case model.Leaf:
+		part := &sys.Parts[n.Part]
+		isOwnFailure := part.Owner == service
+		return part.Kind == model.Component && !isOwnFailure
+	case model.Service:
+		isOtherService := func(below int) bool { return below != node && sys.Nodes[below].Kind == model.Service }
+		return !slices.ContainsFunc(nodesBelow(hard, node), isOtherService)
+	}
+	return n.Name != "" // a named group
 }
 
 // withoutOptions unwraps a dependency. The options `calls`, `tolerates`, `hits` and `via` each wrap a dependency in an
@@ -126,7 +130,7 @@ func withoutOptions(sys *model.System, node int) int {
 // domains, which usually hold other components too.
 func causesInside(sys *model.System, node int) []model.Event {
 	var events []model.Event
-	for _, below := range structure.Below(sys, node, nil) {
+	for _, below := range nodesBelow(sys, node) {
 		switch n := &sys.Nodes[below]; {
 		case n.Kind == model.Leaf:
 			events = append(events, structure.PartEvent(sys, n.Part))

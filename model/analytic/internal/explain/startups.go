@@ -22,8 +22,8 @@ func withStartParts(sys *model.System, parts []int) []int {
 		return parts
 	}
 	all := slices.Clone(parts)
-	seen := map[int]bool{} // the start dependencies, by node
-	for k := 0; k < len(all); k++ {
+	seen := map[int]bool{}          // the start dependencies, by node
+	for k := 0; k < len(all); k++ { // all is also the queue, and grows during the loop
 		p := &sys.Parts[all[k]]
 		if p.Kind == model.ColdStart {
 			continue
@@ -47,8 +47,9 @@ func (l *candidateList) addSharedStartParts(shared []int) {
 		isListed := slices.ContainsFunc(l.all, func(c *candidate) bool { return slices.Contains(c.parts, part) })
 		// WaitingEventsBehind lists the waits for start dependencies that depend on this part.
 		if !isListed && l.sys.WaitingEventsBehind([]int{part}) != nil {
-			c := l.addPart(&structure.Block{Part: part, Deploys: model.None}, part, 0)
-			// The placeholder block above is not in the decision diagram, so a change must be solved from scratch.
+			placeholder := &structure.Block{Part: part, Deploys: model.None}
+			c := l.addPart(placeholder, part, 0) // addWaits gives it a weight
+			// The placeholder is not in the decision diagram, so a change must be solved from scratch.
 			c.needsNewDiagram = true
 		}
 	}

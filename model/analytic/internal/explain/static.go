@@ -97,16 +97,7 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 	u = &unlumpedChain{Chain: g.Chain, group: g, steady: g.Steady, values: map[*structure.Block][]int{}}
 	if !g.Block.IsDated() { // a chain that follows a calendar is never lumped
 		opts := markov.Options{MaxStates: maxUnlumpedStates, Context: s.Cache.Chains.Attach(s.Ctx)}
-		// MaxFailed is the limit on simultaneous failures in the lumped chain. The new chain gets the same limit.
-		if most := g.Chain.MaxFailed; most > 0 {
-			u.Chain, err = coupled.WithFailures(g.Coupled, nil, most, opts)
-		} else {
-			u.Chain, err = coupled.New(g.Coupled, nil, opts)
-		}
-		// If the lumped chain already leaves out states (it has a Truncated value), the new one may do so too.
-		if errors.Is(err, markov.ErrSize) && g.Truncated != model.None {
-			u.Chain, err = coupled.Truncate(g.Coupled, nil, opts)
-		}
+		u.Chain, err = buildUnlumped(g, opts)
 		if err != nil {
 			return nil, err
 		}
@@ -122,6 +113,22 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 		u.states[i] = u.State(i)
 	}
 	return u, err
+}
+
+// buildUnlumped builds the chain of g with identical components told apart. It has the same limit on simultaneous
+// failures as the lumped chain. If it is too large, it may leave out states, but only if the lumped chain does so too.
+func buildUnlumped(g *structure.Group, opts markov.Options) (chain *coupled.Chain, err error) {
+	var noSymmetry coupled.Symmetry
+	if maxFailed := g.Chain.MaxFailed; maxFailed > 0 {
+		chain, err = coupled.WithFailures(g.Coupled, noSymmetry, maxFailed, opts)
+	} else {
+		chain, err = coupled.New(g.Coupled, noSymmetry, opts)
+	}
+	lumpedIsTruncated := g.Truncated != model.None
+	if errors.Is(err, markov.ErrSize) && lumpedIsTruncated {
+		return coupled.Truncate(g.Coupled, noSymmetry, opts)
+	}
+	return chain, err
 }
 
 // rewrite returns a copy of the system of l without repair crews, shocks and maintenance schedules. Each shock that
@@ -211,7 +218,8 @@ func (m *staticModel) addFailovers(sys *model.System, node int) {
 		group.Loads = nil
 	}
 	chain := m.chainWith(func(c *unlumpedChain) bool { return slices.Contains(c.Groups, node) })
-	_, failovers := m.addPart(sys, structure.TakeoverEvent(&group), model.Component, addedPart{chain: chain, node: node})
+	added := addedPart{chain: chain, node: node}
+	_, failovers := m.addPart(sys, structure.TakeoverEvent(&group), model.Component, added)
 	group.Kind = model.Series
 	group.Over = nil // the network between the members stays with the members' gate
 	group.Children = []int{structure.AddNode(sys, members), failovers}
@@ -307,8 +315,7 @@ func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.
 	var happens bool
 	switch {
 	case added == nil: // an original part
-		shock := c.struckBy(state, b.Part)
-		if shock != nil && !c.group.SharesShock(structure.ShockEvent(shock)) && c.allStruck(state, shock) {
+		if c.isDownWithWholeShock(state, b.Part) {
 			return 0
 		}
 		return b.ValueOf[state[c.Local(b.Part)]]
@@ -323,8 +330,15 @@ func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.
 	return 0
 }
 
-// struckBy returns the shock that holds part down in state, or nil.
-func (c *unlumpedChain) struckBy(state model.Joint, part int) *model.Shock {
+// isDownWithWholeShock reports whether, in state, a shock holds down part and all the other parts that it strikes. It
+// is false for a shock that also strikes other submodels.
+func (c *unlumpedChain) isDownWithWholeShock(state model.Joint, part int) bool {
+	shock := c.shockHolding(state, part)
+	return shock != nil && !c.group.SharesShock(structure.ShockEvent(shock)) && c.allStruck(state, shock)
+}
+
+// shockHolding returns the shock that holds part down in state, or nil.
+func (c *unlumpedChain) shockHolding(state model.Joint, part int) *model.Shock {
 	if k := c.ShockOf(state, c.Local(part)); k != model.None {
 		return &c.System.Shocks[c.Shocks[k]]
 	}
@@ -335,7 +349,7 @@ func (c *unlumpedChain) struckBy(state model.Joint, part int) *model.Shock {
 func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 	for _, part := range shock.Parts {
 		inChain := c.Local(part) != model.None
-		if inChain && c.struckBy(state, part) != shock {
+		if inChain && c.shockHolding(state, part) != shock {
 			return false
 		}
 	}
@@ -349,7 +363,7 @@ func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 // independent. The result is NaN if the events belong to different submodels, since those share failure domains or
 // shocks.
 func (e *events) jointProbability(set []basicEvent) model.Prob {
-	byChain, known := e.sortByChain(set)
+	byChain, known := e.groupByChain(set)
 	if !known {
 		return model.Prob{P: math.NaN(), Q: math.NaN()}
 	}
@@ -360,23 +374,35 @@ func (e *events) jointProbability(set []basicEvent) model.Prob {
 	// Average over the scenarios, in each of which the chains are independent.
 	var mean model.Prob
 	for _, s := range scenarios {
-		all := e.productProbability(byChain[nil]) // the events that belong to no chain
-		for _, chain := range e.chains {
-			switch inside := byChain[chain]; {
-			case chain.MaxFailed > 0 && len(inside) > chain.MaxFailed: // more failures than the chain follows
-				all = all.And(e.productProbability(inside))
-			case inside != nil:
-				states := chain.steady
-				if p := s.States[chain.group]; p != nil {
-					states = p
-				}
-				all = all.And(sumByPredicate(states, e.allHappen(inside, chain)))
-			}
-		}
+		all := e.probabilityInScenario(byChain, s.Scenario)
 		mean.P += s.Weight * all.P
 		mean.Q += s.Weight * all.Q
 	}
 	return mean
+}
+
+// probabilityInScenario returns the probability that all events in byChain happen together in the scenario s. byChain
+// is a result of groupByChain.
+func (e *events) probabilityInScenario(byChain map[*unlumpedChain][]basicEvent, s *longrun.Scenario) model.Prob {
+	withoutChain := byChain[nil]
+	all := e.productProbability(withoutChain)
+	for _, chain := range e.chains {
+		inside := byChain[chain]
+		if inside == nil {
+			continue
+		}
+		// The chain has no state with that many failures, so treat the events as independent.
+		if chain.MaxFailed > 0 && len(inside) > chain.MaxFailed {
+			all = all.And(e.productProbability(inside))
+			continue
+		}
+		stateProbabilities := s.States[chain.group]
+		if stateProbabilities == nil { // the scenario does not affect this chain
+			stateProbabilities = chain.steady
+		}
+		all = all.And(sumByPredicate(stateProbabilities, e.allHappen(inside, chain)))
+	}
+	return all
 }
 
 // allHappen returns a function that reports whether all events of set have happened in the state of their chain with
@@ -396,23 +422,27 @@ func (m *staticModel) allHappen(set []basicEvent, chain *unlumpedChain) func(sta
 	}
 }
 
-// sortByChain groups events by the Markov chain of their blocks. Events without a chain go under the key nil. A shared
+// groupByChain groups events by the Markov chain of their blocks. Events without a chain go under the key nil. A shared
 // failure domain goes with the chain of the submodel inside it. The second result is false if the events belong to
 // several submodels.
-func (m *staticModel) sortByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
+func (m *staticModel) groupByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
+	isSharedDomain := func(x basicEvent) bool { return slices.Contains(m.domains, x.block.Part) }
 	var cell *unlumpedChain // the one submodel that has an event other than a shared domain's
 	for _, x := range set {
-		if c := m.chainOf(x.block); c != nil && c.group.IsCell && !slices.Contains(m.domains, x.block.Part) {
-			if cell != nil && cell != c {
-				return nil, false
-			}
-			cell = c
+		c := m.chainOf(x.block)
+		inSubmodel := c != nil && c.group.IsCell
+		if !inSubmodel || isSharedDomain(x) {
+			continue
 		}
+		if cell != nil && cell != c {
+			return nil, false
+		}
+		cell = c
 	}
 	byChain := map[*unlumpedChain][]basicEvent{}
 	for _, x := range set {
 		c := m.chainOf(x.block)
-		if cell != nil && slices.Contains(m.domains, x.block.Part) && cell.Local(x.block.Part) != model.None {
+		if cell != nil && isSharedDomain(x) && cell.Local(x.block.Part) != model.None { // the domain is around cell
 			c = cell
 		}
 		byChain[c] = append(byChain[c], x)

@@ -15,6 +15,12 @@ import (
 // value is 0 while the part is up, and 1 while it is down. A structure.Structure s holds such a diagram, and s.M builds
 // Boolean functions (bdd.Ref) in it. A way is a combination of failures that takes the target down.
 
+// The values of a block.
+const (
+	blockUp   = 0
+	blockDown = 1
+)
+
 // MostWays is the most combinations of failures that a verdict on a `survives` requirement lists.
 const MostWays = 6
 
@@ -24,7 +30,8 @@ const MostWays = 6
 //
 // A failing verdict lists up to MostWays failing combinations, and the share of requests that still succeed. Survives
 // returns an error if the decision diagram reaches a limit or ctx ends.
-func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limits structure.Limits) (model.Verdict, error) {
+func Survives(ctx context.Context, sys *model.System, r *model.Requirement,
+	limits structure.Limits) (model.Verdict, error) {
 	t := sys.Targets[r.Target]
 	loss := r.Survives
 	// Build a diagram in which only these parts can fail, and all failovers are over.
@@ -58,19 +65,28 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 		v.Broken = append(v.Broken, names)
 	}
 
-	// Look for a combination that fails more requests than those listed. After a few tries, assume the worst.
-	for tries := 0; v.Answered > 0 && s.M.Err() == nil; tries++ {
-		worse := s.M.And(s.Up(t.Node, v.Answered).Not(), combinations)
+	v.Answered = lowestSuccessShare(s, t.Node, combinations, v.Answered)
+	return v, s.M.Err()
+}
+
+// lowestSuccessShare returns the lowest share of successful requests to node in the states in which combinations is
+// true. known is the share in one such state. It repeatedly looks for a state that is worse than the worst so far.
+// After MostWays tries, or if the state found is no worse after all, it assumes that no request succeeds.
+func lowestSuccessShare(s *structure.Structure, node int, combinations bdd.Ref, known float64) float64 {
+	lowest := known
+	for tries := 0; lowest > 0 && s.M.Err() == nil; tries++ {
+		worse := s.M.And(s.Up(node, lowest).Not(), combinations)
 		if worse == bdd.False {
 			break
 		}
-		if share := successShareWithout(s, t.Node, oneCombination(s, worse)); share < v.Answered && tries < MostWays {
-			v.Answered = share
+		share := successShareWithout(s, node, oneCombination(s, worse))
+		if share < lowest && tries < MostWays {
+			lowest = share
 		} else {
-			v.Answered = 0
+			lowest = 0
 		}
 	}
-	return v, s.M.Err()
+	return lowest
 }
 
 // byPart orders blocks by the index of their part.
@@ -92,12 +108,13 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 // If no failure can bring the target up (it is coherent), the result holds the minimal cut sets up to that order.
 // Otherwise it comes from the states in which both functions are true, and count is nil if there are more than
 // MostWays.
-func failingCombinations(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
+func failingCombinations(s *structure.Structure, down, combinations bdd.Ref,
+	order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
 	choices := make([]bdd.Choice, len(blocks))
 	for i, b := range blocks {
 		// A Choice lists the values of a block. Group is the block's first variable in the diagram.
-		choices[i] = bdd.Choice{Group: b.First, Values: []int{0, 1}}
+		choices[i] = bdd.Choice{Group: b.First, Values: []int{blockUp, blockDown}}
 	}
 	if s.M.Coherent(down, choices) {
 		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
@@ -126,10 +143,10 @@ func failingCombinations(s *structure.Structure, down, combinations bdd.Ref, ord
 func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block) {
 	for f != bdd.True {
 		b := s.BlockOf[s.M.Top(f)]  // the first block that f depends on
-		given := s.Cases(f, b, nil) // f with b up (index 0) and with b down (index 1)
-		f = given[0]
+		given := s.Cases(f, b, nil) // f for each value of b
+		f = given[blockUp]
 		if f == bdd.False {
-			f = given[1]
+			f = given[blockDown]
 			down = append(down, b)
 		}
 	}
@@ -139,10 +156,10 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 // successShareWithout returns the share of successful requests to node while the given blocks are down and all others
 // are up.
 func successShareWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
-	failed := func(b *structure.Block) []float64 { return b.Always(1) } // value 1 means down
-	// The given blocks are down with probability 1, and all others with probability 0. Delivered is true if a request
-	// succeeds, ignoring calls that are lost in transit.
-	return s.Weigh(structure.Override(down, failed, structure.Perfect)).Prob(s.Delivered(node)).P
+	failed := func(b *structure.Block) []float64 { return b.Always(blockDown) }
+	onlyTheseDown := s.Weigh(structure.Override(down, failed, structure.Perfect))
+	succeeds := s.Delivered(node) // ignores calls that are lost in transit
+	return onlyTheseDown.Prob(succeeds).P
 }
 
 // onlyDomainsFail returns the structure of targets in a version of sys in which only failure domains can be down, and
@@ -192,12 +209,12 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 		if inside[b.Part] == nil && upGiven[b.First] == nil {
 			continue
 		}
-		// whileDown returns the probability of f while only the domain b is down (value 1).
+		// whileDown returns the probability of f while only the domain b is down.
 		whileDown := func(f bdd.Ref, given [][]float64) float64 {
 			if given[b.First] == nil { // the domain makes no difference
 				return allUp.Prob(f).P
 			}
-			return min(given[b.First][1], 1)
+			return min(given[b.First][blockDown], 1)
 		}
 		loss := model.Loss{
 			Domain:   structure.PartEvent(d.Sys, b.Part),

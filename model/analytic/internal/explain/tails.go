@@ -5,7 +5,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/lists"
-	"nines/model/analytic/internal/structure"
 )
 
 // withTailFixes appends a fix for each recovery tail that t depends on, and returns the extended list. A recovery tail
@@ -15,7 +14,7 @@ import (
 // adds the tail to its Affects, the causes of downtime that the fix acts on.
 func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []model.Improvement {
 	var tails []int // the nodes that have a tail, among the hard dependencies of t
-	for _, node := range structure.Below(p.sys.Hard(), t.Node, nil) {
+	for _, node := range hardDependencies(p.sys, t) {
 		if p.sys.Nodes[node].HasTail() {
 			tails = append(tails, node)
 		}
