@@ -5,37 +5,45 @@ import "math/bits"
 // A cache is the computed table of a BDD package: it remembers the results of recent operations on Boolean functions
 // (Refs). It is lossy, so a new result overwrites the one in its slot.
 //
-// The key (f, g, h) means "if f then g else h". Three keys that a normalized if-then-else never uses have other
-// meanings:
+// The key (f, g, h) means "if f then g else h". A normalized if-then-else has no constant operand, so keys with a
+// constant are free for other operations:
 //
-//	(f, g, False)    f and g
-//	(f, g, True)     f xor g
-//	(f, True, vars)  f with the variables in the conjunction vars quantified existentially
+//	(f, g, andMarker)        f and g
+//	(f, g, xorMarker)        f xor g
+//	(f, existsMarker, vars)  f with the variables in the conjunction vars quantified existentially
 type cache struct {
 	entries []entry // the length is a power of two
 }
 
+// The constants that mark the operation in a cache key.
+const (
+	andMarker    = False // in third place
+	xorMarker    = True  // in third place
+	existsMarker = True  // in second place
+)
+
 // An entry is one slot of a cache.
 type entry struct {
 	f, g, h Ref // the key; f is False in an empty slot
-	r       Ref // the result
+	result  Ref // the result
 }
 
 // at returns the slot for a key. The slot may hold another key.
 func (c *cache) at(f, g, h Ref) *entry {
 	const spread = 0x85ebca77 // an odd multiplier that spreads the bits of h
-	return &c.entries[(hashPair(g, f)+uint32(h)*spread)&uint32(len(c.entries)-1)]
+	hash := hashPair(g, f) + uint32(h)*spread
+	return &c.entries[hash&uint32(len(c.entries)-1)] // hash modulo the length, which is a power of two
 }
 
 // get returns the result for a key, and whether the cache has it.
 func (c *cache) get(f, g, h Ref) (Ref, bool) {
 	e := c.at(f, g, h)
-	return e.r, e.f == f && e.g == g && e.h == h
+	return e.result, e.f == f && e.g == g && e.h == h
 }
 
 // put stores the result r for a key, and evicts whatever was in its slot.
 func (c *cache) put(f, g, h, r Ref) {
-	*c.at(f, g, h) = entry{f: f, g: g, h: h, r: r}
+	*c.at(f, g, h) = entry{f: f, g: g, h: h, result: r}
 }
 
 // resize grows the cache to at least size slots, and keeps its results.
@@ -48,7 +56,7 @@ func (c *cache) resize(size int) {
 	c.entries = make([]entry, 1<<bits.Len(uint(size-1)))
 	for _, e := range old {
 		if e.f != False {
-			c.put(e.f, e.g, e.h, e.r)
+			c.put(e.f, e.g, e.h, e.result)
 		}
 	}
 }

@@ -14,9 +14,9 @@ import (
 // Drawn variables can be anywhere in the order. They are best placed right below the state variables that decide
 // whether they matter.
 type Chance struct {
-	w     *Weights
-	drawn []bool // by variable
-	all   Ref    // the conjunction of the drawn variables
+	w        *Weights
+	drawn    []bool // by variable
+	allDrawn Ref    // the conjunction of the drawn variables
 }
 
 // Chance returns a Chance, which finds the states in which a function is possible or likely. The variables in drawn
@@ -24,44 +24,41 @@ type Chance struct {
 // 0 and 1.
 func (w *Weights) Chance(drawn []int) *Chance {
 	m := w.m
-	c := &Chance{w: w, drawn: make([]bool, m.Vars()), all: True}
+	c := &Chance{w: w, drawn: make([]bool, m.Vars()), allDrawn: True}
 	for _, v := range drawn {
 		c.drawn[v] = true
 	}
-	// Build the conjunction from the bottom of the order up. mk(v, lo, hi) is the node "if v then hi else lo".
+	// Build the conjunction from the bottom of the order up. Each new node is "if v then the rest else False".
 	for _, v := range slices.Backward(m.varAt) {
 		if c.drawn[v] {
-			c.all = m.mk(uint32(v), False, c.all)
+			c.allDrawn = m.makeNode(uint32(v), False, c.allDrawn)
 		}
 	}
-	m.Protect(c.all)
+	m.Protect(c.allDrawn)
 	return c
 }
 
 // Possible returns the set of states in which f has a probability above 0, as a function of the state variables.
 func (c *Chance) Possible(f Ref) Ref {
-	if c.all != True { // there are drawn variables
+	if c.allDrawn != True { // there are drawn variables
 		f = c.exists(f)
 	}
-	return c.w.m.keep(f)
+	return c.w.m.keepResult(f)
 }
 
 // exists returns the function that is true in the states in which some values of the drawn variables make f true.
 func (c *Chance) exists(f Ref) Ref {
-	if f.constant() {
+	if f.isConstant() {
 		return f
 	}
 	m := c.w.m
-	// The key (f, True, c.all) means f with the drawn variables quantified existentially. No other operation uses True
-	// in the second place, so the key cannot collide with theirs; see cache.
-	if g, ok := m.cache.get(f, True, c.all); ok {
+	if g, ok := m.cache.get(f, existsMarker, c.allDrawn); ok {
 		return g
 	}
-	// step counts the work, and is false once the operation must stop.
-	if !m.step() {
+	if !m.takeStep() {
 		return False
 	}
-	v := m.nodes[f.node()].v // the top variable
+	v := m.topVar(f)
 	f0, f1 := m.children(f)
 	lo, hi := c.exists(f0), c.exists(f1)
 	g := f
@@ -69,10 +66,10 @@ func (c *Chance) exists(f Ref) Ref {
 		g = m.ite(lo, True, hi) // lo or hi
 	} else if lo != f0 || hi != f1 {
 		// A state variable stays. It needs a new node only if a child has changed.
-		g = m.mk(v, lo, hi)
+		g = m.makeNode(v, lo, hi)
 	}
-	if !m.stop { // the result of an interrupted operation is meaningless
-		m.cache.put(f, True, c.all, g)
+	if !m.unwinding { // the result of an interrupted operation is meaningless
+		m.cache.put(f, existsMarker, c.allDrawn, g)
 	}
 	return g
 }
@@ -90,32 +87,34 @@ func (c *Chance) Likely(f Ref, threshold float64) Ref {
 	l := thresholdSearch{
 		Chance:      c,
 		threshold:   threshold,
-		known:       map[string]verdict{},
-		byFunctions: map[string][]verdict{},
+		known:       map[string]likelyStates{},
+		byFunctions: map[string][]likelyStates{},
 		maxProbs:    map[Ref]float64{},
 	}
 	start := mergeTerms([]weightedRef{{f: f, p: 1}})
-	return c.w.m.keep(l.decide(start).states)
+	return c.w.m.keepResult(l.decide(start).states)
 }
 
 // A thresholdSearch holds the state of one call of Likely.
 type thresholdSearch struct {
 	*Chance
 	threshold   float64
-	known       map[string]verdict   // all verdicts, by the functions and probabilities of their residual
-	byFunctions map[string][]verdict // up to maxNear of them for each list of functions
-	maxProbs    map[Ref]float64      // caches the results of maxProb
+	known       map[string]likelyStates   // all results, by the functions and probabilities of their residual
+	byFunctions map[string][]likelyStates // by the functions alone: up to maxSimilar results that may be reused
+	maxProbs    map[Ref]float64           // caches the results of maxProb
 }
 
-// maxNear is the number of verdicts that are tried for reuse with the same functions but other probabilities.
-const maxNear = 16
+// maxSimilar is the number of results that are tried for reuse with the same functions but other probabilities.
+const maxSimilar = 16
 
 // A residual is what remains of a function below some level, after the drawn variables above it have been averaged out.
-// The field sure is the probability that it is True. open lists the non-constant functions that it may be, each with
-// its probability. Otherwise it is False.
+// It is a random choice among subfunctions.
+//
+// For example, let x be drawn with the probability 0.9. Below x, the function "x or g" has the residual with
+// sure = 0.9 and open = {g: 0.1}.
 type residual struct {
-	sure float64
-	open []weightedRef // sorted by Ref
+	sure float64       // the probability that it is True
+	open []weightedRef // the non-constant functions that it may be, sorted by Ref; with the rest it is False
 }
 
 // A weightedRef is a subfunction together with the probability that it is the one that remains.
@@ -124,36 +123,36 @@ type weightedRef struct {
 	p float64
 }
 
-// A verdict is the set of states in which a residual reaches the threshold. It can be reused for another residual with
-// the same functions, if the probabilities of these functions differ so little that no state crosses the threshold.
-// The margins less and more say how little.
-type verdict struct {
+// A likelyStates value holds the set of states in which a residual reaches the threshold. It can be reused for another
+// residual with the same functions, if the probabilities of these functions differ so little that no state crosses the
+// threshold. The fields fallMargin and riseMargin say how little.
+type likelyStates struct {
 	residual
-	states Ref
-	less   float64 // if the probabilities fall by at most this in total, no state drops below the threshold
-	more   float64 // if they rise by less than this in total, no further state reaches it
+	states     Ref
+	fallMargin float64 // if the probabilities fall by at most this in total, no state drops below the threshold
+	riseMargin float64 // if they rise by less than this in total, no further state reaches it
 }
 
 // decide returns the set of states in which the probability of s reaches l.threshold. s is a residual, a random choice
 // among subfunctions. The result also says by how much the probabilities in s may change without changing that set.
-// decide reuses the verdict of an earlier residual that is equal to s or within those margins. It makes the manager
-// fail once it has stored more verdicts than the node limit.
-func (l *thresholdSearch) decide(s residual) verdict {
+// decide reuses the result of an earlier residual that is equal to s or within those margins. It makes the manager
+// fail once it has stored more results than the node limit.
+func (l *thresholdSearch) decide(s residual) likelyStates {
 	m := l.w.m
-	most := s.sure                // an upper bound on the probability in any state
+	upperBound := s.sure          // an upper bound on the probability in any state
 	level := int32(math.MaxInt32) // the topmost level of the open functions
 	for _, x := range s.open {
-		most += x.p * l.maxProb(x.f)
-		level = min(level, m.depth(x.f))
+		upperBound += x.p * l.maxProb(x.f)
+		level = min(level, m.topLevel(x.f))
 	}
 	if s.sure >= l.threshold {
-		return verdict{residual: s, states: True, less: s.sure - l.threshold, more: math.Inf(1)}
+		return likelyStates{residual: s, states: True, fallMargin: s.sure - l.threshold, riseMargin: math.Inf(1)}
 	}
-	never := verdict{residual: s, states: False, less: math.Inf(1), more: l.threshold - most}
-	if most < l.threshold {
+	never := likelyStates{residual: s, states: False, fallMargin: math.Inf(1), riseMargin: l.threshold - upperBound}
+	if upperBound < l.threshold {
 		return never
 	}
-	if !m.step() { // the manager has stopped, so any result will do
+	if !m.takeStep() { // the manager has stopped, so any result will do
 		return never
 	}
 
@@ -162,29 +161,40 @@ func (l *thresholdSearch) decide(s residual) verdict {
 		return v
 	}
 	for _, v := range l.byFunctions[functionsKey] {
-		less, more := s.distanceFrom(v.residual)
-		if less <= v.less && more < v.more {
-			return verdict{residual: s, states: v.states, less: v.less - less, more: v.more - more}
+		fall, rise := s.distanceFrom(v.residual)
+		if fall <= v.fallMargin && rise < v.riseMargin {
+			return likelyStates{
+				residual:   s,
+				states:     v.states,
+				fallMargin: v.fallMargin - fall,
+				riseMargin: v.riseMargin - rise,
+			}
 		}
 	}
 
 	v := l.branch(s, level)
+	l.remember(v, functionsKey, fullKey)
+	return v
+}
+
+// remember stores v under the two keys of its residual, so that decide can reuse it. It makes the manager fail if it
+// has stored more results than the node limit.
+func (l *thresholdSearch) remember(v likelyStates, functionsKey, fullKey string) {
 	l.known[fullKey] = v
-	if byFunctions := l.byFunctions[functionsKey]; len(byFunctions) < maxNear {
-		l.byFunctions[functionsKey] = append(byFunctions, v)
+	if similar := l.byFunctions[functionsKey]; len(similar) < maxSimilar {
+		l.byFunctions[functionsKey] = append(similar, v)
 	} else {
-		byFunctions[len(l.known)%maxNear] = v // replace an arbitrary one
+		similar[len(l.known)%maxSimilar] = v // replace an arbitrary one
 	}
-	if len(l.known) > m.maxNodes {
+	if m := l.w.m; len(l.known) > m.maxNodes {
 		m.failNodes()
 	}
-	return v
 }
 
 // branch returns the set of states in which the probability of s, a random choice among subfunctions, reaches
 // l.threshold. It expands the variable at the given level, which must be the topmost in s. It averages over a variable
 // that is drawn at random, and creates a node for a state variable.
-func (l *thresholdSearch) branch(s residual, level int32) verdict {
+func (l *thresholdSearch) branch(s residual, level int32) likelyStates {
 	m := l.w.m
 	top := m.varAt[level]
 	var lo, hi []weightedRef
@@ -202,32 +212,32 @@ func (l *thresholdSearch) branch(s residual, level int32) verdict {
 			hi[i].p *= x.P
 		}
 		v := l.decide(mergeTerms(lo, hi, sure))
-		// The merged residual has the same probability as s in every state, so its verdict holds for s. The margins hold
+		// The merged residual has the same probability as s in every state, so its result holds for s. The margins hold
 		// too: x.P + x.Q is 1, so splitting the terms of s cannot enlarge a total change in their probabilities.
 		v.residual = s
 		return v
 	}
 	v0 := l.decide(mergeTerms(lo, sure))
 	v1 := l.decide(mergeTerms(hi, sure))
-	return verdict{
-		residual: s,
-		states:   m.mk(uint32(top), v0.states, v1.states),
-		less:     min(v0.less, v1.less),
-		more:     min(v0.more, v1.more),
+	return likelyStates{
+		residual:   s,
+		states:     m.makeNode(uint32(top), v0.states, v1.states),
+		fallMargin: min(v0.fallMargin, v1.fallMargin),
+		riseMargin: min(v0.riseMargin, v1.riseMargin),
 	}
 }
 
 // distanceFrom returns the total amounts by which the probabilities in s are smaller and larger than those in other.
 // Both residuals must have the same functions. A residual is a random choice among subfunctions.
-func (s residual) distanceFrom(other residual) (less, more float64) {
-	less = max(other.sure-s.sure, 0)
-	more = max(s.sure-other.sure, 0)
+func (s residual) distanceFrom(other residual) (fall, rise float64) {
+	fall = max(other.sure-s.sure, 0)
+	rise = max(s.sure-other.sure, 0)
 	for i, x := range s.open {
-		d := x.p - other.open[i].p
-		less += max(-d, 0)
-		more += max(d, 0)
+		difference := x.p - other.open[i].p
+		fall += max(-difference, 0)
+		rise += max(difference, 0)
 	}
-	return less, more
+	return fall, rise
 }
 
 // mergeTerms combines lists of weighted functions into one residual, which is a random choice among them. It adds up
@@ -257,13 +267,13 @@ func mergeTerms(lists ...[]weightedRef) residual {
 // maxProb returns an upper bound on the probability of f in any state. It averages over each drawn variable, and takes
 // the more probable branch of each state variable. It caches its results.
 func (l *thresholdSearch) maxProb(f Ref) float64 {
-	if f.constant() {
+	if f.isConstant() {
 		return float64(f) // False is 0, and True is 1
 	}
 	if p, ok := l.maxProbs[f]; ok {
 		return p
 	}
-	v := l.w.m.nodes[f.node()].v // the top variable
+	v := l.w.m.topVar(f)
 	f0, f1 := l.w.m.children(f)
 	lo, hi := l.maxProb(f0), l.maxProb(f1)
 	p := max(lo, hi)

@@ -26,7 +26,7 @@ type Entry struct {
 func (w *Weights) Entries(f Ref, visit func(Entry)) {
 	w.descend(f, w.m.reachable(f), func(g Ref, reach flow) {
 		if reach.enter > 0 {
-			first := w.m.groups[w.m.nodes[g.node()].v].first
+			first := w.m.topGroup(g).first
 			visit(Entry{Group: int(first), Func: g, Reach: reach.enter})
 		}
 	})
@@ -45,37 +45,37 @@ func (w *Weights) Sum(gain func(group int, f Ref) float64) func(f Ref) float64 {
 type expectation struct {
 	w     *Weights
 	gain  func(group int, f Ref) float64
-	known pages[[2]expected] // by node and complement bit
+	known pages[[2]cachedGains] // by node and complement bit
 }
 
-// The type expected caches the results of expectation.enter and expectation.within for one subfunction.
+// An cachedGains holds the cached results of expectation.enter and expectation.within for one subfunction.
 //
 // Each change of the Weights starts a new round. A cached result records the last round in which it was valid.
-// w.since[v] is the last round that changed a probability at or below the variable v, so older results are stale.
-type expected struct {
-	entered, within           float64
-	enteredRound, withinRound uint32
+// w.changedIn[v] is the last round that changed a probability at or below the variable v, so older results are stale.
+type cachedGains struct {
+	entered, within           float64 // the two results
+	enteredRound, withinRound uint32  // their rounds; 0 if they have not been calculated
 }
 
 // total returns the expected sum of x.gain over all groups of variables that a random path from the root of f enters.
 // It first discards outdated cached results.
 func (x *expectation) total(f Ref) float64 {
-	x.w.refresh()
+	x.w.dropStaleCache()
 	return x.enter(f)
 }
 
 // enter returns the expected sum of x.gain over the groups of variables that a random path from the root of f enters.
 // The sum includes the group of the root itself. It is 0 for a constant. The result is cached.
 func (x *expectation) enter(f Ref) float64 {
-	if f.constant() {
+	if f.isConstant() {
 		return 0
 	}
 	// A Ref consists of a node index and a complement bit, its sign.
 	known := &x.known.at(f.node())[f.sign()]
 	if known.enteredRound != x.w.round {
 		m := x.w.m
-		v := m.nodes[f.node()].v
-		if stale := known.enteredRound < x.w.since[v]; stale {
+		v := m.topVar(f)
+		if stale := known.enteredRound < x.w.changedIn[v]; stale {
 			known.entered = x.gain(int(m.groups[v].first), f) + x.within(f)
 		}
 		known.enteredRound = x.w.round
@@ -89,7 +89,7 @@ func (x *expectation) within(f Ref) float64 {
 	known := &x.known.at(f.node())[f.sign()]
 	if known.withinRound != x.w.round {
 		d := &x.w.m.nodes[f.node()]
-		if stale := known.withinRound < x.w.since[d.v]; stale {
+		if stale := known.withinRound < x.w.changedIn[d.v]; stale {
 			// p.P is the probability that the variable is true, and p.Q that it is false.
 			p := x.w.vars[d.v]
 			// XOR with the sign passes the complement bit of f on to its children.
@@ -109,9 +109,9 @@ func (x *expectation) within(f Ref) float64 {
 func (x *expectation) afterEdge(from *node, g Ref, p float64) float64 {
 	m := x.w.m
 	switch {
-	case p == 0 || g.constant():
+	case p == 0 || g.isConstant():
 		return 0
-	case m.groups[from.v] == m.groups[m.nodes[g.node()].v]:
+	case m.groups[from.v] == m.topGroup(g):
 		return x.within(g)
 	}
 	return x.enter(g)
@@ -127,8 +127,8 @@ type flow struct {
 // the probability of reaching it. It skips the constants. nodes must be the result of reachable(f).
 func (w *Weights) descend(f Ref, nodes []uint32, visit func(g Ref, reach flow)) {
 	m := w.m
-	if !f.constant() {
-		w.flow.at(f.node())[f.sign()].enter = 1
+	if !f.isConstant() {
+		w.flowInto(f).enter = 1
 	}
 	for _, n := range nodes {
 		d := &m.nodes[n]
@@ -151,34 +151,37 @@ func (w *Weights) descend(f Ref, nodes []uint32, visit func(g Ref, reach flow)) 
 	}
 }
 
+// flowInto returns the working memory in which descend adds up the probability of reaching f.
+func (w *Weights) flowInto(f Ref) *flow { return &w.flow.at(f.node())[f.sign()] }
+
 // addFlow adds p to the probability of reaching g. p is the probability that a path takes the edge from the parent node
 // (from) to g.
 func (w *Weights) addFlow(from *node, g Ref, p float64) {
-	if g.constant() {
+	if g.isConstant() {
 		return
 	}
 	reach := &w.flow.at(g.node())[g.sign()]
-	if w.m.groups[from.v] == w.m.groups[w.m.nodes[g.node()].v] {
+	if w.m.groups[from.v] == w.m.topGroup(g) {
 		reach.within += p
 	} else {
 		reach.enter += p
 	}
 }
 
-// follow returns the cofactor of f in which all variables of a group are fixed. Bit i of bits is the value of the
+// fixGroup returns the cofactor of f in which all variables of a group are fixed. Bit i of bits is the value of the
 // group's i-th variable. group is its first variable, and f must have no variable above it.
 //
 // The result is not protected, so it is valid only until the next operation that creates functions.
-func (m *Manager) follow(f Ref, group int, bits uint64) Ref {
+func (m *Manager) fixGroup(f Ref, group int, bits uint64) Ref {
 	g := m.groups[group]
-	for !f.constant() {
+	for !f.isConstant() {
 		d := &m.nodes[f.node()]
 		i := int32(d.v) - g.first
 		// Stop at the first node outside the group.
 		if i < 0 || i >= g.size {
 			break
 		}
-		if bits>>uint(i)&1 != 0 {
+		if isTrue := bits>>uint(i)&1 != 0; isTrue {
 			f = d.hi ^ f.sign()
 		} else {
 			f = d.lo ^ f.sign()
@@ -194,7 +197,7 @@ func (m *Manager) follow(f Ref, group int, bits uint64) Ref {
 // The results are not protected, so they are valid only until the next operation that creates functions.
 func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 	dst = dst[:0]
-	if n == 1 && int(m.nodes[f.node()].v) == group { // a shortcut for a group with a single variable
+	if n == 1 && int(m.topVar(f)) == group { // a shortcut for a group with a single variable
 		lo, hi := m.children(f)
 		return append(dst, hi, lo)
 	}
@@ -207,7 +210,8 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 			cofactor = hi
 			f = lo
 		}
-		dst = append(dst, m.follow(cofactor, group, 0)) // the variables after i are false too
+		const allFalse = 0 // the variables after i are false too
+		dst = append(dst, m.fixGroup(cofactor, group, allFalse))
 	}
 	return append(dst, f)
 }
@@ -242,7 +246,7 @@ func (m *Manager) entryNodes(f Ref, nodes []uint32) []bool {
 	for _, n := range nodes {
 		d := &m.nodes[n]
 		for _, child := range [...]Ref{d.lo, d.hi} {
-			if !child.constant() && m.groups[m.nodes[child.node()].v] != m.groups[d.v] {
+			if !child.isConstant() && m.topGroup(child) != m.groups[d.v] {
 				entered[child.node()] = true
 			}
 		}
@@ -251,7 +255,8 @@ func (m *Manager) entryNodes(f Ref, nodes []uint32) []bool {
 }
 
 // splitClasses refines a partition of the cases of a group. class[i] is the first case in the class of case i. Two
-// cases stay in one class only if they have the same cofactor.
+// cases stay in one class only if they have the same cofactor. For example, the cofactors {f, g, f, f} refine the
+// classes {0, 0, 0, 3} to {0, 1, 0, 3}.
 func splitClasses(class []int, cofactors []Ref) {
 	old := slices.Clone(class)
 	for i := range class {

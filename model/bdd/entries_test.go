@@ -53,7 +53,7 @@ func checkEntries(t *testing.T, w *Weights, j judged, groups []int) {
 		got := 0.0
 		w.Entries(j.f, func(e Entry) {
 			if e.Group == first {
-				s, t := w.m.follow(e.Func, first, uint64(from)), w.m.follow(e.Func, first, uint64(to))
+				s, t := w.m.fixGroup(e.Func, first, uint64(from)), w.m.fixGroup(e.Func, first, uint64(to))
 				got += e.Reach * w.Diff(s, t)
 			}
 		})
@@ -145,7 +145,7 @@ func TestCases(t *testing.T) {
 			if i == size {
 				bits = 0
 			}
-			if want := m.follow(f, 0, bits); got != want {
+			if want := m.fixGroup(f, 0, bits); got != want {
 				t.Fatalf("case %d: %v, want %v", i, got, want)
 			}
 		}

@@ -52,9 +52,9 @@ func NewFamilies(opts Options) *Families {
 	return s
 }
 
-// mk returns the family of all sets in lo, and all sets in hi with the element v added. v must be smaller than every
-// element in lo and hi. It returns Empty if the store has failed, or if a new node would exceed the limit.
-func (s *Families) mk(v uint32, lo, hi Family) Family {
+// makeNode returns the family of all sets in lo, and all sets in hi with the element v added. v must be smaller than
+// every element in lo and hi. It returns Empty if the store has failed, or if a new node would exceed the limit.
+func (s *Families) makeNode(v uint32, lo, hi Family) Family {
 	switch {
 	case s.err != nil:
 		return Empty
@@ -63,7 +63,7 @@ func (s *Families) mk(v uint32, lo, hi Family) Family {
 	}
 	// Look for the node in its hash bucket, so that equal families share one node.
 	b := &s.buckets[hashFamilies(lo, hi, v)&uint32(len(s.buckets)-1)]
-	for n := *b; n != 0; n = s.nodes[n].next {
+	for n := *b; n != 0; n = s.nodes[n].next { // 0 ends the chain
 		if d := &s.nodes[n]; d.lo == lo && d.hi == hi && d.v == v {
 			return Family(n)
 		}
@@ -74,7 +74,7 @@ func (s *Families) mk(v uint32, lo, hi Family) Family {
 	}
 	n := uint32(len(s.nodes))
 	s.nodes = append(s.nodes, familyNode{lo: lo, hi: hi, v: v, next: *b})
-	s.hasEmptySet = append(s.hasEmptySet, s.hasEmptySet[lo])
+	s.hasEmptySet = append(s.hasEmptySet, s.hasEmptySet[lo]) // the sets from hi contain v, so they are not empty
 	*b = n
 	if len(s.nodes) > len(s.buckets) {
 		s.resize(2 * len(s.buckets))
@@ -112,7 +112,7 @@ func (s *Families) remember(f, g Family, op Ref, r Family) Family {
 	if e.f != False { // the slot is in use
 		s.evictions++
 	}
-	*e = entry{f: Ref(f), g: Ref(g), h: op, r: Ref(r)}
+	*e = entry{f: Ref(f), g: Ref(g), h: op, result: Ref(r)}
 	// Grow the cache if it thrashes. Operations cache pairs of nodes, so they can need far more entries than there
 	// are nodes.
 	const maxCacheSize = 1 << 22
@@ -126,19 +126,20 @@ func (s *Families) remember(f, g Family, op Ref, r Family) Family {
 // Without returns the sets in f that are not supersets of any set in g.
 func (s *Families) Without(f, g Family) Family {
 	switch {
-	case f == Empty, g == unit, f == g:
+	case f == Empty, g == unit, f == g: // every set contains the empty set, and itself
 		return Empty
 	case g == Empty:
 		return f
-	case f == unit && s.hasEmptySet[g]:
-		return Empty
-	case f == unit:
+	case f == unit: // the empty set contains only itself
+		if s.hasEmptySet[g] {
+			return Empty
+		}
 		return f
 	}
 	if r, ok := s.cache.get(Ref(f), Ref(g), withoutOp); ok {
 		return Family(r)
 	}
-	if !s.step() {
+	if !s.takeStep() {
 		return Empty
 	}
 	// Branch on the smaller of the two top elements. a.hi holds the sets of f that have a.v, and a.lo the others.
@@ -148,7 +149,7 @@ func (s *Families) Without(f, g Family) Family {
 	case a.v < b.v:
 		// No set in g has the element a.v.
 		lo := s.Without(a.lo, g)
-		r = s.mk(a.v, lo, s.Without(a.hi, g))
+		r = s.makeNode(a.v, lo, s.Without(a.hi, g))
 	case a.v > b.v:
 		// No set in f has the element b.v, so the sets of g that have it remove nothing.
 		r = s.Without(f, b.lo)
@@ -158,7 +159,7 @@ func (s *Families) Without(f, g Family) Family {
 		lo := s.Without(a.lo, b.lo)
 		hi := s.Without(a.hi, b.lo)
 		hi = s.Without(hi, b.hi)
-		r = s.mk(a.v, lo, hi)
+		r = s.makeNode(a.v, lo, hi)
 	}
 	return s.remember(f, g, withoutOp, r)
 }
@@ -174,7 +175,7 @@ func (s *Families) Minus(f, g Family) Family {
 	if r, ok := s.cache.get(Ref(f), Ref(g), minusOp); ok {
 		return Family(r)
 	}
-	if !s.step() {
+	if !s.takeStep() {
 		return Empty
 	}
 	// Branch on the smaller of the two top elements. Sets that have it can only equal other sets that have it.
@@ -182,12 +183,12 @@ func (s *Families) Minus(f, g Family) Family {
 	var r Family
 	switch {
 	case a.v < b.v:
-		r = s.mk(a.v, s.Minus(a.lo, g), a.hi)
+		r = s.makeNode(a.v, s.Minus(a.lo, g), a.hi)
 	case a.v > b.v:
 		r = s.Minus(f, b.lo)
 	default:
 		lo := s.Minus(a.lo, b.lo)
-		r = s.mk(a.v, lo, s.Minus(a.hi, b.hi))
+		r = s.makeNode(a.v, lo, s.Minus(a.hi, b.hi))
 	}
 	return s.remember(f, g, minusOp, r)
 }
@@ -195,18 +196,18 @@ func (s *Families) Minus(f, g Family) Family {
 // foldFamily calculates a value for each node of f from the values of its children, and returns the values by node.
 // The family without sets has the value ofEmpty, and the family with only the empty set has the value ofUnit.
 func foldFamily[T any](s *Families, f Family, ofEmpty, ofUnit T, value func(d *familyNode, lo, hi T) T) []T {
-	values := make([]T, max(f+1, 2))
+	values := make([]T, max(f, unit)+1) // no node of f has a higher index than f itself
 	values[Empty] = ofEmpty
 	values[unit] = ofUnit
-	for _, n := range s.below(f) {
+	for _, n := range s.nodesOf(f) {
 		d := &s.nodes[n]
 		values[n] = value(d, values[d.lo], values[d.hi])
 	}
 	return values
 }
 
-// below lists the nodes of f without the constants, children before parents.
-func (s *Families) below(f Family) []Family {
+// nodesOf lists the nodes of f without the constants, children before parents.
+func (s *Families) nodesOf(f Family) []Family {
 	marked := make([]bool, f+1)
 	marked[f] = true
 	var found []Family

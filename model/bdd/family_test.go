@@ -84,7 +84,7 @@ func (s *Families) of(a sets, elements int) Family {
 		}
 		has := func(set uint) bool { return set>>v&1 != 0 }
 		hi := build(a.filter(has), v+1)
-		return s.mk(uint32(v), build(a.filter(func(set uint) bool { return !has(set) }), v+1), hi)
+		return s.makeNode(uint32(v), build(a.filter(func(set uint) bool { return !has(set) }), v+1), hi)
 	}
 	return build(a, 0)
 }

@@ -3,9 +3,7 @@ package bdd
 // Garbage is collected by mark and sweep. The roots are the variables, the protected functions, and every function that
 // an operation has returned since the last Collect. Nodes never move, so a live Ref stays valid, even through
 // reordering.
-//
-// A function is a Ref, which holds the index of the root node of its decision diagram. m.live counts the nodes in use,
-// and m.kept is that count after the last collection.
+// A function is a Ref, which holds the index of the root node of its decision diagram. m.live counts the nodes in use.
 
 // Protect keeps functions valid across calls of Collect, until Release has been called for them equally often.
 func (m *Manager) Protect(fs ...Ref) {
@@ -27,27 +25,27 @@ func (m *Manager) Release(fs ...Ref) {
 
 // Keep permanently protects every function that an operation has returned since the last Collect.
 func (m *Manager) Keep() {
-	m.keptResults = len(m.recent)
+	m.keptResults = len(m.results)
 }
 
 // Collect invalidates every function except the variables and the protected functions. It frees their nodes only once
 // there are many, so it is cheap enough to call after every step of a construction.
 func (m *Manager) Collect() {
-	m.recent = m.recent[:m.keptResults]
+	m.results = m.results[:m.keptResults]
 	// Wait until the number of nodes has doubled since the last collection, and is not small.
 	const minNodes = 1 << 13
-	if m.err == nil && m.live > max(2*m.kept, minNodes) {
+	if m.err == nil && m.live > max(2*m.liveAfterCollection, minNodes) {
 		m.reclaimAndReorder()
 	}
 }
 
-// keep makes the result f of an operation a root until the next Collect, and returns it. It returns False if the
+// keepResult makes the result f of an operation a root until the next Collect, and returns it. It returns False if the
 // manager has failed.
-func (m *Manager) keep(f Ref) Ref {
+func (m *Manager) keepResult(f Ref) Ref {
 	if m.err != nil {
 		return False
 	}
-	m.recent = append(m.recent, f)
+	m.results = append(m.results, f)
 	return f
 }
 
@@ -61,20 +59,19 @@ func (m *Manager) reclaimAndReorder(more ...Ref) {
 		m.sift(more)
 		m.siftAt = 2 * m.live
 	}
-	m.trigger = min(max(m.trigger, 2*m.live), m.maxNodes) // the number of nodes that starts the next collection
+	m.collectAt = min(max(m.collectAt, 2*m.live), m.maxNodes)
 }
 
 // eachRoot calls visit with the node of every root of the garbage collector, and of every function in more. It may
 // visit a node several times.
 func (m *Manager) eachRoot(more []Ref, visit func(n uint32)) {
 	for v := range m.level {
-		visit(m.find(uint32(v), False, True).node()) // the variable itself: "if v then True else False"
+		visit(m.findOrAdd(uint32(v), False, True).node()) // the variable itself: "if v then True else False"
 	}
 	for n := range m.protected {
 		visit(n)
 	}
-	// recent holds the results of finished operations, and held the intermediate results of the current one.
-	for _, fs := range [][]Ref{m.recent, m.held, more} {
+	for _, fs := range [][]Ref{m.results, m.intermediates, more} {
 		for _, f := range fs {
 			visit(f.node())
 		}
@@ -85,49 +82,54 @@ func (m *Manager) eachRoot(more []Ref, visit func(n uint32)) {
 // them.
 func (m *Manager) reclaim(more []Ref) {
 	m.eachRoot(more, m.markBelow)
-	m.mark(0) // the constant
+	m.mark(constantNode)
+	m.dropUnmarkedFromCache()
+	// Rebuild the unique tables and the free list.
+	for v := range m.tables {
+		clear(m.tables[v].buckets)
+		m.tables[v].count = 0
+	}
+	m.firstFree = 0
+	m.live = 0
+	for n := uint32(len(m.nodes) - 1); n > constantNode; n-- {
+		if m.marked(n) {
+			d := &m.nodes[n]
+			m.tables[d.v].insert(n, d)
+			m.live++
+		} else {
+			m.freeNode(n)
+		}
+	}
+	clear(m.marks)
+	m.liveAfterCollection = m.live
+	// A new epoch tells the caches of probabilities (Weights) that node indexes may now mean other functions.
+	m.epoch++
+}
+
+// dropUnmarkedFromCache removes the cached operations whose operands or result have a node that is not marked.
+func (m *Manager) dropUnmarkedFromCache() {
 	alive := func(f Ref) bool { return m.marked(f.node()) }
 	for i, e := range m.cache.entries {
 		empty := e.f == False
 		if empty {
 			continue
 		}
-		if !alive(e.f) || !alive(e.g) || !alive(e.h) || !alive(e.r) {
+		if !alive(e.f) || !alive(e.g) || !alive(e.h) || !alive(e.result) {
 			m.cache.entries[i] = entry{}
 		}
 	}
-	// Rebuild the unique tables and the free list.
-	for v := range m.tables {
-		clear(m.tables[v].buckets)
-		m.tables[v].count = 0
-	}
-	m.free = 0
-	m.live = 0
-	for n := uint32(len(m.nodes) - 1); n > 0; n-- {
-		if m.marked(n) {
-			d := &m.nodes[n]
-			m.tables[d.v].insert(n, d)
-			m.live++
-		} else {
-			m.release(n)
-		}
-	}
-	clear(m.marks)
-	m.kept = m.live
-	// A new epoch tells the caches of probabilities (Weights) that node indexes may now mean other functions.
-	m.epoch++
 }
 
-// release puts a node on the free list.
-func (m *Manager) release(n uint32) {
-	m.nodes[n] = node{v: noVar, next: m.free}
-	m.free = n
+// freeNode puts a node on the free list.
+func (m *Manager) freeNode(n uint32) {
+	m.nodes[n] = node{v: noVar, next: m.firstFree}
+	m.firstFree = n
 }
 
 // markBelow marks node n and all its descendants.
 func (m *Manager) markBelow(n uint32) {
-	// The loop follows the high edges, which saves half of the recursion. Node 0 is the constant.
-	for n != 0 {
+	// The loop follows the high edges, which saves half of the recursion.
+	for n != constantNode {
 		if isNew := m.mark(n); !isNew {
 			return
 		}

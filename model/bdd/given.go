@@ -9,7 +9,7 @@ package bdd
 // terms, so it keeps its relative accuracy. The rises are summed separately, as in Manager.Birnbaum.
 func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	m := w.m
-	w.refresh()
+	w.dropStaleCache()
 	prob = make([][]float64, m.Vars())
 	rises = make([][]float64, m.Vars())
 	nodes := m.reachable(f)
@@ -22,22 +22,14 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	// Follow all paths from the top down. A path that enters a group contributes the probability of the cofactor for
 	// each case. A path that skips a group contributes the same to all its cases, and is collected in skipping.
 	skipping := make(segmentTree, 2*m.Vars()) // by level: the probability of the paths to True that skip it
-	// addEdge records an edge to child that is taken with probability p. The edge skips the levels (positions in the
-	// variable order) from firstSkipped down to the group of child.
-	addEdge := func(firstSkipped int, child Ref, p float64) {
-		if end := m.groupLevel(child); firstSkipped < end {
-			skipping.add(firstSkipped, end, p*w.prob(child).P)
-		}
-	}
-	addEdge(0, f, 1)
+	w.addSkippedLevels(skipping, 0, f, 1)     // every path skips the levels above the root
 	var cases []Ref
-	w.descend(f, nodes, func(f Ref, reach flow) {
+	w.descend(f, nodes, func(sub Ref, reach flow) {
 		// reach.enter is the probability that a path enters the group at this node. reach.within is the probability
 		// that it comes from another node of the group.
-		v := m.nodes[f.node()].v
-		g := m.groups[v]
+		g := m.topGroup(sub)
 		if reach.enter > 0 {
-			cases = m.Cases(f, int(g.first), int(g.size), cases)
+			cases = m.Cases(sub, int(g.first), int(g.size), cases)
 			first := w.prob(cases[0])
 			for i, cofactor := range cases {
 				p := w.prob(cofactor)
@@ -46,12 +38,12 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 			}
 		}
 		// x.P is the probability that the variable is true, and x.Q that it is false.
-		x := w.vars[v]
+		x := w.vars[m.topVar(sub)]
 		belowGroup := int(m.level[g.first] + g.size)
 		total := reach.enter + reach.within
-		lo, hi := m.children(f)
-		addEdge(belowGroup, lo, total*x.Q)
-		addEdge(belowGroup, hi, total*x.P)
+		lo, hi := m.children(sub)
+		w.addSkippedLevels(skipping, belowGroup, lo, total*x.Q)
+		w.addSkippedLevels(skipping, belowGroup, hi, total*x.P)
 	})
 	for v, list := range prob {
 		for i := range list {
@@ -61,14 +53,22 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	return prob, rises
 }
 
+// addSkippedLevels records an edge to child that a path takes with the probability p. The edge skips the levels
+// (positions in the variable order) from firstSkipped down to the group of child. Each of these levels in skipping gets
+// the probability that a path takes the edge and ends in True.
+func (w *Weights) addSkippedLevels(skipping segmentTree, firstSkipped int, child Ref, p float64) {
+	if end := w.m.groupLevel(child); firstSkipped < end {
+		skipping.add(firstSkipped, end, p*w.prob(child).P)
+	}
+}
+
 // groupLevel returns the level at which the group of f's top variable begins. For a constant it returns a level below
 // all variables.
 func (m *Manager) groupLevel(f Ref) int {
-	if f.constant() {
+	if f.isConstant() {
 		return m.Vars()
 	}
-	g := m.groups[m.nodes[f.node()].v]
-	return int(m.level[g.first])
+	return int(m.level[m.topGroup(f).first])
 }
 
 // A segmentTree is an array of sums that can add a number to a whole range of positions in logarithmic time, without

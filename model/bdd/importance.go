@@ -67,10 +67,14 @@ func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]flo
 // A backwardPass differentiates the probability of a diagram in reverse mode, from the roots to the constant.
 type backwardPass struct {
 	*layout
-	vars    []row            // by variable: its probabilities
-	probs   []row            // by node: its probabilities
-	adjoint [][lanes]float64 // by node: the derivative of the result with respect to the node's probability
-	entered [][lanes]float64 // by node: the part of the adjoint from paths that come from outside the node's group
+	vars  []row // by variable: its probabilities
+	probs []row // by node: its probabilities
+
+	// By node: the derivative of the result with respect to the node's probability. That is the probability of reaching
+	// the node from a root, where a path through an odd number of complemented edges counts as negative.
+	adjoint [][lanes]float64
+	// By node: the part of the adjoint from paths that come from outside the node's group.
+	entered [][lanes]float64
 }
 
 // run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each
@@ -93,27 +97,28 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		x := &b.vars[d.v]
 		lo, hi := d.lo.node(), d.hi.node()
 		sign := signFactor(d.hi)
-		from := &adjoint[i]
-		toLo, toHi := &adjoint[lo], &adjoint[hi]
-		// The node's probability is x.Q*P(lo) + x.P*P(hi). Apply the chain rule to the variable and to both children.
-		// The method signed swaps P and Q for a complemented edge. The float64 conversions prevent fused multiply-adds,
-		// so that all processors give the same result.
+		ofNode := &adjoint[i]
+		ofLo, ofHi := &adjoint[lo], &adjoint[hi]
+		// The node's probability is x.Q*P(lo) + x.P*P(hi). So its derivative is P(hi) - P(lo) with respect to the
+		// variable, x.Q with respect to lo, and x.P with respect to hi. Only the high edge can be complemented. The
+		// float64 conversions prevent fused multiply-adds, so that all processors give the same result.
 		for k, slope := range slopes {
-			slope[d.v] += float64(from[k] * Rise(p[lo][k], p[hi][k].signed(d.hi.sign())))
-			toLo[k] += float64(from[k] * x[k].Q)
-			toHi[k] += float64(sign * from[k] * x[k].P)
+			pLo, pHi := p[lo][k], p[hi][k].negatedIf(d.hi.sign())
+			slope[d.v] += float64(ofNode[k] * Rise(pLo, pHi))
+			ofLo[k] += float64(ofNode[k] * x[k].Q)
+			ofHi[k] += float64(sign * ofNode[k] * x[k].P)
 		}
 
 		// Record the edges that leave the group.
 		g := b.groups[d.v]
 		if b.groups[b.nodes[lo].v] != g {
 			for k := range lanes {
-				entered[lo][k] += float64(from[k] * x[k].Q)
+				entered[lo][k] += float64(ofNode[k] * x[k].Q)
 			}
 		}
 		if b.groups[b.nodes[hi].v] != g {
 			for k := range lanes {
-				entered[hi][k] += float64(sign * from[k] * x[k].P)
+				entered[hi][k] += float64(sign * ofNode[k] * x[k].P)
 			}
 		}
 		isEntry := entered[i] != [lanes]float64{} // some paths enter the group at this node
@@ -131,8 +136,8 @@ func (b *backwardPass) addDrops(drops [][]float64, g group, cases []Ref, weight 
 	first := cases[0]
 	for c, other := range cases[1:] {
 		for k, drop := range drops {
-			pFirst := b.probs[first.node()][k].signed(first.sign())
-			pOther := b.probs[other.node()][k].signed(other.sign())
+			pFirst := b.probs[first.node()][k].negatedIf(first.sign())
+			pOther := b.probs[other.node()][k].negatedIf(other.sign())
 			drop[int(g.first)+c] += float64(weight[k] * Rise(pOther, pFirst))
 		}
 	}

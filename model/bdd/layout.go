@@ -4,12 +4,12 @@ package bdd
 // and children come before their parents. A Ref within a layout holds a position in the layout instead of a node index.
 type layout struct {
 	*Manager
-	place []uint32 // by node of the manager: its position in nodes, or 0 if it has not been copied
-	nodes []placed
+	positionOf []uint32     // by node of the manager: its position in nodes, or 0 if it has not been copied
+	nodes      []layoutNode // hides Manager.nodes
 }
 
-// The type placed is a node within a layout. It is the function "if v then hi else lo".
-type placed struct {
+// A layoutNode is a node within a layout. It is the function "if v then hi else lo".
+type layoutNode struct {
 	lo, hi Ref
 	v      uint32
 }
@@ -17,7 +17,7 @@ type placed struct {
 // newLayout copies the diagrams of fs into a new layout, and returns their Refs within it. A layout is a compact array
 // of nodes, children first, for calculating probabilities in one pass.
 func (m *Manager) newLayout(fs []Ref) (l *layout, roots []Ref) {
-	l = &layout{Manager: m, place: make([]uint32, len(m.nodes)), nodes: make([]placed, 1)}
+	l = &layout{Manager: m, positionOf: make([]uint32, len(m.nodes)), nodes: make([]layoutNode, 1)}
 	roots = make([]Ref, len(fs))
 	for i, f := range fs {
 		roots[i] = l.add(f)
@@ -25,46 +25,44 @@ func (m *Manager) newLayout(fs []Ref) (l *layout, roots []Ref) {
 	return l, roots
 }
 
-// add copies the nodes of f into the layout, a compact array with children before parents, if they are not there yet,
-// and returns f's Ref within the layout.
+// add copies the nodes of f into the layout, children before parents, and returns f's Ref within the layout. It skips
+// the nodes that are already there.
 func (l *layout) add(f Ref) Ref {
 	n := f.node()
-	if n != 0 && l.place[n] == 0 {
+	if n != constantNode && l.positionOf[n] == 0 {
 		d := &l.Manager.nodes[n]
 		lo := l.add(d.lo)
 		hi := l.add(d.hi)
-		l.place[n] = uint32(len(l.nodes))
-		l.nodes = append(l.nodes, placed{lo: lo, hi: hi, v: d.v})
+		l.positionOf[n] = uint32(len(l.nodes))
+		l.nodes = append(l.nodes, layoutNode{lo: lo, hi: hi, v: d.v})
 	}
-	return refTo(l.place[n]) | f.sign() // keep the complement bit of f
+	return refTo(l.positionOf[n]) | f.sign() // keep the complement bit of f
 }
 
 // cases returns the cofactor of f, a function within the layout, for each case of the group of variables g. In case i
 // only the group's i-th variable is true, and in the last case none is. cases reuses the storage of dst.
 func (l *layout) cases(f Ref, g group, dst []Ref) []Ref {
 	dst = dst[:0]
-	// position returns the position of f's top variable within the group, or -1 if it is not in the group.
-	position := func(f Ref) int32 {
-		if d := &l.nodes[f.node()]; !f.constant() && l.groups[d.v] == g {
-			return int32(d.v) - g.first
-		}
-		return -1
-	}
 	for i := range g.size {
 		// At this point, the group's variables before i are false in f.
 		cofactor := f
-		if position(f) == i {
+		if l.topIsIn(f, g) && int32(l.nodes[f.node()].v) == g.first+i {
 			d := &l.nodes[f.node()]
 			// XOR with the sign passes the complement bit of f on to its children.
 			cofactor = d.hi ^ f.sign()
 			f = d.lo ^ f.sign()
 		}
-		for position(cofactor) >= 0 { // the variables after i are false too
+		for l.topIsIn(cofactor, g) { // the variables after i are false too
 			cofactor = l.nodes[cofactor.node()].lo ^ cofactor.sign()
 		}
 		dst = append(dst, cofactor)
 	}
 	return append(dst, f)
+}
+
+// topIsIn reports whether the top variable of f, a function within the layout, belongs to the group g.
+func (l *layout) topIsIn(f Ref, g group) bool {
+	return !f.isConstant() && l.groups[l.nodes[f.node()].v] == g
 }
 
 // weigh sets p[i] to the probabilities of node i of the layout, given the probabilities vars[v] of each variable v. It
@@ -80,8 +78,8 @@ func (l *layout) weigh(vars, p []row) {
 		lo, hi := &p[d.lo.node()], &p[d.hi.node()]
 		to := &p[i]
 		for k := range lanes {
-			// mix gives the probabilities of "if x then hi else lo". signed swaps P and Q for a complemented edge.
-			to[k] = mix(x[k], lo[k], hi[k].signed(d.hi.sign()))
+			// mix gives the probabilities of "if x then hi else lo". Only the high edge can be complemented.
+			to[k] = mix(x[k], lo[k], hi[k].negatedIf(d.hi.sign()))
 		}
 	}
 }
@@ -111,7 +109,7 @@ func (m *Manager) Probs(fs []Ref, assignments [][]Prob) [][]Prob {
 		l.weigh(vars, probs)
 		for k := range batch {
 			for i, f := range roots {
-				found[first+k][i] = probs[f.node()][k].signed(f.sign())
+				found[first+k][i] = probs[f.node()][k].negatedIf(f.sign())
 			}
 		}
 	}

@@ -23,41 +23,56 @@ const levelTolerance = 1e-14
 //
 // Levels returns false if f or one of its cofactors has more than limit levels, or if the manager fails.
 func (m *Manager) Levels(f Ref, drawn []Prob, limit int) ([]Level, bool) {
-	known := map[Ref][]Level{
-		False: {{P: 0, States: True}},
-		True:  {{P: 1, States: True}},
+	search := levelSearch{
+		m:     m,
+		drawn: drawn,
+		limit: limit,
+		known: map[Ref][]Level{
+			False: {{P: 0, States: True}},
+			True:  {{P: 1, States: True}},
+		},
 	}
-	var levelsOf func(f Ref) []Level // nil on failure
-	levelsOf = func(f Ref) []Level {
-		if levels, found := known[f]; found {
-			return levels
-		}
-		v := m.Top(f)
-		// f0 and f1 are f with its top variable v false and true.
-		f0, f1 := m.cofactors(f, m.depth(f))
-		low := levelsOf(f0)
-		if low == nil {
-			return nil
-		}
-		high := levelsOf(f1)
-		if high == nil {
-			return nil
-		}
-		var levels []Level
-		if drawn[v].P > 0 {
-			levels = m.mixLevels(drawn[v], low, high)
-		} else {
-			levels = m.branchLevels(m.Literal(v), low, high)
-		}
-		levels = m.mergeLevels(levels)
-		if len(levels) > limit || m.Err() != nil {
-			return nil
-		}
-		known[f] = levels
+	levels := search.levelsOf(f)
+	return levels, levels != nil
+}
+
+// A levelSearch holds the arguments of one call of Levels, and its results so far.
+type levelSearch struct {
+	m     *Manager
+	drawn []Prob
+	limit int
+	known map[Ref][]Level
+}
+
+// levelsOf returns the sorted levels of f. It returns nil if f or one of its cofactors has more than s.limit levels, or
+// if the manager fails.
+func (s *levelSearch) levelsOf(f Ref) []Level {
+	if levels, found := s.known[f]; found {
 		return levels
 	}
-	levels := levelsOf(f)
-	return levels, levels != nil
+	m := s.m
+	v := m.Top(f)
+	ifFalse, ifTrue := m.children(f)
+	low := s.levelsOf(ifFalse)
+	if low == nil {
+		return nil
+	}
+	high := s.levelsOf(ifTrue)
+	if high == nil {
+		return nil
+	}
+	var levels []Level
+	if isDrawn := s.drawn[v].P > 0; isDrawn {
+		levels = m.mixLevels(s.drawn[v], low, high)
+	} else {
+		levels = m.branchLevels(m.Literal(v), low, high)
+	}
+	levels = m.mergeLevels(levels)
+	if len(levels) > s.limit || m.Err() != nil {
+		return nil
+	}
+	s.known[f] = levels
+	return levels
 }
 
 // mixLevels returns the levels of a random choice between two functions. The arguments low and high are their levels,

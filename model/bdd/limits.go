@@ -10,8 +10,9 @@ import (
 var ErrNodes = errors.New("the decision diagram has too many nodes")
 
 const (
-	mostNodes = 1<<31 - 1 // the most nodes that a Ref can address
-	pollSteps = 1 << 16   // the number of recursion steps between two checks of the context
+	defaultMaxNodes = 50_000_000
+	mostNodes       = 1<<31 - 1 // the most nodes that a Ref can address
+	pollSteps       = 1 << 16   // the number of recursion steps between two checks of the context
 )
 
 // Options limit the work of a manager. The zero value allows 50 million nodes, which take up to 3 GB, and keeps the
@@ -32,7 +33,7 @@ type limits struct {
 	moreNodes   func() int // see Options.MoreNodes
 	ctx         context.Context
 	stepsToPoll int  // the number of steps until the next check of the context
-	stop        bool // the current operation must unwind, after an error or to collect garbage and start again
+	unwinding   bool // the current operation must unwind, after an error or to collect garbage and start again
 	err         error
 }
 
@@ -43,7 +44,7 @@ func (o Options) limits() limits {
 		l.ctx = context.Background()
 	}
 	if l.maxNodes <= 0 {
-		l.maxNodes = 50_000_000
+		l.maxNodes = defaultMaxNodes
 	}
 	l.maxNodes = min(l.maxNodes, mostNodes)
 	return l
@@ -58,8 +59,8 @@ func (l *limits) fail(err error) {
 	if l.err == nil {
 		l.err = err
 	}
-	l.stop = true
-	l.stepsToPoll = 0
+	l.unwinding = true
+	l.stepsToPoll = 0 // send the next step to poll, which notices the stop
 }
 
 // failNodes stops all operations with an error that wraps ErrNodes.
@@ -67,17 +68,18 @@ func (l *limits) failNodes() {
 	l.fail(fmt.Errorf("%w: more than %d nodes", ErrNodes, l.maxNodes))
 }
 
-// step counts one step of work, and reports whether the operation may continue. It checks the context every pollSteps
-// steps.
-func (l *limits) step() bool {
+// takeStep counts one step of work, and reports whether the operation may continue. It checks the context every
+// pollSteps steps.
+func (l *limits) takeStep() bool {
 	l.stepsToPoll--
 	return l.stepsToPoll >= 0 || l.poll()
 }
 
-// poll is the slow path of step. It reports whether the operation may continue, and fails if the context is canceled.
+// poll is the slow path of takeStep. It reports whether the operation may continue, and fails if the context is
+// canceled.
 func (l *limits) poll() bool {
-	l.stepsToPoll = 0
-	if l.stop {
+	l.stepsToPoll = 0 // if the operation must stop, every further step comes here too
+	if l.unwinding {
 		return false
 	}
 	if err := l.ctx.Err(); err != nil {

@@ -24,8 +24,8 @@ func (f Ref) node() uint32 { return uint32(f >> 1) }
 // sign returns the complement bit of f. XOR it into a child of f's node to get the cofactor of f.
 func (f Ref) sign() Ref { return f & 1 }
 
-// constant reports whether f is True or False.
-func (f Ref) constant() bool { return f <= True }
+// isConstant reports whether f is True or False.
+func (f Ref) isConstant() bool { return f <= True }
 
 // A Manager holds the variables and nodes of a set of diagrams, and a cache of the results of operations.
 //
@@ -33,7 +33,7 @@ func (f Ref) constant() bool { return f <= True }
 // returns the reason.
 type Manager struct {
 	limits         // the node limit, the context and the sticky error
-	nodes  []node  // nodes[0] is the constant False
+	nodes  []node  // nodes[constantNode] is the constant False
 	tables []table // by variable: its unique table
 	level  []int32 // by variable: its position in the order, with 0 at the top
 	varAt  []int32 // by level: the variable there
@@ -42,20 +42,20 @@ type Manager struct {
 	marks  []uint64 // a scratch bit set over the nodes; all zero between operations
 
 	// The roots for garbage collection.
-	protected   map[uint32]int // by node: how often it is protected
-	recent      []Ref          // the results of operations; Collect drops all but the first keptResults
-	keptResults int            // the number of results in recent that Keep has made permanent
-	held        []Ref          // the intermediate results of the current operation
+	protected     map[uint32]int // by node: how often it is protected
+	results       []Ref          // the results of operations; Collect drops all but the first keptResults
+	keptResults   int            // the number of results in results that Keep has made permanent
+	intermediates []Ref          // the intermediate results of the current operation
 
-	epoch uint   // counts garbage collections, after which a node index may mean another function
-	free  uint32 // the first node of the free list, or 0
-	live  int    // the number of nodes in use
-	kept  int    // the value of live after the last garbage collection
+	epoch               uint   // counts garbage collections, after which a node index may mean another function
+	firstFree           uint32 // the first node of the free list, or 0
+	live                int    // the number of nodes in use
+	liveAfterCollection int    // the value of live after the last garbage collection
 
 	// Thresholds for the number of nodes in use.
-	limit   int // the current operation is interrupted at this number; it equals either trigger or limits.maxNodes
-	trigger int // garbage is collected at this number
-	siftAt  int // the variables are reordered (sifted) if more than this many nodes survive a collection
+	interruptAt int // the current operation is interrupted at this number; it equals either collectAt or maxNodes
+	collectAt   int // garbage is collected at this number
+	siftAt      int // the variables are reordered (sifted) if more than this many nodes survive a collection
 
 	reorder bool // see Options.Reorder
 }
@@ -69,15 +69,15 @@ const (
 // within the limits in opts.
 func New(opts Options) *Manager {
 	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}}
-	m.limit = m.maxNodes
+	m.interruptAt = m.maxNodes
 	m.siftAt = min(initialSiftAt, m.maxNodes/8)
-	m.trigger = m.maxNodes / 2
+	m.collectAt = m.maxNodes / 2
 	if m.reorder {
 		// Collect garbage much earlier, because the variables can only be reordered after a collection.
-		m.trigger = 2 * m.siftAt
+		m.collectAt = 2 * m.siftAt
 	}
 	m.nodes = make([]node, 1, initialSize)
-	m.nodes[0].v = noVar
+	m.nodes[constantNode].v = noVar
 	m.cache.resize(initialSize)
 	return m
 }
@@ -91,13 +91,13 @@ func (m *Manager) Renew(opts Options) {
 		return
 	}
 	m.limits = opts.limits()
-	m.limit = m.maxNodes
-	m.trigger = m.maxNodes / 2
-	m.kept = m.live
+	m.interruptAt = m.maxNodes
+	m.collectAt = m.maxNodes / 2
+	m.liveAfterCollection = m.live
 	m.level = m.level[:0]
 	m.varAt = m.varAt[:0]
 	m.groups = m.groups[:0]
-	m.recent = m.recent[:0]
+	m.results = m.results[:0]
 	m.keptResults = 0
 	clear(m.protected)
 }
@@ -123,7 +123,7 @@ func (m *Manager) Group(n int) []Ref {
 		if int(v) == len(m.tables) { // Renew may have left a table
 			m.tables = append(m.tables, table{buckets: make([]uint32, minBuckets)})
 		}
-		refs[i] = m.mk(uint32(v), False, True) // "if v then True else False"
+		refs[i] = m.makeNode(uint32(v), False, True) // "if v then True else False"
 	}
 	return refs
 }
@@ -135,19 +135,25 @@ func (m *Manager) Vars() int { return len(m.level) }
 func (m *Manager) Nodes() int { return m.live }
 
 // Literal returns variable v as a function.
-func (m *Manager) Literal(v int) Ref { return m.mk(uint32(v), False, True) }
+func (m *Manager) Literal(v int) Ref { return m.makeNode(uint32(v), False, True) }
 
 // Top returns the topmost variable that f depends on, or -1 if f is constant.
 func (m *Manager) Top(f Ref) int {
-	if f.constant() {
+	if f.isConstant() {
 		return -1
 	}
 	return int(m.nodes[f.node()].v)
 }
 
-// depth returns the level of the topmost variable of f. For a constant it returns a level below all variables.
-func (m *Manager) depth(f Ref) int32 {
-	if f.constant() {
+// topVar returns the variable of the root node of f, which is noVar for a constant.
+func (m *Manager) topVar(f Ref) uint32 { return m.nodes[f.node()].v }
+
+// topGroup returns the group of the topmost variable of f. f must not be constant.
+func (m *Manager) topGroup(f Ref) group { return m.groups[m.nodes[f.node()].v] }
+
+// topLevel returns the level of the topmost variable of f. For a constant it returns a level below all variables.
+func (m *Manager) topLevel(f Ref) int32 {
+	if f.isConstant() {
 		return int32(len(m.level))
 	}
 	return m.level[m.nodes[f.node()].v]
@@ -161,7 +167,7 @@ func (m *Manager) children(f Ref) (lo, hi Ref) {
 
 // cofactors returns f with the variable at level l set to false, and to true. f must have no variable above l.
 func (m *Manager) cofactors(f Ref, l int32) (f0, f1 Ref) {
-	if m.depth(f) != l {
+	if m.topLevel(f) != l {
 		return f, f
 	}
 	d := &m.nodes[f.node()]

@@ -20,39 +20,45 @@ type Choice struct {
 // that never collect garbage or reorder, so cofactors stay valid.
 type converter struct {
 	*Families
-	m       *Manager
-	choices []Choice
-	index   []int32  // by first variable of a group: the index of its choice, or -1
-	first   []uint32 // by choice: the number of its first element
-	maxLive int      // the most nodes that the manager may have
+	m            *Manager
+	choices      []Choice
+	choiceOf     []int32  // by first variable of a group: the index of its choice, or noChoice
+	firstElement []uint32 // by choice: the number of its first element
+	maxLive      int      // the most nodes that the manager may have
 	// The results so far; see lookUp and record.
-	done    pages[Family]     // without a size limit, by function: the result plus 1, or 0 if it is not known
-	limited map[uint64]Family // with a size limit, by limitedKey
+	unlimited pages[Family]     // without a size limit, by function: the result plus 1, or 0 if it is not known
+	limited   map[uint64]Family // with a size limit, by limitedKey
 }
+
+// noChoice marks a group of variables that no Choice describes.
+const noChoice = -1
+
+// stackCases is the number of cofactors that a conversion step can hold without allocating memory.
+const stackCases = 8
 
 // newConverter prepares a conversion of functions of m into families of sets, such as their minimal cut sets. Each
 // choice describes the values of one group of variables. It panics if the choices are not in the order of the
 // variables.
 func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
 	c := &converter{
-		Families: s,
-		m:        m,
-		choices:  choices,
-		index:    make([]int32, m.Vars()),
-		first:    make([]uint32, len(choices)),
-		maxLive:  m.live + s.maxNodes,
-		limited:  map[uint64]Family{},
+		Families:     s,
+		m:            m,
+		choices:      choices,
+		choiceOf:     make([]int32, m.Vars()),
+		firstElement: make([]uint32, len(choices)),
+		maxLive:      m.live + s.maxNodes,
+		limited:      map[uint64]Family{},
 	}
-	for i := range c.index {
-		c.index[i] = -1
+	for i := range c.choiceOf {
+		c.choiceOf[i] = noChoice
 	}
 	elements := 0
 	for i, choice := range choices {
 		if i > 0 && m.level[choice.Group] < m.level[choices[i-1].Group] {
 			panic("bdd: choices are not in the order of the variables")
 		}
-		c.index[choice.Group] = int32(i)
-		c.first[i] = uint32(elements)
+		c.choiceOf[choice.Group] = int32(i)
+		c.firstElement[i] = uint32(elements)
 		elements += len(choice.Values) - 1 // the normal case is not an element
 	}
 	return c
@@ -61,24 +67,24 @@ func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
 // unbounded is the limit on the size of sets that means "no limit".
 const unbounded = 1<<16 - 1
 
-// limitedKey packs f and most into one map key. most is the limit on the size of sets, and fits into 16 bits.
-func limitedKey(f Ref, most int) uint64 { return uint64(f)<<16 | uint64(most) }
+// limitedKey packs f and maxSize into one map key. maxSize is the limit on the size of sets, and fits into 16 bits.
+func limitedKey(f Ref, maxSize int) uint64 { return uint64(f)<<16 | uint64(maxSize) }
 
-// lookUp returns the result of converting f with the size limit most, and true, if that takes no further work.
+// lookUp returns the result of converting f with the size limit maxSize, and true, if that takes no further work.
 // That is so if f is constant or its result has been recorded. After a failure, the result is Empty.
-func (c *converter) lookUp(f Ref, most int) (Family, bool) {
+func (c *converter) lookUp(f Ref, maxSize int) (Family, bool) {
 	switch {
 	case c.err != nil, f == False:
 		return Empty, true
 	case f == True:
 		return unit, true // the family of only the empty set
-	case most == unbounded:
-		if stored := *c.done.at(uint32(f)); stored != 0 {
+	case maxSize == unbounded:
+		if stored := *c.unlimited.at(uint32(f)); stored != 0 {
 			return stored - 1, true
 		}
 		return Empty, false
 	}
-	r, ok := c.limited[limitedKey(f, most)]
+	r, ok := c.limited[limitedKey(f, maxSize)]
 	return r, ok
 }
 
@@ -87,12 +93,13 @@ func (c *converter) lookUp(f Ref, most int) (Family, bool) {
 // The conversion fails if the manager has failed, or if it has created too many nodes in the manager. It gives up well
 // before the manager's own limit, so that the manager stays usable.
 func (c *converter) proceed() bool {
+	nodeLimit := min(c.maxLive, c.m.maxNodes*3/4) // leave the manager a quarter of its nodes
 	if c.m.err != nil {
 		c.fail(c.m.err)
-	} else if c.m.live > min(c.maxLive, c.m.maxNodes*3/4) { // leave the manager a quarter of its nodes
+	} else if c.m.live > nodeLimit {
 		c.failNodes()
 	}
-	return c.step()
+	return c.takeStep()
 }
 
 // expand returns the index of the topmost choice in f, and appends the cofactor of f for each of the choice's Values to
@@ -101,12 +108,12 @@ func (c *converter) expand(f Ref, buffer []Ref) (choice int, cofactors []Ref) {
 	if !c.proceed() {
 		return 0, nil
 	}
-	g := c.m.groups[c.m.nodes[f.node()].v] // the group of the top variable of f
-	if c.index[g.first] < 0 {
+	g := c.m.topGroup(f)
+	if c.choiceOf[g.first] == noChoice {
 		panic(fmt.Sprintf("bdd: no choice for the group of variable %d", g.first))
 	}
-	choice = int(c.index[g.first])
-	var cases [8]Ref
+	choice = int(c.choiceOf[g.first])
+	var cases [stackCases]Ref
 	all := c.m.Cases(f, int(g.first), int(g.size), cases[:0])
 	for _, i := range c.choices[choice].Values {
 		buffer = append(buffer, all[i])
@@ -114,63 +121,67 @@ func (c *converter) expand(f Ref, buffer []Ref) (choice int, cofactors []Ref) {
 	return choice, buffer
 }
 
-// record caches r as the result of converting f with the size limit most, and returns r. If the conversion has failed,
-// it returns Empty.
-func (c *converter) record(f Ref, most int, r Family) Family {
+// record caches r as the result of converting f with the size limit maxSize, and returns r. If the conversion has
+// failed, it returns Empty.
+func (c *converter) record(f Ref, maxSize int, r Family) Family {
 	switch {
 	case c.err != nil:
 		return Empty
-	case most == unbounded:
-		*c.done.at(uint32(f)) = r + 1
+	case maxSize == unbounded:
+		*c.unlimited.at(uint32(f)) = r + 1
 	default:
-		c.limited[limitedKey(f, most)] = r
+		c.limited[limitedKey(f, maxSize)] = r
 	}
 	return r
 }
 
 // Minimal returns the minimal solutions of f. A solution is a set of elements that makes f true while all other groups
-// are in their normal case. The argument most limits the size of the solutions. If it is negative, there is no limit.
+// are in their normal case. The argument maxSize limits the size of the solutions. If it is negative, there is no
+// limit.
 //
 // If f is coherent, these are its minimal cut sets (Rauzy, "New algorithms for fault trees analysis", Reliability
 // Engineering and System Safety 40, 1993). Otherwise they are the minimal cut sets of the smallest coherent function
 // that f implies, in which every superset of a solution is also a solution.
-func (s *Families) Minimal(m *Manager, f Ref, choices []Choice, most int) Family {
-	if most < 0 {
-		most = unbounded
+func (s *Families) Minimal(m *Manager, f Ref, choices []Choice, maxSize int) Family {
+	if maxSize < 0 {
+		maxSize = unbounded
 	}
-	return s.newConverter(m, choices).minimal(f, min(most, unbounded))
+	return s.newConverter(m, choices).minimal(f, min(maxSize, unbounded))
 }
 
-// minimal returns the minimal solutions of f within the size limit most. A solution is a set of elements that makes f
-// true while all other groups are in their normal case. It caches its results, and returns Empty after a failure.
-func (c *converter) minimal(f Ref, most int) Family {
-	if r, ok := c.lookUp(f, most); ok {
+// minimal returns the minimal solutions of f within the size limit maxSize. A solution is a set of elements that makes
+// f true while all other groups are in their normal case. It caches its results, and returns Empty after a failure.
+func (c *converter) minimal(f Ref, maxSize int) Family {
+	if r, ok := c.lookUp(f, maxSize); ok {
 		return r
 	}
-	var buffer [8]Ref
+	var buffer [stackCases]Ref
 	choice, cofactors := c.expand(f, buffer[:0])
 	if cofactors == nil {
 		return Empty
 	}
-	normal := c.minimal(cofactors[0], most) // the solutions without an element of this choice
+	normal := c.minimal(cofactors[0], maxSize) // the solutions without an element of this choice
 	r := normal
-	// Add an element only if there is room for it, and the empty set (unit) is not already a solution.
-	if most > 0 && normal != unit {
-		rest := most
-		if most < unbounded {
-			rest--
-		}
-		for k := len(cofactors) - 1; k > 0; k-- {
-			if cofactors[k] != cofactors[0] {
-				element := c.first[choice] + uint32(k-1) // the element that represents the choice's Values[k]
-				// A set that needs the element must not contain a solution that does without it.
-				completions := c.Without(c.minimal(cofactors[k], rest), normal)
-				// Add the element to each of the completions, and add the resulting sets to r.
-				r = c.mk(element, r, completions)
-			}
-		}
+	// A solution with an element needs room for it. It is not minimal if the empty set (unit) is a solution too.
+	if maxSize <= 0 || normal == unit {
+		return c.record(f, maxSize, r)
 	}
-	return c.record(f, most, r)
+	remainingSize := maxSize
+	if maxSize < unbounded {
+		remainingSize--
+	}
+	// Go from the highest element down, because a new node must have a lower element than its children.
+	for k := len(cofactors) - 1; k > 0; k-- {
+		if cofactors[k] == cofactors[0] { // this value has no effect on f
+			continue
+		}
+		element := c.firstElement[choice] + uint32(k-1) // the element that represents the choice's Values[k]
+		// A set that needs the element must not contain a solution that does without it.
+		completions := c.Without(c.minimal(cofactors[k], remainingSize), normal)
+		// Add the element to each of the completions, and add the resulting sets to r.
+		r = c.makeNode(element, r, completions)
+	}
+	return c.record(f, maxSize, r)
 }
 
 // Paths returns the minimal sets of groups that keep f true while they are in their normal case, whatever the other
@@ -186,7 +197,7 @@ func (c *converter) paths(f Ref) Family {
 	if r, ok := c.lookUp(f, unbounded); ok {
 		return r
 	}
-	var buffer [8]Ref
+	var buffer [stackCases]Ref
 	choice, cofactors := c.expand(f, buffer[:0])
 	if cofactors == nil {
 		return Empty
@@ -199,7 +210,7 @@ func (c *converter) paths(f Ref) Family {
 	// the group, and are minimal only if they include no set of the first kind.
 	without := c.paths(inEveryCase)
 	with := c.Without(c.paths(cofactors[0]), without)
-	return c.record(f, unbounded, c.mk(uint32(choice), without, with))
+	return c.record(f, unbounded, c.makeNode(uint32(choice), without, with))
 }
 
 // Primes returns the prime implicants of f: the minimal sets of literals that make f true whatever the other variables
@@ -231,9 +242,9 @@ func (c *converter) primes(f Ref) Family {
 	f0, f1 := cofactors[0], cofactors[1]
 	both := c.primes(c.m.and(f0, f1))
 	x, notX := 2*uint32(choice), 2*uint32(choice)+1 // the elements for the two literals
-	// mk(e, a, b) is the family of the sets of a, and of the sets of b with the element e added.
-	r := c.mk(notX, both, c.Minus(c.primes(f0), both))
-	r = c.mk(x, r, c.Minus(c.primes(f1), both))
+	// makeNode(e, a, b) is the family of the sets of a, and of the sets of b with the element e added.
+	r := c.makeNode(notX, both, c.Minus(c.primes(f0), both))
+	r = c.makeNode(x, r, c.Minus(c.primes(f1), both))
 	return c.record(f, unbounded, r)
 }
 
@@ -249,12 +260,13 @@ func (c *converter) coherent(f Ref) bool {
 	if _, ok := c.lookUp(f, unbounded); ok { // f is constant or has been checked, or the converter has failed
 		return c.err == nil
 	}
-	var buffer [8]Ref
+	var buffer [stackCases]Ref
 	_, cofactors := c.expand(f, buffer[:0])
 	if cofactors == nil {
 		return c.err == nil
 	}
-	c.record(f, unbounded, unit) // any result marks f as checked
+	// Any recorded result marks f as checked. That is safe before the check ends, because a failure ends the search.
+	c.record(f, unbounded, unit)
 	normal := cofactors[0]
 	for _, g := range cofactors[1:] {
 		// f is not monotone if it can be true in the normal case but false in the case g.

@@ -96,7 +96,7 @@ func (b *frontier) build(i int, pieces []byte) Ref {
 			joined[j] = y
 		}
 	}
-	f := b.m.mk(uint32(b.first+i), b.build(i+1, pieces), b.build(i+1, joined))
+	f := b.m.makeNode(uint32(b.first+i), b.build(i+1, pieces), b.build(i+1, joined))
 	b.done[key] = f
 	return f
 }

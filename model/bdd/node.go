@@ -13,6 +13,10 @@ type node struct {
 	next   uint32 // the next node in the same hash bucket, or in the free list
 }
 
+// constantNode is the index of the only node without a variable. It is the function False, and its complement is True.
+// No hash chain or free list contains it, so the index 0 also ends these lists.
+const constantNode = 0
+
 // noVar is the variable of the constant node and of free nodes.
 const noVar = ^uint32(0)
 
@@ -34,25 +38,27 @@ func (t *table) bucket(lo, hi Ref) *uint32 {
 // hashPair returns a hash of two functions. For the same g, nearby values of f get nearby hashes. That saves cache
 // misses, because functions that were created in sequence tend to be looked up in sequence.
 func hashPair(f, g Ref) uint32 {
-	// The scrambled word has g in its upper half. The lower half has the sign of f, and f's node index without its
-	// low 7 bits. Adding the whole index afterward gives consecutive nodes consecutive hashes.
+	// Only the low 7 bits of f's node index are left out of the scrambled part. Adding the index afterward thus gives
+	// consecutive hashes to each run of 128 nodes.
 	const scramble = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
-	return uint32((uint64(g)<<32|uint64(f&1)<<31|uint64(f>>8))*scramble>>32) + uint32(f>>1)
+	// From the top, the word holds g, the complement bit of f, and the number of f's run.
+	word := uint64(g)<<32 | uint64(f&1)<<31 | uint64(f>>8)
+	return uint32(word*scramble>>32) + uint32(f>>1)
 }
 
-// mk returns the function "if v then hi else lo" in canonical form. v must be above all variables of lo and hi.
-func (m *Manager) mk(v uint32, lo, hi Ref) Ref {
+// makeNode returns the function "if v then hi else lo" in canonical form. v must be above all variables of lo and hi.
+func (m *Manager) makeNode(v uint32, lo, hi Ref) Ref {
 	if lo == hi {
 		return lo
 	}
 	// The low edge must not be complemented. If it is, negate both children and the result.
 	s := lo.sign()
-	return m.find(v, lo^s, hi^s) ^ s
+	return m.findOrAdd(v, lo^s, hi^s) ^ s
 }
 
-// find returns the node with the variable v and the given children, and creates it if there is none. lo must not be
-// complemented, and must differ from hi. find returns False if no node can be allocated.
-func (m *Manager) find(v uint32, lo, hi Ref) Ref {
+// findOrAdd returns the node with the variable v and the given children, and creates it if there is none. lo must not
+// be complemented, and must differ from hi. findOrAdd returns False if no node can be allocated.
+func (m *Manager) findOrAdd(v uint32, lo, hi Ref) Ref {
 	t := &m.tables[v]
 	b := t.bucket(lo, hi)
 	for n := *b; n != 0; {
@@ -76,15 +82,15 @@ func (m *Manager) find(v uint32, lo, hi Ref) Ref {
 // alloc returns the index of an unused node. It returns 0 if the current operation must stop, either for good or to be
 // retried after a garbage collection.
 func (m *Manager) alloc() uint32 {
-	if m.live >= m.limit {
+	if m.live >= m.interruptAt {
 		m.reachLimit()
 	}
-	if m.stop {
+	if m.unwinding {
 		return 0
 	}
 	m.live++
-	if n := m.free; n != 0 {
-		m.free = m.nodes[n].next
+	if n := m.firstFree; n != 0 {
+		m.firstFree = m.nodes[n].next
 		return n
 	}
 	n := len(m.nodes)
@@ -96,23 +102,23 @@ func (m *Manager) alloc() uint32 {
 	return uint32(n)
 }
 
-// reachLimit stops the current operation because m.limit nodes are in use, unless that limit can be raised.
+// reachLimit stops the current operation because m.interruptAt nodes are in use, unless that limit can be raised.
 // If the limit is maxNodes, the manager fails. If it is lower, apply will collect garbage and try again.
 func (m *Manager) reachLimit() {
 	if m.raiseLimit() {
 		return
 	}
-	if m.limit >= m.maxNodes {
+	if m.interruptAt >= m.maxNodes {
 		m.failNodes()
 	}
-	m.stop = true
-	m.stepsToPoll = 0 // make the next call of step notice the stop
+	m.unwinding = true
+	m.stepsToPoll = 0 // make the next call of takeStep notice the stop
 }
 
 // raiseLimit asks Options.MoreNodes for a new node limit, if the manager has reached maxNodes and has not stopped.
 // It adopts the new limit if that exceeds the number of nodes in use, and reports whether it did.
 func (m *Manager) raiseLimit() bool {
-	if m.limit < m.maxNodes || m.moreNodes == nil || m.stop {
+	if m.interruptAt < m.maxNodes || m.moreNodes == nil || m.unwinding {
 		return false
 	}
 	more := min(m.moreNodes(), mostNodes)
@@ -120,8 +126,8 @@ func (m *Manager) raiseLimit() bool {
 		return false
 	}
 	m.maxNodes = more
-	m.limit = more
-	m.trigger = max(m.trigger, more/2) // as in a new manager
+	m.interruptAt = more
+	m.collectAt = max(m.collectAt, more/2) // as in a new manager
 	return true
 }
 

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// A Ref is a Boolean function. Its lowest bit, called its sign, says whether it is complemented. So f^1 is the negation
-// of f, and f^s is f negated if the sign s is set. m.mk(v, lo, hi) is the function "if v then hi else lo", and
-// m.apply(f, g, h) is "if f then g else h".
+// A Ref is a Boolean function. Its lowest bit, called its sign, says whether it is complemented. So f^s is f negated if
+// the sign s is set. m.makeNode(v, lo, hi) is the function "if v then hi else lo", and m.apply(f, g, h) is
+// "if f then g else h".
 //
-// m.keep protects a result from garbage collection until the next Collect. m.step counts one step of work, and returns
-// false if the operation must stop.
+// m.keepResult protects a result from garbage collection until the next Collect. m.takeStep counts one step of work,
+// and returns false if the operation must stop.
 
 // And returns the conjunction of the functions, or True if there are none.
 func (m *Manager) And(fs ...Ref) Ref {
@@ -30,7 +30,7 @@ func (m *Manager) Chain(fs ...Ref) Ref {
 	for _, f := range fs {
 		all = m.apply(f, all, False)
 	}
-	return m.keep(all)
+	return m.keepResult(all)
 }
 
 // fold combines the functions with an associative and commutative operation, or returns neutral if there are none. It
@@ -39,12 +39,12 @@ func (m *Manager) Chain(fs ...Ref) Ref {
 func (m *Manager) fold(fs []Ref, neutral Ref, combine func(f, g Ref) Ref) Ref {
 	switch len(fs) {
 	case 0:
-		return m.keep(neutral)
-	case 2:
-		return m.keep(combine(fs[0], fs[1]))
+		return m.keepResult(neutral)
+	case 2: // a shortcut that needs no sorted copy
+		return m.keepResult(combine(fs[0], fs[1]))
 	}
 	row := m.bottomUp(fs)
-	m.held = row // keeps the intermediate results from being collected
+	m.intermediates = row // keeps the intermediate results from being collected
 	for len(row) > 1 {
 		// Combine the functions in pairs, in place. An odd one at the end is carried over.
 		half := row[:(len(row)+1)/2]
@@ -56,52 +56,61 @@ func (m *Manager) fold(fs []Ref, neutral Ref, combine func(f, g Ref) Ref) Ref {
 		}
 		row = half
 	}
-	m.held = nil
-	return m.keep(row[0])
+	m.intermediates = nil
+	return m.keepResult(row[0])
 }
 
 // Restrict returns f with the variables in the map fixed at the given values.
 func (m *Manager) Restrict(f Ref, values map[int]bool) Ref {
-	done := map[Ref]Ref{}
-	var restrict func(f Ref) Ref
-	restrict = func(f Ref) Ref {
-		if f.constant() {
-			return f
-		}
-		if g, ok := done[f]; ok {
-			return g
-		}
-		if !m.step() {
-			return False
-		}
-		d, s := m.nodes[f.node()], f.sign()
-		value, fixed := values[int(d.v)]
-		var g Ref
-		switch {
-		case !fixed:
-			g = m.mk(d.v, restrict(d.lo^s), restrict(d.hi^s))
-		case value:
-			g = restrict(d.hi ^ s)
-		default:
-			g = restrict(d.lo ^ s)
-		}
-		done[f] = g
+	r := restriction{Manager: m, values: values, done: map[Ref]Ref{}}
+	return m.keepResult(r.restrict(f))
+}
+
+// A restriction holds the state of one call of Restrict.
+type restriction struct {
+	*Manager
+	values map[int]bool // by variable, if it is fixed
+	done   map[Ref]Ref  // caches the results of restrict
+}
+
+// restrict returns f with the variables in r.values fixed. The result is meaningless if the manager has stopped.
+func (r *restriction) restrict(f Ref) Ref {
+	if f.isConstant() {
+		return f
+	}
+	if g, ok := r.done[f]; ok {
 		return g
 	}
-	return m.keep(restrict(f))
+	if !r.takeStep() {
+		return False
+	}
+	v := r.topVar(f)
+	lo, hi := r.children(f)
+	value, fixed := r.values[int(v)]
+	var g Ref
+	switch {
+	case !fixed:
+		g = r.makeNode(v, r.restrict(lo), r.restrict(hi))
+	case value:
+		g = r.restrict(hi)
+	default:
+		g = r.restrict(lo)
+	}
+	r.done[f] = g
+	return g
 }
 
 // Implies returns the function "g or not f".
-func (m *Manager) Implies(f, g Ref) Ref { return m.keep(m.apply(f, g, True)) }
+func (m *Manager) Implies(f, g Ref) Ref { return m.keepResult(m.apply(f, g, True)) }
 
 // Ite returns "if f then g else h".
-func (m *Manager) Ite(f, g, h Ref) Ref { return m.keep(m.apply(f, g, h)) }
+func (m *Manager) Ite(f, g, h Ref) Ref { return m.keepResult(m.apply(f, g, h)) }
 
 // bottomUp returns a copy of fs that is sorted by top variable, deepest first. Combining functions in this order is
 // cheap, because each adds its variables mostly above the result so far.
 func (m *Manager) bottomUp(fs []Ref) []Ref {
 	sorted := slices.Clone(fs)
-	slices.SortStableFunc(sorted, func(a, b Ref) int { return cmp.Compare(m.depth(b), m.depth(a)) })
+	slices.SortStableFunc(sorted, func(a, b Ref) int { return cmp.Compare(m.topLevel(b), m.topLevel(a)) })
 	return sorted
 }
 
@@ -112,52 +121,52 @@ func (m *Manager) apply(f, g, h Ref) Ref {
 	if m.err != nil {
 		return False
 	}
-	if m.live >= m.trigger {
+	if m.live >= m.collectAt {
 		m.reclaimAndReorder(f, g, h)
 	}
 	for {
-		m.limit = m.trigger // ite sets m.stop when this many nodes are in use
+		m.interruptAt = m.collectAt // ite sets m.unwinding when this many nodes are in use
 		r := m.ite(f, g, h)
-		m.limit = m.maxNodes
+		m.interruptAt = m.maxNodes
 		switch {
 		case m.err != nil:
 			return False
-		case !m.stop:
+		case !m.unwinding:
 			return r
 		}
 		// The operation was interrupted. Allow it twice as many nodes, and try again.
-		m.stop = false
-		m.trigger = min(2*m.trigger, m.maxNodes)
+		m.unwinding = false
+		m.collectAt = min(2*m.collectAt, m.maxNodes)
 		m.reclaimAndReorder(f, g, h)
 	}
 }
 
-// and returns the conjunction of f and g. It never collects garbage. Its result is meaningless if m.stop is set
+// and returns the conjunction of f and g. It never collects garbage. Its result is meaningless if m.unwinding is set
 // afterward.
 func (m *Manager) and(f, g Ref) Ref {
-	if f > g {
+	if f > g { // order the operands, so that "f and g" and "g and f" share a cache entry, and a constant comes first
 		f, g = g, f
 	}
 	switch {
-	case f == False, f^1 == g:
+	case f == False, f.Not() == g:
 		return False
 	case f == True, f == g:
 		return g
 	}
-	if r, ok := m.cache.get(f, g, False); ok { // False marks the key of a conjunction
+	if r, ok := m.cache.get(f, g, andMarker); ok {
 		return r
 	}
-	if !m.step() {
+	if !m.takeStep() {
 		return False
 	}
 	v, f0, f1, g0, g1 := m.split(f, g)
 	r0 := m.and(f0, g0)
 	r1 := m.and(f1, g1)
-	r := m.mk(v, r0, r1)
-	if m.stop {
+	r := m.makeNode(v, r0, r1)
+	if m.unwinding {
 		return False
 	}
-	m.cache.put(f, g, False, r)
+	m.cache.put(f, g, andMarker, r)
 	return r
 }
 
@@ -179,12 +188,13 @@ func (m *Manager) split(f, g Ref) (v uint32, f0, f1, g0, g1 Ref) {
 	return v, f0, f1, g0, g1
 }
 
-// xor returns the exclusive or of f and g. It never collects garbage. Its result is meaningless if m.stop is set
+// xor returns the exclusive or of f and g. It never collects garbage. Its result is meaningless if m.unwinding is set
 // afterward.
 func (m *Manager) xor(f, g Ref) Ref {
-	// Move the complement bits out of the operands, which makes cache hits more likely.
+	// Move the complement bits out of the operands, which makes cache hits more likely. Negating one operand negates
+	// the result, so s says whether to negate the result at the end.
 	s := f.sign() ^ g.sign()
-	f, g = f&^1, g&^1
+	f, g = refTo(f.node()), refTo(g.node())
 	if f > g {
 		f, g = g, f
 	}
@@ -192,70 +202,70 @@ func (m *Manager) xor(f, g Ref) Ref {
 	case f == False:
 		return g ^ s
 	case f == g:
-		return s
+		return False ^ s
 	}
-	if r, ok := m.cache.get(f, g, True); ok { // True marks the key of an exclusive or
+	if r, ok := m.cache.get(f, g, xorMarker); ok {
 		return r ^ s
 	}
-	if !m.step() {
+	if !m.takeStep() {
 		return False
 	}
 	v, f0, f1, g0, g1 := m.split(f, g)
 	r0 := m.xor(f0, g0)
 	r1 := m.xor(f1, g1)
-	r := m.mk(v, r0, r1)
-	if m.stop {
+	r := m.makeNode(v, r0, r1)
+	if m.unwinding {
 		return False
 	}
-	m.cache.put(f, g, True, r)
+	m.cache.put(f, g, xorMarker, r)
 	return r ^ s
 }
 
-// ite returns "if f then g else h". It passes the special cases to m.and or m.xor, and the rest to m.ite3. It never
-// collects garbage. Its result is meaningless if m.stop is set afterward.
+// ite returns "if f then g else h". It passes the special cases to m.and or m.xor, and the rest to m.iteGeneral. It
+// never collects garbage. Its result is meaningless if m.unwinding is set afterward.
 func (m *Manager) ite(f, g, h Ref) Ref {
 	switch {
 	case f == True, g == h:
 		return g
 	case f == False:
 		return h
-	case g == h^1: // f xor h
+	case g == h.Not(): // f xor h
 		return m.xor(f, h)
 	case g == True, g == f: // f or h
-		return m.and(f^1, h^1) ^ 1
-	case g == False, g == f^1: // h and not f
-		return m.and(f^1, h)
+		return m.and(f.Not(), h.Not()).Not()
+	case g == False, g == f.Not(): // h and not f
+		return m.and(f.Not(), h)
 	case h == False, h == f: // f and g
 		return m.and(f, g)
-	case h == True, h == f^1: // g or not f
-		return m.and(f, g^1) ^ 1
+	case h == True, h == f.Not(): // g or not f
+		return m.and(f, g.Not()).Not()
 	}
 	// Normalize the operands so that neither f nor g is complemented.
 	if f.sign() != 0 {
 		f = f.Not()
 		g, h = h, g
 	}
-	s := g.sign()
-	return m.ite3(f, g^s, h^s) ^ s
+	s := g.sign() // if it is set, negate both branches and then the result
+	return m.iteGeneral(f, g^s, h^s) ^ s
 }
 
-// ite3 returns "if f then g else h" by Shannon expansion. No operand may be constant, and f and g must not be
+// iteGeneral returns "if f then g else h" by Shannon expansion. No operand may be constant, and f and g must not be
 // complemented.
-func (m *Manager) ite3(f, g, h Ref) Ref {
+func (m *Manager) iteGeneral(f, g, h Ref) Ref {
 	if r, ok := m.cache.get(f, g, h); ok {
 		return r
 	}
-	if !m.step() {
+	if !m.takeStep() {
 		return False
 	}
-	l := min(m.depth(f), m.depth(g), m.depth(h))
+	l := min(m.topLevel(f), m.topLevel(g), m.topLevel(h))
 	f0, f1 := m.cofactors(f, l)
 	g0, g1 := m.cofactors(g, l)
 	h0, h1 := m.cofactors(h, l)
 	r0 := m.ite(f0, g0, h0)
 	r1 := m.ite(f1, g1, h1)
-	r := m.mk(uint32(m.varAt[l]), r0, r1)
-	if m.stop {
+	r := m.makeNode(uint32(m.varAt[l]), r0, r1)
+	if m.unwinding {
 		return False
 	}
 	m.cache.put(f, g, h, r)
@@ -271,18 +281,18 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 			k--
 		}
 	}
-	fs = slices.DeleteFunc(slices.Clone(fs), Ref.constant)
+	fs = slices.DeleteFunc(slices.Clone(fs), Ref.isConstant)
 	n := len(fs)
 	switch {
 	case k <= 0:
-		return m.keep(True)
+		return m.keepResult(True)
 	case k > n:
 		return False
 	}
 	// row[j] is the function "at least j of the functions so far are true".
 	row := make([]Ref, k+1)
 	row[0] = True
-	m.held = row // keeps the intermediate results from being collected
+	m.intermediates = row // keeps the intermediate results from being collected
 	for i, f := range m.bottomUp(fs) {
 		if m.err != nil {
 			break
@@ -295,8 +305,8 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 			row[j] = m.apply(f, row[j-1], row[j])
 		}
 	}
-	m.held = nil
-	return m.keep(row[k])
+	m.intermediates = nil
+	return m.keepResult(row[k])
 }
 
 // Compose copies f from another manager (the argument from) into m, and substitutes the function vars[v] for each
@@ -304,7 +314,7 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 // replace. It then takes one step for each node of the result.
 func (m *Manager) Compose(from *Manager, f Ref, vars []Ref) Ref {
 	c := composition{Manager: m, from: from, vars: vars}
-	return m.keep(c.substitute(f))
+	return m.keepResult(c.substitute(f))
 }
 
 // A composition holds the state of one call of Compose.
@@ -319,19 +329,20 @@ type composition struct {
 // variables.
 func (c *composition) substitute(f Ref) Ref {
 	switch {
-	case f.constant():
+	case f.isConstant():
 		return f
 	case c.err != nil:
 		return False
 	}
-	result := c.done.at(f.node())
-	if *result == 0 {
+	stored := c.done.at(f.node())
+	if *stored == 0 {
 		d := &c.from.nodes[f.node()]
 		lo := c.substitute(d.lo)
 		hi := c.substitute(d.hi)
-		*result = uint32(c.choose(c.vars[d.v], hi, lo)) + 1
+		*stored = uint32(c.choose(c.vars[d.v], hi, lo)) + 1 // the 1 tells a stored False from an empty slot
 	}
-	return Ref(*result-1) ^ f.sign()
+	ofNode := Ref(*stored - 1)
+	return ofNode ^ f.sign()
 }
 
 // choose returns "if x then hi else lo". It is like Ite, but takes a shortcut if x is a single variable, or its
@@ -339,15 +350,15 @@ func (c *composition) substitute(f Ref) Ref {
 func (c *composition) choose(x, hi, lo Ref) Ref {
 	top := c.nodes[x.node()]
 	isLiteral := top.lo == False && top.hi == True
-	oneNodeSuffices := isLiteral && c.level[top.v] < min(c.depth(hi), c.depth(lo))
+	oneNodeSuffices := isLiteral && c.level[top.v] < min(c.topLevel(hi), c.topLevel(lo))
 	if !oneNodeSuffices {
 		return c.Ite(x, hi, lo)
 	}
-	if !c.step() {
+	if !c.takeStep() {
 		return c.Ite(x, hi, lo) // leave it to Ite to handle the stop
 	}
 	if x.sign() != 0 { // x is the negation of its variable
 		lo, hi = hi, lo
 	}
-	return c.keep(c.mk(top.v, lo, hi))
+	return c.keepResult(c.makeNode(top.v, lo, hi))
 }

@@ -70,7 +70,7 @@ func FuzzOperations(f *testing.F) {
 	f.Add(uint64(1), true, []byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 2, 4, 10, 5, 5, 0})
 	f.Fuzz(func(t *testing.T, seed uint64, reorder bool, ops []byte) {
 		m := New(Options{Reorder: reorder})
-		m.trigger, m.siftAt = 30, 15 // collect garbage and reorder even with very few nodes
+		m.collectAt, m.siftAt = 30, 15 // collect garbage and reorder even with very few nodes
 		m.Group(2)
 		b := newBench(m, 6, seed)
 		for _, op := range ops[:min(len(ops), 100)] {

@@ -13,8 +13,8 @@ type Prob struct{ P, Q float64 }
 // Not returns the probabilities of the negation.
 func (p Prob) Not() Prob { return Prob{P: p.Q, Q: p.P} }
 
-// signed returns p, negated if the complement bit s is set.
-func (p Prob) signed(s Ref) Prob {
+// negatedIf returns p, negated if the complement bit s is set.
+func (p Prob) negatedIf(s Ref) Prob {
 	if s != 0 {
 		return p.Not()
 	}
@@ -27,13 +27,13 @@ func (p Prob) signed(s Ref) Prob {
 // Each change of the probabilities starts a new "round". A cached result records its round, and is still valid if
 // no probability at or below its top variable has changed since.
 type Weights struct {
-	m     *Manager
-	epoch uint     // the manager's count of garbage collections when the cached results were calculated
-	round uint32   // the current round, from 1
-	since []uint32 // by variable: the last round that changed a probability at or below its level
-	vars  []Prob
-	node  pages[nodeProb]      // caches the results of prob
-	both  map[uint64]jointProb // caches the results of joint
+	m          *Manager
+	epoch      uint     // the manager's count of garbage collections when the cached results were calculated
+	round      uint32   // the current round, from 1
+	changedIn  []uint32 // by variable: the last round that changed a probability at or below its level
+	vars       []Prob
+	nodeProbs  pages[nodeProb]      // caches the results of prob
+	jointProbs map[uint64]jointProb // caches the results of joint
 
 	// flow is working memory for the method descend, and is all zero between calls. It holds the probability that a
 	// random path from the root reaches a node. Index 0 is for the node's function, and index 1 for its negation.
@@ -51,6 +51,9 @@ type jointProb struct {
 	p     float64
 	round uint32 // the last round in which it was known to be valid
 }
+
+// sumTolerance is how far the two numbers of a variable's Prob may be from adding up to 1.
+const sumTolerance = 1e-9
 
 // Weigh returns Weights with the given probability for each variable. It keeps a reference to vars. It panics unless
 // each Prob holds two non-negative numbers that add up to 1 within 1e-9.
@@ -70,15 +73,16 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 // way. So a gain function that was passed to Sum must still return the same values for those nodes.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
-		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) { // the negation also catches NaN
+		valid := p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= sumTolerance // false for NaN
+		if !valid {
 			panic(fmt.Sprintf("bdd: variable %d: %v is not a pair of probabilities", v, p))
 		}
 	}
 	w.vars = vars
 	collected := w.epoch != w.m.epoch // node indexes may mean other functions now
-	cacheTooLarge := len(w.both) > w.m.maxNodes/2
-	if collected || cacheTooLarge || len(w.since) != len(vars) {
-		w.forget()
+	cacheTooLarge := len(w.jointProbs) > w.m.maxNodes/2
+	if collected || cacheTooLarge || len(w.changedIn) != len(vars) {
+		w.dropCache()
 		return
 	}
 	w.round++
@@ -89,14 +93,14 @@ func (w *Weights) Change(vars []Prob, last int) {
 	lastGroup := w.m.groups[last]
 	end := w.m.level[lastGroup.first] + lastGroup.size
 	for _, v := range w.m.varAt[:end] {
-		w.since[v] = w.round
+		w.changedIn[v] = w.round
 	}
 }
 
-// ChangeAll replaces the probabilities of all variables. It has the same requirements as Weigh, but reuses the memory of
-// the cache.
+// ChangeAll replaces the probabilities of all variables. It has the same requirements as Weigh, but reuses the memory
+// of the cache.
 func (w *Weights) ChangeAll(vars []Prob) {
-	last := -1
+	last := -1 // stays so if there are no variables
 	if n := len(w.m.varAt); n > 0 {
 		last = int(w.m.varAt[n-1])
 	}
@@ -106,35 +110,36 @@ func (w *Weights) ChangeAll(vars []Prob) {
 // Prob returns the probabilities of f and of its negation. Each has a relative error of about one rounding for each
 // level of the diagram, however small it is.
 func (w *Weights) Prob(f Ref) Prob {
-	w.refresh()
+	w.dropStaleCache()
 	return w.prob(f)
 }
 
-// refresh discards the cached results if the manager has collected garbage since they were calculated.
-func (w *Weights) refresh() {
+// dropStaleCache discards the cached results if the manager has collected garbage since they were calculated.
+func (w *Weights) dropStaleCache() {
 	if w.epoch != w.m.epoch {
-		w.forget()
+		w.dropCache()
 	}
 }
 
-// forget discards all cached results.
-func (w *Weights) forget() {
+// dropCache discards all cached results.
+func (w *Weights) dropCache() {
 	w.epoch = w.m.epoch
 	w.round++
-	w.since = slices.Repeat([]uint32{w.round}, len(w.vars))
-	w.both = map[uint64]jointProb{}
+	w.changedIn = slices.Repeat([]uint32{w.round}, len(w.vars))
+	w.jointProbs = map[uint64]jointProb{}
 }
 
 // prob returns the probabilities of f and of its negation, and caches them for each node. The caller must have called
-// refresh.
+// dropStaleCache.
 func (w *Weights) prob(f Ref) Prob {
-	if f.constant() {
-		return Prob{P: 0, Q: 1}.signed(f) // True is False with the complement bit set
+	if f.isConstant() {
+		return Prob{P: 0, Q: 1}.negatedIf(f) // True is False with the complement bit set
 	}
-	p := w.node.at(f.node())
+	p := w.nodeProbs.at(f.node())
 	if p.round != w.round {
 		d := &w.m.nodes[f.node()]
-		if stale := p.round < w.since[d.v]; stale {
+		if stale := p.round < w.changedIn[d.v]; stale {
+			// Skip a branch that cannot be taken.
 			switch x := w.vars[d.v]; {
 			case x.P == 0:
 				p.Prob = w.prob(d.lo)
@@ -146,7 +151,7 @@ func (w *Weights) prob(f Ref) Prob {
 		}
 		p.round = w.round
 	}
-	return p.signed(f.sign())
+	return p.negatedIf(f.sign())
 }
 
 // mix returns the probabilities of "if x then hi else lo" for independent events, by the law of total probability.
@@ -167,7 +172,7 @@ func (w *Weights) Diff(f, g Ref) float64 {
 	if w.m.err != nil {
 		return 0
 	}
-	w.refresh()
+	w.dropStaleCache()
 	return w.joint(f, g.Not())
 }
 
@@ -179,23 +184,23 @@ func (w *Weights) joint(f, g Ref) float64 {
 		f, g = g, f
 	}
 	switch {
-	case f == False, f^1 == g: // f^1 is the negation of f
+	case f == False, f.Not() == g:
 		return 0
 	case f == True, f == g:
 		return w.prob(g).P
 	}
 	key := uint64(f)<<32 | uint64(g)
-	known := w.both[key]
+	known := w.jointProbs[key] // a missing entry has round 0, which is always stale
 	if known.round == w.round {
 		return known.p
 	}
-	if !w.m.step() { // the manager has failed or is canceled
+	if !w.m.takeStep() { // the manager has failed or is canceled
 		return 0
 	}
 	v, f0, f1, g0, g1 := w.m.split(f, g) // the top variable, and f and g with it set to false (0) and true (1)
 	p := 0.0
 	switch x := w.vars[v]; {
-	case known.round >= w.since[v]: // the cached value is still valid
+	case known.round >= w.changedIn[v]: // the cached value is still valid
 		p = known.p
 	case x.P == 0:
 		p = w.joint(f0, g0)
@@ -206,8 +211,8 @@ func (w *Weights) joint(f, g Ref) float64 {
 		hi := w.joint(f1, g1)
 		p = float64(x.P*hi) + float64(x.Q*lo) // no fused multiply-add; see mix
 	}
-	w.both[key] = jointProb{p: p, round: w.round}
-	if len(w.both) > w.m.maxNodes {
+	w.jointProbs[key] = jointProb{p: p, round: w.round}
+	if len(w.jointProbs) > w.m.maxNodes {
 		w.m.failNodes()
 	}
 	return p

@@ -11,6 +11,14 @@ func (m *Manager) Reorder() {
 	}
 }
 
+// The limits on sifting. Work is counted in visits to nodes, for each node that the diagrams had at the start.
+const (
+	maxSiftWork       = 100  // sifting ends after this much work
+	maxFruitlessWork  = 20   // it ends after this much if the size is still above fruitlessFraction
+	fruitlessFraction = 0.99 // of the size at the start
+	maxSiftGrowth     = 1.1  // a group stops moving in one direction once the size exceeds the best by this factor
+)
+
 // A sifter holds the state of one reordering by sifting. Each group of variables in turn is moved through all
 // positions, and is left at the best one (Rudell, "Dynamic variable ordering for ordered binary decision diagrams",
 // ICCAD 1993). All functions keep their Ref.
@@ -35,7 +43,7 @@ type sifter struct {
 // much work or the context is canceled. It clears the cache of operations.
 func (m *Manager) sift(more []Ref) {
 	s := m.newSifter(more)
-	m.limit = mostNodes // lift the node limit, because a swap cannot be interrupted
+	m.interruptAt = mostNodes // lift the node limit, because a swap cannot be interrupted
 	start := m.live
 	// Start with the bottom group.
 	for _, g := range slices.Backward(slices.Clone(s.order)) {
@@ -43,9 +51,8 @@ func (m *Manager) sift(more []Ref) {
 			m.fail(err)
 			break
 		}
-		// Give up after 100 visits for each node, or after 20 if the size has not fallen by 1%.
-		tooMuchWork := s.work > 100*start
-		noProgress := s.work > 20*start && float64(m.live) > 0.99*float64(start)
+		tooMuchWork := s.work > maxSiftWork*start
+		noProgress := s.work > maxFruitlessWork*start && float64(m.live) > fruitlessFraction*float64(start)
 		if tooMuchWork || noProgress {
 			break
 		}
@@ -53,9 +60,9 @@ func (m *Manager) sift(more []Ref) {
 			s.siftGroup(g)
 		}
 	}
-	m.limit = m.maxNodes
+	m.interruptAt = m.maxNodes
 	clear(m.cache.entries)
-	m.kept = m.live
+	m.liveAfterCollection = m.live
 }
 
 // newSifter returns a sifter, which reorders the variables to shrink the diagrams. It counts the references to each
@@ -70,14 +77,14 @@ func (m *Manager) newSifter(more []Ref) *sifter {
 	for v, g := range m.groups {
 		s.interactionSets[v] = g.first
 	}
-	for _, d := range m.nodes[1:] {
+	for _, d := range m.nodes[constantNode+1:] {
 		if d.v == noVar { // a free node
 			continue
 		}
 		for _, child := range [...]Ref{d.lo, d.hi} {
 			s.refs[child.node()]++
-			if !child.constant() { // the variables of a node and of its child interact
-				s.joinInteractionSets(d.v, m.nodes[child.node()].v)
+			if !child.isConstant() { // the variables of a node and of its child interact
+				s.joinInteractionSets(d.v, m.topVar(child))
 			}
 		}
 	}
@@ -127,12 +134,16 @@ func (s *sifter) inUse(g group) bool {
 
 // unused reports whether no function depends on the variable v, except the variable itself.
 func (s *sifter) unused(v uint32) bool {
-	// The only node of v is the function v itself, and that has only one reference.
-	return s.tables[v].count == 1 && s.refs[s.find(v, False, True).node()] == 1
+	if s.tables[v].count != 1 {
+		return false
+	}
+	// The only node of v is the function v itself. Its one reference as a root is always there.
+	literal := s.findOrAdd(v, False, True)
+	return s.refs[literal.node()] == 1
 }
 
-// size returns the total number of nodes that have a variable of the group g.
-func (s *sifter) size(g group) int {
+// nodesIn returns the total number of nodes that have a variable of the group g.
+func (s *sifter) nodesIn(g group) int {
 	n := 0
 	for v := g.first; v < g.first+g.size; v++ {
 		n += s.tables[v].count
@@ -144,7 +155,7 @@ func (s *sifter) size(g group) int {
 // nearer end first, and then toward the other end.
 func (s *sifter) siftGroup(g group) {
 	at := slices.Index(s.order, g)
-	best := place{at: at, size: s.live}
+	best := placement{at: at, size: s.live}
 	if at < len(s.order)/2 {
 		at = s.siftUp(at, &best)
 		at = s.siftDown(at, &best)
@@ -161,25 +172,25 @@ func (s *sifter) siftGroup(g group) {
 	}
 }
 
-// A place is a position of a group in the order, with the total number of nodes if the group is there.
-type place struct{ at, size int }
+// A placement is a position of a group in the order, with the total number of nodes if the group is there.
+type placement struct{ at, size int }
 
 // offer replaces b with the position at, if the diagrams have fewer nodes there. size is their number.
-func (b *place) offer(at, size int) {
+func (b *placement) offer(at, size int) {
 	if size < b.size {
-		*b = place{at: at, size: size}
+		*b = placement{at: at, size: size}
 	}
 }
 
 // siftDown moves the group at position at downward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no lower position can beat best, or if the diagrams grow too much.
-func (s *sifter) siftDown(at int, best *place) int {
+func (s *sifter) siftDown(at int, best *placement) int {
 	gain := 0 // the most nodes that can still vanish: those of the groups below
 	for _, g := range s.order[at+1:] {
-		gain += s.size(g)
+		gain += s.nodesIn(g)
 	}
-	for at < len(s.order)-1 && s.live-gain < best.size && s.tolerable(best) {
-		gain -= s.size(s.order[at+1])
+	for at < len(s.order)-1 && s.live-gain < best.size && s.mayKeepMoving(best) {
+		gain -= s.nodesIn(s.order[at+1])
 		s.swapGroups(at)
 		at++
 		best.offer(at, s.live)
@@ -189,17 +200,17 @@ func (s *sifter) siftDown(at int, best *place) int {
 
 // siftUp moves the group at position at upward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no higher position can beat best, or if the diagrams grow too much.
-func (s *sifter) siftUp(at int, best *place) int {
+func (s *sifter) siftUp(at int, best *placement) int {
 	gain := 0 // the most nodes that can still vanish: those of the groups above, and of the group itself
 	for _, g := range s.order[:at+1] {
-		gain += s.size(g)
+		gain += s.nodesIn(g)
 	}
-	for at > 0 && s.live-gain < best.size && s.tolerable(best) {
-		passed := s.size(s.order[at-1])
-		oldSize := s.size(s.order[at])
+	for at > 0 && s.live-gain < best.size && s.mayKeepMoving(best) {
+		passed := s.nodesIn(s.order[at-1])
+		oldSize := s.nodesIn(s.order[at])
 		s.swapGroups(at - 1)
 		at--
-		newSize := s.size(s.order[at])
+		newSize := s.nodesIn(s.order[at])
 		gain -= passed // the group that was passed can no longer shrink
 		gain += newSize - oldSize
 		best.offer(at, s.live)
@@ -207,10 +218,10 @@ func (s *sifter) siftUp(at int, best *place) int {
 	return at
 }
 
-// tolerable reports whether sifting should continue in its current direction. It should not if the diagrams are more
-// than 10% larger than at the best position, or if the context is canceled.
-func (s *sifter) tolerable(best *place) bool {
-	return s.ctx.Err() == nil && float64(s.live) <= 1.1*float64(best.size)
+// mayKeepMoving reports whether sifting should continue in its current direction. It should not if the diagrams are
+// more than 10% larger than at the best position, or if the context is canceled.
+func (s *sifter) mayKeepMoving(best *placement) bool {
+	return s.ctx.Err() == nil && float64(s.live) <= maxSiftGrowth*float64(best.size)
 }
 
 // swapGroups exchanges the groups at the positions at and at+1 of the order.
@@ -249,10 +260,10 @@ func (s *sifter) swap(l int32) {
 		d := s.nodes[n]
 		f00, f01 := s.branches(d.lo, y)
 		f10, f11 := s.branches(d.hi, y)
-		lo := s.child(x, f00, f10)
-		hi := s.child(x, f01, f11)
-		s.drop(d.lo.node())
-		s.drop(d.hi.node())
+		lo := s.referTo(x, f00, f10)
+		hi := s.referTo(x, f01, f11)
+		s.unrefer(d.lo.node())
+		s.unrefer(d.hi.node())
 		s.nodes[n] = node{lo: lo, hi: hi, v: y}
 		s.tables[y].insert(n, &s.nodes[n])
 		s.growIfFull(&s.tables[y])
@@ -269,10 +280,12 @@ func (s *sifter) unlinkDependents(x, y uint32) {
 	t := &s.tables[x]
 	s.work += t.count
 	for i := range t.buckets {
+		// link points to the place that holds the index of the current node: the bucket, or the previous node.
 		for link := &t.buckets[i]; *link != 0; {
 			n := *link
 			d := &s.nodes[n]
-			if s.nodes[d.lo.node()].v != y && s.nodes[d.hi.node()].v != y {
+			dependsOnY := s.topVar(d.lo) == y || s.topVar(d.hi) == y
+			if !dependsOnY {
 				link = &d.next
 				continue
 			}
@@ -300,12 +313,12 @@ func (s *sifter) branches(f Ref, y uint32) (f0, f1 Ref) {
 	return d.lo ^ f.sign(), d.hi ^ f.sign()
 }
 
-// child returns the function "if x then f1 else f0", and adds 1 to its reference count. If it has to create a node, it
-// also counts the new references to f0 and f1.
-func (s *sifter) child(x uint32, f0, f1 Ref) Ref {
+// referTo returns the function "if x then f1 else f0", and adds 1 to its reference count. If it has to create a node,
+// it also counts the new references to f0 and f1.
+func (s *sifter) referTo(x uint32, f0, f1 Ref) Ref {
 	before := s.live
-	f := s.mk(x, f0, f1)
-	if s.live > before {
+	f := s.makeNode(x, f0, f1)
+	if created := s.live > before; created {
 		if n := len(s.nodes); n > len(s.refs) {
 			s.refs = append(s.refs, make([]uint32, n-len(s.refs))...)
 		}
@@ -316,11 +329,11 @@ func (s *sifter) child(x uint32, f0, f1 Ref) Ref {
 	return f
 }
 
-// drop subtracts 1 from the reference count of node n. If the count reaches 0, it frees the node and drops its
+// unrefer subtracts 1 from the reference count of node n. If the count reaches 0, it frees the node and drops its
 // children.
-func (s *sifter) drop(n uint32) {
+func (s *sifter) unrefer(n uint32) {
 	s.refs[n]--
-	if n == 0 || s.refs[n] != 0 { // node 0 is the constant, which is never freed
+	if n == constantNode || s.refs[n] != 0 { // the constant is never freed
 		return
 	}
 	d := s.nodes[n]
@@ -331,8 +344,8 @@ func (s *sifter) drop(n uint32) {
 	}
 	*link = d.next
 	s.tables[d.v].count--
-	s.release(n)
+	s.freeNode(n)
 	s.live--
-	s.drop(d.lo.node())
-	s.drop(d.hi.node())
+	s.unrefer(d.lo.node())
+	s.unrefer(d.hi.node())
 }

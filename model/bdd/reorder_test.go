@@ -20,7 +20,7 @@ func (m *Manager) audit(t *testing.T) {
 		found += count
 	}
 	free := 0
-	for n := m.free; n != 0; n = m.nodes[n].next {
+	for n := m.firstFree; n != 0; n = m.nodes[n].next {
 		free++
 	}
 	if found != m.live || m.live+free != len(m.nodes)-1 {
@@ -38,10 +38,10 @@ func (m *Manager) audit(t *testing.T) {
 func (m *Manager) auditNode(t *testing.T, v int, n uint32) {
 	t.Helper()
 	d := m.nodes[n]
-	if int(d.v) != v || d.lo == d.hi || d.lo.sign() != 0 || m.find(d.v, d.lo, d.hi) != Ref(n<<1) {
+	if int(d.v) != v || d.lo == d.hi || d.lo.sign() != 0 || m.findOrAdd(d.v, d.lo, d.hi) != Ref(n<<1) {
 		t.Fatalf("node %d: %+v is not in normal form", n, d)
 	}
-	if m.depth(d.lo) <= m.level[v] || m.depth(d.hi) <= m.level[v] {
+	if m.topLevel(d.lo) <= m.level[v] || m.topLevel(d.hi) <= m.level[v] {
 		t.Fatalf("node %d: children above it", n)
 	}
 }
@@ -51,7 +51,7 @@ func (m *Manager) auditNode(t *testing.T, v int, n uint32) {
 func TestReorderingKeepsFunctions(t *testing.T) {
 	for seed := range uint64(60) {
 		m := New(Options{Reorder: seed%2 == 0})
-		m.trigger, m.siftAt = 30, 15 // collect garbage and reorder even with very few nodes
+		m.collectAt, m.siftAt = 30, 15 // collect garbage and reorder even with very few nodes
 		m.Group(2)
 		m.Group(3)
 		m.Group(1)
@@ -83,11 +83,11 @@ func (b *bench) forget() {
 	}
 	b.made = kept
 	b.m.Collect()
-	b.m.recent = b.m.recent[:0]
+	b.m.results = b.m.results[:0]
 	b.m.reclaim(nil)
 	for _, j := range kept[b.n:] {
 		b.m.Release(j.f)
-		b.m.keep(j.f)
+		b.m.keepResult(j.f)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestAutomaticReordering(t *testing.T) {
 func TestOperationsOutgrowTheTrigger(t *testing.T) {
 	const first = 1 << 13
 	m := New(Options{Reorder: true})
-	m.trigger, m.siftAt = first, first/2
+	m.collectAt, m.siftAt = first, first/2
 	var even, half []Ref
 	for v, x := range variables(m, 120) {
 		if v%2 == 0 {
@@ -162,7 +162,7 @@ func TestOperationsOutgrowTheTrigger(t *testing.T) {
 		}
 	}
 	m.And(m.AtLeast(30, even), m.AtLeast(30, half))
-	if m.epoch < 2 || m.trigger <= first {
+	if m.epoch < 2 || m.collectAt <= first {
 		t.Errorf("begun again %d times: the test is too small", m.epoch)
 	}
 	m.audit(t)

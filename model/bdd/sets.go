@@ -34,7 +34,7 @@ func (s *Families) Count(f Family) *big.Int {
 // Sum returns the total weight of the sets in f. The weight of a set is the product of the weights of its elements.
 func (s *Families) Sum(f Family, weight []float64) float64 {
 	sums := foldFamily(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 {
-		return lo + float64(weight[d.v]*hi)
+		return lo + float64(weight[d.v]*hi) // the conversion prevents a fused multiply-add
 	})
 	return sums[f]
 }
@@ -45,6 +45,8 @@ func (s *Families) Sum(f Family, weight []float64) float64 {
 // It uses the series -log ∏(1 - P) = Σ_k Σ(P^k)/k, with one pass over the nodes for each k. It returns false if the
 // series has not converged to 1e-14 after 400 terms, which happens if a set has a probability above about 0.9.
 func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
+	const maxTerms = 400
+	const tolerance = 1e-14 // relative to the sum of the series
 	maxima := foldFamily(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 {
 		return max(lo, weight[d.v]*hi)
 	})
@@ -52,14 +54,14 @@ func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
 	if largest >= 1 {
 		return 1, true
 	}
-	powers := slices.Clone(weight)
+	powers := slices.Clone(weight) // the k-th power of each weight
 	total := 0.0
-	for k := 1; k <= 400; k++ {
+	for k := 1; k <= maxTerms; k++ {
 		term := s.Sum(f, powers) / float64(k)
 		total += term
 		rest := term * largest / (1 - largest) // a geometric series that bounds the remaining terms
-		if rest <= 1e-14*total {
-			return -math.Expm1(-total), true
+		if rest <= tolerance*total {
+			return -math.Expm1(-total), true // 1 - exp(-total)
 		}
 		for i, w := range weight {
 			powers[i] *= w
@@ -80,25 +82,11 @@ func (s *Families) Best(f Family, weight []float64, n int) [][]int {
 	for i, w := range weight {
 		logs[i] = max(math.Log(w), -math.MaxFloat32) // finite even for a weight of 0, because -Inf means "no set"
 	}
-	// best holds, for each node, the weight and size of the best set below it.
-	noSet, emptySet := bound{log: math.Inf(-1)}, bound{log: 0, size: 0}
-	best := foldFamily(s, f, noSet, emptySet, func(d *familyNode, lo, hi bound) bound {
-		with := bound{log: logs[d.v] + hi.log, size: hi.size + 1}
-		if with.compare(lo) < 0 {
-			return with
-		}
-		return lo
-	})
+	best := s.bestBelow(f, logs)
 	open := pathHeap{{bound: best[f], at: f}}
-	// extend moves the end of a path to the node to, and queues the path.
-	extend := func(p path, to Family) {
-		p.at = to
-		p.bound = bound{log: p.weight + best[to].log, size: p.length + best[to].size}
-		heap.Push(&open, p)
-	}
 	var found [][]int
 	for len(open) > 0 && len(found) < n {
-		if !s.step() { // the search is canceled
+		if !s.takeStep() { // the search is canceled
 			break
 		}
 		p := heap.Pop(&open).(path)
@@ -110,17 +98,31 @@ func (s *Families) Best(f Family, weight []float64, n int) [][]int {
 		default:
 			d := &s.nodes[p.at]
 			with := path{
-				weight: p.weight + logs[d.v],
-				last:   &link{element: int(d.v), before: p.last},
-				length: p.length + 1,
+				logWeight: p.logWeight + logs[d.v],
+				last:      &link{element: int(d.v), before: p.last},
+				length:    p.length + 1,
 			}
-			extend(with, d.hi)
+			open.pushEndingAt(with, d.hi, best[d.hi])
 			if d.lo != Empty {
-				extend(p, d.lo)
+				open.pushEndingAt(p, d.lo, best[d.lo])
 			}
 		}
 	}
 	return found
+}
+
+// bestBelow returns, for each node of f, the weight and size of the best set in that node's family. logs holds the
+// logarithm of each element's weight.
+func (s *Families) bestBelow(f Family, logs []float64) []bound {
+	noSet := bound{log: math.Inf(-1)}
+	emptySet := bound{log: 0, size: 0}
+	return foldFamily(s, f, noSet, emptySet, func(d *familyNode, without, hi bound) bound {
+		with := bound{log: logs[d.v] + hi.log, size: hi.size + 1} // the best set that has the node's element
+		if with.compare(without) < 0 {
+			return with
+		}
+		return without
+	})
 }
 
 // A bound describes the best set in a family.
@@ -140,11 +142,11 @@ func (b bound) compare(c bound) int {
 
 // A path leads from the root of a family to a node. It represents a partly chosen set.
 type path struct {
-	bound          // the best set that it can be completed to
-	weight float64 // the logarithm of the product of its elements' weights
-	at     Family  // the node at its end
-	last   *link   // its elements, from the last to the first
-	length int     // the number of its elements
+	bound             // the best set that it can be completed to
+	logWeight float64 // the logarithm of the product of its elements' weights
+	at        Family  // the node at its end
+	last      *link   // its elements, from the last to the first
+	length    int     // the number of its elements
 }
 
 // A link is one item in the linked list of a path's elements. Paths share their common prefixes.
@@ -166,6 +168,13 @@ func (p *path) elements() []int {
 // A pathHeap is a heap of paths with the best bound on top. Ties are broken by the elements. So if many paths have the
 // same bound, the search completes one of them before it extends the others.
 type pathHeap []path
+
+// pushEndingAt moves the end of p to the node end, and adds p to the heap. completion describes the best set below end.
+func (h *pathHeap) pushEndingAt(p path, end Family, completion bound) {
+	p.at = end
+	p.bound = bound{log: p.logWeight + completion.log, size: p.length + completion.size}
+	heap.Push(h, p)
+}
 
 // Len returns the number of paths in the heap.
 func (h pathHeap) Len() int { return len(h) }

@@ -13,7 +13,7 @@ func (w *Weights) Below(f Ref, maxSize int) Ref {
 	if len(nodes) <= maxSize || w.m.err != nil {
 		return f
 	}
-	w.refresh()
+	w.dropStaleCache()
 	t := trimming{Manager: w.m, worth: make(map[Ref]float64, len(nodes)), done: map[Ref]Ref{}}
 	w.descend(f, nodes, func(g Ref, reach flow) {
 		// The probability of reaching g, by any path, times the probability that g is true.
@@ -22,9 +22,9 @@ func (w *Weights) Below(f Ref, maxSize int) Ref {
 	if excess := len(t.worth) - maxSize; excess > 0 {
 		// Cut off the subfunctions that are worth least, so that no more than maxSize remain.
 		ascending := slices.Sorted(maps.Values(t.worth))
-		t.least = ascending[excess-1]
+		t.cutoff = ascending[excess-1]
 	}
-	return w.m.keep(t.trim(f))
+	return w.m.keepResult(t.trim(f))
 }
 
 // Above returns an upper approximation of f: a function that f implies, and that has at most about maxSize nodes.
@@ -33,30 +33,30 @@ func (w *Weights) Above(f Ref, maxSize int) Ref { return w.Below(f.Not(), maxSiz
 // A trimming holds the state of one call of Below.
 type trimming struct {
 	*Manager
-	worth map[Ref]float64 // by subfunction: the probability of the paths to True through it
-	least float64         // subfunctions that are worth at most this are cut off
-	done  map[Ref]Ref     // caches the results of trim
+	worth  map[Ref]float64 // by subfunction: the probability of the paths to True through it
+	cutoff float64         // subfunctions that are worth at most this are cut off
+	done   map[Ref]Ref     // caches the results of trim
 }
 
-// trim returns f with every subfunction that is worth at most t.least replaced by False. The worth of a subfunction
+// trim returns f with every subfunction that is worth at most t.cutoff replaced by False. The worth of a subfunction
 // (t.worth) is the probability of the paths to True that pass through it.
 func (t *trimming) trim(f Ref) Ref {
 	switch {
-	case f.constant():
+	case f.isConstant():
 		return f
-	case t.worth[f] <= t.least:
+	case t.worth[f] <= t.cutoff:
 		return False
 	}
 	if g, ok := t.done[f]; ok {
 		return g
 	}
-	if !t.step() { // the manager has failed or is canceled
+	if !t.takeStep() { // the manager has failed or is canceled
 		return False
 	}
 	f0, f1 := t.children(f)
 	lo := t.trim(f0)
 	hi := t.trim(f1)
-	g := t.mk(t.nodes[f.node()].v, lo, hi)
+	g := t.makeNode(t.topVar(f), lo, hi)
 	t.done[f] = g
 	return g
 }

@@ -28,7 +28,7 @@ func (m *Manager) truth(f Ref) truth {
 
 // eval returns the value of f under an assignment of the variables.
 func (m *Manager) eval(f Ref, assignment func(v int) bool) bool {
-	for !f.constant() {
+	for !f.isConstant() {
 		d := &m.nodes[f.node()]
 		if assignment(int(d.v)) {
 			f = d.hi ^ f.sign()

@@ -38,7 +38,7 @@ func (m *Manager) Support(fs ...Ref) []int {
 func (m *Manager) reachable(fs ...Ref) []uint32 {
 	var found []uint32
 	for _, f := range fs {
-		found = m.visit(f.node(), found)
+		found = m.appendUnmarked(f.node(), found)
 	}
 	for _, n := range found { // clear the marks
 		m.marks[n/wordBits] &^= 1 << (n % wordBits)
@@ -53,7 +53,8 @@ func (m *Manager) sortByLevel(found []uint32) []uint32 {
 		slices.SortStableFunc(found, func(a, b uint32) int { return cmp.Compare(level(a), level(b)) })
 		return found
 	}
-	start := make([]int, m.Vars()+1) // by level: its first position in the result
+	// Count the nodes on each level, and then add up the counts to get each level's first position in the result.
+	start := make([]int, m.Vars()+1)
 	for _, n := range found {
 		start[level(n)+1]++
 	}
@@ -69,16 +70,17 @@ func (m *Manager) sortByLevel(found []uint32) []uint32 {
 	return sorted
 }
 
-// visit marks node n and its descendants, appends those that were not marked before to found, and returns found.
-func (m *Manager) visit(n uint32, found []uint32) []uint32 {
-	// The loop follows the high edges, which saves half of the recursion. Node 0 is the constant.
-	for n != 0 {
+// appendUnmarked marks node n and its descendants, appends those that were not marked before to found, and returns
+// found.
+func (m *Manager) appendUnmarked(n uint32, found []uint32) []uint32 {
+	// The loop follows the high edges, which saves half of the recursion.
+	for n != constantNode {
 		if isNew := m.mark(n); !isNew {
 			break
 		}
 		found = append(found, n)
 		d := &m.nodes[n]
-		found = m.visit(d.lo.node(), found)
+		found = m.appendUnmarked(d.lo.node(), found)
 		n = d.hi.node()
 	}
 	return found
