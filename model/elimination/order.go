@@ -10,6 +10,9 @@ import (
 // maxVariables is the most variables that a Search accepts. It needs one bit of memory for each pair of variables.
 const maxVariables = 1 << 13
 
+// maxEasyDegree is the most neighbors that a variable can have and always be a good choice to eliminate next.
+const maxEasyDegree = 2
+
 // An Order is a sequence in which to eliminate variables.
 type Order struct {
 	Vars []int
@@ -25,10 +28,10 @@ type Order struct {
 // Eliminating a variable makes all its neighbors neighbors of each other. Its "fill-in" is the number of edges that
 // this adds.
 type Search struct {
-	first Order // the variables that are eliminated before the core
-	core  *graph
-	vars  []int // by vertex of core: its variable
-	all   int   // the total number of variables
+	easy     Order // the variables that are eliminated before the core
+	core     *graph
+	vars     []int // by vertex of core: its variable
+	varCount int   // the total number of variables
 }
 
 // NewSearch starts a search for an order that eliminates all n variables except kept, which may be -1 for none. scopes
@@ -39,6 +42,22 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	if n > maxVariables {
 		return nil
 	}
+	g := neighborGraph(n, scopes)
+	if kept >= 0 {
+		g.excluded[kept] = true // so that it is never chosen
+	}
+	s := &Search{varCount: n, easy: g.eliminateEasy()}
+	for v, gone := range g.excluded {
+		if !gone || v == kept {
+			s.vars = append(s.vars, v)
+		}
+	}
+	s.core = g.subgraph(s.vars)
+	return s
+}
+
+// neighborGraph returns the graph of n variables in which two are neighbors if one of scopes contains both.
+func neighborGraph(n int, scopes [][]int) *graph {
 	g := newGraph(n)
 	for _, vars := range scopes {
 		for _, v := range vars {
@@ -52,41 +71,41 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	for v := range n {
 		g.updateDegree(v)
 	}
-	if kept >= 0 {
-		g.gone[kept] = true // so that it is never chosen
-	}
-	s := &Search{all: n}
-	for {
-		v := g.next(nil) // without random tie-breaking
-		if v < 0 {       // no variable is left
-			break
-		}
-		easy := g.degree[v] <= 2 || g.fill[v] <= 0 // without fill-in, the neighbors form a clique
-		if !easy {
-			break
-		}
-		s.first.add(v, g)
-	}
+	return g
+}
 
-	// Copy the remaining variables into a smaller graph.
-	for v, gone := range g.gone {
-		if !gone || v == kept {
-			s.vars = append(s.vars, v)
+// eliminateEasy removes variables from g as long as the best one has at most maxEasyDegree neighbors, or its neighbors
+// form a clique. It returns their order.
+func (g *graph) eliminateEasy() Order {
+	var o Order
+	for {
+		v := g.pickNext(nil) // without random tie-breaking
+		if v == noVariable {
+			return o
 		}
+		easy := g.degree[v] <= maxEasyDegree || g.fill[v] <= 0 // without fill-in, the neighbors form a clique
+		if !easy {
+			return o
+		}
+		o.add(v, g)
 	}
-	s.core = newGraph(len(s.vars))
-	for i, v := range s.vars {
-		for k, w := range s.vars {
+}
+
+// subgraph returns a copy of the part of g that has only the given variables. Its vertex i represents vars[i].
+func (g *graph) subgraph(vars []int) *graph {
+	sub := newGraph(len(vars))
+	for i, v := range vars {
+		for k, w := range vars {
 			if hasBit(g.row(v), w) {
-				setBit(s.core.row(i), k)
+				setBit(sub.row(i), k)
 			}
 		}
-		s.core.gone[i] = v == kept
+		sub.excluded[i] = g.excluded[v]
 	}
-	for i := range s.vars {
-		s.core.updateDegree(i)
+	for i := range vars {
+		sub.updateDegree(i)
 	}
-	return s
+	return sub
 }
 
 // Draw returns a randomized greedy order. It gives up and returns false if the cost reaches maxCost. The best order
@@ -98,14 +117,14 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 func (s *Search) Draw(maxCost float64, seed uint64) (Order, bool) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	g := s.core.clone()
-	o := Order{Cost: s.first.Cost}
+	o := Order{Cost: s.easy.Cost}
 	for o.Cost < maxCost {
-		v := g.next(rng)
-		if v < 0 { // done: convert the vertices of the core to variables
+		v := g.pickNext(rng)
+		if v == noVariable { // done: convert the vertices of the core to variables
 			for i, v := range o.Vars {
 				o.Vars[i] = s.vars[v]
 			}
-			o.Vars = slices.Concat(s.first.Vars, o.Vars)
+			o.Vars = slices.Concat(s.easy.Vars, o.Vars)
 			return o, true
 		}
 		o.add(v, g)
@@ -117,14 +136,14 @@ func (s *Search) Draw(maxCost float64, seed uint64) (Order, bool) {
 // variables are eliminated in the order o. It does not count the tables of the easy variables, which NewSearch has
 // already eliminated. o must come from Draw.
 func (s *Search) Load(o Order) []float64 {
-	load := make([]float64, s.all)
-	vertex := make([]int, s.all) // by variable: its vertex in the core
+	load := make([]float64, s.varCount)
+	vertex := make([]int, s.varCount) // by variable: its vertex in the core
 	for i, v := range s.vars {
 		vertex[v] = i
 	}
 	g := s.core.clone()
-	for _, v := range o.Vars[len(s.first.Vars):] {
-		size := math.Ldexp(1, g.degree[vertex[v]]+1) // a table over v and its neighbors has 2^(degree+1) entries
+	for _, v := range o.Vars[len(s.easy.Vars):] {
+		size := g.tableSize(vertex[v])
 		load[v] += size
 		for i, word := range g.row(vertex[v]) {
 			for ; word != 0; word = dropLowest(word) {
@@ -132,7 +151,7 @@ func (s *Search) Load(o Order) []float64 {
 				load[s.vars[neighbor]] += size
 			}
 		}
-		g.remove(vertex[v])
+		g.eliminate(vertex[v])
 	}
 	return load
 }
@@ -141,12 +160,11 @@ func (s *Search) Load(o Order) []float64 {
 // variables, which have at most two neighbors or whose neighbors form a clique.
 func (s *Search) Core() int { return len(s.vars) }
 
-// add appends the variable v to o.Vars, and eliminates v from g. It adds 2^(n+1) to o.Cost, which is the size of a
-// table over v and its n neighbors.
+// add appends the variable v to o.Vars, adds the size of its table to o.Cost, and eliminates v from g.
 func (o *Order) add(v int, g *graph) {
 	o.Vars = append(o.Vars, v)
-	o.Cost += math.Ldexp(1, g.degree[v]+1) // 2^(degree+1)
-	g.remove(v)
+	o.Cost += g.tableSize(v)
+	g.eliminate(v)
 }
 
 // A graph has an edge between two variables if some table contains both.
@@ -156,7 +174,7 @@ type graph struct {
 	degree    []int    // by variable: its number of neighbors
 	fill      []int    // by variable: the number of edges missing between its neighbors, or unknownFill
 	lowDegree []int    // a stack of variables that have had at most two neighbors
-	gone      []bool   // by variable: it is eliminated, or must not be
+	excluded  []bool   // by variable: it is eliminated, or must not be
 }
 
 // unknownFill is the fill-in of a variable for which it must be counted again.
@@ -181,11 +199,11 @@ func dropLowest(word uint64) uint64 { return word & (word - 1) }
 func newGraph(n int) *graph {
 	words := (n + 63) / 64
 	return &graph{
-		words:  words,
-		rows:   make([]uint64, n*words),
-		degree: make([]int, n),
-		fill:   make([]int, n),
-		gone:   make([]bool, n),
+		words:    words,
+		rows:     make([]uint64, n*words),
+		degree:   make([]int, n),
+		fill:     make([]int, n),
+		excluded: make([]bool, n),
 	}
 }
 
@@ -197,12 +215,15 @@ func (g *graph) clone() *graph {
 		degree:    slices.Clone(g.degree),
 		fill:      slices.Clone(g.fill),
 		lowDegree: slices.Clone(g.lowDegree),
-		gone:      slices.Clone(g.gone),
+		excluded:  slices.Clone(g.excluded),
 	}
 }
 
 // row returns the neighbors of v as a bit set. Changing it changes g.
 func (g *graph) row(v int) []uint64 { return g.rows[v*g.words : (v+1)*g.words] }
+
+// tableSize returns the number of entries in a table over v and its neighbors, which is 2^(degree+1).
+func (g *graph) tableSize(v int) float64 { return math.Ldexp(1, g.degree[v]+1) }
 
 // updateDegree recounts the neighbors of v after its row has changed, and marks its fill-in as unknown.
 func (g *graph) updateDegree(v int) {
@@ -211,32 +232,32 @@ func (g *graph) updateDegree(v int) {
 	for _, word := range g.row(v) {
 		g.degree[v] += bits.OnesCount64(word)
 	}
-	if g.degree[v] <= 2 {
+	if g.degree[v] <= maxEasyDegree {
 		g.lowDegree = append(g.lowDegree, v)
 	}
 }
 
-// next returns the best variable to eliminate next, or -1 if none is left. That is a variable with at most two
-// neighbors, or else the one with the least fill-in per neighbor. rng breaks ties. If it is nil, the lowest variable
-// wins.
-func (g *graph) next(rng *rand.Rand) int {
+// pickNext returns the best variable to eliminate next, or noVariable if none is left. That is a variable with at most
+// two neighbors, or else the one with the least fill-in per neighbor. rng breaks ties. If it is nil, the lowest
+// variable wins. pickNext pops the variable from g.lowDegree if it takes it from there.
+func (g *graph) pickNext(rng *rand.Rand) int {
 	for len(g.lowDegree) > 0 {
 		v := g.lowDegree[len(g.lowDegree)-1]
 		g.lowDegree = g.lowDegree[:len(g.lowDegree)-1]
-		if !g.gone[v] && g.degree[v] <= 2 {
+		if !g.excluded[v] && g.degree[v] <= maxEasyDegree {
 			return v
 		}
 	}
-	best := -1
+	best := noVariable
 	ties := 0 // the number of variables that are as good as best
-	for v, gone := range g.gone {
+	for v, gone := range g.excluded {
 		if gone {
 			continue
 		}
-		if g.fill[v] < 0 {
+		if g.fill[v] == unknownFill {
 			g.countFill(v)
 		}
-		if best < 0 {
+		if best == noVariable {
 			best = v
 			ties = 1
 			continue
@@ -274,9 +295,9 @@ func (g *graph) countFill(v int) {
 	g.fill[v] = (g.degree[v]*(g.degree[v]-1) - present) / 2
 }
 
-// remove eliminates v from the graph, and connects all its neighbors with each other.
-func (g *graph) remove(v int) {
-	g.gone[v] = true
+// eliminate eliminates v from the graph, and connects all its neighbors with each other.
+func (g *graph) eliminate(v int) {
+	g.excluded[v] = true
 	row := g.row(v)
 	for i, word := range row {
 		// Give each neighbor w all neighbors of v.

@@ -16,26 +16,28 @@ type Plan struct {
 // A step multiplies two tables. If no other table contains the next variable of the order, it also sums that variable
 // out. The results of the steps are numbered after the input tables.
 type step struct {
-	a, b   operand
-	width  int  // the number of variables in the result
-	summed bool // the step eliminates a variable
+	a, b       operand
+	width      int  // the number of variables in the result
+	eliminates bool // the step eliminates a variable
 }
 
 // An operand is one of the two tables of a step. It maps each entry of the step's result to an entry of that table.
 //
 // The stride of a variable is the amount by which the table's index grows when the variable changes from 0 to 1. So
-// the index for an entry of the result is the sum of the strides of the variables that are 1 in that entry.
+// the index for an entry of the result is the sum of the strides of the variables that are 1 in that entry. For
+// example, a table over y and z has the strides {0, 1, 2} in a result over x, y and z. The entry with x = z = 1 and
+// y = 0 then uses the index 0 + 2.
 //
-// The result is processed in blocks of consecutive entries. Within a block, only its first lowWidth variables change.
+// The result is processed in blocks of consecutive entries. Within a block, only its first blockWidth variables change.
 type operand struct {
-	table  int      // the number of the table, or the constant none if the operand is just the number 1
-	stride []uint32 // by variable of the result: its stride in this table, or 0 if the table lacks it
-	low    []uint32 // by position in a block: the sum of the strides of the first lowWidth variables
-	summed uint32   // the stride of the variable that is eliminated
+	table            int      // the number of the table, or noTable if the operand is just the number 1
+	stride           []uint32 // by variable of the result: its stride in this table, or 0 if the table lacks it
+	offsets          []uint32 // by position in a block: the sum of the strides of the first blockWidth variables
+	eliminatedStride uint32   // the stride of the variable that is eliminated
 }
 
-// lowWidth is the number of variables that change within a block. An operand precomputes its indexes for them.
-const lowWidth = 10
+// blockWidth is the number of variables that change within a block. An operand precomputes its indexes for them.
+const blockWidth = 10
 
 // A scopedTable is the number of a table together with its variables, in ascending order.
 type scopedTable struct {
@@ -74,7 +76,7 @@ func NewPlan(scopes [][]int, o Order) *Plan {
 		tables := p.multiplyDownTo(2, buckets[i])
 		sortBySize(tables)
 		a := tables[0]
-		b := scopedTable{index: none} // if a is the only table, multiply it by the constant 1
+		b := scopedTable{index: noTable} // if a is the only table, multiply it by the constant 1
 		if len(tables) == 2 {
 			b = tables[1]
 		}
@@ -100,7 +102,7 @@ func (p *Plan) multiplyDownTo(n int, tables []scopedTable) []scopedTable {
 	return tables
 }
 
-// noVariable tells addStep to eliminate nothing.
+// noVariable represents the absence of a variable.
 const noVariable = -1
 
 // addStep adds a step that multiplies a and b, and returns the resulting table. eliminated is the variable that the
@@ -114,7 +116,12 @@ func (p *Plan) addStep(a, b scopedTable, eliminated int) scopedTable {
 		vars = slices.DeleteFunc(vars, func(v int) bool { return v == eliminated })
 	}
 	result := scopedTable{index: p.tables + len(p.steps), vars: vars}
-	p.steps = append(p.steps, step{a: newOperand(a, vars), b: newOperand(b, vars), width: len(vars), summed: summed})
+	p.steps = append(p.steps, step{
+		a:          newOperand(a, vars),
+		b:          newOperand(b, vars),
+		width:      len(vars),
+		eliminates: summed,
+	})
 	return result
 }
 
@@ -123,21 +130,23 @@ func (p *Plan) addStep(a, b scopedTable, eliminated int) scopedTable {
 // is the one being summed out.
 func newOperand(t scopedTable, resultVars []int) operand {
 	o := operand{
-		table:  t.index,
-		stride: make([]uint32, len(resultVars)),
-		low:    make([]uint32, 1<<min(len(resultVars), lowWidth)),
+		table:   t.index,
+		stride:  make([]uint32, len(resultVars)),
+		offsets: make([]uint32, 1<<min(len(resultVars), blockWidth)),
 	}
 	for k, v := range t.vars {
 		// The k-th variable of t is bit k of its index.
 		if at, ok := slices.BinarySearch(resultVars, v); ok {
 			o.stride[at] = 1 << k
 		} else {
-			o.summed = 1 << k
+			o.eliminatedStride = 1 << k
 		}
 	}
-	for i := 1; i < len(o.low); i++ {
-		// Start from i without its lowest set bit, and add the stride of that bit.
-		o.low[i] = o.low[i&(i-1)] + o.stride[bits.TrailingZeros(uint(i))]
+	for i := 1; i < len(o.offsets); i++ {
+		// The offset for i is the offset without its lowest set bit, plus the stride of that bit's variable.
+		withoutLowest := i & (i - 1)
+		lowestVariable := bits.TrailingZeros(uint(i))
+		o.offsets[i] = o.offsets[withoutLowest] + o.stride[lowestVariable]
 	}
 	return o
 }
@@ -154,7 +163,7 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 		s := &p.steps[i]
 		values = append(values, s.result(values))
 		values[s.a.table] = nil // each table is used only once, so free it
-		if s.b.table != none {
+		if s.b.table != noTable {
 			values[s.b.table] = nil
 		}
 	}
@@ -170,10 +179,11 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 func (p *Plan) Slopes(ctx context.Context, tables [][]float64, entry, n int) (float64, [][]float64, error) {
 	values := slices.Grow(slices.Clone(tables), len(p.steps))
 	slopes := make([][]float64, len(tables)+len(p.steps)) // nil for tables that do not depend on tables[:n]
-	needsSlopes := func(o *operand) bool { return o.table != none && slopes[o.table] != nil }
+	needsSlopes := func(o *operand) bool { return o.table != noTable && slopes[o.table] != nil }
 	for i := range n {
 		slopes[i] = make([]float64, len(tables[i]))
 	}
+	// Run the plan forward. A result needs slopes if one of its operands does.
 	for i := range p.steps {
 		if err := ctx.Err(); err != nil {
 			return 0, nil, err
@@ -185,6 +195,7 @@ func (p *Plan) Slopes(ctx context.Context, tables [][]float64, entry, n int) (fl
 		}
 		values = append(values, result)
 	}
+	// Pass the derivatives back from the last step to the first.
 	last := len(values) - 1
 	if slopes[last] != nil {
 		slopes[last][entry] = 1 // the derivative of the entry with respect to itself

@@ -82,7 +82,7 @@ func TestSum(t *testing.T) {
 			}
 		}
 	}
-	if widest <= lowWidth {
+	if widest <= blockWidth {
 		t.Errorf("no table has more than %d variables", widest)
 	}
 }

@@ -4,58 +4,62 @@ import "math/bits"
 
 // A step multiplies two tables over binary variables, its operands, and may then sum out (eliminate) one variable.
 //
-// It calculates its result in blocks of consecutive entries. Within a block, only the first lowWidth variables of the
+// It calculates its result in blocks of consecutive entries. Within a block, only the first blockWidth variables of the
 // result change. The bits of the block's number are the values of the other variables.
 //
-// Entry i of a block uses the entry of an operand o at o.start(block) + o.low[i]. If the step eliminates a variable,
-// that variable is 0 there. The entry in which it is 1 lies o.summed further on.
+// Entry i of a block uses the entry of an operand o at o.blockStart(block) + o.offsets[i]. If the step eliminates a
+// variable, that variable is 0 there. The entry in which it is 1 lies o.eliminatedStride further on.
 
-// none is the table number of a missing operand, which acts as the constant 1.
-const none = -1
+// noTable is the table number of a missing operand, which acts as the constant 1.
+const noTable = -1
 
-// one is the table of a missing operand.
-var one = []float64{1}
+// constantOne is the table of a missing operand.
+var constantOne = []float64{1}
 
 // values returns the entries of the operand's table, tables[o.table]. If the operand has no table, it returns a table
 // with the constant 1.
 func (o *operand) values(tables [][]float64) []float64 {
-	if o.table == none {
-		return one
+	if o.table == noTable {
+		return constantOne
 	}
 	return tables[o.table]
 }
 
-// start returns the index in the operand's table that corresponds to the first entry in a block of the step's result.
-// A step multiplies two operands, and its result is divided into blocks of up to 2^lowWidth consecutive entries.
-func (o *operand) start(block int) uint32 {
+// blockStart returns the index in the operand's table that corresponds to the first entry in a block of the step's
+// result. A step multiplies two operands, and its result is divided into blocks of up to 2^blockWidth consecutive
+// entries.
+func (o *operand) blockStart(block int) uint32 {
 	index := uint32(0)
 	// For each set bit of block, add the variable's stride: how much the index grows when that variable is 1.
 	for ; block != 0; block &= block - 1 {
-		index += o.stride[lowWidth+bits.TrailingZeros(uint(block))]
+		index += o.stride[blockWidth+bits.TrailingZeros(uint(block))]
 	}
 	return index
 }
+
+// blockSize returns the number of entries in each block of the step's result.
+func (s *step) blockSize() int { return len(s.a.offsets) }
 
 // result returns the table that the step produces: the product of its operands, summed over both values of the
 // eliminated variable if there is one. tables holds the input tables and the results of earlier steps.
 func (s *step) result(tables [][]float64) []float64 {
 	left, right := s.a.values(tables), s.b.values(tables)
 	result := make([]float64, 1<<s.width)
-	size := len(s.a.low) // the number of entries in a block
+	size := s.blockSize()
 	for block := range len(result) / size {
-		a, b := left[s.a.start(block):], right[s.b.start(block):]
+		a, b := left[s.a.blockStart(block):], right[s.b.blockStart(block):]
 		c := result[block*size:][:size]
-		if !s.summed { // no variable is eliminated
+		if !s.eliminates {
 			for i := range c {
-				c[i] = a[s.a.low[i]] * b[s.b.low[i]]
+				c[i] = a[s.a.offsets[i]] * b[s.b.offsets[i]]
 			}
 			continue
 		}
-		a1, b1 := a[s.a.summed:], b[s.b.summed:] // where the eliminated variable is 1
+		a1, b1 := a[s.a.eliminatedStride:], b[s.b.eliminatedStride:] // where the eliminated variable is 1
 		for i := range c {
-			k, l := s.a.low[i], s.b.low[i]
+			inA, inB := s.a.offsets[i], s.b.offsets[i]
 			// The conversions prevent fused multiply-adds, so that all processors give the same result.
-			c[i] = float64(a[k]*b[l]) + float64(a1[k]*b1[l])
+			c[i] = float64(a[inA]*b[inB]) + float64(a1[inA]*b1[inB])
 		}
 	}
 	return result
@@ -73,26 +77,27 @@ func (s *step) backpropagate(resultSlopes []float64, tables, slopes [][]float64)
 // the derivatives with respect to the step's result, by the matching entries of the other operand. It adds these
 // products to slopes[o.table]. It does nothing if o has no table or slopes[o.table] is nil.
 func (s *step) addSlopes(o, other *operand, resultSlopes []float64, tables, slopes [][]float64) {
-	if o.table == none || slopes[o.table] == nil {
+	if o.table == noTable || slopes[o.table] == nil {
 		return
 	}
 	otherValues := other.values(tables)
-	size := len(o.low)
+	size := s.blockSize()
 	for block := range len(resultSlopes) / size {
 		from := resultSlopes[block*size:][:size]
-		to := slopes[o.table][o.start(block):]
-		factors := otherValues[other.start(block):]
-		if !s.summed {
+		to := slopes[o.table][o.blockStart(block):]
+		factors := otherValues[other.blockStart(block):]
+		if !s.eliminates {
 			for i, x := range from {
-				to[o.low[i]] += float64(x * factors[other.low[i]]) // the conversion prevents a fused multiply-add
+				// The conversion prevents a fused multiply-add.
+				to[o.offsets[i]] += float64(x * factors[other.offsets[i]])
 			}
 			continue
 		}
-		to1, factors1 := to[o.summed:], factors[other.summed:] // where the eliminated variable is 1
+		to1, factors1 := to[o.eliminatedStride:], factors[other.eliminatedStride:] // where the eliminated variable is 1
 		for i, x := range from {
-			k, l := o.low[i], other.low[i]
-			to[k] += float64(x * factors[l])
-			to1[k] += float64(x * factors1[l])
+			inOwn, inOther := o.offsets[i], other.offsets[i]
+			to[inOwn] += float64(x * factors[inOther])
+			to1[inOwn] += float64(x * factors1[inOther])
 		}
 	}
 }

@@ -7,7 +7,7 @@ import "math"
 
 const (
 	roundoff       = 0x1p-53 // the relative error of one floating-point operation
-	smallest       = 1e-290  // results below this may have fewer correct digits
+	minAccurate    = 1e-290  // results below this may have fewer correct digits
 	underflowLimit = 1e-300  // smaller numbers are dropped, because subnormal floats are imprecise and slow
 )
 

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/blas"
 	"gonum.org/v1/gonum/blas/blas64"
 	"gonum.org/v1/gonum/floats"
 
@@ -24,20 +23,11 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 		return nil, err
 	}
 	// Choose the solver as for a separate calculation for each class.
-	s, err := c.stepper(last*float64(classes), len(times)*classes, opts)
+	s, err := c.newStepper(last*float64(classes), len(times)*classes, opts)
 	if err != nil {
 		return nil, err
 	}
-	// The stepper is either a uniformization, or a table of squared transition matrices that is based on one.
-	var squares *squaring
-	var u *uniformised
-	switch s := s.(type) {
-	case *uniformised:
-		u = s
-	case *squaring:
-		squares = s
-		u = s.base
-	}
+	squares, u := solversOf(s)
 	// At time 0, each state is in its own class with probability 1.
 	probs := blas64.General{Rows: c.Len(), Cols: classes, Stride: classes, Data: make([]float64, c.Len()*classes)}
 	for i, j := range class {
@@ -62,12 +52,21 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	return all, nil
 }
 
+// solversOf returns the solvers that s consists of. squares is nil if s uses only uniformization.
+func solversOf(s stepper) (squares *squaring, u *uniformised) {
+	if squares, ok := s.(*squaring); ok {
+		return squares, squares.base
+	}
+	return nil, s.(*uniformised)
+}
+
 // lastTime returns the last of times, or 0 if there are none. It returns an error if a time is negative, infinite or
 // out of order.
 func lastTime(times []float64) (float64, error) {
 	last := 0.0
 	for _, t := range times {
-		if !(t >= last && t <= math.MaxFloat64) { // also true for NaN
+		valid := t >= last && t <= math.MaxFloat64 // false for NaN
+		if !valid {
 			return 0, fmt.Errorf("%w: got %v after %v, expected finite times that do not decrease from 0",
 				errTime, t, last)
 		}
@@ -76,20 +75,20 @@ func lastTime(times []float64) (float64, error) {
 	return last, nil
 }
 
-// stepBack covers as much of the time dt as it can in multiples of p.h, the shortest precomputed span. It returns the
-// time that is left as rest, and the matrix product P(dt-rest) × probs, where P(t) is the transition matrix. It may
+// stepBack covers as much of the time dt as it can in multiples of the shortest precomputed span. It returns the time
+// that is left as rest, and the matrix product P(dt-rest) × probs, where P(t) is the transition matrix. It may
 // overwrite probs. It fails only if the context is canceled.
 func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.General, rest float64, err error) {
 	if err := p.extendTo(dt); err != nil {
 		return probs, 0, err
 	}
 	next := probs
-	next.Data = make([]float64, len(probs.Data))
+	next.Data = make([]float64, len(probs.Data)) // a matrix of the same shape
 	// Build dt from the precomputed spans, longest first, as in a binary expansion.
 	for k := len(p.prob) - 1; k >= 0; k-- { // p.prob[k] is the transition matrix for the time p.span(k)
 		if span := p.span(k); dt >= span {
 			dt -= span
-			blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[k], probs, 0, next) // next = p.prob[k] × probs
+			setProduct(next, p.prob[k], probs)
 			probs, next = next, probs
 		}
 	}
@@ -108,20 +107,13 @@ func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64)
 	mean := u.jumpRate * dt / parts
 	now := make([]float64, len(probs.Data))
 	next := make([]float64, len(probs.Data))
-	row := func(matrix []float64, i int) []float64 { return matrix[i*probs.Cols : (i+1)*probs.Cols] }
 	for range int(parts) {
 		// Sum over the number of jumps: now is the result after that many jumps, and weight its Poisson probability.
 		copy(now, probs.Data)
 		weight := math.Exp(-mean)
 		floats.Scale(weight, probs.Data)
 		for jumps := 1.0; jumps <= mean || weight > negligible; jumps++ {
-			for i := range c.Len() {
-				floats.ScaleTo(row(next, i), 1-u.leave[i], row(now, i)) // the jump stays in state i
-				to, rate := c.Row(i)
-				for e, j := range to {
-					floats.AddScaled(row(next, i), rate[e]/u.jumpRate, row(now, int(j)))
-				}
-			}
+			c.jumpBack(u, now, next, probs.Cols)
 			now, next = next, now
 			weight *= mean / jumps
 			floats.AddScaled(probs.Data, weight, now)
@@ -132,4 +124,17 @@ func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64)
 		}
 	}
 	return nil
+}
+
+// jumpBack sets next to the matrix product J × now, where J holds the probabilities of one jump of u, the
+// uniformization of c. now and next have one row for each state, with cols entries.
+func (c *Chain) jumpBack(u *uniformised, now, next []float64, cols int) {
+	row := func(matrix []float64, i int) []float64 { return matrix[i*cols : (i+1)*cols] }
+	for i := range c.Len() {
+		floats.ScaleTo(row(next, i), 1-u.leave[i], row(now, i)) // the jump stays in state i
+		to, rate := c.Row(i)
+		for e, j := range to {
+			floats.AddScaled(row(next, i), rate[e]/u.jumpRate, row(now, int(j)))
+		}
+	}
 }

@@ -101,8 +101,8 @@ func (c *Chain) ExitRate(i int) float64 {
 	return sum(rate)
 }
 
-// each calls visit for every transition of the chain.
-func (c *Chain) each(visit func(from, to int32, rate float64)) {
+// eachTransition calls visit for every transition of the chain.
+func (c *Chain) eachTransition(visit func(from, to int32, rate float64)) {
 	for i := range c.Len() {
 		to, rate := c.Row(i)
 		for e, j := range to {
@@ -195,7 +195,8 @@ func newBuilder(opts Options) *builder {
 // add adds a transition from the state that b is currently building to the state to. It ignores a rate of 0, and
 // returns an error for a rate that is negative or not finite.
 func (b *builder) add(to int32, rate float64) error {
-	if !(rate >= 0 && rate <= math.MaxFloat64) { // also true for NaN
+	valid := rate >= 0 && rate <= math.MaxFloat64 // false for NaN
+	if !valid {
 		return fmt.Errorf("%w: got %v, expected a finite number that is not negative", errRate, rate)
 	}
 	if rate > 0 {
@@ -204,9 +205,9 @@ func (b *builder) add(to int32, rate float64) error {
 	return nil
 }
 
-// end appends the current row to the chain and starts the next one. It merges transitions to the same state, and drops
-// self-loops. It returns an error if the total rate overflows or the chain has too many transitions.
-func (b *builder) end() error {
+// endRow appends the current row to the chain and starts the next one. It merges transitions to the same state, and
+// drops self-loops. It returns an error if the total rate overflows or the chain has too many transitions.
+func (b *builder) endRow() error {
 	c := &b.chain
 	self := int32(c.Len()) // the state that this row belongs to
 	first := len(c.to)     // the position at which this row starts
@@ -233,9 +234,9 @@ func (b *builder) end() error {
 	return nil
 }
 
-// initial returns a copy of p that is scaled to add up to 1. It returns an error if p is not a probability distribution
-// over the states. For nil it returns the distribution that is concentrated in state 0.
-func (c *Chain) initial(p []float64) ([]float64, error) {
+// startDistribution returns a copy of p that is scaled to add up to 1. It returns an error if p is not a probability
+// distribution over the states. For nil it returns the distribution that is concentrated in state 0.
+func (c *Chain) startDistribution(p []float64) ([]float64, error) {
 	if p == nil {
 		p = make([]float64, c.Len())
 		p[0] = 1
@@ -246,15 +247,17 @@ func (c *Chain) initial(p []float64) ([]float64, error) {
 			errInitial, len(p), c.Len())
 	}
 	for i, v := range p {
-		if !(v >= 0) { // also true for NaN
+		if v < 0 || math.IsNaN(v) {
 			return nil, fmt.Errorf("%w: state %d has probability %v", errInitial, i, v)
 		}
 	}
-	s := sum(p)
-	if !(math.Abs(s-1) <= 1e-9) { // also true for NaN
-		return nil, fmt.Errorf("%w: the probabilities add up to %v, expected 1", errInitial, s)
+	const tolerance = 1e-9
+	total := sum(p)
+	addsUpToOne := math.Abs(total-1) <= tolerance // false for NaN
+	if !addsUpToOne {
+		return nil, fmt.Errorf("%w: the probabilities add up to %v, expected 1", errInitial, total)
 	}
 	p = slices.Clone(p)
-	scale(p, 1/s)
+	scale(p, 1/total)
 	return p, nil
 }

@@ -18,7 +18,7 @@ func chainOf(t testing.TB, q [][]float64) *Chain {
 				t.Fatal(err)
 			}
 		}
-		if err := b.end(); err != nil {
+		if err := b.endRow(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -2,8 +2,12 @@ package markov
 
 import "slices"
 
-// unreached is the component of a state that cannot be reached.
+// unreached is the component of a state that cannot be reached. During the search, it is also the component of each
+// state whose component is not complete yet.
 const unreached = -1
+
+// unseen is the low link of a state that the search has not discovered.
+const unseen = 0
 
 // components holds the strongly connected components of the reachable states of a chain. They are in reverse
 // topological order: no transition leads to a component with a higher number.
@@ -13,17 +17,17 @@ type components struct {
 	list  []int32 // the reachable states, grouped by component
 }
 
-// len returns the number of strongly connected components in k.
-func (k *components) len() int { return len(k.first) - 1 }
+// count returns the number of strongly connected components in k.
+func (k *components) count() int { return len(k.first) - 1 }
 
 // states returns the states of the strongly connected component n, in ascending order.
 func (k *components) states(n int) []int32 { return k.list[k.first[n]:k.first[n+1]] }
 
-// components finds the strongly connected components of the states that can be reached from the distribution from. It
-// ignores the transitions out of the states in stop, which may be nil.
+// findComponents finds the strongly connected components of the states that can be reached from the distribution from.
+// It ignores the transitions out of the states in stop, which may be nil.
 //
 // It uses Tarjan's algorithm (1972), with an explicit stack instead of recursion.
-func (c *Chain) components(from []float64, stop Set) *components {
+func (c *Chain) findComponents(from []float64, stop Set) *components {
 	t := tarjanSearch{
 		chain: c,
 		stop:  stop,
@@ -31,7 +35,7 @@ func (c *Chain) components(from []float64, stop Set) *components {
 		low:   make([]int32, c.Len()),
 	}
 	for root, p := range from {
-		if p != 0 && t.low[root] == 0 {
+		if p != 0 && t.low[root] == unseen {
 			t.explore(int32(root))
 		}
 	}
@@ -45,7 +49,7 @@ type tarjanSearch struct {
 	found *components // the components that are complete
 
 	// The search numbers the states from 1 in the order of discovery. low holds the low link of each state: the
-	// smallest number of a state in open that it is known to reach. It is 0 for a state that has not been seen.
+	// smallest number of a state in open that it is known to reach, or unseen.
 	low  []int32
 	seen int32         // the number of states seen so far
 	open []int32       // the seen states whose component is not known yet
@@ -54,10 +58,10 @@ type tarjanSearch struct {
 
 // A tarjanVisit is a state on the current path of the search.
 type tarjanVisit struct {
-	state  int32
-	number int32 // its order of discovery
-	open   int   // its position in tarjanSearch.open
-	next   int   // the position in the chain of the next transition to follow
+	state     int32
+	number    int32 // its order of discovery
+	openIndex int   // its position in tarjanSearch.open
+	next      int   // the position in the chain of the next transition to follow
 }
 
 // explore finds the components of all unseen states that can be reached from root.
@@ -73,7 +77,7 @@ func (t *tarjanSearch) explore(root int32) {
 		}
 		to := c.to[v.next]
 		v.next++
-		if t.low[to] == 0 {
+		if t.low[to] == unseen {
 			t.enter(to)
 		} else if t.found.of[to] == unreached { // to is still in open
 			t.low[v.state] = min(t.low[v.state], t.low[to])
@@ -86,7 +90,12 @@ func (t *tarjanSearch) explore(root int32) {
 func (t *tarjanSearch) enter(state int32) {
 	t.seen++
 	t.low[state] = t.seen
-	t.path = append(t.path, tarjanVisit{state: state, number: t.seen, open: len(t.open), next: t.chain.start[state]})
+	t.path = append(t.path, tarjanVisit{
+		state:     state,
+		number:    t.seen,
+		openIndex: len(t.open),
+		next:      t.chain.start[state],
+	})
 	t.open = append(t.open, state)
 }
 
@@ -102,12 +111,12 @@ func (t *tarjanSearch) leave() {
 		return
 	}
 	// The component consists of the state and all later states in open.
-	states := t.open[v.open:]
-	t.open = t.open[:v.open]
+	states := t.open[v.openIndex:]
+	t.open = t.open[:v.openIndex]
 	slices.Sort(states)
 	k := t.found
 	for _, i := range states {
-		k.of[i] = int32(k.len())
+		k.of[i] = int32(k.count())
 	}
 	k.list = append(k.list, states...)
 	k.first = append(k.first, int32(len(k.list)))

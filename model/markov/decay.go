@@ -34,37 +34,15 @@ func (d *Decay) Survival(t float64) (p, err float64) {
 //
 // The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
-	const maxIterations = 60
 	// p is the linear system for the time that the chain spends in each state before the target. p.states lists those
 	// states, and p.start holds their start probabilities in the same order.
-	p := r.before
+	p := r.beforeTarget
 	for k, i := range p.states {
 		p.start[k] = r.initial[i]
 	}
-	var means []float64   // the mean passage time from each iterate
-	change := math.Inf(1) // the relative difference between the last two means
-	previousChange := math.Inf(1)
-	for settled := false; !settled; {
-		if len(means) == maxIterations {
-			return nil, fmt.Errorf("%w: two ways to the target of nearly the same speed", ErrWork)
-		}
-		// x[k] * 2^exponent is the expected time in state p.states[k], starting from the distribution p.start.
-		x, exponent, _, err := p.times()
-		if err != nil {
-			return nil, err
-		}
-		mean := sum(x)
-		// The normalized times are the start distribution of the next step.
-		for k, v := range x {
-			p.start[k] = v / mean
-		}
-		means = append(means, math.Ldexp(mean, exponent))
-		if n := len(means); n > 1 {
-			previousChange = change
-			change = math.Abs(means[n-1]/means[n-2] - 1)
-			onlyRoundingLeft := change <= 1e-13 && change >= previousChange // it is tiny and has stopped shrinking
-			settled = change <= 4*roundoff || onlyRoundingLeft
-		}
+	means, err := p.inverseIteration()
+	if err != nil {
+		return nil, err
 	}
 	mean := means[len(means)-1]
 	d := &Decay{Rate: 1 / mean, Weight: 1, Settled: make([]float64, len(r.initial))}
@@ -72,24 +50,62 @@ func (r *Passage) Decay() (*Decay, error) {
 	for _, m := range means {
 		d.Weight *= m / mean
 	}
-	d.Next = secondRate(d.Rate, means, previousChange)
+	d.Next = secondRate(d.Rate, means)
 	for k, i := range p.states {
 		d.Settled[i] = p.start[k]
 	}
 	return d, nil
 }
 
+// inverseIteration repeatedly replaces p.start by the shares of the time that the chain spends in each state when it
+// starts from p.start. It stops when the mean time until the chain leaves the set no longer changes, and returns that
+// mean for each step. There are at least two. The error wraps ErrWork if the means do not settle.
+func (p *sojourn) inverseIteration() (means []float64, err error) {
+	const (
+		maxIterations = 60
+		roundingNoise = 1e-13 // a change below this that has stopped shrinking is only rounding error
+	)
+	previousChange := math.Inf(1)
+	for range maxIterations {
+		// x[k] * 2^exponent is the expected time in state p.states[k], starting from the distribution p.start.
+		x, exponent, _, err := p.times()
+		if err != nil {
+			return nil, err
+		}
+		mean := sum(x)
+		for k, v := range x {
+			p.start[k] = v / mean
+		}
+		means = append(means, math.Ldexp(mean, exponent))
+		if len(means) < 2 {
+			continue
+		}
+		change := changeAt(means, len(means)-1)
+		onlyRoundingLeft := change <= roundingNoise && change >= previousChange
+		if change <= 4*roundoff || onlyRoundingLeft {
+			return means, nil
+		}
+		previousChange = change
+	}
+	return nil, fmt.Errorf("%w: two ways to the target of nearly the same speed", ErrWork)
+}
+
+// changeAt returns the relative difference between means[i] and the mean before it.
+func changeAt(means []float64, i int) float64 { return math.Abs(means[i]/means[i-1] - 1) }
+
 // secondRate estimates the second slowest decay rate from the slowest rate and the means of the inverse iteration.
 // The relative change between two successive means shrinks by the ratio of the two rates in each step.
 //
-// It compares the first change with lateChange, the second to last. The last change is mostly rounding error.
-func secondRate(slowest float64, means []float64, lateChange float64) float64 {
-	firstChange := math.Abs(means[1]/means[0] - 1)
-	lateChange = max(lateChange, roundoff)
-	changes := len(means) - 1
-	steps := float64(changes - 2) // from firstChange to lateChange
-	if steps > 0 && firstChange > lateChange {
-		return slowest * math.Pow(firstChange/lateChange, 1/steps)
+// It compares the first change with the second to last. The last change is mostly rounding error.
+func secondRate(slowest float64, means []float64) float64 {
+	const first = 1
+	late := len(means) - 2
+	firstChange := changeAt(means, first)
+	if late > first {
+		lateChange := max(changeAt(means, late), roundoff)
+		if firstChange > lateChange {
+			return slowest * math.Pow(firstChange/lateChange, 1/float64(late-first))
+		}
 	}
 	// There is no trend to measure, so take the first change itself as the ratio.
 	return slowest / max(firstChange, roundoff)

@@ -12,19 +12,19 @@ import (
 // After the elimination, row i has two parts. Left of the diagonal are the rates from i to each earlier state, at the
 // moment when that state was eliminated. Right of the diagonal are the probabilities that i moves to each later state.
 type dense struct {
-	n     int
-	a     []float64 // the matrix by rows; the diagonal is not used
-	exit  []float64 // by state: the rate of leaving the chain; after the elimination, its probability
-	total []float64 // by state: the total rate out of it at the moment when it was eliminated
+	n      int
+	matrix []float64 // the matrix by rows; the diagonal is not used
+	exit   []float64 // by state: the rate of leaving the chain; after the elimination, its probability
+	total  []float64 // by state: the total rate out of it at the moment when it was eliminated
 }
 
 // newDense returns a dense chain with n states and no transitions.
 func newDense(n int) *dense {
-	return &dense{n: n, a: make([]float64, n*n), exit: make([]float64, n), total: make([]float64, n)}
+	return &dense{n: n, matrix: make([]float64, n*n), exit: make([]float64, n), total: make([]float64, n)}
 }
 
 // row returns row i of the matrix.
-func (d *dense) row(i int) []float64 { return d.a[i*d.n : (i+1)*d.n] }
+func (d *dense) row(i int) []float64 { return d.matrix[i*d.n : (i+1)*d.n] }
 
 // eliminate eliminates all states in order, in place. It returns a stuckError if the total rate out of a state
 // underflows, or the error of the context.
@@ -38,11 +38,13 @@ func (d *dense) eliminate(ctx context.Context) error {
 		}
 		end := min(first+block, d.n)
 		effort.Spend(ctx, (end-first)*end*d.n/4) // report the approximate work for this block
+		// Bypass the states of the earlier blocks.
 		for k := range first {
 			for i := first; i < end; i++ {
 				d.bypass(i, k)
 			}
 		}
+		// Bypass the earlier states of this block. Each row must be finished before the next can use it.
 		for i := first; i < end; i++ {
 			for k := first; k < i; k++ {
 				d.bypass(i, k)
@@ -76,7 +78,7 @@ func (d *dense) normalize(i int) error {
 
 // bypass redirects the rate from state i to the eliminated state k, so that it leads directly to k's successors.
 func (d *dense) bypass(i, k int) {
-	rate := d.a[i*d.n+k]
+	rate := d.matrix[i*d.n+k]
 	if rate == 0 {
 		return
 	}

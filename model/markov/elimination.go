@@ -20,41 +20,41 @@ import (
 // The next state to remove is the one with the smallest product of incoming and outgoing transitions (Markowitz 1957).
 // Once the remaining matrix is a third full, a dense matrix takes over.
 type eliminator struct {
-	row    []sparseVector // by state: its rates to the remaining states
-	col    [][]int32      // by state: the states with a rate to it, including some that are already eliminated
-	in     []int32        // by state: the number of remaining states with a rate to it
-	exit   []float64      // by state: the rate at which it leaves the set
-	done   []bool         // by state: it is eliminated
-	queue  pivots         // the candidates for the next state to remove
-	fill   int            // the number of rates between the remaining states
-	work   int            // the number of rates touched so far
-	factor factor         // the result so far
+	row          []sparseVector // by state: its rates to the remaining states
+	predecessors [][]int32      // by state: the states with a rate to it, including some that are already eliminated
+	inDegree     []int32        // by state: the number of remaining states with a rate to it
+	exit         []float64      // by state: the rate at which it leaves the set
+	removed      []bool         // by state: it is eliminated
+	queue        pivots         // the candidates for the next state to remove
+	rateCount    int            // the number of rates between the remaining states
+	work         int            // the number of rates touched so far
+	result       factorization  // the result so far
 
-	// Scratch space for removing one state, the pivot.
-	place  []int32 // by state: 1 + its position in the pivot's row, or 0 if it is not in that row
-	seenIn []int32 // by successor of the pivot: i+1 if redirect has found that state i already leads to it
+	// Scratch space for removing one state, the pivot. Both store numbers plus 1, so that 0 can mean "none".
+	pivotPosition []int32 // by state: 1 + its position in the pivot's row, or 0 if it is not in that row
+	seenIn        []int32 // by position in that row: 1 + the last redirected state that already led there
 }
 
 // A sparseVector is a row or column of a sparse matrix, in no particular order.
 type sparseVector struct {
-	at   []int32 // the states that have an entry
-	rate []float64
+	states []int32 // the states that have an entry
+	rate   []float64
 }
 
 // add appends an entry for the state at.
 func (l *sparseVector) add(at int32, rate float64) {
-	l.at = append(l.at, at)
+	l.states = append(l.states, at)
 	l.rate = append(l.rate, rate)
 }
 
 // remove deletes the entry for the state at, which must exist, and returns its rate. The last entry takes its place.
 func (l *sparseVector) remove(at int32) float64 {
-	i := slices.Index(l.at, at)
-	last := len(l.at) - 1
+	i := slices.Index(l.states, at)
+	last := len(l.states) - 1
 	rate := l.rate[i]
-	l.at[i] = l.at[last]
+	l.states[i] = l.states[last]
 	l.rate[i] = l.rate[last]
-	l.at = l.at[:last]
+	l.states = l.states[:last]
 	l.rate = l.rate[:last]
 	return rate
 }
@@ -62,40 +62,43 @@ func (l *sparseVector) remove(at int32) float64 {
 const (
 	maxStoredRates  = 40_000_000 // an elimination that needs more memory than this gives up
 	minSparseStates = 32         // the dense method takes over at this number of states, however sparse they are
+	pollPivots      = 256        // the states to remove between two checks of the context
+	effortPerRate   = 2          // the units of package effort that touching one rate costs
 )
 
 // eliminate factorizes a sojourn problem by GTH elimination. It removes the states one by one, the cheapest first, and
 // switches to a dense matrix once the remaining one is small or a third full. It gives up if it would touch more than
 // limit rates, or store more than maxStoredRates. The error wraps ErrWork, ErrRange or the error of the context.
-func eliminate(p *sojourn, limit int) (*factor, error) {
+func eliminate(p *sojourn, limit int) (*factorization, error) {
 	n := len(p.states)
 	e := newEliminator(p)
 	remain := n
-	stored := 0  // the rates in the steps of the factor
+	stored := 0  // the rates in the steps of the factorization
 	charged := 0 // the part of e.work that has been reported to package effort
-	for remain > minSparseStates && e.fill < remain*remain/3 {
-		s, err := e.eliminate(e.queue.pop(e.score))
+	for remain > minSparseStates && e.rateCount < remain*remain/3 {
+		cheapest := e.queue.pop(e.score)
+		s, err := e.eliminate(cheapest)
 		if err != nil {
 			return nil, err
 		}
 		remain--
-		stored += len(s.in.at) + len(s.out.at)
-		if e.fill+stored > maxStoredRates || e.work > limit {
+		stored += len(s.in.states) + len(s.out.states)
+		if e.rateCount+stored > maxStoredRates || e.work > limit {
 			return nil, fmt.Errorf("%w: elimination of %d states", ErrWork, n)
 		}
-		// Every 256 steps, report the work at two units of effort per rate, and check for cancellation.
-		if len(e.factor.steps)%256 == 0 {
-			effort.Spend(p.ctx, 2*(e.work-charged))
+		if len(e.result.steps)%pollPivots == 0 {
+			effort.Spend(p.ctx, effortPerRate*(e.work-charged))
 			charged = e.work
 			if err := p.ctx.Err(); err != nil {
 				return nil, err
 			}
 		}
 	}
-	if e.work+remain*remain/3*remain > limit { // the dense method touches about remain³/3 rates
+	denseWork := remain * remain / 3 * remain // the dense method touches about remain³/3 rates
+	if e.work+denseWork > limit {
 		return nil, fmt.Errorf("%w: elimination of %d states", ErrWork, n)
 	}
-	return &e.factor, e.finishDense(p.ctx)
+	return &e.result, e.finishDense(p.ctx)
 }
 
 // newEliminator returns an eliminator, which solves p by removing its states one by one. p asks for the expected time
@@ -105,25 +108,25 @@ func newEliminator(p *sojourn) *eliminator {
 	n := len(p.states)
 	unit := p.rateScale() // a power of two that keeps small rates from underflowing
 	e := &eliminator{
-		row:    make([]sparseVector, n),
-		col:    make([][]int32, n),
-		in:     make([]int32, n),
-		exit:   make([]float64, n),
-		done:   make([]bool, n),
-		place:  make([]int32, n),
-		factor: factor{unit: unit},
+		row:           make([]sparseVector, n),
+		predecessors:  make([][]int32, n),
+		inDegree:      make([]int32, n),
+		exit:          make([]float64, n),
+		removed:       make([]bool, n),
+		pivotPosition: make([]int32, n),
+		result:        factorization{rateScale: unit},
 	}
 	for i := range e.row {
 		e.exit[i] = p.exit[i] * unit
 		// States are numbered by their position in p.states. j is outside for a transition that leaves the set.
-		p.each(i, func(j, _ int32, rate float64) {
+		p.eachTransition(i, func(j, _ int32, rate float64) {
 			if j != outside {
 				e.row[i].add(j, rate*unit)
-				e.col[j] = append(e.col[j], int32(i))
-				e.in[j]++
+				e.predecessors[j] = append(e.predecessors[j], int32(i))
+				e.inDegree[j]++
 			}
 		})
-		e.fill += len(e.row[i].at)
+		e.rateCount += len(e.row[i].states)
 	}
 	for i := range e.row {
 		e.queue.push(int32(i), e.score(int32(i)))
@@ -131,33 +134,34 @@ func newEliminator(p *sojourn) *eliminator {
 	return e
 }
 
-// finishDense copies the remaining states into a dense matrix and eliminates them, which completes e.factor. It returns
+// finishDense copies the remaining states into a dense matrix and eliminates them, which completes e.result. It returns
 // a stuckError if the total rate out of a state underflows, or the error of the context.
 func (e *eliminator) finishDense(ctx context.Context) error {
-	f := &e.factor
-	for i, done := range e.done {
+	f := &e.result
+	denseIndex := e.pivotPosition // by remaining state; the sparse phase no longer needs this memory
+	for i, done := range e.removed {
 		if !done {
-			e.place[i] = int32(len(f.rest)) // place is reused here for the state's index in the dense matrix
-			f.rest = append(f.rest, int32(i))
+			denseIndex[i] = int32(len(f.denseStates))
+			f.denseStates = append(f.denseStates, int32(i))
 		}
 	}
-	f.dense = newDense(len(f.rest))
-	for k, i := range f.rest {
+	f.dense = newDense(len(f.denseStates))
+	for k, i := range f.denseStates {
 		f.dense.exit[k] = e.exit[i]
-		for t, j := range e.row[i].at {
-			f.dense.row(k)[e.place[j]] = e.row[i].rate[t]
+		for t, j := range e.row[i].states {
+			f.dense.row(k)[denseIndex[j]] = e.row[i].rate[t]
 		}
 	}
 	err := f.dense.eliminate(ctx)
 	if s, ok := err.(stuckError); ok {
-		return stuckError(f.rest[s]) // convert the index in the dense matrix back to a state
+		return stuckError(f.denseStates[s]) // convert the index in the dense matrix back to a state
 	}
 	return err
 }
 
 // eliminate removes state k from the chain, and redirects the transitions into it to its successors. It returns the
-// step that it appends to e.factor, or a stuckError if the total rate out of k underflows.
-func (e *eliminator) eliminate(k int32) (*step, error) {
+// step that it appends to e.result, or a stuckError if the total rate out of k underflows.
+func (e *eliminator) eliminate(k int32) (*pivotStep, error) {
 	// Convert the rates out of k to probabilities.
 	out := e.row[k]
 	total := e.exit[k] + sum(out.rate)
@@ -169,39 +173,39 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 		out.rate[i] /= total
 	}
 	e.row[k] = sparseVector{}
-	e.done[k] = true
+	e.removed[k] = true
 	// Index the successors of k by their position in out. The 1 is added so that 0 can mean "not a successor".
-	for place, j := range out.at {
-		e.place[j] = int32(place) + 1
-		e.in[j]--
+	for place, j := range out.states {
+		e.pivotPosition[j] = int32(place) + 1
+		e.inDegree[j]--
 	}
-	e.seenIn = append(e.seenIn[:0], make([]int32, len(out.at))...) // all zeros, reusing the memory
+	e.seenIn = append(e.seenIn[:0], make([]int32, len(out.states))...) // all zeros, reusing the memory
 
 	var in sparseVector // the rates into k from the remaining states
-	for _, i := range e.col[k] {
-		if e.done[i] {
+	for _, i := range e.predecessors[k] {
+		if e.removed[i] {
 			continue
 		}
 		rate := e.row[i].remove(k)
 		in.add(i, rate)
-		e.work += len(e.row[i].at) + len(out.at)
+		e.work += len(e.row[i].states) + len(out.states)
 		e.redirect(i, rate, out, exit)
 	}
-	e.fill -= len(in.at) + len(out.at)
-	e.col[k] = nil
-	for _, j := range out.at {
-		e.place[j] = 0
+	e.rateCount -= len(in.states) + len(out.states)
+	e.predecessors[k] = nil
+	for _, j := range out.states {
+		e.pivotPosition[j] = 0
 	}
 
 	// The scores of k's neighbors have changed.
-	for _, i := range in.at {
+	for _, i := range in.states {
 		e.queue.push(i, e.score(i))
 	}
-	for _, j := range out.at {
+	for _, j := range out.states {
 		e.queue.push(j, e.score(j))
 	}
-	e.factor.steps = append(e.factor.steps, step{state: k, total: total, exit: exit, out: out, in: in})
-	return &e.factor.steps[len(e.factor.steps)-1], nil
+	e.result.steps = append(e.result.steps, pivotStep{state: k, total: total, exit: exit, out: out, in: in})
+	return &e.result.steps[len(e.result.steps)-1], nil
 }
 
 // redirect replaces the transition from state i to the pivot, which had the given rate, by transitions to the pivot's
@@ -212,33 +216,33 @@ func (e *eliminator) redirect(i int32, rate float64, out sparseVector, exit floa
 
 	// Raise the rates to the successors that i already leads to.
 	row := &e.row[i]
-	for t, j := range row.at {
-		if place := e.place[j]; place > 0 {
+	for t, j := range row.states {
+		if place := e.pivotPosition[j]; place > 0 {
 			row.rate[t] += float64(rate * out.rate[place-1])
 			e.seenIn[place-1] = i + 1
 		}
 	}
 
 	// Add transitions to the other successors. Skip i itself, because a self-loop has no effect.
-	for place, j := range out.at {
+	for place, j := range out.states {
 		alreadyInRow := e.seenIn[place] == i+1
 		if alreadyInRow || j == i {
 			continue
 		}
 		row.add(j, rate*out.rate[place])
-		e.col[j] = append(e.col[j], i)
-		e.in[j]++
-		e.fill++
+		e.predecessors[j] = append(e.predecessors[j], i)
+		e.inDegree[j]++
+		e.rateCount++
 	}
 }
 
 // score returns the Markowitz cost of state i: the largest number of new rates that eliminating it can create. It
 // returns the constant eliminated if the state is already gone.
 func (e *eliminator) score(i int32) int {
-	if e.done[i] {
+	if e.removed[i] {
 		return eliminated
 	}
-	return int(e.in[i]) * len(e.row[i].at)
+	return int(e.inDegree[i]) * len(e.row[i].states)
 }
 
 // A stuckError says that elimination cannot continue, because the total rate out of a state has underflowed to 0. Its
@@ -251,16 +255,17 @@ func (s stuckError) Error() string { return ErrRange.Error() }
 // Unwrap returns ErrRange.
 func (s stuckError) Unwrap() error { return ErrRange }
 
-// A factor is the result of an elimination. Like an LU factorization, it can solve its sojourn problem for any start.
-type factor struct {
-	unit  float64 // the factor by which all rates were scaled
-	steps []step  // the sparse eliminations, in order
-	rest  []int32 // the states that were left to the dense method, in its order
-	dense *dense
+// A factorization is the result of an elimination. Like an LU factorization, it can solve its sojourn problem for any
+// start.
+type factorization struct {
+	rateScale   float64     // the factor by which all rates were scaled
+	steps       []pivotStep // the sparse eliminations, in order
+	denseStates []int32     // the states that were left to the dense method, in its order
+	dense       *dense
 }
 
-// A step records the elimination of one state.
-type step struct {
+// A pivotStep records the elimination of one state.
+type pivotStep struct {
 	state int32
 	total float64      // the total rate out of it
 	exit  float64      // the probability that it leaves the set
@@ -269,34 +274,50 @@ type step struct {
 }
 
 // iterationError returns 0, because elimination is a direct method.
-func (f *factor) iterationError() float64 { return 0 }
+func (f *factorization) iterationError() float64 { return 0 }
+
+// A scaledVector holds numbers that may exceed the range of floating point. Number i is x[i] * 2^exponent. Only the
+// large numbers matter, so the small ones may underflow.
+type scaledVector struct {
+	x        []float64
+	exponent int
+}
+
+const (
+	rescaleAbove = 0x1p600 // a scaledVector is scaled down by this factor when an element exceeds it
+	rescaleBits  = 600     // the base-2 logarithm of rescaleAbove
+)
+
+// divide divides element i by divisor. It scales the whole vector down if the quotient is too large.
+func (v *scaledVector) divide(i int32, divisor float64) {
+	if math.IsInf(v.x[i]/divisor, 1) {
+		v.scaleDown()
+	}
+	v.x[i] /= divisor
+	if v.x[i] > rescaleAbove {
+		v.scaleDown()
+	}
+}
+
+// scaleDown makes all elements of v.x smaller, and raises the exponent to match.
+func (v *scaledVector) scaleDown() {
+	scale(v.x, 1.0/rescaleAbove)
+	v.exponent += rescaleBits
+}
 
 // solve replaces the start distribution in x by the expected time in each state, divided by 2^exponent. It never fails.
-//
-// The times can span more than the range of floating point. Only the large ones matter, so all are scaled down by 2^600
-// whenever one exceeds that.
-func (f *factor) solve(x []float64) (exponent int, err error) {
-	rescale := func() {
-		scale(x, 0x1p-600)
-		exponent += 600
-	}
-	// divide divides x[state] by the total rate out of that state, and keeps the result far from overflowing.
-	divide := func(state int32, total float64) {
-		if math.IsInf(x[state]/total, 1) {
-			rescale()
-		}
-		x[state] /= total
-		if x[state] > 0x1p600 {
-			rescale()
-		}
-	}
-	scale(x, f.unit) // the rates were scaled by unit, so this leaves the times unchanged
+func (f *factorization) solve(x []float64) (exponent int, err error) {
+	scale(x, f.rateScale) // the rates were scaled by this factor, so this leaves the times unchanged
+	f.substituteForward(x)
+	return f.substituteBack(x), nil
+}
 
-	// Forward substitution: pass the start probability of each state on to its successors, in the order of elimination.
+// substituteForward passes the start probability x[i] of each state on to its successors, in the order of elimination.
+func (f *factorization) substituteForward(x []float64) {
 	for i := range f.steps {
 		s := &f.steps[i]
 		if v := x[s.state]; v != 0 {
-			for k, j := range s.out.at {
+			for k, j := range s.out.states {
 				x[j] += float64(v * s.out.rate[k])
 			}
 		}
@@ -304,32 +325,37 @@ func (f *factor) solve(x []float64) (exponent int, err error) {
 	// Continue in the dense matrix. Right of the diagonal, row i has the probabilities of moving to later states.
 	d := f.dense
 	for i := range d.n {
-		v := x[f.rest[i]]
+		v := x[f.denseStates[i]]
 		for j, p := range d.row(i)[i+1:] {
-			x[f.rest[i+1+j]] += float64(v * p)
+			x[f.denseStates[i+1+j]] += float64(v * p)
 		}
 	}
+}
 
-	// Back substitution: the time in a state is its inflow divided by its total rate.
+// substituteBack turns the result of substituteForward into the expected time in each state, divided by 2^exponent. It
+// takes the states in reverse order of elimination. The time in a state is its inflow divided by its total rate.
+func (f *factorization) substituteBack(x []float64) (exponent int) {
+	times := scaledVector{x: x}
+	d := f.dense
 	for i := d.n - 1; i >= 0; i-- {
-		divide(f.rest[i], d.total[i])
-		v := x[f.rest[i]]
+		times.divide(f.denseStates[i], d.total[i])
+		v := x[f.denseStates[i]]
 		// Left of the diagonal, row i has the rates to earlier states. Add the flow from i to their inflows.
 		for j, rate := range d.row(i)[:i] {
-			x[f.rest[j]] += float64(v * rate)
+			x[f.denseStates[j]] += float64(v * rate)
 		}
 	}
 	// Each sparse step gathers its inflow from the states eliminated after it, whose times are now known.
 	for i := len(f.steps) - 1; i >= 0; i-- {
 		s := &f.steps[i]
 		t := kahanSum{sum: x[s.state]}
-		for k, j := range s.in.at {
+		for k, j := range s.in.states {
 			t.add(float64(x[j] * s.in.rate[k]))
 		}
 		x[s.state] = t.value()
-		divide(s.state, s.total)
+		times.divide(s.state, s.total)
 	}
-	return exponent, nil
+	return times.exponent
 }
 
 // pivots is a min-heap of states by score. A state is pushed again whenever its score changes, and pop skips the
@@ -347,7 +373,7 @@ const eliminated = -1
 
 // before reports whether a comes before b in the heap: by lower score, and then by lower state number.
 func (a pivot) before(b pivot) bool {
-	return a.score < b.score || a.score == b.score && a.state < b.state
+	return a.score < b.score || (a.score == b.score && a.state < b.state)
 }
 
 // push adds a state with its current score to the heap.

@@ -43,13 +43,13 @@ func ExploreFrom[S comparable](
 ) (*Space[S], error) {
 	x := explorer[S]{builder: newBuilder(opts.withDefaults()), index: map[S]int32{}}
 	for _, s := range initial {
-		x.find(s)
+		x.numberOf(s)
 	}
 	emit := x.emit
 	for i := 0; i < len(x.states) && x.err == nil; i++ {
 		next(x.states[i], emit)
 		if x.err == nil {
-			x.err = x.end() // finish the transitions of state i
+			x.err = x.endRow() // finish the transitions of state i
 		}
 	}
 	if err := cmp.Or(x.err, x.opts.Context.Err()); err != nil {
@@ -67,8 +67,8 @@ type explorer[S comparable] struct {
 	err      error       // the first error
 }
 
-// find returns the number of a state. It assigns the next number to a state that it has not seen before.
-func (x *explorer[S]) find(s S) int32 {
+// numberOf returns the number of a state. It assigns the next number to a state that it has not seen before.
+func (x *explorer[S]) numberOf(s S) int32 {
 	i, known := x.index[s]
 	if !known {
 		i = int32(len(x.states))
@@ -93,7 +93,7 @@ func (x *explorer[S]) emit(to S, rate float64) {
 	if x.err != nil || rate == 0 {
 		return
 	}
-	if err := x.add(x.find(to), rate); err != nil {
+	if err := x.add(x.numberOf(to), rate); err != nil {
 		// The chain holds only finished states, so its length is the number of the current state.
 		x.err = fmt.Errorf("%w, from state %v to %v", err, x.states[x.chain.Len()], to)
 	} else if len(x.states) > x.opts.MaxStates {

@@ -13,40 +13,40 @@ type level struct {
 	columns // the transitions into state j are at the positions start[j] to start[j+1]-1 of from and rate
 
 	// By state.
-	exit  []float64 // the rate at which it leaves the set of all these states
-	begin []float64 // its start probability
-	out   []float64 // the total rate out of it
-	x     []float64 // the current estimate of the time spent in it
-	whole []float64 // on a coarser level: the total time of its group of finer states, before x is improved
-	share []float64 // its share of the time spent in its group
-	group []int32   // the state of the coarser level that it belongs to
+	exit       []float64 // the rate at which it leaves the set of all these states
+	startProb  []float64 // its start probability
+	rateOut    []float64 // the total rate out of it
+	x          []float64 // the current estimate of the time spent in it
+	groupTotal []float64 // on a coarser level: the total time of its group of finer states, before x is improved
+	share      []float64 // its share of the time spent in its group
+	group      []int32   // the state of the coarser level that it belongs to
 
-	// slot holds, for each transition, the index of the coarser level's transition that it adds to. A transition
-	// within one group has the slot -1, the constant inside.
-	slot []int32
+	// coarseIndex holds, for each transition, the index of the coarser level's transition that it adds to. It is
+	// withinGroup for a transition between two states of the same group.
+	coarseIndex []int32
 }
 
-// inside is the slot of a transition between two states of the same group.
-const inside = -1
+// withinGroup is the coarseIndex of a transition between two states of the same group.
+const withinGroup = -1
 
 // newLevel returns one level of the multilevel solver, with n states and no transitions yet. A level is a chain whose
 // states are either the original states or groups of the states of a finer level.
 func newLevel(n int) *level {
 	return &level{
-		exit:  make([]float64, n),
-		begin: make([]float64, n),
-		out:   make([]float64, n),
-		x:     make([]float64, n),
-		whole: make([]float64, n),
-		share: make([]float64, n),
+		exit:       make([]float64, n),
+		startProb:  make([]float64, n),
+		rateOut:    make([]float64, n),
+		x:          make([]float64, n),
+		groupTotal: make([]float64, n),
+		share:      make([]float64, n),
 	}
 }
 
-// sumRates sets l.out to the total rate out of each state.
+// sumRates sets l.rateOut to the total rate out of each state.
 func (l *level) sumRates() {
-	copy(l.out, l.exit)
+	copy(l.rateOut, l.exit)
 	for e, i := range l.from {
-		l.out[i] += l.rate[e]
+		l.rateOut[i] += l.rate[e]
 	}
 }
 
@@ -59,18 +59,18 @@ func (l *level) smooth(sweeps int) {
 			if k%2 == 1 { // odd sweeps go backward
 				j = len(l.x) - 1 - j
 			}
-			in := l.begin[j]
+			in := l.startProb[j]
 			for e := l.start[j]; e < l.start[j+1]; e++ {
 				in += float64(l.x[l.from[e]] * l.rate[e]) // the conversion prevents a fused multiply-add
 			}
-			l.x[j] = max(in/l.out[j], underflowLimit)
+			l.x[j] = max(in/l.rateOut[j], underflowLimit)
 		}
 	}
 }
 
-// change returns the largest difference between l.x, the current estimate of the time spent in each state, and the
-// earlier estimate old. Each difference is relative to the value in l.x.
-func (l *level) change(old []float64) float64 {
+// relativeChange returns the largest difference between l.x, the current estimate of the time spent in each state, and
+// the earlier estimate old. Each difference is relative to the value in l.x.
+func (l *level) relativeChange(old []float64) float64 {
 	change := 0.0
 	for i, v := range l.x {
 		change = max(change, math.Abs(v-old[i])/v)
@@ -78,62 +78,56 @@ func (l *level) change(old []float64) float64 {
 	return change
 }
 
-// restrict sets the rates, start and solution of the coarser level c by lumping the groups of l. Each state is weighted
-// by its current share of its group. It stores these shares in l.share, and the total of each group in c.whole.
-func (l *level) restrict(c *level) {
-	clear(c.whole)
+// lumpInto sets the rates, start and solution of the coarser level c by lumping the groups of l. Each state is weighted
+// by its current share of its group. It stores these shares in l.share, and the total of each group in c.groupTotal.
+func (l *level) lumpInto(c *level) {
+	clear(c.groupTotal)
 	clear(c.exit)
-	clear(c.begin)
+	clear(c.startProb)
 	clear(c.rate)
 	for i, v := range l.x {
-		c.whole[l.group[i]] += v
+		c.groupTotal[l.group[i]] += v
 	}
 	for i, v := range l.x {
 		g := l.group[i]
-		l.share[i] = v / c.whole[g]
+		l.share[i] = v / c.groupTotal[g]
 		c.exit[g] += float64(l.share[i] * l.exit[i])
-		c.begin[g] += l.begin[i]
+		c.startProb[g] += l.startProb[i]
 	}
-	for e, slot := range l.slot {
-		if slot != inside {
+	for e, slot := range l.coarseIndex {
+		if slot != withinGroup {
 			c.rate[slot] += float64(l.share[l.from[e]] * l.rate[e])
 		}
 	}
 	c.sumRates()
-	copy(c.x, c.whole)
+	copy(c.x, c.groupTotal)
 }
 
 // aggregate divides the states of l into groups, and returns the coarser level whose states are these groups. The new
-// level has its transitions, but restrict must fill in their rates.
+// level has its transitions, but lumpInto must fill in their rates.
 func (l *level) aggregate() *level {
 	n := l.formGroups()
-	// newColumns sorts transitions by destination. Each state is passed as a transition into its group, so the
-	// result lists the states by group.
-	members := newColumns(n, func(visit func(state, group int32, _ float64)) {
-		for i, g := range l.group {
-			visit(int32(i), g, 0)
-		}
-	})
+	members := l.groupMembers(n)
 	c := newLevel(n)
 	c.start = make([]int, n+1)
-	l.slot = make([]int32, len(l.from))
+	l.coarseIndex = make([]int32, len(l.from))
 	// All transitions from one group into another merge into one transition of c. latest holds, for each source group,
 	// the index in c.from of its latest transition, or -1.
 	latest := slices.Repeat([]int32{-1}, n)
 	for g := range n {
-		first := len(c.from)                                                  // the transitions into g begin at this index
-		for _, j := range members.from[members.start[g]:members.start[g+1]] { // the states in group g
+		first := len(c.from) // the transitions into g begin at this index
+		for _, j := range members(g) {
 			for e := l.start[j]; e < l.start[j+1]; e++ {
 				from := l.group[l.from[e]]
 				if int(from) == g {
-					l.slot[e] = inside
+					l.coarseIndex[e] = withinGroup
 					continue
 				}
 				if int(latest[from]) < first { // that group has no transition into g yet
 					latest[from] = int32(len(c.from))
 					c.from = append(c.from, from)
 				}
-				l.slot[e] = latest[from]
+				l.coarseIndex[e] = latest[from]
 			}
 		}
 		c.start[g+1] = len(c.from)
@@ -142,13 +136,51 @@ func (l *level) aggregate() *level {
 	return c
 }
 
-// formGroups fills in l.group with groups of up to 4 closely coupled states, and returns the number of groups.
+// groupMembers returns a function that lists the states in one of the n groups of l, in ascending order.
+func (l *level) groupMembers(n int) func(group int) []int32 {
+	// newColumns sorts transitions by destination. Passing each state as a transition into its group sorts the states
+	// by group.
+	sorted := newColumns(n, func(visit func(state, group int32, unusedRate float64)) {
+		for i, g := range l.group {
+			visit(int32(i), g, 0)
+		}
+	})
+	return func(group int) []int32 { return sorted.from[sorted.start[group]:sorted.start[group+1]] }
+}
+
+const (
+	maxGroupSize = 4  // the most states that are lumped into one
+	ungrouped    = -1 // the group of a state that has none yet
+	noState      = -1
+)
+
+// strongestInflows returns two predecessors of state j. source sends it the largest flow. partner sends it the largest
+// flow among those that have no group, or whose group has room. Either is noState if there is none. size holds the
+// number of states in each group.
+func (l *level) strongestInflows(j int, size []int8) (source, partner int) {
+	source, partner = noState, noState
+	var sourceFlow, partnerFlow float64
+	for e := l.start[j]; e < l.start[j+1]; e++ {
+		i := int(l.from[e])
+		flow := l.x[i] * l.rate[e]
+		if flow > sourceFlow {
+			source = i
+			sourceFlow = flow
+		}
+		full := l.group[i] != ungrouped && size[l.group[i]] >= maxGroupSize
+		if flow > partnerFlow && !full {
+			partner = i
+			partnerFlow = flow
+		}
+	}
+	return source, partner
+}
+
+// formGroups fills in l.group with groups of closely coupled states, and returns the number of groups.
 //
 // A state joins the group of the predecessor that sends it the largest flow, among those whose group has room. If no
 // predecessor has room, the state joins its siblings: other states that get their largest flow from the same source.
 func (l *level) formGroups() int {
-	const ungrouped = -1
-	const maxSize = 4
 	l.group = slices.Repeat([]int32{ungrouped}, len(l.x))
 	var size []int8             // by group
 	siblings := map[int]int32{} // by source: the latest group of siblings
@@ -156,32 +188,17 @@ func (l *level) formGroups() int {
 		if l.group[j] != ungrouped {
 			continue
 		}
-		source := -1  // the predecessor with the largest flow
-		partner := -1 // the predecessor with the largest flow among those whose group has room
-		var sourceFlow, partnerFlow float64
-		for e := l.start[j]; e < l.start[j+1]; e++ {
-			i := int(l.from[e])
-			flow := l.x[i] * l.rate[e]
-			if flow > sourceFlow {
-				source = i
-				sourceFlow = flow
-			}
-			full := l.group[i] != ungrouped && size[l.group[i]] >= maxSize
-			if flow > partnerFlow && !full {
-				partner = i
-				partnerFlow = flow
-			}
-		}
+		source, partner := l.strongestInflows(j, size)
 		siblingGroup, hasSiblings := siblings[source]
 		var g int32
 		switch {
-		case partner >= 0 && l.group[partner] != ungrouped: // join the partner's group
+		case partner != noState && l.group[partner] != ungrouped: // join the partner's group
 			g = l.group[partner]
-		case partner >= 0: // start a group with the partner
+		case partner != noState: // start a group with the partner
 			g = int32(len(size))
 			l.group[partner] = g
 			size = append(size, 1)
-		case hasSiblings && size[siblingGroup] != maxSize:
+		case hasSiblings && size[siblingGroup] != maxGroupSize:
 			g = siblingGroup
 		default: // start a group of siblings
 			g = int32(len(size))
@@ -198,8 +215,8 @@ func (l *level) formGroups() int {
 // underflows.
 func (l *level) solveDirectly() error {
 	n := len(l.x)
-	// The factor has no sparse steps and no scaling of rates: all states go straight to the dense matrix.
-	f := &factor{unit: 1, rest: numbers(n), dense: newDense(n)}
+	// The factorization has no sparse steps and no scaling of rates: all states go straight to the dense matrix.
+	f := &factorization{rateScale: 1, denseStates: numbers(n), dense: newDense(n)}
 	copy(f.dense.exit, l.exit)
 	for j := range n {
 		for e := l.start[j]; e < l.start[j+1]; e++ {
@@ -209,7 +226,7 @@ func (l *level) solveDirectly() error {
 	if f.dense.eliminate(context.Background()) != nil {
 		return ErrRange
 	}
-	copy(l.x, l.begin)
+	copy(l.x, l.startProb)
 	exponent, err := f.solve(l.x)
 	scale(l.x, math.Ldexp(1, exponent)) // solve has divided the times by 2^exponent
 	return err

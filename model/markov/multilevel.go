@@ -20,43 +20,47 @@ import (
 // Each cycle covers all levels. So the change in a cycle reflects the remaining error even in a nearly decomposable
 // chain, where sweeps alone would seem to converge far too early.
 type multilevel struct {
-	p        *sojourn // the problem to solve
-	levels   []*level // finest first
-	sweeps   int      // the sweeps on each level before and after the coarser one; raised if convergence is slow
-	estimate float64  // the estimated relative error of the last solution
-	exact    *factor  // an elimination that replaces the iteration after it has failed, or nil
+	problem  *sojourn       // the problem to solve
+	levels   []*level       // finest first
+	sweeps   int            // the sweeps on each level before and after the coarser one; raised if convergence is slow
+	relErr   float64        // the estimated relative error of the last solution
+	fallback *factorization // an elimination that replaces the iteration after it has failed, or nil
 }
 
 // iterationError returns the estimated relative error of the last solution, not counting rounding errors.
 func (m *multilevel) iterationError() float64 {
-	if m.exact != nil {
+	if m.fallback != nil {
 		return 0
 	}
-	return m.estimate
+	return m.relErr
 }
 
 // solve replaces the start distribution in x by the expected time in each state, divided by 2^exponent. If the
 // iteration does not converge soon, it tries elimination with a large budget, and then a longer iteration. If that
 // fails too, the error wraps ErrWork. It also returns ErrRange for an underflow, and the error of the context.
 func (m *multilevel) solve(x []float64) (exponent int, err error) {
-	if m.exact != nil {
-		return m.exact.solve(x)
+	if m.fallback != nil {
+		return m.fallback.solve(x)
 	}
 	err = m.iterate(x, firstCycles)
 	if !errors.Is(err, ErrWork) {
 		return 0, err
 	}
-	if f, err := eliminate(m.p, fallbackBudget); err == nil {
-		m.exact = f
+	if f, err := eliminate(m.problem, fallbackBudget); err == nil {
+		m.fallback = f
 		return f.solve(x)
 	}
 	return 0, m.iterate(x, fallbackCycles)
 }
 
 const (
-	converged = 1e-14 // the iteration stops when a cycle changes no value by more than this share
-	stalled   = 1e-11 // below this change it also stops if it no longer improves, because only rounding is left
-	tolerable = 1e-6  // the largest relative error that is accepted after the last cycle
+	convergedChange = 1e-14 // the iteration stops when a cycle changes no value by more than this share
+	stalledChange   = 1e-11 // below this change it also stops if it no longer improves, because only rounding is left
+	tolerableError  = 1e-6  // the largest relative error that is accepted after the last cycle
+
+	// Convergence is judged by the ratio of a cycle's change to the change in the cycle before.
+	slowRatio    = 0.5 // above this, the number of sweeps is doubled
+	stalledRatio = 0.9 // above this, the iteration no longer improves
 
 	firstCycles     = 50  // the most cycles before elimination is tried
 	fallbackCycles  = 300 // the most cycles after elimination has failed too
@@ -65,19 +69,13 @@ const (
 )
 
 // iterate replaces the start distribution in x by the expected time in each state, using at most the given number of
-// multilevel cycles, and sets m.estimate. If the estimated relative error after the last cycle is not below tolerable,
-// it leaves x unchanged and returns an error that wraps ErrWork. It also passes on the errors of cycle and coarsen.
+// multilevel cycles, and sets m.relErr. If the estimated relative error after the last cycle is not below
+// tolerableError, it leaves x unchanged and returns an error that wraps ErrWork. It also passes on the errors of cycle
+// and coarsen.
 func (m *multilevel) iterate(x []float64, cycles int) error {
 	l := m.finestLevel(x)
+	l.guessSolution()
 	old := make([]float64, len(x))
-	// Sweep until no value changes by 1%. Groups formed from a rougher solution would join weakly coupled states.
-	for range 500 {
-		copy(old, l.x)
-		l.smooth(2) // one sweep forward and one backward
-		if l.change(old) < 0.01 {
-			break
-		}
-	}
 	m.levels = []*level{l}
 	m.sweeps = 1
 	defer func() { m.levels = nil }()
@@ -91,15 +89,15 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 		if err := m.cycle(0); err != nil {
 			return err
 		}
-		change := l.change(old)
-		ratio := min(change/lastChange, 1)       // the share of the error that each cycle leaves
-		if ratio > 0.5 && m.sweeps < maxSweeps { // convergence is slow
+		change := l.relativeChange(old)
+		ratio := min(change/lastChange, 1) // the share of the error that each cycle leaves
+		if ratio > slowRatio && m.sweeps < maxSweeps {
 			m.sweeps *= 2
 		}
 		// The error is an allowance for each level plus the changes still to come, which form a geometric series.
-		m.estimate = float64(len(m.levels))*converged + change*ratio/(1-ratio)
-		onlyRoundingLeft := change < stalled && ratio > 0.9
-		if change < converged || onlyRoundingLeft {
+		m.relErr = float64(len(m.levels))*convergedChange + change*ratio/(1-ratio)
+		onlyRoundingLeft := change < stalledChange && ratio > stalledRatio
+		if change < convergedChange || onlyRoundingLeft {
 			copy(x, l.x)
 			return nil
 		}
@@ -111,22 +109,39 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 			}
 		}
 	}
-	if m.estimate < tolerable {
+	if m.relErr < tolerableError {
 		copy(x, l.x)
 		return nil
 	}
-	return fmt.Errorf("%w: iteration over %d states left a relative error of about %.2g", ErrWork, len(x), m.estimate)
+	return fmt.Errorf("%w: iteration over %d states left a relative error of about %.2g", ErrWork, len(x), m.relErr)
 }
 
-// finestLevel returns the first level of the multilevel solver, which has one state for each state of the problem m.p
+// guessSolution sweeps over l until its solution is good enough to form groups from. Groups formed from a rougher
+// solution would join weakly coupled states.
+func (l *level) guessSolution() {
+	const (
+		maxRounds  = 500
+		goodEnough = 0.01 // the largest relative change of any value in a round
+	)
+	old := make([]float64, len(l.x))
+	for range maxRounds {
+		copy(old, l.x)
+		l.smooth(2) // one sweep forward and one backward
+		if l.relativeChange(old) < goodEnough {
+			return
+		}
+	}
+}
+
+// finestLevel returns the first level of the multilevel solver, which has one state for each state of m.problem
 // and no grouping. It has the problem's transitions and exit rates, and the given start distribution. All are
 // multiplied by the same power of two, which leaves the expected times unchanged.
 func (m *multilevel) finestLevel(start []float64) *level {
 	l := newLevel(len(start))
-	unit := m.p.rateScale() // a power of two; scaling the rates and the start alike leaves the times unchanged
+	unit := m.problem.rateScale() // a power of two; scaling the rates and the start alike leaves the times unchanged
 	l.columns = newColumns(len(start), func(visit func(from, to int32, rate float64)) {
 		for i := range start {
-			m.p.each(i, func(j, _ int32, rate float64) {
+			m.problem.eachTransition(i, func(j, _ int32, rate float64) {
 				if j != outside { // the transition stays in the set
 					visit(int32(i), j, rate*unit)
 				}
@@ -134,8 +149,8 @@ func (m *multilevel) finestLevel(start []float64) *level {
 		}
 	})
 	for i := range start {
-		l.exit[i] = m.p.exit[i] * unit
-		l.begin[i] = start[i] * unit
+		l.exit[i] = m.problem.exit[i] * unit
+		l.startProb[i] = start[i] * unit
 	}
 	l.sumRates()
 	return l
@@ -145,17 +160,17 @@ func (m *multilevel) finestLevel(start []float64) *level {
 // applies their correction, and smooths again. It solves the coarsest level directly. It returns ErrRange for an
 // underflow, or the error of the context.
 func (m *multilevel) cycle(k int) error {
-	if err := m.p.ctx.Err(); err != nil {
+	if err := m.problem.ctx.Err(); err != nil {
 		return err
 	}
 	l := m.levels[k]
-	effort.Spend(m.p.ctx, 4*m.sweeps*len(l.from)) // charge the work to the context's limit
+	effort.Spend(m.problem.ctx, 4*m.sweeps*len(l.from)) // charge the work to the context's limit
 	if k == len(m.levels)-1 {
 		return l.solveDirectly()
 	}
 	l.smooth(m.sweeps)
 	coarse := m.levels[k+1]
-	l.restrict(coarse) // sets the rates of coarse by lumping the groups of l
+	l.lumpInto(coarse) // sets the rates of coarse by lumping the groups of l
 	if err := m.cycle(k + 1); err != nil {
 		return err
 	}
@@ -172,18 +187,19 @@ func (m *multilevel) cycle(k int) error {
 func (m *multilevel) coarsen() error {
 	m.levels = m.levels[:1]
 	for {
-		if err := m.p.ctx.Err(); err != nil {
+		if err := m.problem.ctx.Err(); err != nil {
 			return err
 		}
 		l := m.levels[len(m.levels)-1]
 		if len(l.x) <= maxCoarsestSize {
 			return nil
 		}
-		c := l.aggregate() // forms the groups
-		if 10*len(c.x) > 9*len(l.x) {
+		coarse := l.aggregate() // forms the groups
+		hardlyShrinks := 10*len(coarse.x) > 9*len(l.x)
+		if hardlyShrinks {
 			return fmt.Errorf("%w: %d states that cannot be grouped", ErrWork, len(l.x))
 		}
-		l.restrict(c) // sets the rates between them
-		m.levels = append(m.levels, c)
+		l.lumpInto(coarse) // sets the rates between them
+		m.levels = append(m.levels, coarse)
 	}
 }

@@ -69,9 +69,9 @@ func compareSolvers(t *testing.T, name string, p *sojourn) {
 	if err != nil || exponent != 0 {
 		t.Fatal(name, exponent, err)
 	}
-	p.solver = &multilevel{p: p}
+	p.solver = &multilevel{problem: p}
 	got, _, loss, err := p.times()
-	if err != nil || p.solver.(*multilevel).exact != nil || loss > 1e-9 {
+	if err != nil || p.solver.(*multilevel).fallback != nil || loss > 1e-9 {
 		t.Errorf("%s: error %.2g, %v", name, loss, err)
 		return
 	}

@@ -16,9 +16,9 @@ type Passage struct {
 	Hit      []float64 // by state: the probability that the passage ends in it
 	Error    float64   // an estimate of the largest relative error of any of these numbers
 
-	before  *sojourn // the linear system for the time spent in each state on the way to the target
-	initial []float64
-	target  Set
+	beforeTarget *sojourn // the linear system for the time spent in each state on the way to the target
+	initial      []float64
+	target       Set
 }
 
 // Passage calculates the time until the chain first enters target. The chain starts with the distribution initial, or
@@ -31,7 +31,7 @@ type Passage struct {
 // Passage returns an error if initial is not a distribution, or if a result is outside the range of floating point. Any
 // other error wraps ErrWork or the error of the context.
 func (c *Chain) Passage(initial []float64, target Set, opts Options) (*Passage, error) {
-	initial, err := c.initial(initial)
+	initial, err := c.startDistribution(initial)
 	if err != nil {
 		return nil, err
 	}
@@ -42,11 +42,11 @@ func (c *Chain) Passage(initial []float64, target Set, opts Options) (*Passage, 
 // From returns the passage to the same target from another initial distribution. That distribution may use only states
 // that the original passage visits or ends in. From is cheap, because it reuses the factorization.
 func (r *Passage) From(initial []float64) (*Passage, error) {
-	initial, err := r.before.chain.initial(initial)
+	initial, err := r.beforeTarget.chain.startDistribution(initial)
 	if err != nil {
 		return nil, err
 	}
-	return r.before.passage(initial, r.target)
+	return r.beforeTarget.passage(initial, r.target)
 }
 
 // passage calculates the first-passage time to target from the distribution initial. The states of p must be those that
@@ -59,13 +59,13 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 		return nil, err
 	}
 	r := &Passage{
-		Mean:    sum(time),
-		Time:    make([]float64, len(initial)),
-		Hit:     hit,
-		Error:   relErr,
-		before:  p,
-		initial: initial,
-		target:  target,
+		Mean:         sum(time),
+		Time:         make([]float64, len(initial)),
+		Hit:          hit,
+		Error:        relErr,
+		beforeTarget: p,
+		initial:      initial,
+		target:       target,
 	}
 	for k, i := range p.states {
 		r.Time[i] = time[k]
@@ -75,7 +75,7 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 		r.Mean = math.Inf(1)
 	}
 	if r.Mean == 0 || math.IsInf(r.Mean, 0) {
-		r.Variance = r.Mean
+		r.Variance = r.Mean // 0 or +Inf, like the mean
 		return r, nil
 	}
 
@@ -98,15 +98,16 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 // to the target. These are the states outside the target that can be reached before it, and from which it can be
 // reached.
 func (c *Chain) statesBefore(initial []float64, target Set) []int32 {
-	sccs := c.components(initial, target)     // strongly connected; each target state is a component by itself
-	reachesTarget := make([]bool, sccs.len()) // by component
+	sccs := c.findComponents(initial, target)   // strongly connected; each target state is a component by itself
+	reachesTarget := make([]bool, sccs.count()) // by component
+	leadsToTarget := func(state int32) bool { return reachesTarget[sccs.of[state]] }
 	var states []int32
 	for n := range reachesTarget { // successors come before their predecessors
 		component := sccs.states(n)
 		// A component reaches the target if one of its states is in the target, or leads to a component that does.
 		for _, i := range component {
 			successors, _ := c.Row(int(i))
-			if target[i] || slices.ContainsFunc(successors, func(j int32) bool { return reachesTarget[sccs.of[j]] }) {
+			if target[i] || slices.ContainsFunc(successors, leadsToTarget) {
 				reachesTarget[n] = true
 				break
 			}
@@ -123,11 +124,13 @@ func (c *Chain) statesBefore(initial []float64, target Set) []int32 {
 // result, In is the probability that the target has been entered (unreliability), and Out that it has not
 // (reliability). TimeOut is the expected time before the entry, up to each time. See Transient for the arguments.
 func (c *Chain) PassageCurve(initial []float64, target Set, times []float64, opts Options) (*Curve, error) {
-	return c.absorbing(target, 0).Curve(initial, target, times, opts) // 0: no extra transitions
+	const noEscape = 0
+	return c.absorbing(target, noEscape).Curve(initial, target, times, opts)
 }
 
 // absorbing returns a copy of c in which the states of target have no outgoing transitions. If escapeRate is above 0,
-// every other state gets a transition with that rate to the state c.Len(), which the caller must add.
+// every other state gets a transition with that rate to the state c.Len(). The caller must then add that state with
+// addAbsorbingState.
 func (c *Chain) absorbing(target Set, escapeRate float64) *Chain {
 	a := &Chain{start: []int{0}} // start[i] is the position in to and rate of the first transition out of state i
 	for i := range c.Len() {
@@ -144,3 +147,6 @@ func (c *Chain) absorbing(target Set, escapeRate float64) *Chain {
 	}
 	return a
 }
+
+// addAbsorbingState appends a state without outgoing transitions to a chain that is still being built.
+func (c *Chain) addAbsorbingState() { c.start = append(c.start, len(c.to)) }

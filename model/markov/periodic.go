@@ -34,9 +34,11 @@ type Passed struct {
 }
 
 const (
-	mostPeriods     = 1000  // the most periods that a calculation follows
+	periodLimit     = 1000  // the most periods that a calculation follows
 	periodTolerance = 1e-13 // two periods are equal if their probabilities differ by at most this share
 	maxPeriodWork   = 3e9   // the most multiplications for one period
+	typicalPeriods  = 4     // the number of periods for which the solver is chosen and the total work is allowed
+	minTrendChange  = 1e-6  // a smaller change between two periods shows no reliable trend
 )
 
 // Periodic returns the periodic steady state of a chain that undergoes the given shifts in each period. The shifts must
@@ -69,13 +71,7 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 			return nil, err
 		}
 
-		same := true
-		change := 0.0
-		for i, p := range m.Prob {
-			// A state is unchanged if it differs by no more than the tolerance, the solver's error and underflow.
-			same = same && math.Abs(p-start[i]) <= periodTolerance*p+r.Error*p+underflowLimit
-			change += math.Abs(p - start[i])
-		}
+		same, change := comparePeriods(start, m.Prob, r.Error)
 		if same {
 			r.Start = start
 			r.Prob = m.Time
@@ -85,13 +81,26 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 		// The change shrinks by about the same ratio in each period. Give up if it would still be too large even after
 		// twice the remaining periods.
 		projected := change * math.Pow(change/lastChange, 2*float64(maxPeriods-n))
-		canExtrapolate := n > 1 && change > 1e-6 // not from the first two periods, or from a tiny change
+		canExtrapolate := n > 1 && change > minTrendChange // the first two periods show no trend either
 		if canExtrapolate && projected > periodTolerance+r.Error {
 			break
 		}
 		lastChange = change
 	}
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
+}
+
+// comparePeriods compares the distributions at the start and at the end of a period. They are the same if no state
+// differs by more than periodTolerance, the solver's relative error relErr, and underflow. change is the sum of the
+// absolute differences.
+func comparePeriods(start, end []float64, relErr float64) (same bool, change float64) {
+	same = true
+	for i, p := range end {
+		difference := math.Abs(p - start[i])
+		same = same && difference <= periodTolerance*p+relErr*p+underflowLimit
+		change += difference
+	}
+	return same, change
 }
 
 // followPeriod advances m through one period with the solver s, and applies each shift at its time. It adds the
@@ -120,14 +129,15 @@ func (c *Chain) Follow(
 ) error {
 	last := times[len(times)-1]
 	shiftCount := last / period * float64(len(shifts))
-	if shiftCount > mostPeriods {
+	if shiftCount > periodLimit {
 		return fmt.Errorf("%w: %.0f shifts", ErrWork, shiftCount)
 	}
-	s, err := c.stepper(last, len(times)+int(shiftCount)+1, opts)
+	stages := len(times) + int(shiftCount) + 1 // the times and the shifts divide the calculation into stages
+	s, err := c.newStepper(last, stages, opts)
 	if err != nil {
 		return err
 	}
-	first, err := c.initial(initial)
+	first, err := c.startDistribution(initial)
 	if err != nil {
 		return err
 	}
@@ -137,18 +147,21 @@ func (c *Chain) Follow(
 		m.At = to
 		return err
 	}
-	n := 0 // the number of shifts so far
+	applied := 0 // the number of shifts so far
 	for _, t := range times {
-		for ; len(shifts) > 0; n++ {
-			next := &shifts[n%len(shifts)]
-			at := next.At + period*float64(n/len(shifts)) // n/len(shifts) whole periods have passed
+		// Apply the shifts that come before t.
+		for len(shifts) > 0 {
+			wholePeriods := applied / len(shifts)
+			next := &shifts[applied%len(shifts)]
+			at := next.At + period*float64(wholePeriods)
 			if at >= t {
 				break
 			}
 			if err := advance(at); err != nil {
 				return err
 			}
-			next.Apply(m.Prob, 0, nil) // without recording the changes of state
+			next.applyUnrecorded(m.Prob)
+			applied++
 		}
 		if err := advance(t); err != nil {
 			return err
@@ -161,8 +174,7 @@ func (c *Chain) Follow(
 // periodStepper chooses a transient solver for periods that are divided into the given number of stages. It also
 // returns how many periods fit within the limit on work. The error wraps ErrWork if a single period is too much.
 func (c *Chain) periodStepper(period float64, stages int, opts Options) (s stepper, maxPeriods int, err error) {
-	// Choose the solver that is cheaper for four periods, because the calculation follows several.
-	s, err = c.stepper(4*period, 4*stages, opts)
+	s, err = c.newStepper(typicalPeriods*period, typicalPeriods*stages, opts)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -177,9 +189,12 @@ func (c *Chain) periodStepper(period float64, stages int, opts Options) (s stepp
 	if work > maxPeriodWork {
 		return nil, 0, fmt.Errorf("%w: %.0f states at %d times", ErrWork, n, stages)
 	}
-	// All periods together may take four times the work that is allowed for one.
-	return s, int(min(mostPeriods, 4*maxPeriodWork/max(work, 1))), nil
+	affordablePeriods := typicalPeriods * maxPeriodWork / max(work, 1)
+	return s, int(min(periodLimit, affordablePeriods)), nil
 }
+
+// applyUnrecorded applies the shift to the distribution p, in place, without listing the changes of state.
+func (s *Shift) applyUnrecorded(p []float64) { s.Apply(p, 0, nil) }
 
 // Apply applies the shift to the distribution p, in place. If weight is above 0, it appends each change of state to
 // passed, with its probability times weight as the Rate. It returns passed. A state with an empty Row is not moved.

@@ -32,7 +32,7 @@ func (c *Chain) PeriodicPassage(
 ) (*PeriodicPassage, error) {
 	n := c.Len()
 	absorbing := c.absorbing(target, endRate)
-	absorbing.start = append(absorbing.start, len(absorbing.to)) // add state n, where the extra transitions lead
+	absorbing.addAbsorbingState() // state n, where the extra transitions lead
 	// The shifts and the requested times divide a period into stages. s solves the chain within one stage.
 	s, maxPeriods, err := absorbing.periodStepper(period, len(shifts)+1+len(times), opts)
 	if err != nil {
@@ -43,24 +43,22 @@ func (c *Chain) PeriodicPassage(
 		stepper: s,
 		period:  period,
 		shifts:  shifts,
-		entered: slices.Concat(target, Set{true}), // state n counts as part of the target
+		target:  slices.Concat(target, Set{true}), // state n counts as part of the target
 		result:  r,
 	}
 
 	// m.Prob is the current distribution, and m.Time the expected time in each state during the latest period.
 	m := Moment{Prob: make([]float64, n+1), Time: make([]float64, n+1)}
 	m.Prob[0] = 1
-	at := 0.0       // the start of the current period
-	survived := 1.0 // the probability that the target has not been entered before that
-	failed := 0.0   // the probability that it has
+	progress := passageProgress{at: 0, survived: 1, failed: 0}
 	for range maxPeriods {
-		for len(times) > 0 && times[0] <= at+period {
-			in, out, err := f.peek(m.Prob, times[0]-at)
+		for len(times) > 0 && times[0] <= progress.at+period {
+			in, out, err := f.peek(m.Prob, times[0]-progress.at)
 			if err != nil {
 				return nil, err
 			}
-			r.In = append(r.In, failed+survived*in)
-			r.Out = append(r.Out, survived*out)
+			r.In = append(r.In, progress.failed+progress.survived*in)
+			r.Out = append(r.Out, progress.survived*out)
 			times = times[1:]
 		}
 
@@ -68,43 +66,69 @@ func (c *Chain) PeriodicPassage(
 		if err := f.wholePeriod(&m); err != nil {
 			return nil, err
 		}
-		in, out := f.entered.Split(m.Prob) // the sums inside and outside the target
-		_, timeOutside := f.entered.Split(m.Time)
-		same := f.condition(m.Prob, out, before)
-		r.Mean += survived * timeOutside
-		failed += survived * in
-		survived *= out
-		at += period
-		if survived < underflowLimit {
-			survived = 0
-		}
-		if survived > 0 && !same {
+		in, out := f.target.Split(m.Prob) // the sums inside and outside the target
+		_, timeOutside := f.target.Split(m.Time)
+		same := f.conditionOnSurvival(m.Prob, out, before)
+		r.Mean += progress.survived * timeOutside
+		progress.addPeriod(period, in, out)
+		if progress.survived > 0 && !same {
 			continue
 		}
 
 		// Either no probability is left outside the target, or all later periods are like this one. Each of them
 		// enters the target with the probability in, so on average 1/in more periods begin.
-		if survived > 0 {
-			r.Mean += survived * timeOutside / in // +Inf if in is 0
+		if progress.survived > 0 {
+			r.Mean += progress.survived * timeOutside / in // +Inf if in is 0
 		}
-		for _, t := range times {
-			// The time from at to t consists of some whole periods and a rest of at most one period.
-			whole := math.Ceil((t-at)/period) - 1
-			wholeIn, wholeOut := repeatTrials(in, out, whole)
-			restIn, restOut := in, out // these have no effect if survived is 0
-			if survived > 0 {
-				restIn, restOut, err = f.peek(m.Prob, t-at-whole*period)
-				if err != nil {
-					return nil, err
-				}
-			}
-			// The target has been entered already, or is entered in a whole period, or is entered in the rest.
-			r.In = append(r.In, failed+survived*(wholeIn+wholeOut*restIn))
-			r.Out = append(r.Out, survived*wholeOut*restOut)
+		if err := f.extrapolate(progress, m.Prob, in, out, times); err != nil {
+			return nil, err
 		}
 		return r, nil
 	}
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
+}
+
+// A passageProgress sums up the periods that have been followed so far.
+type passageProgress struct {
+	at       float64 // the end of the last one
+	survived float64 // the probability that the target has not been entered by then
+	failed   float64 // the probability that it has
+}
+
+// addPeriod adds a period of the given length. If the target has not been entered before, the period enters it with the
+// probability in, and stays outside with the probability out.
+func (p *passageProgress) addPeriod(length, in, out float64) {
+	p.failed += p.survived * in
+	p.survived *= out
+	p.at += length
+	if p.survived < underflowLimit {
+		p.survived = 0
+	}
+}
+
+// extrapolate appends to f.result the probabilities at the given times, which come after progress.at. All periods from
+// then on must be alike. Each starts with the distribution start, enters the target with the probability in, and stays
+// outside with the probability out.
+func (f *passageFollower) extrapolate(progress passageProgress, start []float64, in, out float64,
+	times []float64) error {
+	r := f.result
+	for _, t := range times {
+		// The time until t consists of some whole periods and a rest of at most one period.
+		whole := math.Ceil((t-progress.at)/f.period) - 1
+		wholeIn, wholeOut := repeatTrials(in, out, whole)
+		restIn, restOut := in, out // these have no effect if progress.survived is 0
+		if progress.survived > 0 {
+			var err error
+			restIn, restOut, err = f.peek(start, t-progress.at-whole*f.period)
+			if err != nil {
+				return err
+			}
+		}
+		// The target has been entered already, or is entered in a whole period, or is entered in the rest.
+		r.In = append(r.In, progress.failed+progress.survived*(wholeIn+wholeOut*restIn))
+		r.Out = append(r.Out, progress.survived*wholeOut*restOut)
+	}
+	return nil
 }
 
 // repeatTrials returns the probabilities that an event happens at least once, and never, in n independent trials. In
@@ -123,7 +147,7 @@ type passageFollower struct {
 	stepper stepper
 	period  float64
 	shifts  []Shift
-	entered Set              // the target states
+	target  Set              // the target states
 	result  *PeriodicPassage // its Error accumulates the errors of all steps
 }
 
@@ -131,23 +155,28 @@ type passageFollower struct {
 // shift exactly at it.
 func (f *passageFollower) follow(m *Moment, until float64) error {
 	at := 0.0
-	for k := 0; ; k++ {
-		hasShift := k < len(f.shifts) && f.shifts[k].At < until
-		next := until
-		if hasShift {
-			next = f.shifts[k].At
+	for k := range f.shifts {
+		shift := &f.shifts[k]
+		if isDue := shift.At < until; !isDue {
+			break
 		}
-		relErr, err := f.stepper.advance(m, next-at)
-		if err != nil {
+		if err := f.advance(m, shift.At-at); err != nil {
 			return err
 		}
-		f.result.Error += relErr
-		if !hasShift {
-			return nil
-		}
-		f.shifts[k].applyOutside(m.Prob, f.entered)
-		at = next
+		shift.applyOutside(m.Prob, f.target)
+		at = shift.At
 	}
+	return f.advance(m, until-at)
+}
+
+// advance moves m forward by dt without any shift, and adds the solver's relative error to f.result.Error.
+func (f *passageFollower) advance(m *Moment, dt float64) error {
+	relErr, err := f.stepper.advance(m, dt)
+	if err != nil {
+		return err
+	}
+	f.result.Error += relErr
+	return nil
 }
 
 // wholePeriod advances the distribution m.Prob through one period of the chain. It applies the period's shifts, which
@@ -160,7 +189,7 @@ func (f *passageFollower) wholePeriod(m *Moment) error {
 	}
 	for _, shift := range f.shifts {
 		if shift.At == f.period {
-			shift.applyOutside(m.Prob, f.entered)
+			shift.applyOutside(m.Prob, f.target)
 		}
 	}
 	return nil
@@ -173,17 +202,17 @@ func (f *passageFollower) peek(start []float64, until float64) (in, out float64,
 	if err := f.follow(&m, until); err != nil {
 		return 0, 0, err
 	}
-	in, out = f.entered.Split(m.Prob)
+	in, out = f.target.Split(m.Prob)
 	return in, out, nil
 }
 
-// condition changes the distribution p so that it is conditioned on being outside the target, which has the probability
-// out. It reports whether the result equals previous within the tolerance.
-func (f *passageFollower) condition(p []float64, out float64, previous []float64) (same bool) {
+// conditionOnSurvival changes the distribution p so that it is conditioned on being outside the target, which has the
+// probability out. It reports whether the result equals previous within the tolerance.
+func (f *passageFollower) conditionOnSurvival(p []float64, out float64, previous []float64) (same bool) {
 	tolerance := periodTolerance + f.result.Error
 	same = true
 	for i := range p {
-		if f.entered[i] {
+		if f.target[i] {
 			p[i] = 0
 		} else if out > 0 {
 			p[i] /= out
@@ -203,7 +232,7 @@ func (s *Shift) applyOutside(p []float64, entered Set) {
 			p[i] = 0
 		}
 	}
-	s.Apply(p, 0, nil) // without recording the changes of state
+	s.applyUnrecorded(p)
 	for i, v := range kept {
 		p[i] += v
 	}

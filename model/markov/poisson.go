@@ -17,7 +17,9 @@ type poissonWeights struct {
 func (p *poissonWeights) set(mean float64) {
 	mode := math.Floor(mean)
 	top := poissonAtMode(mean)
-	p.exactly = slices.Grow(p.exactly[:0], 200+int(80*math.Sqrt(mean))) // about as many as there will be
+	// The weights underflow within about 40 standard deviations on either side, plus some more for a small mean.
+	expectedCount := 200 + int(80*math.Sqrt(mean))
+	p.exactly = slices.Grow(p.exactly[:0], expectedCount)
 	w := top
 	for k := mode; k > 0; k-- { // downward from the mode: P(k-1) = P(k) k/mean
 		w *= k / mean
@@ -42,15 +44,17 @@ func (p *poissonWeights) set(mean float64) {
 // poissonAtMode returns the probability that a Poisson variable with the given mean equals floor(mean).
 func poissonAtMode(mean float64) float64 {
 	mode := math.Floor(mean)
-	if mode < 100 {
-		p := math.Exp(-mean)
+	const minStirlingMode = 100 // from here on, three terms of Stirling's series are exact to the last digit
+	if mode < minStirlingMode {
+		p := math.Exp(-mean) // multiply up to exp(-mean) mean^mode / mode!
 		for i := 1.0; i <= mode; i++ {
 			p *= mean / i
 		}
 		return p
 	}
-	// Stirling's series gives k^k e^-k / k! for the mode k to the last digit. The term in d corrects for the difference
-	// between the mean and the mode.
+	// Let k be the mode and d = mean - k. By Stirling's formula, k! = sqrt(2πk) (k/e)^k exp(series), so
+	//
+	//	exp(-mean) mean^k / k! = exp(k (log(1 + d/k) - d/k) - series) / sqrt(2πk)
 	series := (1./12 - (1./360-1/(1260*mode*mode))/(mode*mode)) / mode // 1/(12k) - 1/(360k³) + 1/(1260k⁵)
 	d := mean - mode
 	return math.Exp(mode*(math.Log1p(d/mode)-d/mode)-series) / math.Sqrt(2*math.Pi*mode)

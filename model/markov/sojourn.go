@@ -52,7 +52,7 @@ func (p *sojourn) setStates(states []int32) {
 	p.exit = make([]float64, len(states))
 	p.start = make([]float64, len(states))
 	for k := range p.exit {
-		p.each(k, func(local, _ int32, rate float64) {
+		p.eachTransition(k, func(local, _ int32, rate float64) {
 			if local == outside {
 				p.exit[k] += rate
 			}
@@ -60,9 +60,9 @@ func (p *sojourn) setStates(states []int32) {
 	}
 }
 
-// each calls visit for every transition out of the state with the local number k. It passes the destination both as a
-// local number, which may be outside, and as a state of the chain.
-func (p *sojourn) each(k int, visit func(local, state int32, rate float64)) {
+// eachTransition calls visit for every transition out of the state with the local number k. It passes the destination
+// both as a local number, which may be outside, and as a state of the chain.
+func (p *sojourn) eachTransition(k int, visit func(local, state int32, rate float64)) {
 	to, rate := p.chain.Row(int(p.states[k]))
 	for e, j := range to {
 		visit(p.local[j], j, rate[e])
@@ -75,10 +75,14 @@ func (p *sojourn) rateScale() float64 {
 	greatest := 0.0
 	for k, exit := range p.exit {
 		greatest = max(greatest, exit)
-		p.each(k, func(_, _ int32, rate float64) { greatest = max(greatest, rate) })
+		p.eachTransition(k, func(_, _ int32, rate float64) { greatest = max(greatest, rate) })
 	}
+	const (
+		wantedExponent = 300
+		maxExponent    = 1000 // keeps the factor itself finite
+	)
 	_, exponent := math.Frexp(greatest)
-	return math.Ldexp(1, min(300-exponent, 1000)) // the limit of 2^1000 keeps the factor itself finite
+	return math.Ldexp(1, min(wantedExponent-exponent, maxExponent))
 }
 
 // A solver solves one sojourn problem for any start distribution.
@@ -109,14 +113,14 @@ func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error)
 		}
 	}
 	if p.solver == nil {
-		p.solver = &multilevel{p: p}
+		p.solver = &multilevel{problem: p}
 	}
 	x = slices.Clone(p.start)
 	exponent, err = p.solver.solve(x)
 	if err != nil {
 		return nil, 0, 0, err
 	}
-	if slices.ContainsFunc(x, func(v float64) bool { return !(v <= math.MaxFloat64) }) { // +Inf or NaN
+	if slices.ContainsFunc(x, hasOverflowed) {
 		return nil, 0, 0, ErrRange
 	}
 	// The residual acts like a relative change of the rates. By O'Cinneide's bound, such a change alters each result
@@ -124,6 +128,9 @@ func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error)
 	relErr = p.solver.iterationError() + 2*float64(len(x)+1)*p.residual(x, exponent)
 	return x, exponent, relErr, nil
 }
+
+// hasOverflowed reports whether v is +Inf or NaN.
+func hasOverflowed(v float64) bool { return v > math.MaxFloat64 || math.IsNaN(v) }
 
 // residual returns the largest relative difference between the flows into and out of any state, if the times in the
 // states are x * 2^exponent. The flows are equal for the exact solution. The result is at least one rounding error.
@@ -133,7 +140,7 @@ func (p *sojourn) residual(x []float64, exponent int) float64 {
 	for k, v := range x {
 		inflow[k].add(math.Ldexp(p.start[k], -exponent))
 		rateOut[k].add(p.exit[k])
-		p.each(k, func(local, _ int32, rate float64) {
+		p.eachTransition(k, func(local, _ int32, rate float64) {
 			if local != outside {
 				inflow[local].add(float64(v * rate)) // the conversion prevents a fused multiply-add
 				rateOut[k].add(rate)
@@ -142,7 +149,7 @@ func (p *sojourn) residual(x []float64, exponent int) float64 {
 	}
 	residual := roundoff
 	for k, v := range x {
-		if outflow := v * rateOut[k].value(); outflow > smallest { // tinier flows have too few correct digits
+		if outflow := v * rateOut[k].value(); outflow > minAccurate { // tinier flows have too few correct digits
 			residual = max(residual, math.Abs(inflow[k].value()-outflow)/outflow)
 		}
 	}
@@ -164,7 +171,7 @@ func (p *sojourn) untilExit(initial []float64) (time, hit []float64, relErr floa
 	hit = make([]float64, len(initial))
 	for k, v := range time {
 		time[k] = math.Ldexp(v, exponent)
-		p.each(k, func(local, state int32, rate float64) {
+		p.eachTransition(k, func(local, state int32, rate float64) {
 			if local == outside {
 				// Calculate v * rate * 2^exponent. Split the rate first, because v * rate alone could underflow.
 				fraction, power := math.Frexp(rate)
@@ -178,7 +185,8 @@ func (p *sojourn) untilExit(initial []float64) (time, hit []float64, relErr floa
 		}
 	}
 	// The chain must leave the set somewhere. If probability is missing, some times have underflowed.
-	addsUpToOne := math.Abs(sum(hit)-1) <= 1e-11+p.solver.iterationError()
+	const roundingAllowance = 1e-11
+	addsUpToOne := math.Abs(sum(hit)-1) <= roundingAllowance+p.solver.iterationError()
 	if !addsUpToOne {
 		return nil, nil, 0, ErrRange
 	}

@@ -16,11 +16,11 @@ import (
 // of jumps. The error of the row sums would double with each squaring, but the true sums are known, so it is corrected
 // (Moler and Van Loan 2003, section 9; Shao, Gao and Xue 2014).
 type squaring struct {
-	base *uniformised // the solver for times up to h
-	h    float64
-	prob []blas64.General // prob[k] holds the probability of being in state j at time h 2^k, after a start in i
-	time []blas64.General // time[k] holds the expected time spent in j until then
-	v    []float64        // scratch
+	base    *uniformised     // the solver for times up to h
+	h       float64          // the shortest span
+	prob    []blas64.General // entry (i, j) of prob[k] is the probability of state j at time h 2^k, after a start in i
+	time    []blas64.General // entry (i, j) of time[k] is the expected time spent in j until then
+	scratch []float64        // working memory with one element for each state
 }
 
 // newSquaring returns a transient solver for the chain of u that works by repeatedly squaring a transition matrix. It
@@ -28,7 +28,7 @@ type squaring struct {
 // state after the time h. h is the largest power of two that is at most the mean time between the jumps of u.
 func newSquaring(u *uniformised) (*squaring, error) {
 	n := len(u.leave) // the number of states
-	p := &squaring{base: u, v: make([]float64, n)}
+	p := &squaring{base: u, scratch: make([]float64, n)}
 	_, exponent := math.Frexp(1 / u.jumpRate)
 	p.h = math.Ldexp(1, exponent-1) // the largest power of two that is at most the mean time between jumps
 	prob, time := zeroMatrix(n), zeroMatrix(n)
@@ -47,6 +47,25 @@ func newSquaring(u *uniformised) (*squaring, error) {
 func zeroMatrix(n int) blas64.General {
 	return blas64.General{Rows: n, Cols: n, Stride: n, Data: make([]float64, n*n)}
 }
+
+// setProduct sets dst to the matrix product a × b.
+func setProduct(dst, a, b blas64.General) { blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, a, b, 0, dst) }
+
+// addProduct adds the matrix product a × b to dst.
+func addProduct(dst, a, b blas64.General) { blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, a, b, 1, dst) }
+
+// setRowProduct sets dst to the product of the row vector v and the matrix a.
+func setRowProduct(dst, v []float64, a blas64.General) {
+	blas64.Gemv(blas.Trans, 1, a, asVector(v), 0, asVector(dst))
+}
+
+// addRowProduct adds the product of the row vector v and the matrix a to dst.
+func addRowProduct(dst, v []float64, a blas64.General) {
+	blas64.Gemv(blas.Trans, 1, a, asVector(v), 1, asVector(dst))
+}
+
+// asVector returns a BLAS vector that shares its memory with v.
+func asVector(v []float64) blas64.Vector { return blas64.Vector{N: len(v), Inc: 1, Data: v} }
 
 // span returns h 2^k, the time that prob[k] and time[k] cover.
 func (p *squaring) span(k int) float64 { return math.Ldexp(p.h, k) }
@@ -86,7 +105,7 @@ func flushTiny(row []float64) {
 // extendTo squares the last matrices repeatedly and appends the results, until the longest span is more than half of
 // dt. The error is that of the context.
 func (p *squaring) extendTo(dt float64) error {
-	n := len(p.v)
+	n := len(p.scratch)
 	for last := len(p.prob) - 1; dt >= 2*p.span(last); last++ { // square until the spans can add up to dt
 		if err := p.base.ctx.Err(); err != nil {
 			return err
@@ -95,9 +114,8 @@ func (p *squaring) extendTo(dt float64) error {
 		// P(2t) = P(t) P(t), and T(2t) = T(t) + P(t) T(t).
 		prob, time := zeroMatrix(n), zeroMatrix(n)
 		copy(time.Data, p.time[last].Data)
-		// Gemm(_, _, 1, A, B, b, C) sets C to A B + b C.
-		blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[last], p.prob[last], 0, prob)
-		blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[last], p.time[last], 1, time)
+		setProduct(prob, p.prob[last], p.prob[last])
+		addProduct(time, p.prob[last], p.time[last])
 		p.add(prob, time)
 	}
 	return nil
@@ -107,25 +125,24 @@ func (p *squaring) extendTo(dt float64) error {
 // adds. It applies one pair of matrices for each binary digit of dt, and calculates new ones as needed. Uniformization
 // covers the rest of dt that is shorter than h. The error is that of the context.
 func (p *squaring) advance(m *Moment, dt float64) (relErr float64, err error) {
-	n := len(p.v)
+	n := len(p.scratch)
 	if err := p.extendTo(dt); err != nil {
 		return 0, err
 	}
-	// A probability exp(-x) is off by about x rounding errors. Here x is at most the expected number of jumps. It is
-	// also at most 700, because a smaller probability underflows.
-	relErr = min(p.base.jumpRate*dt, 700) * roundoff
+	// A probability exp(-x) is off by about x rounding errors. Here x is at most the expected number of jumps.
+	const underflowExponent = 700 // exp(-x) underflows for a larger x
+	relErr = min(p.base.jumpRate*dt, underflowExponent) * roundoff
 	for k := len(p.prob) - 1; k >= 0; k-- {
 		span := p.span(k)
 		if dt < span {
 			continue
 		}
 		dt -= span
-		v := blas64.Vector{N: n, Inc: 1, Data: p.v}
-		copy(p.v, m.Prob)
-		total := sum(p.v)
-		// With the old distribution as the row vector v, add v time[k] to m.Time, and set m.Prob to v prob[k].
-		blas64.Gemv(blas.Trans, 1, p.time[k], v, 1, blas64.Vector{N: n, Inc: 1, Data: m.Time})
-		blas64.Gemv(blas.Trans, 1, p.prob[k], v, 0, blas64.Vector{N: n, Inc: 1, Data: m.Prob})
+		before := p.scratch
+		copy(before, m.Prob)
+		total := sum(before)
+		addRowProduct(m.Time, before, p.time[k])
+		setRowProduct(m.Prob, before, p.prob[k])
 		scale(m.Prob, total/sum(m.Prob))      // undo the drift from rounding
 		relErr += float64(n+4*k+8) * roundoff // a rounding for each term of the product, and a few for each squaring
 	}

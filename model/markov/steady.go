@@ -20,14 +20,15 @@ type Stationary struct {
 // Steady returns an error if initial is not a distribution, or if a result is outside the range of floating point. Any
 // other error wraps ErrWork or the error of the context.
 func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
-	initial, err := c.initial(initial)
+	initial, err := c.startDistribution(initial)
 	if err != nil {
 		return nil, err
 	}
 	var transient []int32
-	var classes [][]int32              // the recurrent classes
-	sccs := c.components(initial, nil) // the strongly connected components
-	for n := range sccs.len() {
+	var classes [][]int32 // the recurrent classes
+	var noStops Set
+	sccs := c.findComponents(initial, noStops) // the strongly connected components
+	for n := range sccs.count() {
 		if sccs.isClosed(c, n) { // no transition leaves it
 			classes = append(classes, sccs.states(n))
 		} else {
@@ -64,10 +65,11 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 // solveClassWithRetries calls solveClass, which measures all times between visits to the reference state class[0].
 //
 // Its elimination gets stuck in a state from which the chain practically never returns to the reference state. That
-// state is far more likely, so it becomes the new class[0] for another try. There are at most four retries.
+// state is far more likely, so it becomes the new class[0] for another try. This reorders class.
 func (r *Stationary) solveClassWithRetries(p *sojourn, class []int32, share float64) error {
+	const maxRetries = 4
 	err := r.solveClass(p, class, share)
-	for range 4 {
+	for range maxRetries {
 		stuck, ok := err.(stuckError) // its value is a position in others
 		if !ok {
 			break
@@ -101,7 +103,7 @@ func (r *Stationary) solveClass(p *sojourn, class []int32, share float64) error 
 	r.Error += relErr
 	stay := math.Ldexp(1/exitRate, -exponent) // the time in the reference state, scaled like x
 	cycle := stay + sum(x)
-	if !(cycle <= math.MaxFloat64) { // +Inf or NaN
+	if hasOverflowed(cycle) {
 		return ErrRange
 	}
 	r.Prob[reference] = share * (stay / cycle)

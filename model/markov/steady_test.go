@@ -62,7 +62,7 @@ func TestSteadyStiff(t *testing.T) {
 			continue
 		}
 		for d, want := range r.stationary() {
-			if w := float(want); w > smallest {
+			if w := float(want); w > minAccurate {
 				near(t, fmt.Sprintf("%+v, %d down", r, d), st.Prob[d], w, st.Error)
 			}
 		}

@@ -36,12 +36,12 @@ func (c *Chain) Transients(
 		return 0, err
 	}
 	// Choose the solver by the total time and the total number of steps of all starts.
-	s, err := c.stepper(last*float64(len(initials)), len(times)*len(initials), opts)
+	s, err := c.newStepper(last*float64(len(initials)), len(times)*len(initials), opts)
 	if err != nil {
 		return 0, err
 	}
 	for i := range initials {
-		initial, err := c.initial(initials[i])
+		initial, err := c.startDistribution(initials[i])
 		if err != nil {
 			return 0, err
 		}
@@ -89,7 +89,7 @@ func (c *Chain) Curve(initial []float64, set Set, times []float64, opts Options)
 
 // FromEach returns, for each state, the probability that the chain is in set at time t if it starts in that state.
 func (c *Chain) FromEach(set Set, t float64, opts Options) ([]float64, error) {
-	s, err := c.stepper(t, c.Len(), opts)
+	s, err := c.newStepper(t, c.Len(), opts)
 	if err != nil {
 		return nil, err
 	}
@@ -113,32 +113,38 @@ type stepper interface {
 }
 
 const (
-	maxSquared  = 600  // the most states for matrix squaring
-	maxJumpWork = 3e11 // the most multiplications for uniformization
+	maxSquaringStates = 600  // the most states for matrix squaring
+	maxJumpWork       = 3e11 // the most multiplications for uniformization
 )
 
-// stepper returns the cheaper transient solver, uniformization or matrix squaring, for reaching the time horizon in the
-// given number of steps. Squaring is used only for at most maxSquared states and more than one expected jump. The
-// error wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumpWork multiplications.
-func (c *Chain) stepper(horizon float64, stages int, opts Options) (stepper, error) {
+// newStepper returns the cheaper transient solver, uniformization or matrix squaring, for reaching the time horizon in
+// the given number of steps. Squaring is used only for at most maxSquaringStates states and more than one expected
+// jump. The error wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumpWork
+// multiplications.
+func (c *Chain) newStepper(horizon float64, stages int, opts Options) (stepper, error) {
 	u := newUniformised(opts.withDefaults().Context, c)
 	n := float64(c.Len())
 	steps := float64(stages)
 	meanJumps := u.jumpRate * horizon
 
 	// Estimate the multiplications of uniformization. In each step, it follows the Poisson tail beyond the mean number
-	// of jumps until it underflows. That takes about 37 standard deviations, plus an allowance for small means.
-	tailJumps := 100 + 37*math.Sqrt(meanJumps/(steps+1))
+	// of jumps until it underflows.
+	const (
+		tailDeviations = 37  // the standard deviations until then
+		minTailJumps   = 100 // an allowance for small means
+	)
+	tailJumps := minTailJumps + tailDeviations*math.Sqrt(meanJumps/(steps+1))
 	workPerJump := float64(len(c.to)) + 3*n // one for each transition, and three for each state
 	jumpWork := (meanJumps + steps*tailJumps) * workPerJump
 
-	// Estimate the multiplications of squaring. Each power of the matrix takes two matrix products, and vector products
-	// for each step. A multiplication within a matrix product is about four times as fast as others.
+	// Estimate the multiplications of squaring. Each power of the matrix takes two matrix products (n³ each), and a
+	// product with a vector (n²) for each step.
+	const matrixSpeedup = 4 // how much faster a multiplication is within a matrix product
 	powers := max(1, math.Log2(meanJumps)+2)
-	squareWork := (2*n + steps) * n * n * powers / 4
+	squareWork := (2*n + steps) * n * n * powers / matrixSpeedup
 
 	switch {
-	case n <= maxSquared && meanJumps > 1 && squareWork < jumpWork:
+	case n <= maxSquaringStates && meanJumps > 1 && squareWork < jumpWork:
 		return newSquaring(u)
 	case jumpWork > maxJumpWork:
 		return nil, fmt.Errorf("%w: %.0f states and %.3g multiplications", ErrWork, n, jumpWork)

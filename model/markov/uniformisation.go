@@ -23,11 +23,15 @@ type uniformised struct {
 	prob, time []float64 // scratch: the weighted sums over k
 }
 
-// newUniformised returns a uniformization solver for c. Its jump rate is 2% above the largest exit rate of any state.
+// jumpRateMargin is the ratio of the jump rate to the largest exit rate. It is above 1, so that a jump can stay in any
+// state.
+const jumpRateMargin = 1.02
+
+// newUniformised returns a uniformization solver for c.
 func newUniformised(ctx context.Context, c *Chain) *uniformised {
 	n := c.Len()
 	u := &uniformised{
-		columns: newColumns(n, c.each),
+		columns: newColumns(n, c.eachTransition),
 		leave:   make([]float64, n),
 		ctx:     ctx,
 		weights: map[float64]*poissonWeights{},
@@ -38,8 +42,9 @@ func newUniformised(ctx context.Context, c *Chain) *uniformised {
 	}
 	for i := range n {
 		u.leave[i] = c.ExitRate(i)
-		u.jumpRate = max(u.jumpRate, 1.02*u.leave[i]) // a little faster than the fastest state
+		u.jumpRate = max(u.jumpRate, jumpRateMargin*u.leave[i])
 	}
+	// Convert the rates to probabilities per jump.
 	if u.jumpRate > 0 {
 		for e := range u.rate {
 			u.rate[e] /= u.jumpRate
@@ -84,16 +89,19 @@ func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error)
 	copy(u.now, m.Prob)
 	clear(u.prob)
 	clear(u.time)
+	const checkEvery = 4 // the jumps between two tests for convergence and cancellation
+	workPerJump := len(u.from) + 4*len(u.now)
 	for k := 0; ; k++ { // k is the number of jumps
 		exactly, above := w.at(k) // the probabilities of k jumps, and of more than k
-		u.jump(exactly, above)
-		check := k%4 == 0 // test for convergence and cancellation only at every fourth jump
-		if above == 0 || (check && u.settled(above)) {
+		u.accumulateAndJump(exactly, above)
+		check := k%checkEvery == 0
+		if above == 0 || (check && u.hasConverged(above)) {
 			u.storeSums(m, dt)
-			return float64(k+4) * roundoff, nil
+			roundings := k + 4 // one for each jump, and a few for the weights and the sums
+			return float64(roundings) * roundoff, nil
 		}
 		if check {
-			effort.Spend(u.ctx, 4*(len(u.from)+4*len(u.now))) // charge four jumps to the context's limit
+			effort.Spend(u.ctx, checkEvery*workPerJump)
 			if err := u.ctx.Err(); err != nil {
 				return 0, err
 			}
@@ -114,11 +122,11 @@ func (u *uniformised) storeSums(m *Moment, dt float64) {
 	}
 }
 
-// jump adds u.now, the distribution after k jumps, to the sums u.prob and u.time. It also sets u.next to the
-// distribution after one more jump. The argument exactly is the probability of k jumps, and is the weight in u.prob.
-// The argument above is the probability of more than k jumps, and is the weight in u.time. It is proportional to the
-// expected time between jump k and the next.
-func (u *uniformised) jump(exactly, above float64) {
+// accumulateAndJump adds u.now, the distribution after k jumps, to the sums u.prob and u.time. It also sets u.next to
+// the distribution after one more jump. The argument exactly is the probability of k jumps, and is the weight in
+// u.prob. The argument above is the probability of more than k jumps, and is the weight in u.time. It is proportional
+// to the expected time between jump k and the next.
+func (u *uniformised) accumulateAndJump(exactly, above float64) {
 	// Slicing everything to the same length lets the compiler drop the bounds checks.
 	now := u.now
 	next := u.next[:len(now)]
@@ -144,14 +152,15 @@ func (u *uniformised) jump(exactly, above float64) {
 	}
 }
 
-// settled reports whether further jumps would leave the sums of all states practically unchanged. The argument above is
-// the total probability of these jumps.
+// hasConverged reports whether further jumps would leave the sums of all states practically unchanged. The argument
+// above is the total probability of these jumps.
 //
 // It is safe to test only the states that have been reached so far. If a state is still to be reached, then an earlier
 // state on the path to it has just received its first probability, and that state fails the test.
-func (u *uniformised) settled(above float64) bool {
+func (u *uniformised) hasConverged(above float64) bool {
+	const negligibleShare = 0x1p-60 // well below one rounding error
 	for j, v := range u.now {
-		if float64(v*above) > 0x1p-60*min(u.prob[j], u.time[j]) { // 2^-60 is well below one rounding error
+		if float64(v*above) > negligibleShare*min(u.prob[j], u.time[j]) {
 			return false
 		}
 	}
