@@ -48,7 +48,7 @@ type expectation struct {
 	known pages[[2]cachedGains] // by node and complement bit
 }
 
-// An cachedGains holds the cached results of expectation.enter and expectation.within for one subfunction.
+// A cachedGains value holds the results of expectation.enter and expectation.within for one subfunction.
 //
 // Each change of the Weights starts a new round. A cached result records the last round in which it was valid.
 // w.changedIn[v] is the last round that changed a probability at or below the variable v, so older results are stale.

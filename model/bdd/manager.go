@@ -44,7 +44,7 @@ type Manager struct {
 	// The roots for garbage collection.
 	protected     map[uint32]int // by node: how often it is protected
 	results       []Ref          // the results of operations; Collect drops all but the first keptResults
-	keptResults   int            // the number of results in results that Keep has made permanent
+	keptResults   int            // the number of these that Keep has made permanent
 	intermediates []Ref          // the intermediate results of the current operation
 
 	epoch               uint   // counts garbage collections, after which a node index may mean another function

@@ -47,8 +47,8 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 		g.excluded[kept] = true // so that it is never chosen
 	}
 	s := &Search{varCount: n, easy: g.eliminateEasy()}
-	for v, gone := range g.excluded {
-		if !gone || v == kept {
+	for v, excluded := range g.excluded {
+		if !excluded || v == kept {
 			s.vars = append(s.vars, v)
 		}
 	}
@@ -250,8 +250,8 @@ func (g *graph) pickNext(rng *rand.Rand) int {
 	}
 	best := noVariable
 	ties := 0 // the number of variables that are as good as best
-	for v, gone := range g.excluded {
-		if gone {
+	for v, excluded := range g.excluded {
+		if excluded {
 			continue
 		}
 		if g.fill[v] == unknownFill {

@@ -41,15 +41,15 @@ type sparseVector struct {
 	rate   []float64
 }
 
-// add appends an entry for the state at.
-func (l *sparseVector) add(at int32, rate float64) {
-	l.states = append(l.states, at)
+// add appends an entry for a state.
+func (l *sparseVector) add(state int32, rate float64) {
+	l.states = append(l.states, state)
 	l.rate = append(l.rate, rate)
 }
 
-// remove deletes the entry for the state at, which must exist, and returns its rate. The last entry takes its place.
-func (l *sparseVector) remove(at int32) float64 {
-	i := slices.Index(l.states, at)
+// remove deletes the entry for state, which must exist, and returns its rate. The last entry takes its place.
+func (l *sparseVector) remove(state int32) float64 {
+	i := slices.Index(l.states, state)
 	last := len(l.states) - 1
 	rate := l.rate[i]
 	l.states[i] = l.states[last]

@@ -97,7 +97,7 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 	x.Improvements = sortedByEffect(a.improvements)
 	x.Open = a.openFixes
 	x.Untried = min(untried, 1)
-	// The work ran out, so report that something is untried even if all candidates were tried.
+	// If the work ran out, report that something is untried even if all candidates were tried.
 	if a.ctx.Err() != nil {
 		x.Untried = max(x.Untried, minSavedShare)
 	}
