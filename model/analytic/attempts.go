@@ -39,63 +39,87 @@ type solver struct {
 	done    int              // the number of targets reported to the progress callback as finished
 }
 
-// solve evaluates the targets of p and records the outcome of each. Reaching a limit is recorded as an outcome, and
-// only other errors are returned. It tries these steps in order:
+// An outcome is the result of one attempt to evaluate a subproblem in a single decision diagram.
+type outcome struct {
+	answered *subproblem // the targets that err applies to; if err is nil, they have their results
+	rest     *subproblem // the targets that did not fit in the diagram; may be nil
+	err      error
+}
+
+// solve evaluates the targets of p and records for each whether it has a result or reached a limit. It returns only
+// errors that are not limits. It tries these steps in order:
 //
 //  1. Build one diagram for all targets.
 //  2. Decompose the system into independent modules.
 //  3. Evaluate the targets that fit in one diagram, and solve the rest separately.
 //  4. Split the targets in half, since a variable order that is good for one target may be bad for another.
-//
-// isRest means that p holds targets left over from an earlier call. Step 1 is then skipped, and tryModules says whether
-// to take step 2. It is false once the modules have turned out to be dependent. Without isRest, tryModules is ignored.
-func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
-	var answered, rest *subproblem
+func (s *solver) solve(p *subproblem) error {
+	tryModules := !s.purpose.needsDiagram() // modules do not suit a caller that uses the diagram itself
+	if len(p.targets) == 1 {
+		hasSubmodels := p.division != nil
+		tryModules = tryModules && !hasSubmodels && hasManyFallbacks(p.sys, p.targets[0])
+		return s.solveLarge(p, tryModules)
+	}
+	return s.solveAfter(s.attempt(p, allTogether), p, tryModules)
+}
+
+// solveLarge is like solve, but skips step 1 as if that diagram had been too large. It takes step 2 only if tryModules
+// is set.
+func (s *solver) solveLarge(p *subproblem, tryModules bool) error {
+	return s.solveAfter(outcome{err: bdd.ErrNodes}, p, tryModules)
+}
+
+// solveAfter takes steps 2 to 4 of solve as far as they are needed after last, the outcome of step 1 for p. It takes
+// step 2 only if tryModules is set.
+func (s *solver) solveAfter(last outcome, p *subproblem, tryModules bool) error {
 	single := len(p.targets) == 1
-	err := bdd.ErrNodes // a skipped attempt counts as one that was too large
-	if !isRest {
-		if single {
-			// p.division is set if the system was divided into submodels.
-			tryModules = !s.purpose.needsDiagram() && p.division == nil && hasManyFallbacks(p.sys, p.targets[0])
-		} else {
-			answered, rest, err = s.attempt(p, allTogether)
-			tryModules = !s.purpose.needsDiagram() // modules do not suit a caller that uses the diagram itself
-		}
+	if tryModules && errors.Is(last.err, bdd.ErrNodes) {
+		last = s.attempt(p, byModules)
 	}
-	if tryModules && errors.Is(err, bdd.ErrNodes) {
-		answered, rest, err = s.attempt(p, byModules)
-	}
-	dependent := errors.Is(err, structure.ErrDependent)
+	dependent := errors.Is(last.err, structure.ErrDependent) // the modules have turned out not to be independent
 	if dependent {
 		tryModules = false
 	}
-	if dependent || errors.Is(err, bdd.ErrNodes) {
+	if dependent || errors.Is(last.err, bdd.ErrNodes) {
 		if single {
-			answered, rest, err = s.attempt(p, singleTarget)
+			last = s.attempt(p, singleTarget)
 		} else if !tryModules { // while modules remain an option, split the targets in half instead
-			answered, rest, err = s.attempt(p, targetsThatFit)
+			last = s.attempt(p, targetsThatFit)
 		}
 	}
 
-	reachedLimit := structure.IsLimit(err)
+	reachedLimit := structure.IsLimit(last.err)
 	// The outcome is final on success, when time has run out, or when a single target is too large.
-	final := err == nil || s.ctx.Err() != nil || (reachedLimit && single)
-	if !final && !reachedLimit {
-		return err
-	}
+	final := last.err == nil || s.ctx.Err() != nil || (reachedLimit && single)
 	if final {
-		s.record(answered, err)
-		if rest == nil || len(rest.targets) == 0 {
-			return nil
-		}
-		// If more than a third of the targets were answered, or only one is left, go on with the rest as a whole.
-		if len(rest.targets) < 2*len(answered.targets) || len(rest.targets) == 1 {
-			return s.solve(rest, true, tryModules)
-		}
-		p = rest // most targets are left, so one variable order is unlikely to suit them all
+		s.record(last.answered, last.err)
+		return s.solveRest(last, tryModules)
 	}
+	if reachedLimit {
+		return s.solveHalves(p, tryModules)
+	}
+	return last.err
+}
+
+// solveRest evaluates the targets that did not fit in the diagram of last, if there are any.
+func (s *solver) solveRest(last outcome, tryModules bool) error {
+	rest := last.rest
+	if rest == nil || len(rest.targets) == 0 {
+		return nil
+	}
+	overThirdAnswered := len(rest.targets) < 2*len(last.answered.targets)
+	if overThirdAnswered || len(rest.targets) == 1 {
+		return s.solveLarge(rest, tryModules)
+	}
+	// Most targets are left, so one variable order is unlikely to suit them all.
+	return s.solveHalves(rest, tryModules)
+}
+
+// solveHalves evaluates the first and the second half of the targets of p separately. It evaluates both even if the
+// first fails, and returns the first error.
+func (s *solver) solveHalves(p *subproblem, tryModules bool) error {
 	first, second := p.split(p.targets[:len(p.targets)/2])
-	return cmp.Or(s.solve(first, true, tryModules), s.solve(second, true, tryModules))
+	return cmp.Or(s.solveLarge(first, tryModules), s.solveLarge(second, tryModules))
 }
 
 // hasManyFallbacks reports whether t depends on at least 16 fallbacks (model.Else nodes). Its diagram is then likely
@@ -115,9 +139,9 @@ func hasManyFallbacks(sys *model.System, t model.Target) bool {
 // attempt evaluates p in one diagram built according to plan, and passes the reports to s.handle. It splits p into the
 // targets that were answered and the rest, which did not fit. If the evaluation fails, answered is all of p, so that
 // the error applies to every target. An error from s.handle applies only to the targets that were answered.
-func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *subproblem, err error) {
+func (s *solver) attempt(p *subproblem, plan structure.Plan) outcome {
 	if err := s.ctx.Err(); err != nil {
-		return p, nil, err
+		return outcome{answered: p, err: err}
 	}
 	plan.Nodes = min(plan.Nodes, s.MaxNodes)
 	plan.Division = p.division
@@ -141,9 +165,9 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 		solution, reports, err = s.inOneDiagram(p.sys, p.targets, plan)
 	}
 	if err != nil {
-		return p, nil, err
+		return outcome{answered: p, err: err}
 	}
-	answered, rest = p.split(targetsOf(reports))
+	answered, rest := p.split(targetsOf(reports))
 	err = s.handle(answered, solution, reports)
 
 	// Offer a small diagram for reuse, unless an explanation still refers to it.
@@ -151,7 +175,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 	if solution != nil && s.purpose != forExplanation && solution.M.Nodes() <= smallDiagramNodes {
 		s.Cache.Spare.Store(solution.M)
 	}
-	return answered, rest, err
+	return outcome{answered: answered, rest: rest, err: err}
 }
 
 // record stores err, which is nil on success, as the outcome of every target of p. If the work limit is used up, it

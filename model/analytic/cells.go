@@ -32,11 +32,11 @@ import (
 // applies to standbys of stacks. Targets that it does not apply to are left out.
 func (p *planner) byCells(open []int) (all []*subproblem) {
 	open = p.withBenefit(open, cellsShrinkChains, cellsRequired) // keep the targets that cells can help
-	standbys := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
+	standbysOfStacks := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
 	// Targets that depend on the same standbys of stacks are evaluated together.
-	for _, group := range lists.Group(open, func(i int) string { return fmt.Sprint(standbys(i)) }) {
-		if standbys(group[0]) == nil {
-			all = append(cellSubproblems(p.division, group), all...)
+	for _, group := range lists.Group(open, func(i int) string { return fmt.Sprint(standbysOfStacks(i)) }) {
+		if standbysOfStacks(group[0]) == nil { // the targets without such standbys go first
+			all = slices.Insert(all, 0, cellSubproblems(p.division, group)...)
 			continue
 		}
 		if p.purpose == forPlannedWork {
@@ -58,11 +58,11 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	var sharing []int
 	var others []dependenceSets
 	for _, i := range targets {
-		// The second argument is normally the system without soft dependencies. Pass the whole system to keep them.
-		if n := dependenceSetsOf(d.System, d.System, i); maxCells(n.couplings, d.Split) > 1 {
+		sets := dependenceSetsWithSoft(d.System, i)
+		if maxCells(sets.couplings, d.Split) > 1 {
 			sharing = append(sharing, i)
 		} else {
-			others = append(others, n)
+			others = append(others, sets)
 		}
 	}
 	all := subproblems(d.System, others)
@@ -99,23 +99,23 @@ const (
 const fewTargets = 4
 
 // benefitOfCells returns how much the target of n gains from decomposition into cells, by comparing its joint chains
-// with the chains of its cells. targets is the total number of targets being evaluated.
+// with the chains of its cells. targetCount is the total number of targets being evaluated.
 //
 // Cells are required in any of these cases:
-//   - A joint chain has more than three cells, or more than two if targets exceeds fewTargets.
+//   - A joint chain has more than three cells, or more than two if targetCount exceeds fewTargets.
 //   - A joint chain would approximate a detection time badly (standbysWithThreshold).
 //   - A joint chain has too many states (manyJointStates).
 //
 // Otherwise cells shrink the chains if a joint chain has stacks, splits into several cells, or has scheduled
 // maintenance that its only cell leaves out. Cells change nothing if p.division is nil, or if the target has no joint
 // chain.
-func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
+func (p *planner) benefitOfCells(n dependenceSets, targetCount int) cellBenefit {
 	mostCells := maxCells(n.couplings, (*model.Coupled).Divide)
 	if p.division == nil || n.couplings == nil {
 		return cellsChangeNothing
 	}
 	cellLimit := 3
-	if targets > fewTargets {
+	if targetCount > fewTargets {
 		cellLimit = 2
 	}
 	if mostCells > cellLimit || n.standbysWithThreshold() != nil {
@@ -124,13 +124,13 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	if slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks) {
 		return cellsShrinkChains
 	}
-	only := p.sys.Targets[n.target : n.target+1] // a list of just this target
-	// all holds the cells that the target depends on.
-	_, all := structure.SplitAtDomains(p.division, structure.Couplings(p.division.System, only))
+	target := p.sys.Targets[n.target]
+	dividedCouplings := structure.Couplings(p.division.System, []model.Target{target})
+	_, targetCells := structure.SplitAtDomains(p.division, dividedCouplings)
 	benefit := cellsChangeNothing
 	for _, joint := range n.couplings {
-		ownCells := overlappingCells(all, joint)
-		if len(ownCells) > 1 && p.manyJointStates(ownCells, only[0], len(joint.Shocks) > 0) {
+		ownCells := overlappingCells(targetCells, joint)
+		if len(ownCells) > 1 && p.manyJointStates(joint, ownCells, target) {
 			return cellsRequired
 		}
 		if len(ownCells) != 1 { // the joint chain is split
@@ -176,7 +176,10 @@ func (n dependenceSets) standbysWithThreshold() []int {
 // That is so if, in one of its standbysWithThreshold, ten phases would detect over 5% more failures of a stack than a
 // fixed detection time would.
 func (n dependenceSets) phasesTooCoarse() bool {
-	const phases = 10
+	const (
+		phases     = 10
+		mostExcess = 1.05 // the tolerated ratio of the detected failures with phases to those without
+	)
 	for _, node := range n.standbysWithThreshold() {
 		for _, stack := range n.sys.Nodes[node].Children {
 			// The rates of outages that outlast a fixed detection time, and an Erlang time with the same mean.
@@ -188,7 +191,7 @@ func (n dependenceSets) phasesTooCoarse() bool {
 				fixed += o.rate * math.Exp(-x)
 				phased += o.rate * math.Pow(1+x/phases, -phases)
 			}
-			if phased > 1.05*fixed {
+			if phased > mostExcess*fixed {
 				return true
 			}
 		}
@@ -243,14 +246,18 @@ type cellSize struct {
 	states int // number of states in which all failure domains around the cell are up
 }
 
-// manyJointStates reports whether the joint Markov chain of cells, for target t, would have more than
-// structure.FewStates states. It counts states that differ only by an exchange of identical cells as one (lumping).
-// struck says that a shock strikes the cells. The result is then true only if the chain also exceeds StatesOfGroup, the
-// general limit for a set of interacting components.
-func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target, struck bool) bool {
-	// references records where the model refers to each component, which decides what can be lumped. The argument
-	// true includes soft dependencies.
-	references := coupled.References(p.division.System, []int{t.Node}, true)
+// manyJointStates reports whether the Markov chain of joint, which consists of cells, would have more than
+// structure.FewStates states for target t. It counts states that differ only by an exchange of identical cells as one
+// (lumping). If a shock strikes joint, the chain must also exceed StatesOfGroup, the general limit for a set of
+// interacting components.
+func (p *planner) manyJointStates(joint *model.Coupled, cells []*model.Coupled, t model.Target) bool {
+	limit := float64(structure.FewStates)
+	if len(joint.Shocks) > 0 {
+		limit = max(limit, float64(p.StatesOfGroup()))
+	}
+	// references records where the model refers to each component, which decides what can be lumped.
+	const withSoftDependencies = true
+	references := coupled.References(p.division.System, []int{t.Node}, withSoftDependencies)
 	counts := map[cellSize]int{}
 	states := 1.0
 	for _, cell := range cells {
@@ -259,7 +266,7 @@ func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target, struck
 		// Lumping reduces n identical cells of s states each to C(n+s-1, n) states. The n-th such cell multiplies
 		// that number by (s+n-1)/n.
 		states *= float64(size.states+counts[size]-1) / float64(counts[size])
-		if states > structure.FewStates && (!struck || states > float64(p.StatesOfGroup())) {
+		if states > limit {
 			return true
 		}
 	}
@@ -277,7 +284,8 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	}
 	size := cellSize{states: structure.FewStates}
 	opts := markov.Options{MaxStates: maxStates, Context: p.Cache.Chains.Attach(p.ctx)}
-	chain, err := coupled.Lump(cell, references, opts, false) // the last argument forbids truncation
+	const mayTruncate = false
+	chain, err := coupled.Lump(cell, references, opts, mayTruncate)
 	if err == nil {
 		size = cellSize{chain: chain.Digest()}
 		for i := range chain.Len() {
@@ -299,8 +307,8 @@ func (j job) addTransientForCells(l *longrun.Solution) error {
 	if l == nil || l.Division == nil {
 		return nil
 	}
-	// Division.Standbys holds the standbys of stacks that were replaced by smaller ones.
-	if l.Division.Standbys == nil && len(l.Targets) > fewTargets {
+	hasSurrogateStacks := l.Division.Standbys != nil // some standbys of stacks were replaced by smaller ones
+	if !hasSurrogateStacks && len(l.Targets) > fewTargets {
 		return nil // a joint chain for each target would take too long
 	}
 	for _, t := range l.Targets {
@@ -309,7 +317,7 @@ func (j job) addTransientForCells(l *longrun.Solution) error {
 			continue
 		}
 		var err error
-		if l.Division.Standbys == nil {
+		if !hasSurrogateStacks {
 			err = j.addByJointChain(l, t, absent)
 		} else if j.Wants(model.MTTF, model.Reliability) {
 			err = j.addByFirstStacks(l, t)
@@ -328,8 +336,9 @@ func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []
 	if wanted == nil {
 		wanted = absent
 	}
-	// Allow only a thirtieth of the usual number of states.
-	plan := structure.Plan{GroupStates: j.StatesOfGroup() / 30, Refused: l.Refused}
+	// The chain is only a supplement to the cells, so it gets a small share of the usual number of states.
+	const stateLimitDivisor = 30
+	plan := structure.Plan{GroupStates: j.StatesOfGroup() / stateLimitDivisor, Refused: l.Refused}
 	joint, reports, err := j.inner(forFigures, wanted...).inOneDiagram(l.Sys, []model.Target{t.Target}, plan)
 	if err != nil {
 		return err

@@ -146,12 +146,12 @@ func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Re
 func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*result.Report, error) {
 	sys := whole.Unannounced()
 	reports := make([]*result.Report, len(targets))
-	var withoutOptional []*result.Report // reports whose model.Degraded ignores soft dependencies
+	var withoutSoft []*result.Report // reports whose model.Degraded ignores soft dependencies
 	failed, err := j.eachDiagram(sys, targets, func(p *subproblem, l *longrun.Solution, found []*result.Report) error {
 		for k, r := range found {
 			reports[p.index[k]] = r // p.index maps the targets of the subproblem to positions in targets
-			if p.withoutOptional && r.Has(model.Degraded) {
-				withoutOptional = append(withoutOptional, r)
+			if p.withoutSoft && r.Has(model.Degraded) {
+				withoutSoft = append(withoutSoft, r)
 			}
 		}
 		return j.addTransientForCells(l) // if l was solved in submodels, it may lack the transient measures
@@ -165,7 +165,7 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 		}
 		reports[i].Target = t
 	}
-	if err := cmp.Or(j.addDegraded(sys, withoutOptional), j.addPlanned(whole, reports)); err != nil {
+	if err := cmp.Or(j.addDegraded(sys, withoutSoft), j.addPlanned(whole, reports)); err != nil {
 		return nil, err
 	}
 	j.addFailures(sys, reports)
@@ -178,25 +178,29 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 func (j job) inOneDiagram(
 	sys *model.System, targets []model.Target, plan structure.Plan,
 ) (*longrun.Solution, []*result.Report, error) {
+	// Variable elimination (boolean.Sum) can give the reports without a decision diagram.
+	mayEliminate := !j.purpose.needsDiagram() && !plan.ByModules
+	maxNodes := cmp.Or(plan.Nodes, j.MaxNodes)
 	var reports []*result.Report
-	// tryElimination fills in reports without a decision diagram if it can, and reports whether it did. With
-	// lastResort, it accepts reports that lack some of the wanted measures.
-	tryElimination := func(lastResort bool) bool {
-		if !j.purpose.needsDiagram() && !plan.ByModules {
-			reports = boolean.Sum(j.ctx, sys, targets, j.Request, cmp.Or(plan.Nodes, j.MaxNodes), lastResort)
+	plan.Limits = j.Limits
+	// Build calls Instead if the diagram is hard to build, and returns ErrReplaced if Instead returns true.
+	plan.Instead = func() bool {
+		if mayEliminate {
+			const acceptIncomplete = false
+			reports = boolean.Sum(j.ctx, sys, targets, j.Request, maxNodes, acceptIncomplete)
 		}
 		return reports != nil
 	}
-	plan.Limits = j.Limits
-	// Build calls Instead if the diagram is hard to build, and returns ErrReplaced if elimination has succeeded.
-	plan.Instead = func() bool { return tryElimination(false) }
 	s, err := structure.Build(j.ctx, sys, targets, plan)
 	if errors.Is(err, structure.ErrReplaced) {
 		return nil, reports, nil
 	}
-	// As a last resort for a single target, accept elimination even if it cannot give all measures.
-	if errors.Is(err, bdd.ErrNodes) && len(targets) == 1 && tryElimination(true) {
-		return nil, reports, nil
+	if errors.Is(err, bdd.ErrNodes) && len(targets) == 1 && mayEliminate {
+		const acceptIncomplete = true // as a last resort, accept a report that lacks some of the wanted measures
+		reports = boolean.Sum(j.ctx, sys, targets, j.Request, maxNodes, acceptIncomplete)
+		if reports != nil {
+			return nil, reports, nil
+		}
 	}
 	if err != nil {
 		return nil, nil, err
@@ -233,10 +237,12 @@ func (j job) inOneDiagram(
 func checkTruncation(s *structure.Structure, targets []*structure.Target) error {
 	const negligible = 0.01 // relative to the probability that the target is down
 	for _, t := range targets {
-		if t.Truncation != nil && t.Truncation.Share > negligible*t.Down {
-			if phases, _ := s.Phases(t); phases != nil {
-				return fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
-			}
+		omitsMuch := t.Truncation != nil && t.Truncation.Share > negligible*t.Down
+		if !omitsMuch {
+			continue
+		}
+		if approximated, _ := s.Phases(t); approximated != nil {
+			return fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
 		}
 	}
 	return nil
@@ -327,7 +333,8 @@ func (j job) addDegraded(sys *model.System, reports []*result.Report) error {
 // maintenance. It does nothing if sys has no announced maintenance or the measure is not wanted. It returns an error
 // only if the context has ended for a reason other than the work limit.
 func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
-	if sys == sys.Unannounced() || !j.Wants(model.Planned) {
+	hasAnnouncedWork := sys != sys.Unannounced() // Unannounced returns sys itself if it has nothing to remove
+	if !hasAnnouncedWork || !j.Wants(model.Planned) {
 		return nil
 	}
 	var affected []*result.Report
@@ -343,7 +350,7 @@ func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 		}
 	}
 	add := func(r *result.Report, l *longrun.Solution, k int, found *result.Report) {
-		lost := l.LostToAnnouncedWork(l.Targets[k]) // a share of the requests
+		lost := l.LostToAnnouncedWork(l.Targets[k]) // the share of the requests that fail during announced maintenance
 		// Take the width of the bounds on the unavailability as the possible error.
 		margin := 0.0
 		if u, _ := found.Find(model.Unavailability); u.Bounded {
@@ -391,6 +398,7 @@ func (j job) addMeasure(sys *model.System, reports []*result.Report, m model.Mea
 func (j job) addFailures(sys *model.System, reports []*result.Report) {
 	wanted := j.wantsFailures(sys, targetsOf(reports))
 	limitsFailures := func(q model.Requirement) bool { return q.Measure == model.Failures }
+	askedFor := j.Measures != nil || slices.ContainsFunc(sys.Requirements, limitsFailures)
 	for _, r := range reports {
 		if !wanted(r.Target) || len(r.Values) == 0 { // a report without values belongs to an unanswered target
 			continue
@@ -398,7 +406,7 @@ func (j job) addFailures(sys *model.System, reports []*result.Report) {
 		if v, known := attime.Failures(j.ctx, sys, r.Target, j.At, j.Limits); known {
 			r.Values = append(r.Values, v)
 			r.Conclude()
-		} else if j.Measures != nil || slices.ContainsFunc(sys.Requirements, limitsFailures) {
+		} else if askedFor {
 			r.Omit(model.TooManyStates, model.Failures)
 		}
 	}

@@ -25,15 +25,16 @@ type ExplainOptions struct {
 	Advise bool // also find fixes
 	Soften bool // with Advise and Text, also consider softening the costliest dependencies; see model.Change.Softens
 
-	// CutsOnly leaves out the causes of downtime, the outage frequencies and the importance measures, which take most of
-	// the time if there are many targets. It has no effect with Advise.
+	// CutsOnly leaves out the causes of downtime, the outage frequencies and the importance measures, which take most
+	// of the time if there are many targets. It has no effect with Advise.
 	CutsOnly bool
 
 	// FixProgress, if not nil, is called while the fixes for a target are rated, with the number of finished steps and
 	// their total.
 	FixProgress func(target string, done, all int)
 
-	// Only, if not nil, limits the advice to the fixes for which it returns true. It sees a fix before its effect is known.
+	// Only, if not nil, limits the advice to the fixes for which it returns true. It sees a fix before its effect is
+	// known.
 	Only func(model.Improvement) bool
 
 	Text Text // the source of the system; if it is nil, fixes are applied to the system itself
@@ -55,14 +56,17 @@ type Text interface {
 //
 // If there are too many cut sets for opts.MaxNodes, only the cut sets of a smaller order are counted, see model.Cuts.
 // If a limit is reached or ctx ends during the search for fixes, the explanation has the fixes found so far.
-func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]model.Explanation, []model.Diagnostic, error) {
+func Explain(
+	ctx context.Context, sys *model.System, opts ExplainOptions,
+) ([]model.Explanation, []model.Diagnostic, error) {
 	list, notes, err := opts.job(ctx).explanations(sys, opts.Targets, opts.settings())
 	// tolerated[i] holds the fixes for list[i] that change something behind a dependency whose short outages are
 	// tolerated. Their effect is still unknown.
 	tolerated := completeFromOutlines(ctx, sys, list, opts)
 	j := opts.job(ctx)
+	rating := explain.Options{Limits: j.Limits, Text: opts.Text, Evaluate: evaluateOne}
 	for i, fixes := range tolerated {
-		explain.RateFixes(j.ctx, &list[i], fixes, explain.Options{Limits: j.Limits, Text: opts.Text, Evaluate: evaluateOne})
+		explain.RateFixes(j.ctx, &list[i], fixes, rating)
 	}
 	return list, notes, err
 }
@@ -78,7 +82,10 @@ func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 //
 // It does nothing and returns nil if no explanation needs an outline, or if the outlines fail or take more than
 // opts.Work.
-func completeFromOutlines(ctx context.Context, sys *model.System, list []model.Explanation, opts ExplainOptions) [][]model.Improvement {
+func completeFromOutlines(
+	ctx context.Context, sys *model.System, list []model.Explanation, opts ExplainOptions,
+) (tolerated [][]model.Improvement) {
+	// Change opts into the options of the outlines. They need fixes only if some dependency tolerates short outages.
 	tolerates := slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Tolerant })
 	opts.Advise = opts.Advise && opts.Text != nil && tolerates
 	opts.Targets = nil
@@ -94,7 +101,7 @@ func completeFromOutlines(ctx context.Context, sys *model.System, list []model.E
 	if err != nil {
 		return nil
 	}
-	tolerated := make([][]model.Improvement, len(list))
+	tolerated = make([][]model.Improvement, len(list))
 	for k := range outlines {
 		outline := &outlines[k]
 		i := slices.IndexFunc(list, func(x model.Explanation) bool { return x.Target.Name == outline.Target.Name })
@@ -115,7 +122,7 @@ func completeFromOutlines(ctx context.Context, sys *model.System, list []model.E
 // cannot rate, for the caller to simulate. With opts.Soften, softening a dependency becomes the remedy only if it meets
 // the requirement and no other single fix does.
 func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opts ExplainOptions) {
-	opts.At = 0
+	opts.At = 0 // use the mission time of sys
 	advice := explain.Options{
 		Limits:   opts.limits(),
 		Order:    opts.Order,
@@ -125,29 +132,35 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 		Text:     opts.Text,
 		Evaluate: evaluateOne,
 	}
-	// AddRemedies calls this function to explain the named targets for the requirement asked.
-	explain.AddRemedies(ctx, sys, failed, advice, func(asked *model.Requirement, targets ...string) []model.Explanation {
-		advice.Asked = asked
-		list, _, err := opts.job(ctx).explanations(sys, targets, advice)
+	outlineOpts := opts
+	outlineOpts.Advise = true
+	outlineOpts.Order = 1 // the outlines need only single points of failure
+
+	// explainFor explains the named targets with respect to the requirement asked.
+	explainFor := func(asked *model.Requirement, targets ...string) []model.Explanation {
+		settings := advice
+		settings.Asked = asked
+		list, _, err := opts.job(ctx).explanations(sys, targets, settings)
 		// If a limit was reached, go on: outlines can still suggest fixes for the targets without an explanation.
 		failedOtherwise := err != nil && !structure.IsLimit(err)
 		if failedOtherwise || ctx.Err() != nil {
 			return nil
 		}
-		opts.Advise = true
-		opts.Order = 1 // the outlines need only single points of failure
-		for i, fixes := range completeFromOutlines(ctx, sys, list, opts) {
+		for i, fixes := range completeFromOutlines(ctx, sys, list, outlineOpts) {
 			// Open holds the fixes whose effect is unknown.
 			list[i].Open = append(list[i].Open, fixes...)
 		}
-		return append(list, outlineRest(ctx, sys, targets, list, opts)...)
-	})
+		return append(list, outlineRest(ctx, sys, targets, list, outlineOpts)...)
+	}
+	explain.AddRemedies(ctx, sys, failed, advice, explainFor)
 }
 
 // outlineRest returns an outline for each named target that has no explanation in explained. An outline is the part of
 // an explanation that follows from the structure alone; see Outline. It returns nil if there is no such target, if
 // opts.Text is nil, or if the outlines fail or take more than opts.Work.
-func outlineRest(ctx context.Context, sys *model.System, names []string, explained []model.Explanation, opts ExplainOptions) []model.Explanation {
+func outlineRest(
+	ctx context.Context, sys *model.System, names []string, explained []model.Explanation, opts ExplainOptions,
+) []model.Explanation {
 	opts.Targets = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return slices.ContainsFunc(explained, func(x model.Explanation) bool { return x.Target.Name == name })
 	})
@@ -164,7 +177,9 @@ func outlineRest(ctx context.Context, sys *model.System, names []string, explain
 // explanations implements Explain for the targets with the given names, or for all targets if names is nil. It
 // validates sys, and returns the explanations of the targets that stay within the limits, with notes on what is
 // absent.
-func (j job) explanations(sys *model.System, names []string, opts explain.Options) ([]model.Explanation, []model.Diagnostic, error) {
+func (j job) explanations(
+	sys *model.System, names []string, opts explain.Options,
+) ([]model.Explanation, []model.Diagnostic, error) {
 	targets, err := j.start(sys, names)
 	if err != nil {
 		return nil, nil, err
@@ -179,9 +194,11 @@ func (j job) explanations(sys *model.System, names []string, opts explain.Option
 
 // explain returns the explanations of the targets that stay within the limits, and diagnostics for what is absent. sys
 // must be timeless, see model.System.Timeless.
-func (j job) explain(sys *model.System, targets []model.Target, opts explain.Options) (answered []model.Explanation, notes []model.Diagnostic, err error) {
-	j.Budget = !opts.CutsOnly // compute the causes of downtime
-	j.LongRun = true          // and only the steady state
+func (j job) explain(
+	sys *model.System, targets []model.Target, opts explain.Options,
+) (answered []model.Explanation, notes []model.Diagnostic, err error) {
+	j.Budget = !opts.CutsOnly // Budget asks for the causes of downtime
+	j.LongRun = true          // an explanation needs only the steady state
 	j.Measures = nil
 	if opts.CutsOnly {
 		j.Measures = []model.Measure{model.Unavailability}
@@ -225,9 +242,9 @@ func (j job) explain(sys *model.System, targets []model.Target, opts explain.Opt
 // Outline returns the part of an explanation that follows from the structure of sys alone, for each target. It solves
 // no joint Markov chain, so it is fast and works for systems that Explain refuses.
 //
-// It fills in the single points of failure, cut sets, losses of failure domains and overloads. They are ordered by rough
-// probabilities that treat the components as independent, and all probabilities and rates in the result are NaN. The
-// shares of failing requests are exact. With opts.Advise and opts.Text, Open lists the possible fixes without their
+// It fills in the single points of failure, cut sets, losses of failure domains and overloads. They are ordered by
+// rough probabilities that treat the components as independent, and all probabilities and rates in the result are NaN.
+// The shares of failing requests are exact. With opts.Advise and opts.Text, Open lists the possible fixes without their
 // effect, the most promising first.
 //
 // If the decision diagram of a target exceeds opts.MaxNodes, its outline has only fixes, and Cuts.Count is nil.

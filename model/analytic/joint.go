@@ -11,8 +11,8 @@ import (
 // benefits say how much each target gains from splitting those sets into cells, which are submodels with small Markov
 // chains. withBenefit keeps the targets that have one of the given benefits.
 
-// jointChains returns the subproblems for evaluating the open (still unanswered) targets by the exact method: one Markov
-// chain for each set of interacting components. The size of a chain is the product of the state counts of the
+// jointChains returns the subproblems for evaluating the open (still unanswered) targets by the exact method: one
+// Markov chain for each set of interacting components. The size of a chain is the product of the state counts of the
 // redundancy groups in its set.
 //
 // The next method, byCells, avoids that growth. So if cells would help a target, jointChains tries only small chains

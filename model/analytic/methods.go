@@ -44,37 +44,46 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 	first := 0 // index of the first target of the current section
 	// Plan for a few targets at a time, each batch on the section of sys that it depends on.
 	for _, section := range sys.Divide(targets, sectionSize) {
-		// If the members of a standby always fail together, it never fails over. Its detection time (a threshold on
-		// the length of outages) then has no effect, so WithoutIdleThresholds sets it to 0.
-		p := newPlanner(j, failover.WithoutIdleThresholds(section), len(targets))
-		for _, m := range methods {
-			var open []int
-			for i := range section.Targets {
-				if structure.IsLargeChain(s.failed[first+i]) {
-					open = append(open, i)
-				}
-			}
-			// Skip a method that has nothing left to do, or that the context has switched off.
-			if open == nil || method.Off(j.ctx)[m.name] {
-				continue
-			}
-			for _, problem := range m.subproblems(p, open) {
-				// Convert positions within the section to positions among all targets.
-				for k := range problem.index {
-					problem.index[k] += first
-				}
-				// isRest is false because no diagram has been tried for this problem yet. solve then ignores tryModules.
-				if err := s.solve(problem, false, false); err != nil {
-					return nil, err
-				}
-			}
+		if err := s.solveSection(section, first); err != nil {
+			return nil, err
 		}
 		first += len(section.Targets)
 	}
-	if len(targets) > 0 && !slices.Contains(s.failed, nil) {
+	allFailed := len(targets) > 0 && !slices.Contains(s.failed, nil)
+	if allFailed {
 		return nil, s.failed[0]
 	}
 	return s.failed, nil
+}
+
+// solveSection tries each of methods on the targets of section that are still open. Target i of the section is target
+// first+i of the whole evaluation. It records the outcomes in s.failed, and returns only errors that are not limits.
+func (s *solver) solveSection(section *model.System, first int) error {
+	// If the members of a standby always fail together, it never fails over. Its detection time (a threshold on the
+	// length of outages) then has no effect, so WithoutIdleThresholds sets it to 0.
+	p := newPlanner(s.job, failover.WithoutIdleThresholds(section), len(s.failed))
+	for _, m := range methods {
+		var open []int
+		for i := range section.Targets {
+			if structure.IsLargeChain(s.failed[first+i]) {
+				open = append(open, i)
+			}
+		}
+		// Skip a method that has nothing left to do, or that the context has switched off.
+		if open == nil || method.Off(s.ctx)[m.name] {
+			continue
+		}
+		for _, problem := range m.subproblems(p, open) {
+			// Convert positions within the section to positions among all targets.
+			for k := range problem.index {
+				problem.index[k] += first
+			}
+			if err := s.solve(problem); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // A planner decides which methods suit each target of a system, and groups the targets into subproblems.
@@ -87,13 +96,13 @@ type planner struct {
 	sizes          map[string]cellSize // the results of sizeOf, by the components of the cell
 }
 
-// newPlanner returns a planner for the targets of sys. sys may be one section of a larger system, and targets is the
-// number of targets in all sections.
+// newPlanner returns a planner for the targets of sys. sys may be one section of a larger system, and targetCount is
+// the number of targets in all sections.
 //
 // If components interact in time, newPlanner finds the dependence sets of each target, which are the sets of
 // interacting components that it depends on. It also estimates how much each target gains from decomposition into
 // cells. Where cells may be used, it prepares that decomposition.
-func newPlanner(j job, sys *model.System, targets int) *planner {
+func newPlanner(j job, sys *model.System, targetCount int) *planner {
 	p := &planner{job: j, sys: sys, sizes: map[string]cellSize{}}
 	if structure.Couplings(sys, sys.Targets) == nil { // no components interact in time
 		return p
@@ -102,7 +111,7 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	// FewStates is taken to want the bounds, so cells are not used.
 	asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates
 	cellsWanted := !asksForBounds && !method.Off(j.ctx)["cells"]
-	// fields.Unknown returns "" if sys sets only fields that have been reviewed. Cells might ignore any other field.
+	// Cells might ignore a field of the model that has not been reviewed for them. fields.Unknown names such a field.
 	if cellsWanted && fields.Unknown(sys) == "" && cellsHandleRecovery(sys) {
 		p.division = cells.Divide(sys, sys.Targets)
 	}
@@ -112,7 +121,7 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	}
 	for i := range sys.Targets {
 		p.dependenceSets = append(p.dependenceSets, dependenceSetsOf(sys, required, i))
-		p.benefits = append(p.benefits, p.benefitOfCells(p.dependenceSets[i], targets))
+		p.benefits = append(p.benefits, p.benefitOfCells(p.dependenceSets[i], targetCount))
 	}
 	return p
 }

@@ -17,12 +17,12 @@ import (
 // that database alone. A target that needs both has a joint chain, whose size can be the product of the two. So these
 // three targets go into separate subproblems.
 type subproblem struct {
-	sys             *model.System
-	withoutOptional bool // the soft dependencies were removed from sys; see dependenceSets
-	targets         []model.Target
-	index           []int           // position of each target among all that are evaluated, ascending
-	division        *cells.Division // the decomposition into cells (submodels) that produced sys, or nil
-	smallChains     bool            // refuse large Markov chains, because cells can be tried next
+	sys         *model.System
+	withoutSoft bool // the soft dependencies were removed from sys; see dependenceSets
+	targets     []model.Target
+	index       []int           // position of each target among all that are evaluated, ascending
+	division    *cells.Division // the decomposition into cells (submodels) that produced sys, or nil
+	smallChains bool            // refuse large Markov chains, because cells can be tried next
 
 	// The sets of interacting components of the targets added so far. admits compares a new target with them.
 	setOfPart     []int       // by component: the index of its set, or model.None
@@ -65,12 +65,12 @@ type dependenceSets struct {
 // its soft dependencies. The result describes whole if the soft dependencies make no difference to the sets, and hard
 // otherwise.
 func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
-	only := whole.Targets[target : target+1]
-	all := dependenceSets{sys: whole, target: target, couplings: structure.Couplings(whole, only)}
+	all := dependenceSetsWithSoft(whole, target)
 	if hard == whole || all.couplings == nil {
 		return all
 	}
-	needed := dependenceSets{sys: hard, target: target, couplings: structure.Couplings(hard, only)}
+	onlyTarget := whole.Targets[target : target+1]
+	needed := dependenceSets{sys: hard, target: target, couplings: structure.Couplings(hard, onlyTarget)}
 	sameMembers := func(x, y *model.Coupled) bool {
 		return slices.Equal(x.Parts, y.Parts) && slices.Equal(x.Groups, y.Groups)
 	}
@@ -78,6 +78,13 @@ func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 		return all
 	}
 	return needed
+}
+
+// dependenceSetsWithSoft returns the sets of interacting components that affect sys.Targets[target] through any
+// dependency, hard or soft.
+func dependenceSetsWithSoft(sys *model.System, target int) dependenceSets {
+	onlyTarget := sys.Targets[target : target+1]
+	return dependenceSets{sys: sys, target: target, couplings: structure.Couplings(sys, onlyTarget)}
 }
 
 // partition divides the components that affect the target into sets: interacting components share a set, and every
@@ -122,10 +129,10 @@ func subproblems(sys *model.System, targets []dependenceSets) (all []*subproblem
 		if at < 0 {
 			at = len(all)
 			all = append(all, &subproblem{
-				sys:             n.sys,
-				withoutOptional: n.sys != sys,
-				setOfShock:      map[int]int{},
-				setOfPart:       slices.Repeat([]int{model.None}, len(sys.Parts)),
+				sys:         n.sys,
+				withoutSoft: n.sys != sys,
+				setOfShock:  map[int]int{},
+				setOfPart:   slices.Repeat([]int{model.None}, len(sys.Parts)),
 			})
 		}
 		s := all[at]
@@ -176,7 +183,7 @@ func (s *subproblem) admits(sets [][]int, maintained []int, shocks [][]int) bool
 				return false
 			}
 			for _, k := range shocks[p] {
-				if struck, known := s.setOfShock[k]; known && struck != set {
+				if struckSet, known := s.setOfShock[k]; known && struckSet != set { // shock k would couple two sets
 					return false
 				}
 			}

@@ -25,7 +25,8 @@ import (
 // component needs in order to start again.
 func (j job) rewrite(whole *model.System, targets []model.Target) (*tolerance.Rewriting, error) {
 	if whole.HasStartNeeds() {
-		return nil, structure.Refusef("start dependencies are combined with the length of outages or the time of the week")
+		return nil, structure.Refusef(
+			"start dependencies are combined with the length of outages or the time of the week")
 	}
 	// Rewrite calls back for the steady-state unavailability and outage rate of each subsystem that it replaces.
 	q := result.Request{Measures: []model.Measure{model.Unavailability, model.Outages}, LongRun: true}
@@ -165,8 +166,8 @@ func (j job) explainTimed(
 	// accepted lists the targets to explain. estimated lists those among them that depend on an equivalent component.
 	var accepted, estimated []model.Target
 	for i, t := range rewriting.Targets {
-		// Over is the length that an outage must exceed to count.
-		if t.Refused == nil && (t.Weekly || targets[i].Over > 0 || t.HasTail()) {
+		countsOnlyLongOutages := targets[i].Over > 0
+		if t.Refused == nil && (t.Weekly || countsOnlyLongOutages || t.HasTail()) {
 			t.Refused = structure.ErrTimed
 		}
 		if t.Refused != nil {

@@ -102,7 +102,7 @@ func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 			prob := 1.0
 			fixed := slices.Clone(vars)
 			for k, v := range d.Shared {
-				if state>>k&1 == 0 { // bit k is clear, so shared variable k is true
+				if isTrueIn(state, k) {
 					prob *= vars[v].P
 					fixed[v] = bdd.Prob{P: 1}
 				} else {
@@ -179,26 +179,33 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 		if c == 0 || a != s.assignment[c-1] { // the first case of an assignment; its cases are consecutive
 			shared = append(shared, make([]float64, len(s.Shared)))
 		}
-		// Each pair of cases that differ only in shared variable k adds to the derivative with respect to k.
-		for other := c - 1; other >= 0 && s.assignment[other] == a; other-- {
-			for k := range s.Shared {
-				if differOnlyIn(k, s.sharedState[other], s.sharedState[c]) {
-					// pairProb is the probability of the state of the other shared variables. Rise is how much the
-					// probability of f grows when variable k changes from false to true.
-					pairProb := s.sharedStateProb[other] + s.sharedStateProb[c]
-					shared[a][k] += pairProb * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
-				}
-			}
-		}
+		s.addSharedSlopes(shared[a], i, c)
 	}
 	return modules, shared
 }
 
+// addSharedSlopes adds to slopes[k] the term of the derivative of function i with respect to shared variable k that
+// comes from case c. There is a term if k is false in c, and an earlier case differs from c only in that k is true:
+//
+//	P(state of the other shared variables) * (P(function | k true) - P(function | k false))
+func (s *Slopes) addSharedSlopes(slopes []float64, i, c int) {
+	for other := c - 1; other >= 0 && s.assignment[other] == s.assignment[c]; other-- {
+		for k := range s.Shared {
+			if differOnlyIn(k, s.sharedState[other], s.sharedState[c]) {
+				pairProb := s.sharedStateProb[other] + s.sharedStateProb[c]
+				slopes[k] += pairProb * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
+			}
+		}
+	}
+}
+
+// isTrueIn reports whether shared variable k is true in state, which has bit k set if the variable is false.
+func isTrueIn(state, k int) bool { return state&(1<<k) == 0 }
+
 // differOnlyIn reports whether shared variable k is true in the state whenTrue and false in the state whenFalse, and
 // all other shared variables agree. A state has bit k set if variable k is false.
 func differOnlyIn(k, whenTrue, whenFalse int) bool {
-	bit := 1 << k
-	return whenTrue&bit == 0 && whenFalse == whenTrue|bit
+	return isTrueIn(whenTrue, k) && whenFalse == whenTrue|(1<<k)
 }
 
 // Birnbaum computes the Birnbaum importances for the upper-level functions fs, like bdd.Manager.Birnbaum. The returned

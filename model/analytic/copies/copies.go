@@ -50,28 +50,22 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	for i := range found {
 		found[i].Of = i
 	}
-	inArray := func(t model.Target) bool { return strings.Contains(t.Name, "].") }
-	// Give up if sys uses a feature that the comparison does not know, or if no name has an index as in "region[1].".
-	if fields.Unknown(sys) != "" || !slices.ContainsFunc(targets, inArray) || hasUncomparedField(sys) {
-		return found
-	}
-	if sys.HasStartNeeds() {
+	if !mayHaveCopies(sys, targets) {
 		return found
 	}
 	index := newCouplings(sys)
-	original := map[string]int{}         // by name without indexes: the target to compare with
-	pairings := map[[2]string]*pairing{} // all targets of the same two failure domains share one pairing
+	original := map[string]int{} // by name without indexes: the target to compare with
+	type domainPair struct{ ofOriginal, ofCopy string }
+	pairings := map[domainPair]*pairing{} // all targets of the same two failure domains share one pairing
 	for i, t := range targets {
 		general := model.Unindexed(t.Name) // the name without its indexes
 		k, known := original[general]
-		isStore := t.Kind == "store" || strings.HasSuffix(t.Name, ".read") || strings.HasSuffix(t.Name, ".write")
-		// The first target with this name is an original. So is a target without an index, and one that involves a
-		// data store.
-		if !known || general == t.Name || isStore || sys.StoresOf(t) != nil {
+		hasIndex := general != t.Name
+		if !known || !hasIndex || involvesStore(sys, t) {
 			original[general] = i
 			continue
 		}
-		domains := [2]string{domainPrefix(targets[k].Name), domainPrefix(t.Name)}
+		domains := domainPair{ofOriginal: domainPrefix(targets[k].Name), ofCopy: domainPrefix(t.Name)}
 		p := pairings[domains]
 		if p == nil {
 			p = &pairing{couplings: index, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
@@ -88,6 +82,22 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 		found[i] = Copy{Of: k, names: p.names}
 	}
 	return found
+}
+
+// mayHaveCopies reports whether it is both safe and useful to search targets for copies. It is safe if sys uses only
+// features that the comparison knows, and useful if the name of some target has an index, as in "region[1].shop".
+func mayHaveCopies(sys *model.System, targets []model.Target) bool {
+	inArray := func(t model.Target) bool { return strings.Contains(t.Name, "].") }
+	if fields.Unknown(sys) != "" || !slices.ContainsFunc(targets, inArray) {
+		return false
+	}
+	return !hasUncomparedField(sys) && !sys.HasStartNeeds()
+}
+
+// involvesStore reports whether t is a data store, the reads or writes of a store, or a target that depends on a store.
+func involvesStore(sys *model.System, t model.Target) bool {
+	isStore := t.Kind == "store" || strings.HasSuffix(t.Name, ".read") || strings.HasSuffix(t.Name, ".write")
+	return isStore || sys.StoresOf(t) != nil
 }
 
 // hasUncomparedField reports whether sys sets a field that the search for duplicate targets does not compare, which is
@@ -203,15 +213,8 @@ func (p *pairing) sameNodes(a, b int) bool {
 	if m.Over != nil || m.Call != nil || m.Loads != nil {
 		return false
 	}
-	if (m.Deploys == model.None) != (n.Deploys == model.None) { // only one of them has deploys
+	if !p.sameDeploys(m.Deploys, n.Deploys) {
 		return false
-	}
-	if m.Deploys != model.None {
-		d, e := p.sys.Deploys[m.Deploys], p.sys.Deploys[n.Deploys]
-		d.Service = e.Service // the only field that may differ
-		if !reflect.DeepEqual(d, e) {
-			return false
-		}
 	}
 	// For standbys, whose settings are in Waiting, pair the nodes that a failover needs.
 	if m.Waiting != nil && n.Waiting != nil {
@@ -231,6 +234,17 @@ func (p *pairing) sameNodes(a, b int) bool {
 	m.Deploys = n.Deploys
 	m.Pos = n.Pos
 	return reflect.DeepEqual(m, n)
+}
+
+// sameDeploys reports whether the entries a and b of System.Deploys differ only in their service, or are both
+// model.None.
+func (p *pairing) sameDeploys(a, b int) bool {
+	if a == model.None || b == model.None {
+		return a == b
+	}
+	d, e := p.sys.Deploys[a], p.sys.Deploys[b]
+	d.Service = e.Service
+	return reflect.DeepEqual(d, e)
 }
 
 // sameParts reports whether components a and b are equal apart from their names, owners and positions. Their failure
@@ -254,8 +268,7 @@ func (p *pairing) sameParts(a, b int) bool {
 	}
 
 	// Equalize the fields that were matched above or may differ, and compare the rest.
-	if len(m.Automaton.States) > 0 && len(n.Automaton.States) > 0 && &m.Automaton.States[0] == &n.Automaton.States[0] {
-		// Their automata share one array of states, so they come from the same declaration and behave alike.
+	if shareStates(&m.Automaton, &n.Automaton) {
 		m.Automaton = n.Automaton
 		m.Modes = n.Modes
 	}
@@ -267,6 +280,12 @@ func (p *pairing) sameParts(a, b int) bool {
 	m.Causes = n.Causes
 	m.Pos = n.Pos
 	return reflect.DeepEqual(m, n)
+}
+
+// shareStates reports whether two automata use the same array of states. They then come from the same declaration and
+// behave alike, so they need not be compared.
+func shareStates(a, b *model.Automaton) bool {
+	return len(a.States) > 0 && len(b.States) > 0 && &a.States[0] == &b.States[0]
 }
 
 // sameDomains reports whether the failure domains a and b correspond, or are both model.None. It pairs them as it goes.

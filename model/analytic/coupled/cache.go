@@ -75,16 +75,7 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 		c.ctx = ctx // the cache measures the work through this context
 		err := c.exploreAnew(events, opts)
 		c.ctx = outer
-		switch {
-		case err == nil:
-			chain := *c.Space.Chain // a copy, so that the explorer's index of the states can be freed
-			space := &markov.Space[string]{Chain: &chain, States: c.States}
-			return exploration{space: space, exceededCap: c.exceededCap}, nil
-		case errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork) && ctx.Err() == nil:
-			// The chain has too many states. That will happen every time, so cache it.
-			return exploration{tooLarge: err}, nil
-		}
-		return exploration{}, err // a lack of work or time may not happen again
+		return c.cacheEntry(err, ctx.Err() != nil)
 	})
 	c.Space = found.space
 	c.exceededCap = found.exceededCap
@@ -92,6 +83,21 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 		return err
 	}
 	return found.tooLarge
+}
+
+// cacheEntry returns what to cache for c after its exploration has returned err. If the exploration lacked work or
+// was interrupted, it returns err instead, because the next one may succeed.
+func (c *Chain) cacheEntry(err error, interrupted bool) (exploration, error) {
+	if err == nil {
+		chain := *c.Space.Chain // a copy, so that the explorer's index of the states can be freed
+		space := &markov.Space[string]{Chain: &chain, States: c.States}
+		return exploration{space: space, exceededCap: c.exceededCap}, nil
+	}
+	tooManyStates := errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork)
+	if tooManyStates && !interrupted {
+		return exploration{tooLarge: err}, nil // that will happen every time
+	}
+	return exploration{}, err
 }
 
 // key returns a key for everything that determines the states and transitions of c. It does not depend on the names of
@@ -117,8 +123,10 @@ func (c *Chain) key(opts markov.Options) (key memo.Key, ok bool) {
 		isName := len(own.Answers) == 0 && slices.Contains(nameFields[owner], field)
 		return isName || field == "Pos" || slices.Contains(unkeyedFields[owner], field)
 	}
-	return memo.KeyOf(ignored, own, groups, c.Coupled, c.Symmetry, c.MaxFailed, c.TruncatedTime, c.failureCap,
-		c.ignoresCrewOrder, c.workEndsAtDates, opts.MaxStates, opts.MaxTransitions)
+	return memo.KeyOf(ignored,
+		own, groups, c.Coupled, c.Symmetry, // the components, how they interact, and which are lumped
+		c.MaxFailed, c.TruncatedTime, c.failureCap, c.ignoresCrewOrder, // the truncation
+		c.workEndsAtDates, opts.MaxStates, opts.MaxTransitions)
 }
 
 // unkeyedFields lists the fields that are left out of the key of a chain. Those of a System have no effect on a chain.

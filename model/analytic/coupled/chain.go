@@ -74,8 +74,14 @@ type Chain struct {
 	currentState  model.Joint
 	runningClocks []model.Running
 	nameBuffer    []byte
-	members       memberSorter
+	memberBuffers memberSorter
 }
+
+// operational is the index of the fully operational state in the automaton of every component.
+const operational = 0
+
+// bytesPerWord is the size of one element of a model.Joint in the name of a state.
+const bytesPerWord = 2
 
 // truncatedState is the name of the state that represents all states with more than MaxFailed failures.
 const truncatedState = "truncated"
@@ -89,18 +95,31 @@ const (
 // maxShockOutcomes limits the number of outcomes of one shock, or of one failure that loses copies of data at random.
 const maxShockOutcomes = 1 << 16
 
+// paidOutcomes is the number of outcomes of one firing that clockEffort pays for. A shock may have thousands, and each
+// further outcome is charged like another firing.
+const paidOutcomes = 2
+
+// noFailureCap is the Chain.failureCap of a chain that allows any number of simultaneous failures.
+const noFailureCap = 0
+
+// Values for the argument fixedEnds of newChain, which says what ends scheduled maintenance.
+const (
+	endedByClocks   = false
+	endedByCalendar = true
+)
+
 // A stateVisitor receives a state with its weight, which is a rate or a probability.
 type stateVisitor = func(s model.Joint, weight float64)
 
 // New builds the full, untruncated chain of c. States that differ only by an exchange of components that symmetry lists
 // as interchangeable are lumped.
 func New(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
-	return exploreStates(c, symmetry, 0, opts)
+	return exploreStates(c, symmetry, noFailureCap, opts)
 }
 
-// exploreStates builds the chain of c with at most failureCap simultaneous failures, or any number if that is 0.
+// exploreStates builds the chain of c with at most failureCap simultaneous failures. failureCap may be noFailureCap.
 func exploreStates(c *model.Coupled, symmetry Symmetry, failureCap int, opts markov.Options) (*Chain, error) {
-	chain, err := newChain(opts.Context, c, symmetry, false) // maintenance has no fixed ends
+	chain, err := newChain(opts.Context, c, symmetry, endedByClocks)
 	if err != nil {
 		return nil, err
 	}
@@ -163,8 +182,10 @@ func (c *Chain) mostOutcomes(s model.Joint) int {
 func (c *Chain) countOutcomes(s model.Joint, hits []model.Hit) int {
 	n := 1
 	for _, group := range c.lumpShockOutcomes(s, hits) {
-		if group[0].Chance.Q > 0 { // the hit can miss, so from 0 to len(group) components are affected
-			n = min(n*(len(group)+1), maxShockOutcomes+1)
+		canMiss := group[0].Chance.Q > 0 // Q is the probability that the hit spares a component
+		if canMiss {
+			outcomes := len(group) + 1 // from 0 to len(group) components are affected
+			n = min(n*outcomes, maxShockOutcomes+1)
 		}
 	}
 	return n
@@ -256,7 +277,7 @@ func (c *Chain) emitKept(s model.Joint, rate float64, emit func(string, float64)
 func (c *Chain) DomainsDown(s model.Joint) int {
 	down := 0
 	for i, part := range c.Parts {
-		if s[i] != 0 && c.System.Parts[part].Kind == model.Domain {
+		if s[i] != operational && c.System.Parts[part].Kind == model.Domain {
 			down++
 		}
 	}
@@ -344,7 +365,7 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 	outcomes := 0
 	finish := func(p float64, next model.Joint) {
 		outcomes++
-		if outcomes > 2 { // Follow has charged for a clock with two outcomes, but a shock may have thousands
+		if outcomes > paidOutcomes { // Follow has charged for the first outcomes
 			effort.Spend(c.ctx, c.firingEffort())
 		}
 		if c.onFire != nil {
@@ -403,12 +424,12 @@ func (c *Chain) skipInstantStates(s model.Joint, weight float64, visit stateVisi
 // lumpShockOutcomes partitions hits into groups whose components are interchangeable and in the same state in s. The
 // outcome of a shock then depends only on how many components of each group it strikes.
 func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit {
-	class := make([]int, len(c.Parts)) // by component: 1 + its index in c.Symmetry, or 0 if it is in no class
+	class := slices.Repeat([]int{model.None}, len(c.Parts)) // by component: the index of its class in c.Symmetry
 	for k, units := range c.Symmetry {
 		for _, u := range units {
 			// A unit is a component, or a failure domain with its contents. Only single components are lumped here.
 			if len(u) == 1 {
-				class[u[0]] = k + 1
+				class[u[0]] = k
 			}
 		}
 	}
@@ -417,7 +438,8 @@ func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit
 		// Look for a group whose components are in the same class and the same state as the component of h.
 		i := slices.IndexFunc(groups, func(g []model.Hit) bool {
 			a, b := g[0].Part, h.Part
-			return class[a] > 0 && class[a] == class[b] && c.compareStates(s, []int{a}, []int{b}) == 0
+			sameClass := class[a] != model.None && class[a] == class[b]
+			return sameClass && c.compareStates(s, []int{a}, []int{b}) == 0
 		})
 		if i < 0 {
 			groups = append(groups, []model.Hit{h})
@@ -431,9 +453,10 @@ func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit
 // encodeState sorts s in place (see Sort) and returns its name, which is the same for all states lumped with s.
 func (c *Chain) encodeState(s model.Joint) string {
 	c.Sort(s)
-	name := slices.Grow(c.nameBuffer[:0], 2*len(s))[:2*len(s)]
+	size := bytesPerWord * len(s)
+	name := slices.Grow(c.nameBuffer[:0], size)[:size]
 	for i, word := range s {
-		binary.LittleEndian.PutUint16(name[2*i:], word)
+		binary.LittleEndian.PutUint16(name[bytesPerWord*i:], word)
 	}
 	c.nameBuffer = name
 	return string(name)
@@ -442,8 +465,8 @@ func (c *Chain) encodeState(s model.Joint) string {
 // decodeState returns the state that has the given name (see encodeState). It reuses the storage of s.
 func decodeState(name string, s model.Joint) model.Joint {
 	s = s[:0]
-	for i := 0; i < len(name); i += 2 {
-		s = append(s, uint16(name[i])|uint16(name[i+1])<<8)
+	for i := 0; i < len(name); i += bytesPerWord {
+		s = append(s, uint16(name[i])|uint16(name[i+1])<<8) // little-endian
 	}
 	return s
 }

@@ -75,43 +75,66 @@ func (c *Chain) exploreAnew(events []calendarEvent, opts markov.Options) (err er
 		return err
 	}
 
-	// After a refusal no state has successors, which ends the exploration.
-	var refusal error
-	visits := 0
-	hasForecast := false
-	spentBefore := effort.Spent(c.ctx)
 	c.templates = c.newTemplateCache()
 	defer func() { c.templates = nil }()
-	next := func(name string, emit func(string, float64)) {
-		visits++
-		if !hasForecast && (visits > visitsBeforeForecast || effort.Spent(c.ctx)-spentBefore > effortBeforeForecast) {
-			hasForecast = true
-			refusal = c.refusal(events, limit)
-		}
-		if refusal == nil {
-			c.transitions(name, emit)
-		}
-	}
+	x := &guardedExplorer{chain: c, events: events, limit: limit, spentBefore: effort.Spent(c.ctx)}
 	if len(events) == 0 {
-		c.Space, err = markov.Explore(c.startName, next, opts)
+		c.Space, err = markov.Explore(c.startName, x.transitions, opts)
 	} else {
-		jumps := make([]markov.Jump[string], len(events))
-		for i, e := range events {
-			jump := func(name string, emit func(string, float64)) {
-				if refusal == nil {
-					c.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
-				}
-			}
-			jumps[i] = markov.Jump[string]{At: e.at, Kind: e.kind(), Next: jump}
-		}
-		c.Space, c.Shifts, err = markov.ExplorePeriodic(c.startName, next, jumps, opts)
+		c.Space, c.Shifts, err = markov.ExplorePeriodic(c.startName, x.transitions, x.jumps(), opts)
 	}
-	if refusal != nil {
+	if x.refusal != nil {
 		c.Space = nil
 		c.Shifts = nil
-		return refusal
+		return x.refusal
 	}
 	return err
+}
+
+// A guardedExplorer gives package markov the successors of the states of a chain. Once the exploration has become
+// costly, it makes one forecast. If the forecast refuses the chain, no further state has successors, which ends the
+// exploration.
+type guardedExplorer struct {
+	chain       *Chain
+	events      []calendarEvent
+	limit       size
+	spentBefore int64 // the effort spent before the exploration began
+
+	visits      int
+	hasForecast bool
+	refusal     error // the verdict of the forecast
+}
+
+// transitions calls emit with the destination and rate of each transition out of the named state, unless the chain has
+// been refused. It makes the forecast when that is due.
+func (x *guardedExplorer) transitions(name string, emit func(string, float64)) {
+	x.visits++
+	if !x.hasForecast && x.isCostly() {
+		x.hasForecast = true
+		x.refusal = x.chain.refusal(x.events, x.limit)
+	}
+	if x.refusal == nil {
+		x.chain.transitions(name, emit)
+	}
+}
+
+// isCostly reports whether the exploration has taken enough visits or effort to justify a forecast.
+func (x *guardedExplorer) isCostly() bool {
+	return x.visits > visitsBeforeForecast || effort.Spent(x.chain.ctx)-x.spentBefore > effortBeforeForecast
+}
+
+// jumps returns a jump for each calendar event. The jumps lead nowhere once the chain has been refused.
+func (x *guardedExplorer) jumps() []markov.Jump[string] {
+	jumps := make([]markov.Jump[string], len(x.events))
+	for i, e := range x.events {
+		next := func(name string, emit func(string, float64)) {
+			if x.refusal == nil {
+				x.chain.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
+			}
+		}
+		jumps[i] = markov.Jump[string]{At: e.at, Kind: e.kind(), Next: next}
+	}
+	return jumps
 }
 
 // refusal returns an error if a quick lower bound on the size of c (its forecast) exceeds limit, and nil otherwise.
@@ -173,7 +196,7 @@ func (c *Chain) freeFailures() []int {
 	var failed []int
 	for _, clock := range c.Running(state, nil) {
 		part, _, _ := c.Owner(clock.Clock)
-		if part == model.None || state[part] != 0 { // not the failure clock of an operational component
+		if part == model.None || state[part] != operational { // not the failure clock of an operational component
 			continue
 		}
 		if clock.Speed == 0 || math.IsInf(clock.Law.Mean(), 1) { // it never fires
@@ -184,15 +207,7 @@ func (c *Chain) freeFailures() []int {
 		if !slices.ContainsFunc(running, stillRuns) {
 			continue
 		}
-		var after model.Joint
-		skeleton.fireClock(state, running, clock.Clock, 1, func(next model.Joint, p float64) {
-			othersUnchanged := slices.Equal(next[:part], state[:part]) &&
-				slices.Equal(next[part+1:len(c.Parts)], state[part+1:len(c.Parts)])
-			if p > 0 && next[part] != 0 && othersUnchanged {
-				after = slices.Clone(next)
-			}
-		})
-		if after != nil {
+		if after := skeleton.afterFailureOfOnly(part, state, running, clock.Clock); after != nil {
 			state = after
 			failed = append(failed, part)
 		}
@@ -203,49 +218,81 @@ func (c *Chain) freeFailures() []int {
 	return failed
 }
 
+// afterFailureOfOnly fires clock in state s, in which the clocks in running run. It returns the last possible outcome
+// in which component part has failed and all other components are unchanged, or nil if there is none.
+func (c *Chain) afterFailureOfOnly(part int, s model.Joint, running []model.Running, clock int) (after model.Joint) {
+	c.fireClock(s, running, clock, 1, func(next model.Joint, p float64) {
+		othersUnchanged := slices.Equal(next[:part], s[:part]) &&
+			slices.Equal(next[part+1:len(c.Parts)], s[part+1:len(c.Parts)])
+		if p > 0 && next[part] != operational && othersUnchanged {
+			after = slices.Clone(next)
+		}
+	})
+	return after
+}
+
 // forecast returns a lower bound on the size of c, and the effort of finding it. It searches the skeleton depth first,
 // toward the states with the most phases. It stops when the bound exceeds limit or grows too slowly. The skeleton is
 // the same chain with only one phase for each clock.
 func (c *Chain) forecast(events []calendarEvent, limit size) (least size, spent int64) {
-	type unvisited struct {
-		name   string
-		states float64
-	}
-	var stack []unvisited
-	var state model.Joint
 	// The truncated state, which replaces all states with too many failures, is not counted.
-	seen := map[string]bool{truncatedState: true}
-	// count adds a newly found state of the skeleton to the bound, and pushes it on the stack.
-	count := func(name string, rate float64) {
-		if rate == 0 || seen[name] {
-			return
-		}
-		seen[name] = true
-		state = decodeState(name, state)
-		represented := c.sizeOf(state)
-		least.states += represented.states
-		least.steps += represented.steps
-		stack = append(stack, unvisited{name: name, states: represented.states})
-	}
-
+	search := &skeletonSearch{chain: c, seen: map[string]bool{truncatedState: true}}
 	skeleton := c.skeleton()
 	eventsByKind := lists.Group(events, calendarEvent.kind)
-	count(c.startName, 1) // any rate but 0 will do
-	for visits := 0.0; len(stack) > 0 && visits < freeVisits+least.states/statesPerVisit; visits++ {
-		if least.exceeds(limit) || c.ctx.Err() != nil {
+	search.add(c.startName, 1) // any rate but 0 will do
+	for visits := 0.0; len(search.stack) > 0; visits++ {
+		allowedVisits := freeVisits + search.least.states/statesPerVisit
+		if visits >= allowedVisits || search.least.exceeds(limit) || c.ctx.Err() != nil {
 			break
 		}
-		top := len(stack) - 1
-		name := stack[top].name
-		stack = stack[:top]
-		skeleton.transitions(name, count)
+		name := search.pop()
+		firstSuccessor := len(search.stack)
+		skeleton.transitions(name, search.add)
 		for _, alike := range eventsByKind { // events of one kind have the same effect, so try only the first
-			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, count)
+			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, search.add)
 		}
 		// Sort the successors just pushed, so that the one that represents the most states is visited next.
-		slices.SortStableFunc(stack[top:], func(a, b unvisited) int { return cmp.Compare(a.states, b.states) })
+		slices.SortStableFunc(search.stack[firstSuccessor:], func(a, b skeletonState) int {
+			return cmp.Compare(a.represents, b.represents)
+		})
 	}
-	return least, effort.Spent(skeleton.ctx)
+	return search.least, effort.Spent(skeleton.ctx)
+}
+
+// A skeletonSearch holds the progress of a forecast.
+type skeletonSearch struct {
+	chain  *Chain          // the chain with all its phases
+	least  size            // the total size of the states of chain that the states in seen represent
+	seen   map[string]bool // the names of the states of the skeleton found so far
+	stack  []skeletonState // the states that have been found but not visited
+	buffer model.Joint     // for decoding names
+}
+
+// A skeletonState is a state of the skeleton.
+type skeletonState struct {
+	name       string
+	represents float64 // the number of states that it represents in the chain with all phases
+}
+
+// add counts the named state and pushes it on the stack, unless it has been seen or the rate that leads to it is 0.
+func (s *skeletonSearch) add(name string, rate float64) {
+	if rate == 0 || s.seen[name] {
+		return
+	}
+	s.seen[name] = true
+	s.buffer = decodeState(name, s.buffer)
+	represented := s.chain.sizeOf(s.buffer)
+	s.least.states += represented.states
+	s.least.steps += represented.steps
+	s.stack = append(s.stack, skeletonState{name: name, represents: represented.states})
+}
+
+// pop removes the last state from the stack and returns its name.
+func (s *skeletonSearch) pop() string {
+	top := len(s.stack) - 1
+	name := s.stack[top].name
+	s.stack = s.stack[:top]
+	return name
 }
 
 // skeleton returns a copy of c in which every clock fires at the end of its first phase. The copy has its own buffers
@@ -258,7 +305,7 @@ func (c *Chain) skeleton() *Chain {
 	skeleton.currentState = nil
 	skeleton.runningClocks = nil
 	skeleton.nameBuffer = nil
-	skeleton.members = memberSorter{}
+	skeleton.memberBuffers = memberSorter{}
 	return &skeleton
 }
 
@@ -268,10 +315,10 @@ func (c *Chain) sizeOf(s model.Joint) size {
 	c.runningClocks = c.Running(s, c.runningClocks)
 	firings := len(c.runningClocks)
 	for _, clock := range c.runningClocks {
-		// A shock, which can fail several components at once, costs one more firing for each outcome beyond two.
-		// Owner returns the component, group and shock of a clock, and Hits the components that the shock may fail.
+		// A shock, which can fail several components at once, costs one more firing for each further outcome, as in
+		// fireClock. Hits returns the components that the shock may fail.
 		if _, _, shock := c.Owner(clock.Clock); shock != model.None && dist.Memoryless(clock.Law) {
-			firings += max(0, c.countOutcomes(s, c.Hits(s, clock.Clock))-2) // as in fireClock
+			firings += max(0, c.countOutcomes(s, c.Hits(s, clock.Clock))-paidOutcomes)
 		}
 	}
 	states := c.phaseCombinations(s, c.runningClocks)
@@ -282,7 +329,8 @@ func (c *Chain) sizeOf(s model.Joint) size {
 // clocks. All phases of s must be 0, and running must list its clocks.
 func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float64 {
 	// The number of combinations of phases for each owner of clocks: the components, then the groups, then the shocks.
-	byOwner := slices.Repeat([]float64{1}, len(c.phases.offsets)-1)
+	owners := len(c.phases.offsets) - 1 // offsets has an extra entry at its end
+	byOwner := slices.Repeat([]float64{1}, owners)
 	// A symmetric standby is one whose members are all interchangeable. Its clocks with the same distribution are then
 	// interchangeable too. equalBefore holds how many clocks of each such kind have been counted.
 	type clockKind struct {

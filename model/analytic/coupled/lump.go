@@ -39,6 +39,7 @@ const (
 	smallCellStates       = 1000   // a cell with up to this many states keeps all of them
 	largeCellStates       = 10_000 // from this many states on, the cap on failures is not raised further
 	negligibleProbability = 1e-9   // the cap is high enough once the states beyond it have this probability
+	lowestFailureCap      = 3      // a capped cell allows at least this many simultaneous failures
 )
 
 // Cell builds the lumped chain of a cell c, which is a redundancy group that shares failure domains with other groups.
@@ -54,35 +55,42 @@ func Cell(
 	_, strict := symmetries(c, references)
 	small := opts
 	small.MaxStates = min(opts.MaxStates, smallCellStates)
-	if chain, err = New(c, strict, small); err == nil {
+	chain, err = New(c, strict, small)
+	if err == nil {
 		steady, err = solve(chain)
 		return chain, steady, err
+	}
+	if !errors.Is(err, markov.ErrSize) {
+		return chain, nil, err
 	}
 
 	// One shock may take down all the components that it strikes. That is not as rare as the same number of independent
 	// failures, so the cap starts above that number.
+	for failureCap := max(lowestFailureCap, countStruck(c)+1); ; failureCap++ {
+		chain, err = exploreStates(c, strict, failureCap, opts)
+		if err != nil {
+			return chain, steady, err
+		}
+		steady, err = solve(chain)
+		raiseCap := errors.Is(err, markov.ErrSize)
+		if err == nil {
+			raiseCap = chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates
+		}
+		if !raiseCap {
+			return chain, steady, err
+		}
+	}
+}
+
+// countStruck returns the number of components of c that some shock can take down.
+func countStruck(c *model.Coupled) int {
 	struck := 0
 	for i := range c.Parts {
 		if len(c.StruckBy(i)) > 0 {
 			struck++
 		}
 	}
-	// needsAnotherTry judges the latest attempt, whose results are in chain, steady and err. The first attempt was the
-	// small chain above, which failed. So the loop below starts only if that chain had too many states.
-	needsAnotherTry := func() bool {
-		if err != nil {
-			return errors.Is(err, markov.ErrSize)
-		}
-		// The chain is solved. Try a higher cap if too much probability is left out and there is room to grow.
-		return chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates
-	}
-	for failureCap := max(3, struck+1); needsAnotherTry(); failureCap++ {
-		if chain, err = exploreStates(c, strict, failureCap, opts); err != nil {
-			break
-		}
-		steady, err = solve(chain)
-	}
-	return chain, steady, err
+	return struck
 }
 
 // Beyond estimates the total probability of the states that Cell left out for having too many simultaneous failures. p
@@ -97,7 +105,8 @@ func (c *Chain) Beyond(p []float64) float64 {
 		byFailures[c.Failed(c.State(i))] += p[i]
 	}
 	// The next term of the geometric sequence: the last term times its ratio to the one before.
-	return byFailures[c.failureCap] * byFailures[c.failureCap] / byFailures[c.failureCap-1]
+	last, previous := byFailures[c.failureCap], byFailures[c.failureCap-1]
+	return last * last / previous
 }
 
 // Distribute converts p, the steady-state probabilities of the lumped chain c, to probabilities of the states of
@@ -199,67 +208,89 @@ func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 func symmetryGivenOrdered(
 	ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string,
 ) Symmetry {
-	inNetwork := map[int]bool{} // nodes and links of networks, which are never interchangeable
-
-	// watchedNodes collects the nodes whose availability decides whether a failover or a start happens. Components
-	// are interchangeable only if these nodes depend on them in the same way.
-	var watchedNodes []int
-	for _, node := range c.Groups {
-		n := &c.System.Nodes[node]
-		if n.Over != nil { // the members communicate over a network
-			for _, leaf := range c.System.Networks[n.Over.Network].Leaves() {
-				inNetwork[c.System.Nodes[leaf].Part] = true
-			}
-		}
-		if c.System.Stacked(node) { // a standby whose members are whole services
-			watchedNodes = append(watchedNodes, n.Children...)
-		}
-		// A standby. Needs are the dependencies of its failover.
-		if n.Waiting != nil {
-			watchedNodes = append(watchedNodes, n.Waiting.Needs...)
-		}
-	}
-	var startNeeds []int // the nodes that must be available for some component to start
-	for _, part := range c.Parts {
-		startNeeds = append(startNeeds, c.System.Parts[part].StartNeeds...)
-	}
-	watchedNodes = append(watchedNodes, lists.Unique(startNeeds)...)
-	watchedReferences := References(c.System, watchedNodes, false) // without soft dependencies
+	inNetwork := networkParts(c)
+	// Components are interchangeable only if the watched nodes depend on them in the same way.
+	const withSoftDependencies = false
+	watchedReferences := References(c.System, watchedNodes(c), withSoftDependencies)
 	local := lists.Positions(c.Parts)
 	// describeCoupling returns a text that is only compared. Components with different texts are not interchangeable.
 	describeCoupling := func(part int) string {
 		i := local[part]
-		// Forget the component's position in each group whose order does not matter.
-		roles := slices.Clone(c.Ties[i].Roles)
-		for k, r := range roles {
-			if !ordered[r.Group] {
-				roles[k].Member = 0
-			}
-		}
-		text := fmt.Sprintf("crew %d roles %v struck by %v as %v doubted %v",
-			c.Ties[i].Crew,  // the crew that repairs it
-			roles,           // its memberships in standbys and quorums
-			c.StruckBy(i),   // the strikes of shocks that can take it down
-			c.Conditions(i), // its condition, such as up or down, in each of its states
-			c.Doubted(i))    // how often a standby wrongly declares it failed, and how long the split brain lasts
-		text += order[i] // its turn when a crew repairs simultaneous failures
-		text += fmt.Sprint(
-			watchedReferences[part], // where the watched nodes depend on it
-			describeModes(c, i))     // which of its failure modes wait for the crew or come from a shock
-		if p := &c.System.Parts[part]; p.StartNeeds != nil {
-			text += fmt.Sprint(" starts ",
-				p.StartNeeds, // the nodes that it needs to start
-				p.ColdStarts, // the cold starts that can start it without those nodes
-				// The name under which its waiting is reported as a cause of downtime. Components with different names
-				// must stay apart. The name for the first dependency suffices, as the text has the whole list.
-				c.System.WaitingEvent(part, p.StartNeeds[0]).Name)
-		}
+		text := describeTies(c, i, ordered)
+		text += order[i]                            // its turn when a crew repairs simultaneous failures
+		text += fmt.Sprint(watchedReferences[part]) // where the watched nodes depend on it
+		text += describeModes(c, i)
+		text += describeStart(c.System, part)
 		if inNetwork[part] || c.System.Parts[part].Kind == model.ReducedService {
 			text += fmt.Sprintf(" only %d", part) // its own index makes the text unique
 		}
 		return text
 	}
 	return NewSymmetry(c.System, local, describeCoupling, references)
+}
+
+// networkParts returns the set of components of the networks over which the members of the groups of c communicate.
+func networkParts(c *model.Coupled) map[int]bool {
+	parts := map[int]bool{}
+	for _, node := range c.Groups {
+		over := c.System.Nodes[node].Over
+		if over == nil {
+			continue
+		}
+		for _, leaf := range c.System.Networks[over.Network].Leaves() {
+			parts[c.System.Nodes[leaf].Part] = true
+		}
+	}
+	return parts
+}
+
+// watchedNodes returns the nodes whose availability decides whether a failover or a start happens in c.
+func watchedNodes(c *model.Coupled) []int {
+	var watched []int
+	for _, node := range c.Groups {
+		n := &c.System.Nodes[node]
+		if c.System.Stacked(node) { // a standby whose members are whole services
+			watched = append(watched, n.Children...)
+		}
+		if standby := n.Waiting; standby != nil {
+			watched = append(watched, standby.Needs...) // the dependencies of its failover
+		}
+	}
+	var startNeeds []int // the nodes that must be available for some component to start
+	for _, part := range c.Parts {
+		startNeeds = append(startNeeds, c.System.Parts[part].StartNeeds...)
+	}
+	return append(watched, lists.Unique(startNeeds)...)
+}
+
+// describeTies returns a text for comparison that lists how the component with local index i is tied to the others.
+// The text has the component's position among the members of group g only if ordered[g] is set.
+func describeTies(c *model.Coupled, i int, ordered []bool) string {
+	roles := slices.Clone(c.Ties[i].Roles)
+	for k, r := range roles {
+		if !ordered[r.Group] {
+			roles[k].Member = 0
+		}
+	}
+	return fmt.Sprintf("crew %d roles %v struck by %v as %v doubted %v",
+		c.Ties[i].Crew,  // the crew that repairs it
+		roles,           // its memberships in standbys and quorums
+		c.StruckBy(i),   // the strikes of shocks that can take it down
+		c.Conditions(i), // its condition, such as up or down, in each of its states
+		c.Doubted(i))    // how often a standby wrongly declares it failed, and how long the split brain lasts
+}
+
+// describeStart returns a text for comparison that lists what a component needs in order to start, or "" if it needs
+// nothing.
+func describeStart(sys *model.System, part int) string {
+	p := &sys.Parts[part]
+	if p.StartNeeds == nil {
+		return ""
+	}
+	// Components must stay apart if their waiting is reported under different names as a cause of downtime. The name
+	// for the first dependency suffices, because the text has the whole list.
+	cause := sys.WaitingEvent(part, p.StartNeeds[0]).Name
+	return fmt.Sprint(" starts ", p.StartNeeds, p.ColdStarts, cause)
 }
 
 // describeModes returns a text that lists which failure modes of the component with local index i wait for the repair
@@ -288,18 +319,21 @@ func describeModes(c *model.Coupled, i int) string {
 // repairOrder labels the components, by local index, with the turn in which a crew repairs them when they fail
 // together. Interchangeable neighbors in the crew's list share a turn. It returns nil if the order never matters.
 func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
-	// class maps each component that may share a turn to 1 + the index of its class in symmetry. Any other component
-	// has class 0, and gets a turn of its own.
-	class := map[int]int{}
+	class := map[int]int{} // by component that may share a turn: the index of its class in symmetry
 	inStandby := func(r model.Membership) bool { return c.System.Nodes[c.Groups[r.Group]].Kind == model.Standby }
 	for k, units := range symmetry {
 		for _, u := range units {
 			if len(u) == 1 && // the unit is a single component, not a failure domain with its contents
 				!c.Risky && // no failure destroys copies of data at random
 				!slices.ContainsFunc(c.Ties[u[0]].Roles, inStandby) { // the component is not a member of a standby
-				class[u[0]] = k + 1
+				class[u[0]] = k
 			}
 		}
+	}
+	shareTurn := func(a, b int) bool {
+		classOfA, aMayShare := class[a]
+		classOfB, bMayShare := class[b]
+		return aMayShare && bMayShare && classOfA == classOfB
 	}
 	order := map[int]string{}
 	matters := false
@@ -307,8 +341,7 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 	for _, set := range c.Rivals() {
 		turn := 0
 		for k, i := range set {
-			// A new turn begins unless the component is interchangeable with its predecessor.
-			if k > 0 && (class[i] == 0 || class[i] != class[set[k-1]]) {
+			if k > 0 && !shareTurn(set[k-1], i) {
 				turn = k
 				matters = true
 			}
@@ -327,13 +360,13 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 //   - c.currentState is lumped with some other state.
 //   - s is lumped with some other state too, once the components that just joined are taken out of the queues.
 func (c *Chain) repairOrderMatters(s model.Joint) bool {
-	parts := len(c.Parts)
 	unqueued := slices.Clone(s)
 	arrivals := map[int]int{} // by crew: the number of components that join its queue
-	// s[parts+i] is the position of component i in its crew's queue, or 0 if it is not in the queue.
-	for i := range parts {
-		if s[parts+i] > 0 && c.currentState[parts+i] == 0 {
-			unqueued[parts+i] = 0
+	for i := range c.Parts {
+		queueWord := len(c.Parts) + i // holds the position of component i in its crew's queue, or 0 if it is not queued
+		joins := s[queueWord] > 0 && c.currentState[queueWord] == 0
+		if joins {
+			unqueued[queueWord] = 0
 			arrivals[c.Ties[i].Crew]++
 		}
 	}

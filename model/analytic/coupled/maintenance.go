@@ -46,7 +46,8 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 // newPeriodicChain returns the chain of Maintain without explored states, and the events of one period of its calendar.
 // There is an event whenever maintenance falls due. If the times at which it ends are known, those are events too.
 func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendarEvent, error) {
-	chain, err := newChain(ctx, c, nil, false) // no lumping, and clocks end the maintenance
+	var noLumping Symmetry
+	chain, err := newChain(ctx, c, noLumping, endedByClocks)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -59,7 +60,7 @@ func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendar
 		if withEnds := chain.addEndEvents(events, calendar.Period); withEnds != nil {
 			events = withEnds
 			// Start again with a chain in which the calendar ends the maintenance.
-			if chain, err = newChain(ctx, c, nil, true); err != nil {
+			if chain, err = newChain(ctx, c, noLumping, endedByCalendar); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -112,17 +113,20 @@ func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next 
 // for each resulting state, with weight times the probability of that state.
 func (c *Chain) endPlannedWork(s model.Joint, clocks []int, weight float64, visit stateVisitor) {
 	running := c.Running(s, nil)
-	// fire fires the clocks in left one after the other, and follows every outcome of each.
-	var fire func(weight float64, next model.Joint, left []int)
-	fire = func(weight float64, next model.Joint, left []int) {
-		if len(left) == 0 {
-			c.resetPhases(s, next, running, model.None)
-			c.skipInstantStates(next, weight, visit)
-			return
-		}
-		c.Fire(next, left[0], func(p float64, next model.Joint) { fire(weight*p, next, left[1:]) })
+	c.fireAll(slices.Clone(s), clocks, weight, func(next model.Joint, weight float64) {
+		c.resetPhases(s, next, running, model.None)
+		c.skipInstantStates(next, weight, visit)
+	})
+}
+
+// fireAll fires clocks one after the other, starting in state s. It calls visit for each combination of their outcomes,
+// with weight times the probability of that combination. It leaves the phases of all clocks as they are.
+func (c *Chain) fireAll(s model.Joint, clocks []int, weight float64, visit stateVisitor) {
+	if len(clocks) == 0 {
+		visit(s, weight)
+		return
 	}
-	fire(weight, slices.Clone(s), clocks)
+	c.Fire(s, clocks[0], func(p float64, next model.Joint) { c.fireAll(next, clocks[1:], weight*p, visit) })
 }
 
 // synchronousClocks lists the clocks that pass through their phases together with the given one, including itself.
@@ -190,33 +194,49 @@ func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEve
 		inProgress := c.plannedClocks(s)
 		idle := len(inProgress) == 0
 		moreDues := next < len(dues)
-		now := end
-		switch {
-		case idle && !moreDues:
-			// All rounds are over. At equal times, an end, which has no rounds, goes before a beginning.
-			slices.SortStableFunc(events, func(a, b calendarEvent) int {
-				return cmp.Or(cmp.Compare(a.at, b.at), len(a.rounds)-len(b.rounds))
-			})
+		if idle && !moreDues { // all rounds are over
+			slices.SortStableFunc(events, compareEvents)
 			return events
-		case moreDues && (idle || dues[next].at < end): // a round falls due next
-			now = dues[next].at
-			c.Begin(s, dues[next].rounds)
+		}
+		if moreDues && (idle || dues[next].at < end) { // a round falls due next
+			due := dues[next]
 			next++
+			c.Begin(s, due.rounds)
 			if !idle {
 				continue // the new rounds wait for the maintenance in progress
 			}
-		case end > period+dues[0].at || len(events) > model.MostDues:
-			return nil
-		default: // the maintenance in progress ends next
-			events = append(events, calendarEvent{at: math.Mod(end, period)})
-			for _, clock := range inProgress {
-				c.Fire(s, clock, func(_ float64, after model.Joint) { s = after })
+			if duration, begun := c.plannedDuration(s); begun {
+				end = due.at + duration
 			}
+			continue
 		}
-		// If new work has begun, its fixed duration gives the next end.
-		if begun := c.plannedClocks(s); len(begun) > 0 {
-			part, _, _ := c.Owner(begun[0])
-			end = now + c.System.Parts[c.Parts[part]].Modes[0].Repair.Mean()
+
+		// The maintenance in progress ends next.
+		overlapsNextPeriod := end > period+dues[0].at
+		if overlapsNextPeriod || len(events) > model.MostDues {
+			return nil
+		}
+		events = append(events, calendarEvent{at: math.Mod(end, period)})
+		for _, clock := range inProgress {
+			c.Fire(s, clock, func(_ float64, after model.Joint) { s = after })
+		}
+		if duration, begun := c.plannedDuration(s); begun { // work on the next components has begun
+			end += duration
 		}
 	}
+}
+
+// plannedDuration returns the fixed duration of the maintenance that is in progress in s, and whether there is any.
+func (c *Chain) plannedDuration(s model.Joint) (duration float64, inProgress bool) {
+	clocks := c.plannedClocks(s)
+	if len(clocks) == 0 {
+		return 0, false
+	}
+	slot, _, _ := c.Owner(clocks[0])
+	return c.System.Parts[c.Parts[slot]].Modes[0].Repair.Mean(), true
+}
+
+// compareEvents orders calendar events by time. At equal times, an end, which has no rounds, goes before a beginning.
+func compareEvents(a, b calendarEvent) int {
+	return cmp.Or(cmp.Compare(a.at, b.at), len(a.rounds)-len(b.rounds))
 }

@@ -35,19 +35,22 @@ func newPhaseType(l dist.Law) *phaseType {
 		if len(l.Branches) == 2 {
 			// The faster phase comes first. With rates a > b, the Laplace transform p a/(s+a) + q b/(s+b) is that of
 			// phase a followed by phase b with probability q (a-b)/a.
-			x, y := l.Branches[0], l.Branches[1]
-			if x.MeanTime > y.MeanTime {
-				x, y = y, x
+			fast, slow := l.Branches[0], l.Branches[1]
+			if fast.MeanTime > slow.MeanTime {
+				fast, slow = slow, fast
 			}
 			return &phaseType{
-				rate:         []float64{1 / x.MeanTime, 1 / y.MeanTime},
-				continueProb: []float64{y.P * (y.MeanTime - x.MeanTime) / y.MeanTime, 0},
+				rate:         []float64{1 / fast.MeanTime, 1 / slow.MeanTime},
+				continueProb: []float64{slow.P * (slow.MeanTime - fast.MeanTime) / slow.MeanTime, 0},
 				exact:        true,
 			}
 		}
 	case dist.Erlang:
 		if l.Stages <= maxPhases {
-			return equalPhases(l.Stages, l.Mean(), 0, true) // no phase is skipped, and the fit is exact
+			const neverSkip = 0
+			erlang := equalPhases(l.Stages, l.Mean(), neverSkip)
+			erlang.exact = true
+			return erlang
 		}
 	}
 	mean := l.Mean()
@@ -59,16 +62,15 @@ func newPhaseType(l dist.Law) *phaseType {
 	k := min(math.Ceil(1/c2), maxPhases)
 	// Tijms's formula for the probability of k-1 phases. The calls of max guard against rounding and a capped k.
 	skip := max(0, (k*c2-math.Sqrt(max(0, k*(1+c2)-k*k*c2)))/(1+c2))
-	return equalPhases(int(k), mean, skip, false)
+	return equalPhases(int(k), mean, skip)
 }
 
 // equalPhases returns a distribution with the given mean that has k phases of equal rate. The last phase is skipped
-// with probability skip. exact is stored in the result.
-func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
+// with probability skip.
+func equalPhases(k int, mean, skip float64) *phaseType {
 	p := &phaseType{
 		rate:         slices.Repeat([]float64{(float64(k) - skip) / mean}, k),
 		continueProb: slices.Repeat([]float64{1}, k),
-		exact:        exact,
 	}
 	p.continueProb[k-1] = 0
 	if k > 1 {
@@ -110,17 +112,30 @@ type clockInfo struct {
 	indexInOwner        int // position among the clocks of its owner that run together
 }
 
+// The activities that a clock can time, besides "repair", "resync", "detection" and "election", which appear only in
+// messages.
+const (
+	untilFailure      = "failure"      // the time to failure of a component
+	untilShock        = "time"         // the time between two occurrences of a shock
+	automaticFailover = "switch"       // the time that a standby takes to fail over
+	manualFailover    = "else"         // the time of a manual failover
+	plannedWork       = "planned work" // the duration of maintenance that is done at random times
+)
+
+// isLifetime reports whether the clock times a failure or a shock.
+func (c clockInfo) isLifetime() bool { return c.activity == untilFailure || c.activity == untilShock }
+
 // description names the clock for a note, as in "the repair time of db".
 func (c clockInfo) description() string {
 	if member, isRouting := strings.CutPrefix(c.ownerName, model.RoutingPrefix); isRouting {
 		return "the time to move requests away from " + member
 	}
 	switch c.activity {
-	case "failure", "time":
+	case untilFailure, untilShock:
 		return "the time to failure of " + c.ownerName
-	case "switch":
+	case automaticFailover:
 		return "the failover time of " + c.ownerName
-	case "else":
+	case manualFailover:
 		return "the manual failover time of " + c.ownerName
 	}
 	return fmt.Sprintf("the %s time of %s", c.activity, c.ownerName)
@@ -130,55 +145,72 @@ func (c clockInfo) description() string {
 // owner that never run together share a word. If fixedEnds is true, scheduled maintenance gets no clocks.
 func newPhaseLayout(c *model.Coupled, fixedEnds bool) phaseLayout {
 	p := phaseLayout{phaseTypes: map[any]*phaseType{}}
-	add := func(law dist.Law, activity, ownerName string, owner, index int) {
-		if law == nil {
-			return
-		}
-		p.clocks = append(p.clocks, clockInfo{
-			law:          law,
-			activity:     activity,
-			ownerName:    ownerName,
-			owner:        owner,
-			indexInOwner: index,
-		})
-	}
-	for i, index := range c.Parts {
-		part := &c.System.Parts[index]
-		if fixedEnds && part.Kind == model.PlannedWork {
-			continue
-		}
-		for k, s := range part.Automaton.States {
-			if s.Condition.Hidden() && part.Modes[s.Mode].Inspection != nil {
-				continue // an inspection ends this state, not a clock
-			}
-			for rank, clock := range s.Clocks {
-				add(clock.Law, activityIn(part, k), part.Name, i, rank)
-			}
+	for i, part := range c.Parts {
+		endsByCalendar := fixedEnds && c.System.Parts[part].Kind == model.PlannedWork
+		if !endsByCalendar {
+			p.addComponentClocks(&c.System.Parts[part], i)
 		}
 	}
-	// A strike is one way in which a shock occurs. The activity "time" is the time between its occurrences.
 	for k, shock := range c.Shocks {
-		s := &c.System.Shocks[shock]
-		name := model.Event{Name: s.Name, Cause: s.Kind()}.String()
-		for _, strike := range s.Strikes {
-			add(strike.Every, "time", name, len(c.Parts)+len(c.Groups)+k, 0)
-		}
+		p.addShockClocks(&c.System.Shocks[shock], len(c.Parts)+len(c.Groups)+k)
 	}
 	for g, node := range c.Groups {
-		n := &c.System.Nodes[node]
-		owner := len(c.Parts) + g
-		add(n.Elect, "election", n.Name, owner, 0)
-		if w := n.Waiting; w != nil { // a standby
-			// Each of the K active members has its own clock. Adding only the last is enough, because reserveWords
-			// reserves words up to the highest index.
-			last := max(n.K, 1) - 1
-			add(w.Detect, "detection", n.Name, owner, last)
-			add(w.Switch, "switch", n.Name, owner, last)
-			add(w.Else, "else", n.Name, owner, last) // the manual failover
-		}
+		p.addGroupClocks(&c.System.Nodes[node], len(c.Parts)+g)
 	}
 	p.reserveWords(len(c.Start()), len(c.Parts)+len(c.Groups)+len(c.Shocks))
 	return p
+}
+
+// addClock appends clock to p.clocks, unless it has no distribution.
+func (p *phaseLayout) addClock(clock clockInfo) {
+	if clock.law != nil {
+		p.clocks = append(p.clocks, clock)
+	}
+}
+
+// addComponentClocks adds the clocks of all states of the component part. owner is its number as an owner of clocks.
+func (p *phaseLayout) addComponentClocks(part *model.Part, owner int) {
+	for k, s := range part.Automaton.States {
+		if s.Condition.Hidden() && part.Modes[s.Mode].Inspection != nil {
+			continue // an inspection ends this state, not a clock
+		}
+		for rank, clock := range s.Clocks {
+			p.addClock(clockInfo{
+				law:          clock.Law,
+				activity:     activityIn(part, k),
+				ownerName:    part.Name,
+				owner:        owner,
+				indexInOwner: rank,
+			})
+		}
+	}
+}
+
+// addShockClocks adds a clock for each way in which shock occurs (each strike). owner is its number as an owner of
+// clocks.
+func (p *phaseLayout) addShockClocks(shock *model.Shock, owner int) {
+	name := model.Event{Name: shock.Name, Cause: shock.Kind()}.String()
+	for _, strike := range shock.Strikes {
+		p.addClock(clockInfo{law: strike.Every, activity: untilShock, ownerName: name, owner: owner})
+	}
+}
+
+// addGroupClocks adds the clocks of a standby or an electing quorum. owner is its number as an owner of clocks.
+func (p *phaseLayout) addGroupClocks(group *model.Node, owner int) {
+	p.addClock(clockInfo{law: group.Elect, activity: "election", ownerName: group.Name, owner: owner})
+	standby := group.Waiting
+	if standby == nil {
+		return
+	}
+	// Each of the K active members has its own clock. Adding only the last is enough, because reserveWords reserves
+	// words up to the highest index.
+	last := max(group.K, 1) - 1
+	add := func(law dist.Law, activity string) {
+		p.addClock(clockInfo{law: law, activity: activity, ownerName: group.Name, owner: owner, indexInOwner: last})
+	}
+	add(standby.Detect, "detection")
+	add(standby.Switch, automaticFailover)
+	add(standby.Else, manualFailover)
 }
 
 // reserveWords reserves elements (words) of the state vector for the phases of the non-exponential clocks in p.clocks,
@@ -199,19 +231,18 @@ func (p *phaseLayout) reserveWords(begin, owners int) {
 }
 
 // activityIn returns what the clocks of component p are timing in the given state of its automaton. That is
-// plannedWork during maintenance, "failure" while p is up, "resync" while it is stale, "detection" while its failure
+// plannedWork during maintenance, untilFailure while p is up, "resync" while it is stale, "detection" while its failure
 // is undetected, and otherwise "repair". See clockInfo.
 func activityIn(p *model.Part, state int) string {
-	// State 0 is the fully operational state.
-	if state == 0 {
-		return "failure"
+	if state == operational {
+		return untilFailure
 	}
 	if WorkIn(p, state) != nil {
 		return plannedWork
 	}
 	switch p.Automaton.States[state].Condition {
 	case model.Up:
-		return "failure"
+		return untilFailure
 	case model.Stale:
 		return "resync"
 	case model.Lost, model.Wrong: // failures that are not yet detected
@@ -219,6 +250,9 @@ func activityIn(p *model.Part, state int) string {
 	}
 	return "repair"
 }
+
+// firstWord returns the index in a state at which the phases begin. They fill the rest of the state.
+func (p *phaseLayout) firstWord() int { return p.offsets[0] }
 
 // phasesOf returns the subslice of s that holds the phases of the clocks of part, which is an index into c.Parts.
 func (c *Chain) phasesOf(s model.Joint, part int) model.Joint {
@@ -245,7 +279,8 @@ func (c *Chain) ownerOf(clock int) int {
 // fit returns the phase-type distribution that newPhaseType fits to l, and caches it.
 func (p *phaseLayout) fit(l dist.Law) *phaseType {
 	var key any = l
-	switch l := l.(type) { // these distributions hold slices and cannot be map keys
+	// These two distributions hold slices and cannot be map keys. The address of the slice identifies them instead.
+	switch l := l.(type) {
 	case dist.Empirical:
 		key = &l.Samples[0]
 	case dist.Hyperexponential:
@@ -271,7 +306,7 @@ func (c *Chain) Approximated() (names []string, hasLifetime bool) {
 		if name := t.description(); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
-		hasLifetime = hasLifetime || t.activity == "failure" || t.activity == "time"
+		hasLifetime = hasLifetime || t.isLifetime()
 	}
 	return names, hasLifetime
 }
@@ -279,13 +314,10 @@ func (c *Chain) Approximated() (names []string, hasLifetime bool) {
 // ApproximatedTimes returns the descriptions that Chain.Approximated would return for the chain of c, without building
 // that chain. c must have no scheduled maintenance or inspections.
 func ApproximatedTimes(c *model.Coupled) []string {
-	unexplored := Chain{Coupled: c, phases: newPhaseLayout(c, false)}
+	unexplored := Chain{Coupled: c, phases: newPhaseLayout(c, endedByClocks)}
 	names, _ := unexplored.Approximated()
 	return names
 }
-
-// plannedWork is the activity of a clock that ends maintenance done at random times.
-const plannedWork = "planned work"
 
 // WorkIn returns the mode of maintenance at random times that keeps p out of service in the given state of its
 // automaton. It returns nil if the state is not due to such maintenance.

@@ -37,17 +37,19 @@ func (c *Chain) sizeOfQueues(g int) size {
 		return size{}
 	}
 	standby := &c.System.Nodes[c.Groups[g]]
-	slots := min(standby.K, 100) // more than enough for any limit, and far from an overflow
+	const mostSlots = 100 // 2^100 states exceed any limit, and are far from an overflow
+	slots := min(standby.K, mostSlots)
 	states := 0.0
 	for queued := range slots + 1 {
 		// Each other slot is running, failing over or, if detection takes time, about to detect a failure. Only the
-		// number of slots of each kind counts.
+		// number of slots of each kind counts. So n slots have n+1 combinations with two kinds, and (n+1)(n+2)/2 with
+		// three.
 		others := float64(slots - queued)
 		combinations := others + 1
 		if standby.Waiting.Detect.Mean() > 0 {
 			combinations *= (others + 2) / 2
 		}
-		states += math.Ldexp(combinations, queued)
+		states += math.Ldexp(combinations, queued) // times 2^queued, as each queued slot is held or vacant
 	}
 	clocks := len(standby.Children) // each member has a clock for its failure or its repair
 	if len(c.Crews) > 0 {
@@ -63,7 +65,8 @@ func (c *Chain) sizeOfQueues(g int) size {
 // failover. The spares, the replacements and the active members can then fail in any order.
 func (c *Chain) hasMixedQueues(g int) bool {
 	standby := &c.System.Nodes[c.Groups[g]]
-	if len(standby.Children) <= standby.K || standby.Waiting.Switch.Mean() == 0 || c.HasStartNeeds() {
+	hasSpare := len(standby.Children) > standby.K
+	if !hasSpare || standby.Waiting.Switch.Mean() == 0 || c.HasStartNeeds() {
 		return false
 	}
 	spare := c.System.Nodes[standby.Children[standby.K]].Part // the first K members are active at the start
@@ -73,9 +76,11 @@ func (c *Chain) hasMixedQueues(g int) bool {
 		if part, _, _ := c.Owner(clock.Clock); part != c.Local(spare) || clock.Speed == 0 {
 			continue
 		}
-		failure := automaton.States[0].Clocks[c.Rank(clock.Clock)]
+		// Look for a failure of the spare that a single repair undoes.
+		failure := automaton.States[operational].Clocks[c.Rank(clock.Clock)]
 		repairs := automaton.States[failure.To].Clocks
-		if takesTime(failure) && len(repairs) == 1 && repairs[0].To == 0 && takesTime(repairs[0]) {
+		hasSimpleRepair := len(repairs) == 1 && repairs[0].To == operational
+		if takesTime(failure) && hasSimpleRepair && takesTime(repairs[0]) {
 			return true
 		}
 	}

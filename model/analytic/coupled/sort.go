@@ -88,11 +88,12 @@ func (c *Chain) compareOwnStates(s model.Joint, x, y int) int {
 // symmetricStandbyOf returns the index in c.Groups of the symmetric standby whose members are units, or model.None. A
 // symmetric standby is one whose members are all interchangeable.
 func (c *Chain) symmetricStandbyOf(units Class) int {
-	if len(c.symmetricStandbys) == 0 || len(units[0]) != 1 {
+	firstUnit := units[0]
+	if len(c.symmetricStandbys) == 0 || len(firstUnit) != 1 { // a member is a single component
 		return model.None
 	}
-	// The members of a symmetric standby belong to no other group, and form one class.
-	roles := c.Ties[units[0][0]].Roles
+	// The members of a symmetric standby belong to no other group, and form one class. So any of them shows the group.
+	roles := c.Ties[firstUnit[0]].Roles
 	if len(roles) == 1 && slices.Contains(c.symmetricStandbys, roles[0].Group) {
 		return roles[0].Group
 	}
@@ -112,7 +113,7 @@ type memberSorter struct {
 // Members that are otherwise equal are ordered by the states of their slots. Without that, m failed members that wait
 // for a spare would give a different state for each of the m! orders of their queue.
 func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
-	m := &c.members
+	m := &c.memberBuffers
 	m.duties = c.Duties(s, g, m.duties)
 	m.unsorted = append(m.unsorted[:0], s...)
 	slotPhases := c.phasesOf(m.unsorted, len(c.Parts)+g) // by slot; empty if the standby's times are exponential
@@ -120,9 +121,13 @@ func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
 		if order := c.compareOwnStates(m.unsorted, x, y); order != 0 {
 			return order
 		}
+		// A duty is what a member does in the standby, which is its only group. It includes the slot that it holds.
 		a, b := m.duties[c.Ties[x].Roles[0].Member], m.duties[c.Ties[y].Roles[0].Member]
-		if order := a.Compare(b); order != 0 || a.Slot == model.None || len(slotPhases) == 0 {
+		if order := a.Compare(b); order != 0 {
 			return order
+		}
+		if a.Slot == model.None || len(slotPhases) == 0 {
+			return 0
 		}
 		return cmp.Compare(slotPhases[a.Slot], slotPhases[b.Slot])
 	}

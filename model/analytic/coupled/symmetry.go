@@ -30,53 +30,63 @@ type Class [][]int
 // they get "7.0", "7.1", and so on. A standby or an electing quorum normally gives its members no label, because its
 // Markov chain reports only whether the whole group is up.
 func References(sys *model.System, roots []int, uses bool) map[int][]string {
-	found := map[int][]string{}
-	seen := map[int]bool{}
-	var visit func(node int, from string)
-	visit = func(node int, from string) {
-		n := &sys.Nodes[node]
-		if n.Kind == model.Leaf {
-			found[n.Part] = append(found[n.Part], from)
-		}
-		if seen[node] {
-			return
-		}
-		seen[node] = true
-		// Caches lists the nodes that reduce the load on n.
-		for i, cache := range n.Caches() {
-			visit(cache, fmt.Sprintf("%d loads %d", node, i))
-		}
-		// Stop at a standby or an electing quorum (Timed). The exception (Selects) is a standby of whole services that
-		// may answer only some of their requests. There the result depends on which member is active.
-		if sys.Timed(node) && !sys.Selects(node) {
-			return
-		}
-		for i, child := range n.Children {
-			from := fmt.Sprint(node)
-			// The position of a child matters in a network (Over), and in a node that is not symmetric.
-			if n.Over != nil || !slices.Contains(symmetricKinds, n.Kind) {
-				from = fmt.Sprintf("%d.%d", node, i)
-			}
-			visit(child, from)
-		}
-		if n.Over != nil {
-			for i, leaf := range sys.Networks[n.Over.Network].Leaves() {
-				visit(leaf, fmt.Sprintf("%d.%d", node, i))
-			}
-		}
-		if uses {
-			for _, child := range n.Uses {
-				visit(child, fmt.Sprintf("%d uses", node))
-			}
-		}
-	}
+	w := &referenceWalk{sys: sys, withSoft: uses, labels: map[int][]string{}, seen: map[int]bool{}}
 	for i, root := range roots {
-		visit(root, fmt.Sprintf("root %d", i))
+		w.visit(root, fmt.Sprintf("root %d", i))
 	}
-	for _, from := range found {
-		slices.Sort(from)
+	for _, labels := range w.labels {
+		slices.Sort(labels)
 	}
-	return found
+	return w.labels
+}
+
+// A referenceWalk collects the result of References.
+type referenceWalk struct {
+	sys      *model.System
+	withSoft bool             // follow soft dependencies too
+	labels   map[int][]string // by component: the labels of the references found so far
+	seen     map[int]bool     // the nodes whose dependencies have been visited
+}
+
+// visit follows a reference with the given label to node. If node is a leaf, its component gets the label. The first
+// visit to a node also visits its dependencies.
+func (w *referenceWalk) visit(node int, label string) {
+	n := &w.sys.Nodes[node]
+	if n.Kind == model.Leaf {
+		w.labels[n.Part] = append(w.labels[n.Part], label)
+	}
+	if w.seen[node] {
+		return
+	}
+	w.seen[node] = true
+	// Caches lists the nodes that reduce the load on n.
+	for i, cache := range n.Caches() {
+		w.visit(cache, fmt.Sprintf("%d loads %d", node, i))
+	}
+	// Stop at a standby or an electing quorum (Timed). The exception (Selects) is a standby of whole services that
+	// may answer only some of their requests. There the result depends on which member is active.
+	if w.sys.Timed(node) && !w.sys.Selects(node) {
+		return
+	}
+	usesNetwork := n.Over != nil
+	positionMatters := usesNetwork || !slices.Contains(symmetricKinds, n.Kind)
+	for i, child := range n.Children {
+		if positionMatters {
+			w.visit(child, fmt.Sprintf("%d.%d", node, i))
+		} else {
+			w.visit(child, fmt.Sprint(node))
+		}
+	}
+	if usesNetwork {
+		for i, leaf := range w.sys.Networks[n.Over.Network].Leaves() {
+			w.visit(leaf, fmt.Sprintf("%d.%d", node, i))
+		}
+	}
+	if w.withSoft {
+		for _, child := range n.Uses {
+			w.visit(child, fmt.Sprintf("%d uses", node))
+		}
+	}
 }
 
 // symmetricKinds are the kinds of nodes for which the order of the children does not matter.
@@ -218,15 +228,10 @@ func (f *symmetryFinder) describe(part int) string {
 	p := &f.sys.Parts[part]
 	place := p.Place
 	if f.isCandidate(place) {
-		place = model.None // only siblings are compared
+		place = model.None // so that the contents of two interchangeable domains get equal signatures
 	}
-	// A cause is never down if it has no failure modes, no fixed probability of being down (Static), no failure domain
-	// and no causes of its own. It has no effect, so it must not make two signatures differ.
-	neverDown := func(cause int) bool {
-		c := &f.sys.Parts[cause]
-		return c.Modes == nil && c.Static == nil && c.Place == model.None && len(c.Causes) == 0
-	}
-	causes := slices.DeleteFunc(slices.Clone(p.Causes), neverDown)
+	// A cause that is never down has no effect, so it must not make two signatures differ.
+	causes := slices.DeleteFunc(slices.Clone(p.Causes), f.isNeverDown)
 	var b strings.Builder
 	// The signature begins with the component's state machine, capacity, failure domain, causes, coupling and
 	// references. It is only compared, so the words between the values are just separators.
@@ -241,22 +246,7 @@ func (f *symmetryFinder) describe(part int) string {
 	if causes := f.causesOfBehaviour(part); len(causes) > 0 {
 		fmt.Fprintf(&b, " stopped by %v", causes)
 	}
-	for i := range p.Modes {
-		if by := p.Modes[i].Inspection; by != nil {
-			fmt.Fprintf(&b, " inspected %v", *by)
-		}
-		// The mode is maintenance. Components that are maintained together share one Round, so print its address.
-		if round := p.Modes[i].Round; round != nil {
-			fmt.Fprintf(&b, " mode %d in round %p", i, round)
-		}
-	}
-	// Risks lists the copies of data that a failure of the component may destroy. Only if there are any does it matter
-	// how likely each failure mode is to destroy a copy (Loses).
-	if len(p.Risks) > 0 {
-		for i := range p.Modes {
-			fmt.Fprintf(&b, " loses %v", p.Modes[i].Loses)
-		}
-	}
+	writeModes(&b, p)
 	// A component is unique if it takes others down. A failure domain is unique if it contains a component that matters
 	// but is not a candidate, because that component would not be exchanged together with the domain.
 	relevantOutsider := func(p int) bool { return !f.isCandidate(p) && f.isRelevant(p) }
@@ -267,6 +257,34 @@ func (f *symmetryFinder) describe(part int) string {
 		fmt.Fprintf(&b, " {%s}", f.signature(inside))
 	}
 	return b.String()
+}
+
+// isNeverDown reports whether part has no failure modes, no fixed probability of being down, no failure domain and no
+// other components that take it down.
+func (f *symmetryFinder) isNeverDown(part int) bool {
+	p := &f.sys.Parts[part]
+	return p.Modes == nil && p.Static == nil && p.Place == model.None && len(p.Causes) == 0
+}
+
+// writeModes adds to the signature in b what the automaton of p does not show about its failure modes: inspections,
+// maintenance and data loss.
+func writeModes(b *strings.Builder, p *model.Part) {
+	for i := range p.Modes {
+		if inspection := p.Modes[i].Inspection; inspection != nil {
+			fmt.Fprintf(b, " inspected %v", *inspection)
+		}
+		// The mode is maintenance. Components that are maintained together share one Round, so print its address.
+		if round := p.Modes[i].Round; round != nil {
+			fmt.Fprintf(b, " mode %d in round %p", i, round)
+		}
+	}
+	// Risks lists the copies of data that a failure of the component may destroy. Only if there are any does it matter
+	// how likely each failure mode is to destroy a copy (Loses).
+	if len(p.Risks) > 0 {
+		for i := range p.Modes {
+			fmt.Fprintf(b, " loses %v", p.Modes[i].Loses)
+		}
+	}
 }
 
 // isRelevant reports whether part can affect the result. That is so if it has references, is a candidate, takes others

@@ -52,9 +52,9 @@ const maxTemplateBytes = 32 << 20
 
 // A templateCache holds the templates of a chain while it is explored.
 type templateCache struct {
-	byName map[string]*template // by the name of a state without its phases
-	bytes  int                  // an estimate of their memory
-	next   model.Joint          // a buffer for the successor of a state
+	byName  map[string]*template // by the name of a state without its phases
+	bytes   int                  // an estimate of their memory
+	scratch model.Joint          // a buffer for the successor of a state
 }
 
 // newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them. A template records the
@@ -75,7 +75,7 @@ func (c *Chain) newTemplateCache() *templateCache {
 func (c *Chain) templateOf(name string, s model.Joint) *template {
 	const bytesPerClock = 160
 	cache := c.templates
-	key := name[:2*c.phases.offsets[0]] // the phases come last, and each word takes two bytes
+	key := name[:bytesPerWord*c.phases.firstWord()] // the name without the phases, which come last
 	if t := cache.byName[key]; t != nil {
 		return t
 	}
@@ -114,26 +114,37 @@ func (c *Chain) followTemplate(t *template, s model.Joint, emit func(string, flo
 		if e.firing == nil && c.ctx.Err() != nil { // only the first firing can take long
 			return
 		}
-		if e.synchronous || c.hasAged(s, e.hits) {
+		switch {
+		case e.synchronous || c.hasAged(s, e.hits): // the outcomes depend on the phases, so apply the rules anew
 			c.followClock(s, t.running, e.clock, func(next model.Joint, rate float64) { c.emitState(next, rate, emit) })
-			continue
-		}
-		if e.law == nil {
+		case e.law == nil: // an exponential clock
 			c.replayFiring(t, e, s, e.rate, emit)
-			continue
-		}
-		rate := e.clock.Speed * e.law.rate[s[e.word]]
-		continues := e.law.continueProb[s[e.word]]
-		if continues > 0 {
-			next := append(c.templates.next[:0], s...)
-			c.templates.next = next
-			next[e.word]++
-			emit(c.encodeState(next), rate*continues)
-		}
-		if continues < 1 {
-			c.replayFiring(t, e, s, rate*(1-continues), emit)
+		default:
+			c.replayPhaseEnd(t, e, s, emit)
 		}
 	}
+}
+
+// replayPhaseEnd calls emit for each transition out of s in which the current phase of the clock of e ends. The clock
+// then enters its next phase, or fires. e is an event of the template t, and its clock is not exponential.
+func (c *Chain) replayPhaseEnd(t *template, e *event, s model.Joint, emit func(string, float64)) {
+	phase := s[e.word]
+	rate := e.clock.Speed * e.law.rate[phase]
+	continues := e.law.continueProb[phase]
+	if continues > 0 {
+		next := c.templates.scratchCopy(s)
+		next[e.word]++
+		emit(c.encodeState(next), rate*continues)
+	}
+	if continues < 1 {
+		c.replayFiring(t, e, s, rate*(1-continues), emit)
+	}
+}
+
+// scratchCopy returns a copy of s that is valid until the next call.
+func (cache *templateCache) scratchCopy(s model.Joint) model.Joint {
+	cache.scratch = append(cache.scratch[:0], s...)
+	return cache.scratch
 }
 
 // hasAged reports whether any component in hits has a clock that is past its first phase in s. The recorded outcomes of
@@ -159,10 +170,9 @@ func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64,
 		effort.Spend(c.ctx, e.firing.effort)
 	}
 	for _, o := range e.firing.kept {
-		next := append(c.templates.next[:0], o.state...)
-		c.templates.next = next
-		for word := c.phases.offsets[0]; word < len(next); word++ {
-			next[word] *= s[word] // keep or reset the phase
+		next := c.templates.scratchCopy(o.state)
+		for word := c.phases.firstWord(); word < len(next); word++ {
+			next[word] *= s[word] // the recorded outcome has 1 to keep the phase from s, and 0 to reset it
 		}
 		c.emitKept(next, rate*o.prob, emit)
 	}
@@ -176,9 +186,8 @@ func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64,
 func (c *Chain) recordFiring(s model.Joint, running []model.Running, clock int) *firing {
 	const bytesPerOutcome = 48 // besides the words of its state
 	// Firing leaves a phase alone or sets it to 0. Start with 1 everywhere to see which.
-	marked := append(c.templates.next[:0], s...)
-	c.templates.next = marked
-	for word := c.phases.offsets[0]; word < len(marked); word++ {
+	marked := c.templates.scratchCopy(s)
+	for word := c.phases.firstWord(); word < len(marked); word++ {
 		marked[word] = 1
 	}
 	f := new(firing)
@@ -191,6 +200,6 @@ func (c *Chain) recordFiring(s model.Joint, running []model.Running, clock int) 
 		}
 	})
 	f.effort = int(effort.Spent(c.ctx) - before)
-	c.templates.bytes += len(f.kept) * (bytesPerOutcome + 2*len(s))
+	c.templates.bytes += len(f.kept) * (bytesPerOutcome + bytesPerWord*len(s))
 	return f
 }

@@ -50,7 +50,7 @@ func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain,
 // wraps markov.ErrSize if the chain is too large or the repair load exceeds MostLoad.
 func WithFailures(c *model.Coupled, symmetry Symmetry, maxFailed int, opts markov.Options) (*Chain, error) {
 	opts.MaxStates = min(opts.MaxStates, maxTruncatedStates)
-	chain, err := newChain(opts.Context, c, symmetry, false) // maintenance has no fixed ends
+	chain, err := newChain(opts.Context, c, symmetry, endedByClocks)
 	if err != nil {
 		return nil, err
 	}
@@ -89,20 +89,20 @@ func (c *Chain) Truncated() int {
 func (c *Chain) Failed(s model.Joint) int {
 	n := 0
 	for _, state := range s[:len(c.Parts)] {
-		if state != 0 { // not fully operational
+		if state != operational {
 			n++
 		}
 	}
 	if c.HasStartNeeds() {
 		for i := range c.Parts {
-			if s[i] == 0 && c.Waits(s, i) {
+			if s[i] == operational && c.Waits(s, i) {
 				n++
 			}
 		}
 	}
 	for g, parts := range c.groupParts {
 		// A group is Busy unless it is in normal operation. Count it only if none of its components was counted above.
-		if c.Busy(s, g) && !slices.ContainsFunc(parts, func(i int) bool { return s[i] != 0 }) {
+		if c.Busy(s, g) && !slices.ContainsFunc(parts, func(i int) bool { return s[i] != operational }) {
 			n++
 		}
 	}
@@ -149,11 +149,15 @@ func (c *Chain) RepairShare() float64 { return min(1, c.repairLoad(maxFailureFre
 // outage: failures, the steps of their repair, and the steps of the failovers that follow. It is infinite if a false
 // positive of a detector can cause a failover.
 func (c *Chain) OutageRate() float64 {
-	// The transitions that one failure can bring about: the failure itself, and the steps of all failovers.
+	const (
+		stepsPerMember = 3 // a failover may try each member: detection, promotion and manual promotion
+		stepsPerStruck = 3 // the allowance for the repair of a component that a shock has struck
+	)
+	// steps counts the transitions that one failure can cause: the failure itself, and the steps of all failovers.
 	steps := 1.0
 	for g, node := range c.Groups {
 		n := &c.System.Nodes[node]
-		steps += 3 * float64(len(n.Children)) // detection, promotion, manual promotion
+		steps += stepsPerMember * float64(len(n.Children))
 		if c.System.ReducedTimer(node) != model.None {
 			steps++ // the end of the reduced service
 		}
@@ -165,14 +169,14 @@ func (c *Chain) OutageRate() float64 {
 	total := 0.0
 	for i, p := range c.Parts {
 		states := c.System.Parts[p].Automaton.States
-		// The failure clocks are those of state 0. A change of role in a group may reset them.
-		mayReset := len(c.Ties[i].Roles) > 0
-		total += maxFailureFrequency(states[0].Laws(), mayReset) * (steps + float64(len(states)))
+		mayReset := len(c.Ties[i].Roles) > 0 // a change of role in a group may reset the failure clocks
+		repairSteps := float64(len(states))  // at worst the repair passes through every state
+		total += maxFailureFrequency(states[operational].Laws(), mayReset) * (steps + repairSteps)
 	}
 	for _, k := range c.Shocks {
 		for _, s := range c.System.Shocks[k].Strikes {
-			// The rate of strikes, times the components struck, times the transitions that follow from each failure.
-			total += float64(len(s.Modes)) / s.Every.Mean() * (steps + 3)
+			failuresPerSecond := float64(len(s.Modes)) / s.Every.Mean() // Modes has one entry for each component struck
+			total += failuresPerSecond * (steps + stepsPerStruck)
 		}
 	}
 	return total
@@ -187,7 +191,8 @@ func (c *Chain) repairLoad(frequency func(race []dist.Law, mayReset bool) float6
 		tie := &c.Ties[i]
 		// A failure domain (Place), a role in a group or a shock can interrupt the component's failure clocks.
 		mayReset := tie.Place != model.None || len(tie.Roles) > 0 || len(c.Shocks) > 0
-		load += frequency(c.System.Parts[p].Automaton.States[0].Laws(), mayReset) * c.recoveryTime(p)
+		failureClocks := c.System.Parts[p].Automaton.States[operational].Laws()
+		load += frequency(failureClocks, mayReset) * c.recoveryTime(p)
 	}
 	for _, k := range c.Shocks {
 		s := &c.System.Shocks[k]
@@ -196,7 +201,8 @@ func (c *Chain) repairLoad(frequency func(race []dist.Law, mayReset bool) float6
 			work += c.recoveryTime(p) + maxResidualMean(s.Repair)
 		}
 		for _, strike := range s.Strikes {
-			load += frequency([]dist.Law{strike.Every}, false) * work // nothing resets the clock of a shock
+			const mayReset = false // nothing resets the clock of a shock
+			load += frequency([]dist.Law{strike.Every}, mayReset) * work
 		}
 	}
 	for g, node := range c.Groups {
@@ -312,19 +318,20 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 
 	// Maximize over a geometric sequence of ages, rounding F up and the integral down.
 	const (
-		first = 1e-6 // the first age that is tried, relative to the mean
-		ratio = 1.02
+		first     = 1e-6 // the first age that is tried, relative to the mean
+		ratio     = 1.02 // the ratio of each age to the one before
+		tolerance = 1e-6 // a smaller relative difference between two frequencies is taken for rounding
+		unreached = 1e-9 // the search stops at the age that is reached with this probability
 	)
 	survival := func(age float64) float64 { return dist.RaceSurvival(race, age) }
 	age := first * mean
 	integral := age * survival(age)
 	// Start with the frequency for a reset at the first age. If half that age gives a higher one, assume no limit.
 	most := (1 - survival(age)) / integral
-	if atHalf := (1 - survival(age/2)) / (age / 2); atHalf > most*(1+1e-6) {
+	if atHalf := (1 - survival(age/2)) / (age / 2); atHalf > most*(1+tolerance) {
 		return math.Inf(1) // infant mortality: the frequency grows without bound toward age 0
 	}
-	// Stop at an age that hardly any clock reaches.
-	for ; survival(age) > 1e-9; age *= ratio {
+	for ; survival(age) > unreached; age *= ratio {
 		most = max(most, (1-survival(age*ratio))/integral)
 		integral += age * (ratio - 1) * survival(age*ratio)
 	}

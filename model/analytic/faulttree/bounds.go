@@ -23,9 +23,6 @@ const roundingUnit = 1e-12
 // input at best halves the size of the elimination tables.
 const maxConditionedInputs = 60
 
-// noInput is the result of Enclosure.solve when there is no input to condition on.
-const noInput = -1
-
 // errTooManyVariables means that no feasible elimination order was found for a case.
 var errTooManyVariables = errors.New("too many gates to be summed out")
 
@@ -97,20 +94,7 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 		return false
 	}
 	whole := slices.MaxFunc(e.openCases, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
-	likely := whole // the case with all fixed inputs at their likely values
-	var splitOff []*subcase
-	// fixed lists the inputs that the new floor and ceiling must cover. These are the inputs that the bounds of whole
-	// already cover, and every other input that this call splits on.
-	fixed := slices.Clone(whole.boundedInputs)
-	// splitOn divides the case likely in two. The half in which input has its unlikely value goes to splitOff, and the
-	// other half becomes the new likely. It also records input in fixed.
-	splitOn := func(input int) {
-		splitOff = append(splitOff, e.given(likely, input, e.likelyValue(input).Not()))
-		likely = e.given(likely, input, e.likelyValue(input))
-		if !slices.Contains(fixed, input) {
-			fixed = append(fixed, input)
-		}
-	}
+	split := &caseSplit{enclosure: e, likely: whole, fixed: slices.Clone(whole.boundedInputs)}
 
 	// The inputs that made one case cheap usually do so for the next, so split on them first. Use the inputs from the
 	// split that created whole, or else all inputs that earlier calls found costly.
@@ -119,32 +103,51 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 		promising = e.splitInputs
 	}
 	for _, input := range promising {
-		if likely.dependsOn(input) {
-			splitOn(input)
+		if split.likely.dependsOn(input) {
+			split.on(input)
 		}
 	}
 	// Keep splitting on the costliest input until the likely case is cheap enough to solve.
-	p, rounding, costly, err := e.solve(ctx, likely)
-	for err == nil && costly != noInput {
-		if !slices.Contains(e.splitInputs, costly) {
-			e.splitInputs = append(e.splitInputs, costly)
+	found, err := e.solve(ctx, split.likely)
+	for err == nil && found.tooCostly {
+		if !slices.Contains(e.splitInputs, found.costliestInput) {
+			e.splitInputs = append(e.splitInputs, found.costliestInput)
 		}
-		splitOn(costly)
-		p, rounding, costly, err = e.solve(ctx, likely)
+		split.on(found.costliestInput)
+		found, err = e.solve(ctx, split.likely)
 	}
 	if err != nil {
 		return false
 	}
 
-	if len(splitOff) > 0 {
-		e.boundSubcases(ctx, whole, splitOff, fixed, p-rounding)
+	if len(split.unlikely) > 0 {
+		e.boundSubcases(ctx, whole, split.unlikely, split.fixed, found.p-found.rounding)
 	}
-	e.solvedCases += likely.probability * p
-	e.roundingError += likely.probability * rounding
+	e.solvedCases += split.likely.probability * found.p
+	e.roundingError += split.likely.probability * found.rounding
 	e.openCases = slices.DeleteFunc(e.openCases, func(c *subcase) bool { return c == whole })
-	e.openCases = append(e.openCases, splitOff...)
+	e.openCases = append(e.openCases, split.unlikely...)
 	e.updateBounds()
 	return true
+}
+
+// A caseSplit is a case that has been divided by fixing one input after the other. After splits on the inputs a and b,
+// which are usually false, likely is "not a and not b", and unlikely holds "a" and "not a and b".
+type caseSplit struct {
+	enclosure *Enclosure
+	likely    *subcase   // the case with all these inputs at their likely values
+	unlikely  []*subcase // the other cases, one for each split
+	fixed     []int      // the boundedInputs of the original case, and then all other inputs that were split on
+}
+
+// on divides s.likely in two by the value of input.
+func (s *caseSplit) on(input int) {
+	e := s.enclosure
+	s.unlikely = append(s.unlikely, e.given(s.likely, input, e.likelyValue(input).Not()))
+	s.likely = e.given(s.likely, input, e.likelyValue(input))
+	if !slices.Contains(s.fixed, input) {
+		s.fixed = append(s.fixed, input)
+	}
 }
 
 // boundSubcases narrows the bounds of the cases in splitOff, which were split off from whole by conditioning on the
@@ -163,8 +166,7 @@ func (e *Enclosure) boundSubcases(
 		if e.likelyValue(input) == trueLiteral {
 			requiredPolarity = occursNegated
 		}
-		// A polarity of 0 means that the root does not depend on the input.
-		if polarity[input] != 0 && polarity[input] != requiredPolarity {
+		if polarity[input] != occursNowhere && polarity[input] != requiredPolarity {
 			return
 		}
 	}
@@ -172,13 +174,13 @@ func (e *Enclosure) boundSubcases(
 	if len(fixed) > len(whole.boundedInputs) { // the inherited ceiling does not cover the new inputs
 		worst := whole
 		for _, input := range fixed {
-			if polarity[input] != 0 {
+			if polarity[input] != occursNowhere {
 				worst = e.given(worst, input, e.likelyValue(input).Not())
 			}
 		}
 		ceiling = 1
-		if p, rounding, costly, err := e.solve(ctx, worst); err == nil && costly == noInput { // it was solved
-			ceiling = p + rounding
+		if found, err := e.solve(ctx, worst); err == nil && !found.tooCostly {
+			ceiling = found.p + found.rounding
 		}
 	}
 	for _, c := range splitOff {
@@ -251,39 +253,46 @@ func (e *Enclosure) given(c *subcase, input int, value Literal) *subcase {
 	return found
 }
 
-// solve returns the probability p of the root of c and a bound on its rounding error. costly is then noInput.
-//
-// If solving would cost more than e.maxCost, solve returns only costly, the input to condition on next. It returns
+// A caseSolution is the result of trying to solve a case exactly.
+type caseSolution struct {
+	p        float64 // the probability of the root
+	rounding float64 // a bound on the rounding error of p
+
+	tooCostly      bool // the case was not solved, so p and rounding are unset
+	costliestInput int  // if tooCostly is set: the input to condition on next
+}
+
+// solve computes the probability of the root of c, unless that would cost more than e.maxCost. It returns
 // errTooManyVariables if conditioning would not help enough, and the error of ctx if that ends.
-func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, rounding float64, costly int, err error) {
+func (e *Enclosure) solve(ctx context.Context, c *subcase) (caseSolution, error) {
 	if c.gates[c.root.gate()].op != opAnd {
-		return c.high, 0, noInput, nil // the root is a constant or an input, so its bounds are exact
+		return caseSolution{p: c.high}, nil // the root is a constant or an input, so its bounds are exact
 	}
 	products := c.newProducts(c.root.gate(), e.inputs)
-	search := elimination.NewSearch(products.variables, products.scopes, -1) // eliminate all variables
+	const keepNoVariable = -1
+	search := elimination.NewSearch(products.variables, products.scopes, keepNoVariable)
 	if search == nil {
-		return 0, 0, noInput, errTooManyVariables
+		return caseSolution{}, errTooManyVariables
 	}
 	// Ldexp gives maxCost * 2^maxConditionedInputs. Conditioning cannot make a costlier order cheap enough.
 	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditionedInputs))
 	if ctx.Err() != nil || math.IsInf(order.Cost, 1) {
-		return 0, 0, noInput, cmp.Or(ctx.Err(), errTooManyVariables)
+		return caseSolution{}, cmp.Or(ctx.Err(), errTooManyVariables)
 	}
 	if order.Cost > e.maxCost {
-		return 0, 0, c.costliestInput(products, search.Load(order)), nil
+		return caseSolution{tooCostly: true, costliestInput: c.costliestInput(products, search.Load(order))}, nil
 	}
 	sum, err := elimination.NewPlan(products.scopes, order).Enclose(ctx, products.tables)
 	if err != nil {
-		return 0, 0, noInput, err
+		return caseSolution{}, err
 	}
 	// All variables are summed out, so the result is a single number with its rounding error.
-	p = sum.Values[0]
-	rounding = float64(sum.Errors[0])
+	found := caseSolution{p: sum.Values[0], rounding: float64(sum.Errors[0])}
 	if c.root.negated() {
-		p = 1 - p
-		rounding += 0x1p-53 // the rounding error of the subtraction
+		found.p = 1 - found.p
+		found.rounding += 0x1p-53 // the rounding error of the subtraction
 	}
-	return p, rounding, noInput, nil
+	return found, nil
 }
 
 // costliestInput returns the input of c that occurs in the largest elimination tables. p holds the tables of c and
@@ -294,11 +303,11 @@ func (c *subcase) costliestInput(p *products, load []float64) (input int) {
 		if parents == 0 || c.gates[i].op != opInput {
 			continue
 		}
-		// Only a gate with several parents has a variable for its value. p.value[i] is the number of that variable. An
+		// Only a gate with several parents has a variable for its value. p.valueVariable[i] is its number. An
 		// input with one parent has no variable, so its size counts as 0.
 		size := 0.0
 		if parents > 1 {
-			size = load[p.value[i]]
+			size = load[p.valueVariable[i]]
 		}
 		if size > largest {
 			input = c.gates[i].basicEvent
@@ -330,12 +339,13 @@ func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 			*holds = 1
 			var used, common big.Int // used: the inputs below the arguments in the product
 			for _, a := range slices.SortedFunc(slices.Values(g.args), leastLikelyFirst) {
+				ofArgument := &support[a.gate()]
 				*fails = min(*fails+atMost[a.Not()], 1)
-				support[i].Or(&support[i], &support[a.gate()])
-				// The argument shares no input with those already in the product, so it is independent of them.
-				if common.And(&used, &support[a.gate()]).Sign() == 0 {
+				support[i].Or(&support[i], ofArgument)
+				independent := common.And(&used, ofArgument).Sign() == 0 // it shares no input with the product
+				if independent {
 					*holds *= atMost[a]
-					used.Or(&used, &support[a.gate()])
+					used.Or(&used, ofArgument)
 				}
 			}
 		}

@@ -20,7 +20,7 @@ const (
 // is a subtree that shares no input with the rest of the tree. An extra input represents it where it is used.
 type Diagram struct {
 	tree       *modularTree
-	m          *bdd.Manager
+	manager    *bdd.Manager
 	order      []int // the input of each variable
 	roots      []bdd.Ref
 	modules    []bdd.Ref
@@ -62,9 +62,9 @@ func (t *Tree) Diagram(
 	}
 	// The diagram fits, but may be too large once its modules are expanded. Reordering can shrink it.
 	if best.size() > maxNodes {
-		best.m.Reorder()
+		best.manager.Reorder()
 	}
-	return best, best.m.Err()
+	return best, best.manager.Err()
 }
 
 // diagram builds the decision diagrams of the roots and modules, with the inputs in the given order. If it reaches a
@@ -77,7 +77,7 @@ func (m *modularTree) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 // newDiagram returns an empty Diagram for m, with a new BDD manager. order lists the input of each variable. Call
 // build to construct the decision diagrams.
 func (m *modularTree) newDiagram(order []int, opts bdd.Options) *Diagram {
-	return &Diagram{tree: m, m: bdd.New(opts), order: order}
+	return &Diagram{tree: m, manager: bdd.New(opts), order: order}
 }
 
 // build creates a BDD variable for each input in d.order, and builds the decision diagrams d.roots and d.modules. It
@@ -87,12 +87,12 @@ func (d *Diagram) build() error {
 	m := d.tree
 	inputs := make([]bdd.Ref, m.inputs+len(m.modules))
 	for _, i := range d.order {
-		inputs[i] = d.m.Var()
+		inputs[i] = d.manager.Var()
 	}
-	d.m.Keep() // protect the variables from garbage collection
-	functions := m.buildFunctions(d.m, m.outputs(), func(i int) bdd.Ref { return inputs[i] }, &d.gatesBuilt)
+	d.manager.Keep() // protect the variables from garbage collection
+	functions := m.buildFunctions(d.manager, m.outputs(), func(i int) bdd.Ref { return inputs[i] }, &d.gatesBuilt)
 	d.roots, d.modules = functions[:len(m.roots)], functions[len(m.roots):]
-	return d.m.Err()
+	return d.manager.Err()
 }
 
 // size estimates the number of nodes that the roots have when all modules are expanded in place. A module is a subtree
@@ -104,41 +104,40 @@ func (d *Diagram) size() int {
 	count := func(functions ...bdd.Ref) int {
 		total := 0
 		// Widths gives the number of nodes of each variable.
-		for v, nodes := range d.m.Widths(functions...) {
+		for v, nodes := range d.manager.Widths(functions...) {
 			total += nodes * inputSize[d.order[v]]
 		}
 		return total
 	}
 	for i, f := range d.modules {
-		inputSize[d.tree.inputs+i] = count(f)
+		inputSize[d.tree.moduleInput(i)] = count(f)
 	}
 	return count(d.roots...)
 }
 
 // Order lists the inputs of the tree from the top of the diagram to the bottom, with each module expanded in place. A
 // module is a subtree that shares no input with the rest of the tree.
-func (d *Diagram) Order() []int {
-	var found []int
-	var expand func(functions ...bdd.Ref)
-	expand = func(functions ...bdd.Ref) {
-		// Support lists the variables that the functions depend on, from the top down.
-		for _, v := range d.m.Support(functions...) {
-			if i := d.order[v]; i < d.tree.inputs {
-				found = append(found, i)
-			} else {
-				expand(d.modules[i-d.tree.inputs])
-			}
+func (d *Diagram) Order() []int { return d.appendInputs(nil, d.roots...) }
+
+// appendInputs appends to found the inputs that functions depend on, from the top of the diagram down. It replaces an
+// input that represents a module by the inputs of that module.
+func (d *Diagram) appendInputs(found []int, functions ...bdd.Ref) []int {
+	for _, v := range d.manager.Support(functions...) {
+		input := d.order[v]
+		if input < d.tree.inputs {
+			found = append(found, input)
+		} else {
+			found = d.appendInputs(found, d.modules[input-d.tree.inputs])
 		}
 	}
-	expand(d.roots...)
 	return found
 }
 
 // Compose returns the functions of the roots, rebuilt in the manager m. The call of(i) must return the function in m
 // for input i.
 func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
-	vars := make([]bdd.Ref, len(d.order)) // by variable of d: the function in m that replaces it
-	place := lists.Positions(d.order)
+	vars := make([]bdd.Ref, len(d.order))  // by variable of d: the function in m that replaces it
+	variableOf := lists.Positions(d.order) // by input
 	for v, i := range d.order {
 		if i < d.tree.inputs {
 			vars[v] = of(i)
@@ -146,11 +145,11 @@ func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref 
 	}
 	// A module uses only earlier modules, so their functions are already in vars.
 	for i, f := range d.modules {
-		vars[place[d.tree.inputs+i]] = m.Compose(d.m, f, vars)
+		vars[variableOf[d.tree.moduleInput(i)]] = m.Compose(d.manager, f, vars)
 	}
 	roots := make([]bdd.Ref, len(d.roots))
 	for i, f := range d.roots {
-		roots[i] = m.Compose(d.m, f, vars)
+		roots[i] = m.Compose(d.manager, f, vars)
 	}
 	return roots
 }

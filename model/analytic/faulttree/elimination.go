@@ -22,7 +22,7 @@ type Elimination struct {
 	Inputs    []int   // the inputs that the root depends on
 	Unate     bool    // the root is monotone, rising or falling, in each input
 	tables    [][]float64
-	rootValue int // the value of the last gate for which the root is true
+	rootValue int // the value of the root's gate for which the root is true: 0 if the root is negated, and else 1
 }
 
 // Limits on the search for an elimination order.
@@ -46,7 +46,8 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, maxCost float64) *El
 		return nil
 	}
 	f := t.factorize(gates)
-	search := elimination.NewSearch(f.variables, f.scopes, len(gates)-1) // keep the variable of the root
+	rootVariable := len(gates) - 1 // the only variable that is not summed out
+	search := elimination.NewSearch(f.variables, f.scopes, rootVariable)
 	if search == nil {
 		return nil
 	}
@@ -114,13 +115,14 @@ func (e *Elimination) Prob(ctx context.Context, inputs []bdd.Prob) (bdd.Prob, er
 func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float64, given []bdd.Prob, err error) {
 	// Slopes also returns the derivatives by the entries of the inputs' tables. The sum is linear in each table, so a
 	// derivative is the probability given that value of the input.
-	fails, slopes, err := e.plan.Slopes(ctx, e.tablesWith(inputs), 1-e.rootValue, len(inputs))
+	rootIsFalse := 1 - e.rootValue
+	fails, slopes, err := e.plan.Slopes(ctx, e.tablesWith(inputs), rootIsFalse, len(inputs))
 	if err != nil {
 		return 0, nil, err
 	}
 	given = make([]bdd.Prob, len(slopes))
 	for i, s := range slopes {
-		given[i] = bdd.Prob{P: s[1], Q: s[0]}
+		given[i] = bdd.Prob{P: s[1], Q: s[0]} // s is indexed by the value of the input
 	}
 	return fails, given, nil
 }
@@ -187,7 +189,7 @@ func (t *Tree) factorize(gates []int) *factors {
 func (f *factors) addConjunction(v int, a, b Literal) {
 	scope := []int{v, a.gate(), b.gate()}
 	slices.Sort(scope)
-	table := make([]float64, 8)
+	table := make([]float64, 1<<len(scope))
 	for i := range table { // bit k of i is the value of scope[k]
 		// holds reports whether the literal l is true in entry i of the table.
 		holds := func(l Literal) bool {

@@ -28,37 +28,55 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			continue
 		}
 		g := &t.gates[i]
-		// Only arguments with several parents can occur again below.
-		var shared []Literal
-		for _, a := range g.args {
-			if g.op == opAnd && parents[a.gate()] > 1 && len(shared) < maxImpliedLiterals {
-				shared = append(shared, a)
-			}
-		}
+		shared := g.sharedConjuncts(parents)
 		for _, a := range g.args {
 			below := a.gate()
 			if len(t.gates[below].args) == 0 {
 				continue
 			}
-			// On the path through gate i, the argument a may assume what i assumes, and also its shared siblings.
-			onThisPath := slices.Clone(implied[i])
-			for _, sibling := range shared {
-				if sibling != a {
-					onThisPath = append(onThisPath, sibling)
-				}
-			}
-			slices.Sort(onThisPath)
-			onThisPath = slices.Compact(onThisPath)
-			onThisPath = onThisPath[:min(len(onThisPath), maxImpliedLiterals)]
+			onThisPath := impliedInArgument(a, implied[i], shared)
 			if reached[below] { // keep only what the earlier paths imply too
-				onThisPath = slices.DeleteFunc(onThisPath, func(l Literal) bool {
-					_, known := slices.BinarySearch(implied[below], l)
-					return !known
-				})
+				notOnEarlierPaths := func(l Literal) bool { return !hasLiteral(implied[below], l) }
+				onThisPath = slices.DeleteFunc(onThisPath, notOnEarlierPaths)
 			}
 			implied[below] = onThisPath
 			reached[below] = true
 		}
 	}
 	return implied
+}
+
+// sharedConjuncts returns up to maxImpliedLiterals arguments of g that have several parents, or nil if g is not a
+// conjunction. Only such arguments can occur again below g. parents holds the number of parents of each gate.
+func (g *gate) sharedConjuncts(parents []int) (shared []Literal) {
+	if g.op != opAnd {
+		return nil
+	}
+	for _, a := range g.args {
+		if parents[a.gate()] > 1 && len(shared) < maxImpliedLiterals {
+			shared = append(shared, a)
+		}
+	}
+	return shared
+}
+
+// impliedInArgument returns a new sorted list of up to maxImpliedLiterals literals that the argument a may assume on
+// the path through one of its parents. These are the literals that the parent assumes, and the parent's
+// sharedConjuncts other than a.
+func impliedInArgument(a Literal, inParent, shared []Literal) []Literal {
+	implied := slices.Clone(inParent)
+	for _, sibling := range shared {
+		if sibling != a {
+			implied = append(implied, sibling)
+		}
+	}
+	slices.Sort(implied)
+	implied = slices.Compact(implied)
+	return implied[:min(len(implied), maxImpliedLiterals)]
+}
+
+// hasLiteral reports whether the sorted list contains l.
+func hasLiteral(sorted []Literal, l Literal) bool {
+	_, found := slices.BinarySearch(sorted, l)
+	return found
 }

@@ -15,6 +15,16 @@ type modularTree struct {
 	modules []Literal // each uses earlier modules only
 }
 
+// moduleInput returns the number of the input that represents m.modules[i].
+func (m *modularTree) moduleInput(i int) int { return m.inputs + i }
+
+// addModule makes l a module, and returns the new input that represents it.
+func (m *modularTree) addModule(l Literal) Literal {
+	input := m.moduleInput(len(m.modules))
+	m.modules = append(m.modules, l)
+	return m.Input(input)
+}
+
 // modularise divides the tree below roots into modules. A module is a subtree that shares no input with the rest of
 // the tree. inputs is the number of inputs of t.
 //
@@ -22,10 +32,6 @@ type modularTree struct {
 // c" becomes "m and c" with the module m = "a and b".
 func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m := &modularTree{Tree: New(), inputs: inputs}
-	addModule := func(l Literal) Literal { // returns the input that represents l
-		m.modules = append(m.modules, l)
-		return m.Input(inputs + len(m.modules) - 1)
-	}
 	parents := t.parentCounts(roots)
 	isModule := t.isModule(roots)
 	// A root stays in place, and is not replaced by an input.
@@ -47,11 +53,11 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 		}
 		// Gather the private arguments in a module, unless there is only one or they make up the whole gate.
 		if len(private) > 1 && len(shared) > 0 {
-			private = []Literal{addModule(m.add(gate{op: opAnd, args: private}))}
+			private = []Literal{m.addModule(m.add(gate{op: opAnd, args: private}))}
 		}
 		l := m.add(gate{op: g.op, k: g.k, basicEvent: g.basicEvent, args: append(private, shared...)})
 		if isModule[i] {
-			return addModule(l)
+			return m.addModule(l)
 		}
 		return l
 	})
@@ -61,27 +67,9 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 // isModule reports for each gate with arguments whether it is a module. A gate is a module if a depth-first walk from
 // the roots makes all its visits to the gate's descendants between entering and leaving the gate.
 func (t *Tree) isModule(roots []Literal) []bool {
-	// By gate: the steps of the walk at which it is first visited, last visited, and left.
-	first := make([]int, len(t.gates))
-	last := make([]int, len(t.gates))
-	left := make([]int, len(t.gates))
-	steps := 0
-	var visit func(i int)
-	visit = func(i int) {
-		steps++
-		last[i] = steps
-		if first[i] > 0 {
-			return
-		}
-		first[i] = steps
-		for _, a := range t.gates[i].args {
-			visit(a.gate())
-		}
-		steps++
-		left[i] = steps
-	}
+	walk := &timedWalk{tree: t, times: make([]visitTimes, len(t.gates))}
 	for _, r := range roots {
-		visit(r.gate())
+		walk.visit(r.gate())
 	}
 
 	// By gate: the first and the last visit to any descendant.
@@ -89,16 +77,46 @@ func (t *Tree) isModule(roots []Literal) []bool {
 	latest := make([]int, len(t.gates))
 	found := make([]bool, len(t.gates))
 	for i := range t.gates {
-		earliest[i] = steps
+		earliest[i] = walk.steps
 		for _, a := range t.gates[i].args {
 			b := a.gate()
-			earliest[i] = min(earliest[i], earliest[b], first[b])
-			latest[i] = max(latest[i], latest[b], last[b])
+			earliest[i] = min(earliest[i], earliest[b], walk.times[b].entered)
+			latest[i] = max(latest[i], latest[b], walk.times[b].lastVisited)
 		}
-		// All visits to descendants fall between entering and leaving the gate.
-		found[i] = len(t.gates[i].args) > 0 && earliest[i] > first[i] && latest[i] < left[i]
+		own := walk.times[i]
+		found[i] = len(t.gates[i].args) > 0 && own.entered < earliest[i] && latest[i] < own.left
 	}
 	return found
+}
+
+// A timedWalk is a depth-first walk through a tree that records when it visits each gate.
+type timedWalk struct {
+	tree  *Tree
+	steps int          // the number of steps so far
+	times []visitTimes // by gate
+}
+
+// visitTimes holds the steps of a walk, counted from 1, at which it meets one gate. They are 0 until it does.
+type visitTimes struct {
+	entered     int // the first visit
+	left        int // the end of the first visit, after all arguments
+	lastVisited int // the latest visit through any parent
+}
+
+// visit records a visit to gate i. The first visit goes on to its arguments.
+func (w *timedWalk) visit(i int) {
+	times := &w.times[i]
+	w.steps++
+	times.lastVisited = w.steps
+	if times.entered > 0 {
+		return
+	}
+	times.entered = w.steps
+	for _, a := range w.tree.gates[i].args {
+		w.visit(a.gate())
+	}
+	w.steps++
+	times.left = w.steps
 }
 
 // outputs returns the literals of the roots of m, followed by those of its modules. A module is a subtree that shares

@@ -28,19 +28,7 @@ func listedOrder(a, b int) int { return 0 }
 //   - as listed
 func (m *modularTree) orders() [][]int {
 	outputs := m.outputs()
-	moduleOf := make([]int, m.inputs+len(m.modules)) // by input: 0 below the roots, or 1 + the index of its module
-	for i, l := range m.modules {
-		for _, input := range m.depthFirst([]Literal{l}, listedOrder) {
-			moduleOf[input] = i + 1
-		}
-	}
-	sizes := make([]float64, len(m.gates)) // the inputs below each gate, counted once for each path
-	for i, g := range m.gates {
-		for _, a := range g.args {
-			sizes[i] += sizes[a.gate()]
-		}
-		sizes[i] = max(1, sizes[i])
-	}
+	sizes := m.unfoldedSizes()
 
 	// The comparisons of gates for depthFirst.
 	parents := m.parentCounts(outputs)
@@ -70,11 +58,36 @@ func (m *modularTree) orders() [][]int {
 		m.depthFirst(outputs, listedOrder),
 	}
 	// Bring the inputs of each module together, and otherwise keep their order.
+	moduleOf := m.moduleOfInputs()
 	for _, o := range orders {
 		slices.SortStableFunc(o, func(a, b int) int { return cmp.Compare(moduleOf[a], moduleOf[b]) })
 	}
 	slices.SortStableFunc(orders, func(a, b []int) int { return cmp.Compare(m.totalSpan(a), m.totalSpan(b)) })
 	return orders
+}
+
+// moduleOfInputs returns for each input the index of the module that uses it. An input outside all modules gets -1,
+// so that it sorts first.
+func (m *modularTree) moduleOfInputs() []int {
+	moduleOf := slices.Repeat([]int{-1}, m.inputs+len(m.modules))
+	for i, l := range m.modules {
+		for _, input := range m.depthFirst([]Literal{l}, listedOrder) {
+			moduleOf[input] = i
+		}
+	}
+	return moduleOf
+}
+
+// unfoldedSizes returns for each gate the number of inputs below it, counted once for each path. An input has size 1.
+func (t *Tree) unfoldedSizes() []float64 {
+	sizes := make([]float64, len(t.gates))
+	for i, g := range t.gates {
+		for _, a := range g.args {
+			sizes[i] += sizes[a.gate()]
+		}
+		sizes[i] = max(1, sizes[i])
+	}
+	return sizes
 }
 
 // totalSpan adds up, over all gates, the distance in order between the first and the last input below the gate. Long

@@ -23,10 +23,10 @@ import (
 // No table has more than two variables, which is fewer than factorize needs. The price is the negative weights.
 // Subtractions lose digits, so the tables carry bounds on their errors.
 type products struct {
-	variables int     // the number of variables
-	scopes    [][]int // by table: its variables
-	tables    []elimination.Rounded
-	value     []int // by gate: the variable for its value, if it has several parents
+	variables     int     // the number of variables
+	scopes        [][]int // by table: its variables
+	tables        []elimination.Rounded
+	valueVariable []int // by gate: the variable for its value, if it has several parents
 }
 
 // newVariable adds a binary variable and returns its number.
@@ -47,31 +47,43 @@ func (p *products) add(table []float64, vars ...int) {
 	p.tables = append(p.tables, elimination.Rounded{Values: table})
 }
 
+// addRounded is like add for a table of at most one variable whose entries have the given rounding errors.
+func (p *products) addRounded(table []float64, errors []float32, vars ...int) {
+	p.scopes = append(p.scopes, vars)
+	p.tables = append(p.tables, elimination.Rounded{Values: table, Errors: errors})
+}
+
 // asConjunctions rebuilds the tree below root from conjunctions, negations and inputs alone. It returns the new tree
 // and root.
 func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next := New()
-	return next, rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
-		if g.op != opAtLeast {
-			return next.copyGate(g, args)
+	roots := rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
+		if g.op == opAtLeast {
+			return next.expandAtLeast(g.k, args)
 		}
-		atLeast := make([]Literal, g.k+1) // atLeast[i]: at least i of the arguments visited so far are true
-		atLeast[0] = trueLiteral
-		// At least i are true if they were already, or if a is true and at least i-1 were.
-		for _, a := range slices.Backward(args) {
-			for i := g.k; i > 0; i-- {
-				atLeast[i] = next.or(next.And(a, atLeast[i-1]), atLeast[i])
-			}
+		return next.copyGate(g, args)
+	})
+	return next, roots[0]
+}
+
+// expandAtLeast returns the literal for "at least k of args are true", built from conjunctions and negations alone.
+func (t *Tree) expandAtLeast(k int, args []Literal) Literal {
+	atLeast := make([]Literal, k+1) // atLeast[i]: at least i of the arguments visited so far are true
+	atLeast[0] = trueLiteral
+	// At least i are true if they were already, or if a is true and at least i-1 were.
+	for _, a := range slices.Backward(args) {
+		for i := k; i > 0; i-- {
+			atLeast[i] = t.or(t.And(a, atLeast[i-1]), atLeast[i])
 		}
-		return atLeast[g.k]
-	})[0]
+	}
+	return atLeast[k]
 }
 
 // newProducts returns tables over binary variables whose product, summed over all values of the variables, is the
 // probability of the conjunction with the gate index root. inputs holds the probability of each input. t must come
 // from asConjunctions.
 func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
-	p := &products{value: make([]int, len(t.gates))}
+	p := &products{valueVariable: make([]int, len(t.gates))}
 	parents := t.parentCounts([]Literal{literalOf(root)})
 
 	// Create the variables, and the tables that define the value variables.
@@ -85,16 +97,16 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 			selector[i] = p.newVariable()
 		}
 		if n > 1 {
-			p.value[i] = p.newVariable()
+			p.valueVariable[i] = p.newVariable()
 			if g.op == opAnd {
 				// With these weights, the value 0 gets 1 - P(true), and the value 1 gets P(true).
 				p.add([]float64{
 					1, 0, // selector 0: the weight of the term 1, for the values 0 and 1
 					-1, 1, // selector 1: the weight of the term P(true), for the values 0 and 1
-				}, p.value[i], selector[i])
+				}, p.valueVariable[i], selector[i])
 			} else {
 				// An input is false with the probability Q, and true with the probability P.
-				p.add([]float64{inputs[g.basicEvent].Q, inputs[g.basicEvent].P}, p.value[i])
+				p.add([]float64{inputs[g.basicEvent].Q, inputs[g.basicEvent].P}, p.valueVariable[i])
 			}
 		}
 	}
@@ -107,25 +119,30 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	return p
 }
 
+// termWeights holds the weights that a table gives to the two terms of a sum over a binary variable.
+type termWeights struct{ atZero, atOne float64 }
+
+// The weights that tieArguments uses.
+var (
+	onlyZero     = termWeights{atZero: 1}
+	onlyOne      = termWeights{atOne: 1}
+	zeroMinusOne = termWeights{atZero: 1, atOne: -1}
+	zeroPlusOne  = termWeights{atZero: 1, atOne: 1}
+)
+
 // tieArguments adds the tables to p that tie the arguments of the conjunction i to its selector. The root has no
 // selector, and counts as always selected. parents and selector hold the number of parents and the selector variable
 // of each gate. inputs holds the probability of each input.
 func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector []int, inputs []bdd.Prob) {
-	// tie adds a table for the variable v of an argument. selected holds the factors for v = 0 and v = 1 that apply if
-	// the selector of gate i is 1. unselected holds those that apply if it is 0.
-	tie := func(v int, selected, unselected [2]float64) {
+	// tie adds a table for the variable v of an argument. The weights selected apply if the selector of gate i is 1,
+	// and the weights unselected if it is 0.
+	tie := func(v int, selected, unselected termWeights) {
 		if isRoot {
-			p.add([]float64{selected[0], selected[1]}, v)
+			p.add([]float64{selected.atZero, selected.atOne}, v)
 		} else {
-			p.add([]float64{unselected[0], selected[0], unselected[1], selected[1]}, selector[i], v)
+			p.add([]float64{unselected.atZero, selected.atZero, unselected.atOne, selected.atOne}, selector[i], v)
 		}
 	}
-	var (
-		onlyZero     = [2]float64{1, 0}  // the term with v = 0
-		onlyOne      = [2]float64{0, 1}  // the term with v = 1
-		zeroMinusOne = [2]float64{1, -1} // the difference of the two terms
-		both         = [2]float64{1, 1}  // their sum
-	)
 	// An argument is private if gate i is its only parent. Private inputs need no variables, so their probabilities
 	// are just multiplied.
 	privateInputsHold := 1.0
@@ -144,18 +161,16 @@ func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector [
 		case private: // a conjunction that must be true
 			tie(selector[b], onlyOne, onlyZero)
 		case a.negated(): // a shared argument, whose value must be 0
-			tie(p.value[b], onlyZero, both)
+			tie(p.valueVariable[b], onlyZero, zeroPlusOne)
 		default: // a shared argument, whose value must be 1
-			tie(p.value[b], onlyOne, both)
+			tie(p.valueVariable[b], onlyOne, zeroPlusOne)
 		}
 	}
 	rounding := float32(len(t.gates[i].args)) * 0x1p-52 // one rounding error for each factor of privateInputsHold
 	// Multiply by privateInputsHold: always for the root, and otherwise only where the selector is 1.
 	if isRoot {
-		p.add([]float64{privateInputsHold})
-		p.tables[len(p.tables)-1].Errors = []float32{rounding}
+		p.addRounded([]float64{privateInputsHold}, []float32{rounding})
 	} else if privateInputsHold < 1 {
-		p.add([]float64{1, privateInputsHold}, selector[i])
-		p.tables[len(p.tables)-1].Errors = []float32{0, rounding}
+		p.addRounded([]float64{1, privateInputsHold}, []float32{0, rounding}, selector[i])
 	}
 }

@@ -45,13 +45,14 @@ func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int)
 	a := &attempt{}
 	a.resume, a.stop = iter.Pull(func(suspend func(struct{}) bool) {
 		// The diagram calls moreNodes at its limit. The attempt sleeps until its next turn, and then continues with
-		// the raised limit. A result of 0 refuses more nodes.
-		moreNodes := func() int {
+		// the raised limit.
+		const refuse = 0
+		moreNodes := func() (newLimit int) {
 			if a.finished || a.limit == maxNodes {
-				return 0
+				return refuse
 			}
 			if resumed := suspend(struct{}{}); !resumed { // the attempt was stopped
-				return 0
+				return refuse
 			}
 			return a.limit
 		}
@@ -77,12 +78,14 @@ func turns(attempts []*attempt, maxNodes int) iter.Seq2[*attempt, int] {
 			}
 			return yield(a, limit)
 		}
-		if !turn(attempts[0], firstRoundNodes) || !turn(attempts[0], roundGrowth*firstRoundNodes) {
+		favorite := attempts[0]
+		if !turn(favorite, firstRoundNodes) || !turn(favorite, roundGrowth*firstRoundNodes) {
 			return
 		}
 		leading := attempts
 		for limit := firstRoundNodes; ; limit *= roundGrowth {
-			if limit >= maxNodes {
+			isLastRound := limit >= maxNodes
+			if isLastRound {
 				leading = attempts
 			}
 			for _, a := range leading {
@@ -90,9 +93,10 @@ func turns(attempts []*attempt, maxNodes int) iter.Seq2[*attempt, int] {
 					return
 				}
 			}
-			if limit >= maxNodes {
+			if isLastRound {
 				return
 			}
+			// leading is a prefix of attempts, so this also ranks the attempts for the last round.
 			slices.SortStableFunc(leading, func(a, b *attempt) int { return b.gatesBuilt - a.gatesBuilt })
 			leading = leading[:(len(leading)+1)/2]
 		}
@@ -112,10 +116,11 @@ func (m *modularTree) race(
 		attempts[i] = m.newAttempt(ctx, order, maxNodes)
 		defer attempts[i].stop()
 	}
-	asked := false
+	asked := false // tryOther has been called
+	granted := 0   // the sum of the limits of all attempts
 	var err error
 	for a, limit := range turns(attempts, maxNodes) {
-		patience -= limit - a.limit
+		granted += limit - a.limit
 		a.limit = limit
 		a.resume()
 		a.gatesBuilt = a.diagram.gatesBuilt
@@ -126,7 +131,7 @@ func (m *modularTree) race(
 			err = a.err
 			a.diagram = nil // free its memory
 		}
-		if !asked && patience <= 0 {
+		if !asked && granted >= patience {
 			asked = true
 			if tryOther() {
 				return nil, nil

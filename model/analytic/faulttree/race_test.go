@@ -57,7 +57,7 @@ func TestRace(t *testing.T) {
 			want *= 0.75
 		}
 		halves := slices.Repeat([]bdd.Prob{{P: 0.5, Q: 0.5}}, 2*n)
-		if got := d.m.Weigh(halves).Prob(d.roots[0]).Q; got != want || !slices.Equal(d.order, c.wantOrder) {
+		if got := d.manager.Weigh(halves).Prob(d.roots[0]).Q; got != want || !slices.Equal(d.order, c.wantOrder) {
 			t.Errorf("%s: got %g in the order %v, want %g in the order %v", c.name, got, d.order, want, c.wantOrder)
 		}
 	}

@@ -191,9 +191,21 @@ func (t *Tree) parentCounts(roots []Literal) []int {
 
 // The ways in which an input can occur below a root. They are bits, and can be combined.
 const (
-	occursPositively uint8 = 1 << iota
-	occursNegated
+	occursNowhere    uint8 = 0
+	occursPositively uint8 = 1
+	occursNegated    uint8 = 2
 )
+
+// negatePolarity returns how something occurs below a negation, if it occurs as s without it.
+func negatePolarity(s uint8) (negated uint8) {
+	if s&occursPositively != 0 {
+		negated |= occursNegated
+	}
+	if s&occursNegated != 0 {
+		negated |= occursPositively
+	}
+	return negated
+}
 
 // polarities maps each input below root to how it occurs: occursPositively, occursNegated, or both.
 func (t *Tree) polarities(root Literal) map[int]uint8 {
@@ -206,14 +218,12 @@ func (t *Tree) polarities(root Literal) map[int]uint8 {
 	// Pass the signs down from each gate to its arguments.
 	for i, s := range slices.Backward(signs) {
 		g := &t.gates[i]
-		if g.op == opInput && s != 0 {
+		if g.op == opInput && s != occursNowhere {
 			found[g.basicEvent] = s
 		}
-		// A negation exchanges the two bits.
-		swapped := (s&occursNegated)>>1 | (s&occursPositively)<<1
 		for _, a := range g.args {
 			if a.negated() {
-				signs[a.gate()] |= swapped
+				signs[a.gate()] |= negatePolarity(s)
 			} else {
 				signs[a.gate()] |= s
 			}
@@ -301,26 +311,28 @@ func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	next := New()
 	parents := t.parentCounts(roots)
 	implied := t.implied(roots) // by gate of t: a sorted list of literals that the gate may assume to be true
-	// The callback gets gate i of the old tree t as g. rebuilt holds the arguments of g as literals of the new tree next.
-	return next, rebuild(t, roots, func(i int, g *gate, rebuilt []Literal) Literal {
+	// The callback gets gate i of the old tree t as g. rebuilt holds its arguments as literals of the new tree next.
+	newRoots := rebuild(t, roots, func(i int, g *gate, rebuilt []Literal) Literal {
 		var args []Literal
-		for k, a := range g.args {
-			b := rebuilt[k] // a is the argument in the old tree, and b is its replacement in the new tree
-			if _, holds := slices.BinarySearch(implied[i], a); holds {
-				b = trueLiteral
-			} else if _, fails := slices.BinarySearch(implied[i], a.Not()); fails {
-				b = falseLiteral
+		for k, oldArg := range g.args {
+			newArg := rebuilt[k]
+			if hasLiteral(implied[i], oldArg) {
+				newArg = trueLiteral
+			} else if hasLiteral(implied[i], oldArg.Not()) {
+				newArg = falseLiteral
 			}
-			isConjunction := !b.negated() && next.gates[b.gate()].op == opAnd
+			argGate := &next.gates[newArg.gate()]
+			isConjunction := !newArg.negated() && argGate.op == opAnd
 			// Merge a conjunction into its only parent.
-			if g.op == opAnd && parents[a.gate()] == 1 && isConjunction {
-				args = append(args, next.gates[b.gate()].args...)
+			if g.op == opAnd && parents[oldArg.gate()] == 1 && isConjunction {
+				args = append(args, argGate.args...)
 			} else {
-				args = append(args, b)
+				args = append(args, newArg)
 			}
 		}
 		return next.copyGate(g, args)
 	})
+	return next, newRoots
 }
 
 // Functions builds a decision diagram in m for each literal in wanted. The last argument is a callback that returns

@@ -92,12 +92,12 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 type sweep struct {
 	ctx           context.Context
 	m             *bdd.Manager
-	nodeWorks     func(part int) bdd.Ref // returns the function "this node or link works"
+	works         func(part int) bdd.Ref // returns the function "this node or link works"
 	members       func(part int) Answer  // returns the Answer of a member
 	steps         []Step
 	membersLeft   []int               // by step: the members still to come
 	membersNeeded int                 // members that one connected component must have
-	needsAll      bool                // all members are needed, so it only matters whether a connected component has any
+	needsAll      bool                // all members are needed, so a component counts only whether it has any
 	mostCounted   int                 // the members of a connected component are counted only up to this number
 	mayBeWrong    bool                // some member can answer wrongly
 	memo          []map[string]Answer // by step and frontier.key: the results of answer
@@ -109,8 +109,13 @@ type sweep struct {
 // gives a wrong answer. Where both are false it does not answer.
 type Answer struct{ OK, Wrong bdd.Ref }
 
-// maxSweepStates limits the states of one sweep.
-const maxSweepStates = 5_000_000
+const (
+	maxSweepStates      = 5_000_000 // limits the states of one sweep
+	statesBetweenChecks = 1 << 11   // a sweep checks its context after this many new states
+)
+
+// noAnswer is the Answer of a group that never answers.
+var noAnswer = Answer{OK: bdd.False, Wrong: bdd.False}
 
 // A component is a connected component of the network visited so far.
 type component struct {
@@ -128,6 +133,9 @@ type frontier struct {
 // failedLabel is the label of a frontier node that has failed.
 const failedLabel = 0
 
+// componentAt returns the connected component of the frontier node at the given position, which must not have failed.
+func (f frontier) componentAt(position int) *component { return &f.components[f.labels[position]-1] }
+
 // Joined returns the Answer of a group whose members must be connected by working nodes and links. The argument need is
 // the least number of connected members that must answer. The answer is wrong if one of them answers wrongly.
 //
@@ -142,7 +150,7 @@ func Joined(
 	s := &sweep{
 		ctx:           ctx,
 		m:             m,
-		nodeWorks:     works,
+		works:         works,
 		members:       members,
 		steps:         steps,
 		membersLeft:   make([]int, len(steps)+1),
@@ -168,7 +176,7 @@ func Joined(
 }
 
 // answer returns the group's answer as a function of the variables of steps i and later, given the state f before step
-// i. The result is constant once a connected component with enough members decides it. It is the zero Answer if too
+// i. The result is constant once a connected component with enough members decides it. It is noAnswer if too
 // few members can still be connected, or after an error. answer memoizes its results, and sets s.err if there are too
 // many states or the context ends.
 func (s *sweep) answer(i int, f frontier) Answer {
@@ -194,7 +202,7 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	}
 	tooFew := !s.needsAll && possible < s.membersNeeded
 	if tooFew || s.err != nil || s.m.Err() != nil {
-		return Answer{}
+		return noAnswer
 	}
 
 	key := f.key()
@@ -206,7 +214,7 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	s.states++
 	if s.states > maxSweepStates {
 		s.err = fmt.Errorf("%w, because its nodes can be connected in too many ways", bdd.ErrNodes)
-	} else if s.states%(1<<11) == 0 && s.err == nil { // check the context only now and then
+	} else if s.states%statesBetweenChecks == 0 && s.err == nil {
 		s.err = s.ctx.Err()
 	}
 	return a
@@ -233,28 +241,29 @@ func (s *sweep) step(i int, f frontier) Answer {
 	case leaveNode:
 		return s.leave(i, f)
 	case enterNode:
-		working, failed := f.addNode(true), f.addNode(false)
-		return s.ite(s.nodeWorks(step.Part), continueWith(working), continueWith(failed))
+		return s.ite(s.works(step.Part), continueWith(f.addWorkingNode()), continueWith(f.addFailedNode()))
 	case visitLink:
-		// Equal labels mean that the ends are already connected.
-		if a, b := f.labels[at], f.labels[step.other]; a == failedLabel || b == failedLabel || a == b {
+		a, b := f.labels[at], f.labels[step.other]
+		alreadyConnected := a == b
+		if a == failedLabel || b == failedLabel || alreadyConnected {
 			return s.answer(i+1, f) // the link makes no difference
 		}
-		return s.ite(s.nodeWorks(step.Part), continueWith(f.join(at, step.other, s.mostCounted)), continueWith(f))
+		return s.ite(s.works(step.Part), continueWith(f.join(at, step.other, s.mostCounted)), continueWith(f))
 	}
 
 	// The step is visitMember.
 	withoutMember := continueWith(f)
 	if s.needsAll {
-		withoutMember = func() Answer { return Answer{} }
+		withoutMember = func() Answer { return noAnswer }
 	}
 	if f.labels[at] == failedLabel { // the member's network node has failed
 		return withoutMember()
 	}
 	// The member answers correctly, or wrongly, or not at all.
 	member := s.members(step.Part)
-	return s.ite(member.OK, continueWith(f.addMember(at, false, s.mostCounted)), func() Answer {
-		return s.ite(member.Wrong, continueWith(f.addMember(at, true, s.mostCounted)), withoutMember)
+	const correct, wrong = false, true
+	return s.ite(member.OK, continueWith(f.addMember(at, correct, s.mostCounted)), func() Answer {
+		return s.ite(member.Wrong, continueWith(f.addMember(at, wrong, s.mostCounted)), withoutMember)
 	})
 }
 
@@ -267,11 +276,11 @@ func (s *sweep) leave(i int, f frontier) Answer {
 	labels := slices.Delete(slices.Clone(f.labels), at, at+1)
 	var closed component // the node's connected component, if this was its last frontier node
 	if label != failedLabel && !slices.Contains(labels, label) {
-		closed = f.components[label-1]
+		closed = *f.componentAt(at)
 	}
 	switch {
 	case closed.members > 0 && s.needsAll: // these members are cut off from the others
-		return Answer{}
+		return noAnswer
 	case closed.members >= s.membersNeeded:
 		return answerOf(closed)
 	}
@@ -304,25 +313,25 @@ func (f frontier) key() string {
 	return string(key)
 }
 
-// addNode returns f with a node appended to the frontier: as a new connected component if works is set, and as failed
-// otherwise.
-func (f frontier) addNode(works bool) frontier {
-	g := frontier{labels: append(slices.Clone(f.labels), failedLabel), components: f.components}
-	if works {
-		g.components = append(slices.Clone(f.components), component{})
-		g.labels[len(f.labels)] = uint8(len(g.components))
-	}
-	return g
+// addWorkingNode returns f with a node appended to the frontier that forms a new connected component.
+func (f frontier) addWorkingNode() frontier {
+	components := append(slices.Clone(f.components), component{})
+	return frontier{labels: append(slices.Clone(f.labels), uint8(len(components))), components: components}
+}
+
+// addFailedNode returns f with a failed node appended to the frontier.
+func (f frontier) addFailedNode() frontier {
+	return frontier{labels: append(slices.Clone(f.labels), failedLabel), components: f.components}
 }
 
 // addMember returns f with a member added to the connected component of the frontier node f.labels[at]. The flag wrong
 // is set if the member answers wrongly. The member count is capped at maxCount.
 func (f frontier) addMember(at int, wrong bool, maxCount int) frontier {
-	components := slices.Clone(f.components)
-	c := &components[f.labels[at]-1]
+	g := frontier{labels: f.labels, components: slices.Clone(f.components)}
+	c := g.componentAt(at)
 	c.members = min(c.members+1, maxCount)
 	c.wrong = c.wrong || wrong
-	return frontier{labels: f.labels, components: components}
+	return g
 }
 
 // join returns f with the connected components of the frontier nodes at indexes a and b merged. The member count is
@@ -335,7 +344,7 @@ func (f frontier) join(a, b, maxCount int) frontier {
 			g.labels[i] = to
 		}
 	}
-	merged, absorbed := &g.components[to-1], g.components[from-1]
+	merged, absorbed := g.componentAt(b), f.componentAt(a)
 	merged.members = min(merged.members+absorbed.members, maxCount)
 	merged.wrong = merged.wrong || absorbed.wrong
 	return g.canonical()
@@ -344,7 +353,7 @@ func (f frontier) join(a, b, maxCount int) frontier {
 // canonical renumbers the connected components in the order of their first nodes, and drops those that have left the
 // frontier. It overwrites f.labels.
 func (f frontier) canonical() frontier {
-	var newLabel [256]uint8
+	var newLabel [256]uint8 // by old label; 0 until the first node with that label is found
 	var components []component
 	for i, label := range f.labels {
 		if label == failedLabel {

@@ -50,7 +50,7 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 				found[w] = true
 				candidates = append(candidates, w)
 			}
-			if visited[w] && unvisited[w] == 0 && w != v { // v was the last unvisited neighbor, so w leaves the frontier
+			if visited[w] && unvisited[w] == 0 && w != v { // w waited only for v, and leaves the frontier
 				width--
 			}
 		}
@@ -70,19 +70,22 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 			continue
 		}
 
-		// Take the candidate that makes the frontier grow least.
-		best := 0
-		leastGrowth := math.MaxInt
-		for i, candidate := range candidates {
-			growth := frontierGrowth(candidate, neighbors, visited, unvisited)
-			if growth < leastGrowth {
-				best = i
-				leastGrowth = growth
-			}
-		}
+		best := leastGrowing(candidates, neighbors, visited, unvisited)
 		v = candidates[best]
 		candidates = slices.Delete(candidates, best, best+1)
 	}
+}
+
+// leastGrowing returns the index in candidates of the first node with the smallest frontierGrowth.
+func leastGrowing(candidates []int, neighbors [][]int, visited []bool, unvisited []int) (best int) {
+	leastGrowth := math.MaxInt
+	for i, candidate := range candidates {
+		if growth := frontierGrowth(candidate, neighbors, visited, unvisited); growth < leastGrowth {
+			best = i
+			leastGrowth = growth
+		}
+	}
+	return best
 }
 
 // frontierGrowth returns by how many nodes the frontier would grow if v were visited next. unvisited holds, by node,

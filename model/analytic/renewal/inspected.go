@@ -42,6 +42,16 @@ type Inspected struct {
 	sumRules           sync.Map                // *discreteGaussRule, by the number of terms
 }
 
+// Indexes into the arrays of three probabilities that an Inspected returns.
+const (
+	whileUp       = iota // the component works
+	whileHidden          // it has failed, and no inspection has found that yet
+	whileInRepair        // it is being repaired
+)
+
+// justBefore is the relative amount by which a time is moved back to evaluate a function just before a jump.
+const justBefore = 1e-12
+
 // Limits on the accuracy of an Inspected.
 const (
 	minAvailability  = 1e-4  // below this availability an Inspected loses too many digits
@@ -60,12 +70,14 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	// A mesh has its panel boundaries at the breaks.
 	breaks := breaksOfSum(life, repair)
 	longestCycle := life.SurvivalQuantile(negligibleTail) + repair.SurvivalQuantile(negligibleTail)
-	r.cycleMesh = newMesh(panels(longestCycle, maxPanelRatio, math.Inf(1), breaks))
+	anyWidth := math.Inf(1)
+	r.cycleMesh = newMesh(panels(longestCycle, maxPanelRatio, anyWidth, breaks))
 	// Fold the breaks into one inspection interval, for a second mesh that covers only that interval.
 	for i := range breaks {
 		breaks[i] = math.Mod(breaks[i], every)
 	}
-	period := newMesh(panels(every, maxPanelRatio, every/4, breaks))
+	maxWidth := every / 4
+	period := newMesh(panels(every, maxPanelRatio, maxWidth, breaks))
 	if len(r.cycleMesh.panelEnds) > maxPanels || len(period.panelEnds) > maxPanels {
 		return nil
 	}
@@ -82,13 +94,13 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 
 	// The mean times in the three states, divided by their sum, are their probabilities.
 	meanHidden := period.integral(r.failedSince)(every)
-	r.Mean = [3]float64{life.Mean(), meanHidden, repair.Mean()}
-	cycle := r.Mean[0] + r.Mean[1] + r.Mean[2]
+	r.Mean = [3]float64{whileUp: life.Mean(), whileHidden: meanHidden, whileInRepair: repair.Mean()}
+	cycle := r.Mean[whileUp] + r.Mean[whileHidden] + r.Mean[whileInRepair]
 	r.repairsPerInterval = every / cycle
 	scaled(r.Mean[:], 1/cycle)
 	// Each cycle has exactly one failure, so failedSince(every) must be 1.
 	accurate := math.Abs(r.failedSince(every)-1) <= densityTolerance // false for NaN
-	if !accurate || r.Mean[0] < minAvailability {
+	if !accurate || r.Mean[whileUp] < minAvailability {
 		return nil
 	}
 	return r
@@ -195,20 +207,20 @@ func (r *inspectedFromStart) extend(n int) {
 // at returns the probabilities p of up, hidden failure and repair just before t. If rate is set, the second result is
 // the failure intensity.
 func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float64) {
-	// The 1e-12 keeps rounding from counting an inspection at t itself.
-	inspections := max(0, int(math.Ceil((t-r.first)/r.interval-1e-12))) // strictly before t
+	const negligible = 1e-20
+	// Subtracting justBefore keeps rounding from counting an inspection at t itself.
+	inspections := max(0, int(math.Ceil((t-r.first)/r.interval-justBefore))) // strictly before t
 	r.extend(inspections)
-	p[1] = r.hidden(t, inspections)
+	p[whileHidden] = r.hidden(t, inspections)
 	for k := inspections - 1; k >= 0; k-- {
-		// The factor moves the time to just before t, so that a repair that ends at t is still in progress.
-		unfinished := r.repair.Survival(r.since(k, t) * (1 - 1e-12))
-		p[2] += r.repairBegins[k] * unfinished
-		// Repairs that began even earlier are negligible.
-		if unfinished < 1e-20 {
+		// A repair that ends exactly at t counts as still in progress.
+		unfinished := r.repair.Survival(r.since(k, t) * (1 - justBefore))
+		p[whileInRepair] += r.repairBegins[k] * unfinished
+		if unfinished < negligible { // the repairs that began even earlier are negligible too
 			break
 		}
 	}
-	p[0] = max(0, 1-p[1]-p[2])
+	p[whileUp] = max(0, 1-p[whileHidden]-p[whileInRepair])
 	if rate {
 		end := r.cycleMesh.end()
 		fails = r.life.Density(t)
@@ -224,10 +236,10 @@ func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float
 // At returns the steady-state probabilities of up, hidden failure and repair just before the time s after an
 // inspection, and the intensities of failure and recovery. Recoveries at fixed times are listed by Ends instead.
 func (r *Inspected) At(s float64) (p [3]float64, fails, recovers float64) {
-	s -= 1e-12 * s // just before s
-	p[1] = r.repairsPerInterval * r.failedSince(s)
-	p[2] = r.repairsPerInterval * r.sumOverDates(r.repair.Survival, s)
-	p[0] = max(0, 1-p[1]-p[2])
+	s -= justBefore * s
+	p[whileHidden] = r.repairsPerInterval * r.failedSince(s)
+	p[whileInRepair] = r.repairsPerInterval * r.sumOverDates(r.repair.Survival, s)
+	p[whileUp] = max(0, 1-p[whileHidden]-p[whileInRepair])
 	fails = r.repairsPerInterval * r.failureDensity.at(s)
 	recovers = r.repairsPerInterval * r.sumOverDates(r.repair.Density, s)
 	return p, fails, recovers
@@ -258,8 +270,7 @@ func (r *Inspected) Ends() []End {
 	ends := make([]End, len(finishing.Keys))
 	for i, after := range finishing.Keys {
 		p, _, _ := r.At(after)
-		// p[2] is the probability of being in repair just before that time.
-		share := finishing.Totals[i] / p[2]
+		share := finishing.Totals[i] / p[whileInRepair]
 		if share > 1-1e-9 { // all repairs, up to rounding
 			share = 1
 		}
@@ -282,17 +293,22 @@ func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64
 			}
 			continue
 		}
-		rule, known := r.sumRules.Load(next - n)
-		if !known {
-			rule = newSumRule(next - n)
-			r.sumRules.Store(next-n, rule)
-		}
-		for _, x := range rule.(*discreteGaussRule) {
+		for _, x := range r.sumRule(next - n) {
 			sum += x.weight * f(first+(float64(n)+x.at)*r.interval)
 		}
 		n = next
 	}
 	return sum
+}
+
+// sumRule returns the Gaussian quadrature for a sum of count terms, and caches it.
+func (r *Inspected) sumRule(count int) *discreteGaussRule {
+	if rule, known := r.sumRules.Load(count); known {
+		return rule.(*discreteGaussRule)
+	}
+	rule := newSumRule(count)
+	r.sumRules.Store(count, rule)
+	return rule
 }
 
 // A discreteGaussRule is the Gaussian quadrature for sums over 0, 1, ..., n-1. Its orthogonal polynomials are the
@@ -304,7 +320,8 @@ type discreteGaussRule [meshPoints]struct{ at, weight float64 }
 func newSumRule(count int) *discreteGaussRule {
 	n := float64(count)
 	jacobi := mat.NewSymDense(meshPoints, nil)
-	// The entries are the coefficients of the three-term recurrence of the discrete Chebyshev polynomials.
+	// The entries are the coefficients of the three-term recurrence of the discrete Chebyshev polynomials: (n-1)/2 on
+	// the diagonal, and beside it the square root of k²(n²-k²) / (4(4k²-1)).
 	for i := range meshPoints {
 		jacobi.SetSym(i, i, (n-1)/2)
 		if i > 0 {
@@ -314,7 +331,8 @@ func newSumRule(count int) *discreteGaussRule {
 	}
 	var eigen mat.EigenSym
 	var vectors mat.Dense
-	eigen.Factorize(jacobi, true)
+	const withVectors = true
+	eigen.Factorize(jacobi, withVectors)
 	eigen.VectorsTo(&vectors)
 	rule := new(discreteGaussRule)
 	for i, x := range eigen.Values(nil) {

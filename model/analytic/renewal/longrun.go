@@ -41,6 +41,13 @@ func (p Process) rateOf(include func(Move) bool) float64 {
 	return total
 }
 
+// operational is the index of the fully operational state in every automaton. A new component starts in it.
+const operational = 0
+
+// nextStage returns the only transition out of a failed state, which times that stage of the outage. state must not be
+// absorbing.
+func nextStage(a *model.Automaton, state int) model.Clock { return a.States[state].Clocks[0] }
+
 // LongRun returns the steady state of a component, given its automaton (its state machine). It treats the automaton as
 // a semi-Markov process that is renewed whenever it returns to state 0. The probability of a state is its visits per
 // cycle times its mean stay, divided by the mean cycle (Ross, Stochastic Processes, 1996, sec. 4.8). If an absorbing
@@ -52,7 +59,7 @@ func LongRun(a *model.Automaton) Process {
 	visits := make([]float64, len(a.States))
 	stays := make([]float64, len(a.States))
 	absorbed := make([]float64, len(a.States))
-	visits[0] = 1
+	visits[operational] = 1
 	var cycle, totalAbsorbed float64
 	var moves []Move
 	// Every transition leads to a later state or back to state 0, so one pass in order is enough.
@@ -100,18 +107,18 @@ func appendMoves(moves []Move, a *model.Automaton, from, to int, rate float64) [
 		if !(rate > 0) {
 			return moves
 		}
-		to = a.States[to].Clocks[0].To
+		to = nextStage(a, to).To
 	}
 }
 
 // sojournChances returns the probabilities that a visit to state takes zero time (fleeting) and positive time
 // (lasting). A visit to state 0, in which the component is fully operational, always takes positive time.
 func sojournChances(a *model.Automaton, state int) (fleeting, lasting float64) {
-	clocks := a.States[state].Clocks
-	if state == 0 || len(clocks) == 0 {
+	if state == operational || len(a.States[state].Clocks) == 0 {
 		return 0, 1
 	}
-	return clocks[0].Law.CDF(0), clocks[0].Law.Survival(0)
+	stay := nextStage(a, state).Law
+	return stay.CDF(0), stay.Survival(0)
 }
 
 // scaled multiplies xs by a factor, in place, and returns it.

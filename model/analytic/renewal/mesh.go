@@ -152,6 +152,7 @@ func (tab *table) at(t float64) float64 {
 	c := &tab.panels[panel]
 	// The polynomials are defined on [-1, 1].
 	x := 2*place - 1
+	// b(k) = c(k) + 2x b(k+1) - b(k+2), where b1 and b2 hold b(k+1) and b(k+2).
 	b1, b2 := 0.0, 0.0
 	for k := meshNodes - 1; k > 0; k-- {
 		b1, b2 = c[k]+2*x*b1-b2, b1
@@ -172,13 +173,15 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	}
 	slices.Sort(ends)
 	for i, b := range ends[1:] {
-		if a := ends[i]; b-a > 1e-15*b { // skip intervals that are empty up to rounding
-			for k, x := range gaussPoints {
-				near := a + (b-a)*x
-				weight := (b - a) * gaussWeights[k]
-				visit(near, t-near, weight)
-				visit(t-near, near, weight)
-			}
+		a := ends[i]
+		if nonEmpty := b-a > 1e-15*b; !nonEmpty { // up to rounding
+			continue
+		}
+		for k, x := range gaussPoints {
+			near := a + (b-a)*x // the distance from the nearer end of [0, t]
+			weight := (b - a) * gaussWeights[k]
+			visit(near, t-near, weight)
+			visit(t-near, near, weight)
 		}
 	}
 }
@@ -212,19 +215,28 @@ func delayed(f func(float64) float64, law dist.Law) func(t float64) float64 {
 
 // integral returns the function that maps t to the integral of f from 0 to t. f must be smooth on the panels.
 func (m *mesh) integral(f func(t float64) float64) func(t float64) float64 {
-	// upToPanel[p] is the integral up to the start of panel p. The loop at the end fills it in, from left to right.
-	upToPanel := make([]float64, len(m.panelEnds))
-	upTo := func(t float64) float64 {
-		panel, _ := m.locate(t)
-		from := m.panelEnds[panel]
-		sum := upToPanel[panel]
-		for k, x := range gaussPoints {
-			sum += (t - from) * gaussWeights[k] * f(from+(t-from)*x)
-		}
-		return sum
-	}
+	in := &antiderivative{mesh: m, f: f, upToPanel: make([]float64, len(m.panelEnds))}
+	// The end of panel p belongs to that panel, so in.at needs only the entries that are already filled in.
 	for p, end := range m.panelEnds[1:] {
-		upToPanel[p+1] = upTo(end)
+		in.upToPanel[p+1] = in.at(end)
 	}
-	return upTo
+	return in.at
+}
+
+// An antiderivative is the integral of a function f that is smooth on the panels of a mesh.
+type antiderivative struct {
+	*mesh
+	f         func(t float64) float64
+	upToPanel []float64 // by panel: the integral from 0 to its start
+}
+
+// at returns the integral of f from 0 to t.
+func (in *antiderivative) at(t float64) float64 {
+	panel, _ := in.locate(t)
+	from := in.panelEnds[panel]
+	sum := in.upToPanel[panel]
+	for k, x := range gaussPoints {
+		sum += (t - from) * gaussWeights[k] * in.f(from+(t-from)*x)
+	}
+	return sum
 }

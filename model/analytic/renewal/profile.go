@@ -27,25 +27,25 @@ type Profile struct {
 func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	states := a.States
 	p = Profile{Hazards: make([]float64, len(states)), Constant: true, Operational: 1}
-	if len(states[0].Clocks) == 0 {
+	failures := states[operational].Clocks // a clock is a transition out of a state, so there is one per failure mode
+	if len(failures) == 0 {
 		return p, true
 	}
-	// A clock is a transition out of a state. Each clock of state 0 is one failure mode. first.Win[j] is the
-	// probability that mode j occurs first, and first.Mean is the mean time to failure.
-	first := dist.Race(states[0].Laws())
-	p.Constant = !slices.ContainsFunc(states[0].Clocks, func(c model.Clock) bool { return !dist.Memoryless(c.Law) })
-	for j, c := range states[0].Clocks {
+	// first.Win[j] is the probability that mode j occurs first, and first.Mean is the mean time to failure.
+	first := dist.Race(states[operational].Laws())
+	p.Constant = !slices.ContainsFunc(failures, func(c model.Clock) bool { return !dist.Memoryless(c.Law) })
+	for j, c := range failures {
 		p.Hazards[c.To] = maxHazard(c.Law, age)
 		if math.IsInf(p.Hazards[c.To], 1) {
 			return p, false
 		}
 		// Add up the stages of the outage that this failure mode causes.
 		var mean, variance, residual float64
-		for i := c.To; i != 0; i = states[i].Clocks[0].To {
+		for i := c.To; i != operational; i = nextStage(a, i).To {
 			if len(states[i].Clocks) == 0 {
 				return p, false // it is never repaired
 			}
-			l := states[i].Clocks[0].Law
+			l := nextStage(a, i).Law
 			mean += l.Mean()
 			variance += l.Variance()
 			residual += maxResidualLife(l, p.Constant, age)

@@ -21,19 +21,19 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	all := make([]Process, len(times))
 	for k := range all {
 		all[k].Pi = make([]float64, len(a.States))
-		all[k].Pi[0] = 1
+		all[k].Pi[operational] = 1
 	}
-	race := dist.Race(a.States[0].Laws())
+	race := dist.Race(a.States[operational].Laws())
 	// The mean cycle is the mean time to failure divided by the probability of being up.
-	cycle := race.Mean / LongRun(a).Pi[0]
+	cycle := race.Mean / LongRun(a).Pi[operational]
 	// A clock is a transition out of a state. Each clock of state 0 is one failure mode, and race.Win[i] is the
 	// probability that mode i occurs first. Every other state has one clock, which leads to the next stage.
-	for i, c := range a.States[0].Clocks {
-		rate := race.Win[i] / cycle
+	for i, c := range a.States[operational].Clocks {
+		rate := race.Win[i] / cycle        // ν
 		var laws []dist.Law                // the stays of this outage so far
 		before := make([]Tail, len(times)) // the tails of T(j-1)
-		for at := c.To; at != 0; at = a.States[at].Clocks[0].To {
-			laws = append(laws, a.States[at].Clocks[0].Law)
+		for at := c.To; at != operational; at = nextStage(a, at).To {
+			laws = append(laws, nextStage(a, at).Law)
 			tails, err := Tails(laws, times)
 			if err != nil {
 				return nil, err
@@ -41,11 +41,11 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 			for k, tail := range tails {
 				p := &all[k]
 				p.Pi[at] = rate * max(0, tail.Excess-before[k].Excess)
-				p.Pi[0] = max(0, p.Pi[0]-p.Pi[at])
+				p.Pi[operational] = max(0, p.Pi[operational]-p.Pi[at])
 				// The move is a net flow: what leaves the state, minus what enters it from the state before.
 				// All moves lead to state 0, so together they give the frequency of full recoveries.
 				net := rate * (tail.Survival - before[k].Survival)
-				p.Moves = append(p.Moves, Move{From: at, To: 0, Rate: net})
+				p.Moves = append(p.Moves, Move{From: at, To: operational, Rate: net})
 			}
 			before = tails
 		}
@@ -66,6 +66,11 @@ const maxBreakpoints = 100
 // or two independent durations with the distributions in laws. It returns an error if two distributions have too many
 // breakpoints, or if the distribution of their sum cannot be calculated.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
+	breaks, end, err := breaksAndEndOfSum(laws)
+	if err != nil {
+		return nil, err
+	}
+	// survival returns P(T > t). The quadrature cannot pass on an error, so survival stores the first one in err.
 	survival := func(t float64) float64 {
 		if len(laws) == 1 {
 			return laws[0].Survival(t)
@@ -73,22 +78,6 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 		_, p, failed := dist.SumAt(laws, t)
 		err = cmp.Or(err, failed)
 		return p
-	}
-	// Collect the times at which the survival function may not be smooth: all sums of the breaks of the distributions.
-	breaks := []float64{0}
-	end := 0.0 // a time by which the sum has almost surely ended
-	for _, l := range laws {
-		var sums []float64
-		for _, x := range append(dist.Breaks(l), l.Mean()) {
-			for _, y := range breaks {
-				sums = append(sums, x+y)
-			}
-		}
-		breaks = append(breaks, sums...)
-		end += l.SurvivalQuantile(1e-30)
-		if len(laws) > 1 && len(breaks) > maxBreakpoints {
-			return nil, errors.New("the recovery times have too many distinct values to be added up")
-		}
 	}
 
 	// Integrate the survival function from the last time backward.
@@ -107,4 +96,27 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 		tails[k] = Tail{Survival: survival(t), Excess: excess}
 	}
 	return tails, err
+}
+
+// breaksAndEndOfSum describes the sum of independent durations with the distributions in laws. breaks lists the times
+// at which its survival function may not be smooth, which are all sums of the breaks and means of the distributions.
+// By the time end, the sum has almost surely ended. It returns an error if several distributions give more than
+// maxBreakpoints breaks.
+func breaksAndEndOfSum(laws []dist.Law) (breaks []float64, end float64, err error) {
+	const negligibleProbability = 1e-30
+	breaks = []float64{0}
+	for _, l := range laws {
+		var sums []float64
+		for _, x := range append(dist.Breaks(l), l.Mean()) {
+			for _, y := range breaks {
+				sums = append(sums, x+y)
+			}
+		}
+		breaks = append(breaks, sums...)
+		end += l.SurvivalQuantile(negligibleProbability)
+		if len(laws) > 1 && len(breaks) > maxBreakpoints {
+			return nil, 0, errors.New("the recovery times have too many distinct values to be added up")
+		}
+	}
+	return breaks, end, nil
 }

@@ -42,7 +42,7 @@ const (
 // the other by collocation.
 type Solution struct {
 	*mesh
-	part           *model.Automaton
+	automaton      *model.Automaton
 	failures       []dist.Law                  // the distributions of the competing times to failure
 	Kinks          []float64                   // times at which the probabilities are not smooth
 	stateAtAge     []func(age float64) float64 // by state i: c_i in the equation above
@@ -54,7 +54,7 @@ type Solution struct {
 // maxCycles mean cycles if that is shorter. It returns nil if a time to failure is discrete or the mesh would need too
 // many panels.
 func Solve(a *model.Automaton, end float64) *Solution {
-	failures := a.States[0].Laws()
+	failures := a.States[operational].Laws()
 	if slices.ContainsFunc(failures, isDiscrete) {
 		return nil
 	}
@@ -76,14 +76,17 @@ func Solve(a *model.Automaton, end float64) *Solution {
 		}
 	}
 	end = min(end, maxCycles*meanCycle)
-	for range 3 { // kinks recur after each further recovery
+	// Kinks recur after each further recovery. Each round doubles the number of cycles whose kinks are known.
+	const doublings = 3
+	for range doublings {
 		kinks = withPairSums(kinks, kinks, end)
 	}
-	m := newMesh(panels(end, maxPanelRatio, meanCycle/2, append(breaks, kinks...)))
+	maxWidth := meanCycle / 2
+	m := newMesh(panels(end, maxPanelRatio, maxWidth, append(breaks, kinks...)))
 	if len(m.panelEnds) > maxPanels {
 		return nil
 	}
-	r := &Solution{mesh: m, part: a, failures: failures, Kinks: kinks}
+	r := &Solution{mesh: m, automaton: a, failures: failures, Kinks: kinks}
 	r.tabulateCycle()
 	r.solveRenewalEquation()
 	return r
@@ -109,28 +112,30 @@ func withPairSums(xs, ys []float64, end float64) []float64 {
 // probability of each state at each age, and r.cycleDensity to the density of the cycle's length. Each failure mode is
 // a sequence of states, and each state adds one convolution.
 func (r *Solution) tabulateCycle() {
-	states := r.part.States
+	states := r.automaton.States
 	r.stateAtAge = make([]func(float64) float64, len(states))
-	r.stateAtAge[0] = func(x float64) float64 { return dist.RaceSurvival(r.failures, x) }
+	r.stateAtAge[operational] = func(x float64) float64 { return dist.RaceSurvival(r.failures, x) }
 	var renewals []func(float64) float64 // by failure mode: the density of the renewal that ends it
-	for j, clock := range states[0].Clocks {
+	for j, clock := range states[operational].Clocks {
 		// entering is the density of the age at which the component enters state.
 		state := clock.To
 		entering := func(x float64) float64 { return dist.RaceDensity(r.failures, j, x) }
-		for state != 0 && len(states[state].Clocks) > 0 {
-			stay := states[state].Clocks[0].Law
+		for state != operational && len(states[state].Clocks) > 0 {
+			stage := nextStage(r.automaton, state)
+			stay := stage.Law
 			r.stateAtAge[state] = r.convolution(entering, stay.Survival).at
 			if isDiscrete(stay) {
 				entering = r.tabulate(delayed(entering, stay)).at
 			} else {
 				entering = r.convolution(entering, stay.Density).at
 			}
-			state = states[state].Clocks[0].To
+			state = stage.To
 		}
-		if state == 0 {
+		if state == operational {
 			renewals = append(renewals, entering)
 		} else { // an absorbing state
-			r.stateAtAge[state] = r.convolution(entering, func(float64) float64 { return 1 }).at
+			staysForever := func(float64) float64 { return 1 }
+			r.stateAtAge[state] = r.convolution(entering, staysForever).at
 		}
 	}
 	r.cycleDensity = r.tabulate(func(x float64) float64 {
@@ -190,19 +195,8 @@ func addChebyshev(row []float64, place, weight float64) {
 // For a time beyond the solved range, At returns the steady state if the probabilities had reached it by the end of the
 // range, and nil if not.
 func (r *Solution) At(t float64, rates bool) (p, intensities []float64) {
-	// Beyond the solved range, check that the probabilities had settled by its end.
-	if end := r.end(); t > end {
-		steady := LongRun(r.part).Pi
-		p, intensities = r.At(end, rates)
-		if p == nil {
-			return nil, nil
-		}
-		for i := range p {
-			if math.Abs(p[i]-steady[i]) > sumTolerance {
-				return nil, nil
-			}
-		}
-		return steady, intensities
+	if t > r.end() {
+		return r.afterEnd(rates)
 	}
 
 	// Build a quadrature over the age, which is the time since the last renewal.
@@ -236,6 +230,22 @@ func (r *Solution) At(t float64, rates bool) (p, intensities []float64) {
 		}
 	}
 	return scaled(p, 1/total), intensities
+}
+
+// afterEnd implements At for times beyond the solved range. It returns the steady-state probabilities and the
+// intensities at the end of the range, or nil if the probabilities had not settled by then.
+func (r *Solution) afterEnd(rates bool) (steady, intensities []float64) {
+	steady = LongRun(r.automaton).Pi
+	atEnd, intensities := r.At(r.end(), rates)
+	if atEnd == nil {
+		return nil, nil
+	}
+	for i := range atEnd {
+		if math.Abs(atEnd[i]-steady[i]) > sumTolerance {
+			return nil, nil
+		}
+	}
+	return steady, intensities
 }
 
 // isDiscrete reports whether a distribution has no density, as a fixed time or a list of samples has none.

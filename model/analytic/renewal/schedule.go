@@ -53,8 +53,8 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	return s
 }
 
-// Refined returns a schedule like NewSchedule's, with its panels divided until it gives accurate means of some curves of
-// probabilities. Only the complement Q of each model.Prob is checked. It divides the panels at most twelve times.
+// Refined returns a schedule like NewSchedule's, with its panels divided until it gives accurate means of some curves
+// of probabilities. Only the complement Q of each model.Prob is checked. It divides the panels at most twelve times.
 //
 // curves(s)[i][k] must be the value of curve i at s.Times[k]. The last call of curves is for the schedule that is
 // returned. If curves returns an error, Refined stops and returns it.
@@ -99,14 +99,16 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 		first := p * panelPoints
 		tooCoarse := false
 		for k, f := range functions {
-			var size, a, b float64 // the largest value on the panel, and the last two Legendre coefficients
+			var size, highestCoefficient, secondCoefficient float64 // size is the largest value on the panel
 			for i, y := range f[first : first+panelPoints] {
 				size = max(size, y.Q)
-				a += w[i] * highest[i] * y.Q
-				b += w[i] * second[i] * y.Q
+				highestCoefficient += w[i] * highest[i] * y.Q
+				secondCoefficient += w[i] * second[i] * y.Q
 			}
-			last := max(math.Abs(a), math.Abs(b))
+			// Either coefficient alone could vanish because the function is symmetric on the panel.
+			last := max(math.Abs(highestCoefficient), math.Abs(secondCoefficient))
 			// The error of the mean is about last²/size, weighted by the panel's share of the time, (to-from)/end.
+			// The comparison with meanTolerance*mean is multiplied out, because size may be 0.
 			tooCoarse = tooCoarse || last*last*(to-from) > meanTolerance*size*means[k]*end
 		}
 		if tooCoarse {

@@ -28,8 +28,8 @@ type Spares struct {
 	totalLifetime *lifetime // T of all members, without the delay; nil if all lives are fixed
 	median        float64   // roughly the median of totalLifetime; see smallerTail
 
-	// table interpolates smallerTail up to totalLifetime.end(). It is nil for a single member.
-	table func(t float64) float64
+	// tabulatedTail interpolates smallerTail up to totalLifetime.end(). It is nil for a single member.
+	tabulatedTail func(t float64) float64
 }
 
 // A lifetime is the distribution of the life of one member, or of the time until several members have failed.
@@ -60,12 +60,12 @@ func newLifetime(race []dist.Law) *lifetime {
 	}
 	// Each probability gives one time in the left tail and one in the right tail.
 	for _, p := range [...]float64{1e-300, 1e-100, 1e-30, 1e-10, 1e-3, 0.05, 0.25, 0.5} {
-		first, last := math.Inf(1), math.Inf(1)
+		early, late := math.Inf(1), math.Inf(1)
 		for _, law := range race {
-			first = min(first, law.Quantile(p))
-			last = min(last, law.SurvivalQuantile(p))
+			early = min(early, law.Quantile(p))
+			late = min(late, law.SurvivalQuantile(p))
 		}
-		l.timeScales = append(l.timeScales, first, last)
+		l.timeScales = append(l.timeScales, early, late)
 	}
 	slices.Sort(l.timeScales)
 	for _, law := range race {
@@ -128,8 +128,8 @@ func (s *lifetime) interpolate(g func(t float64) float64) *table {
 		oldBreaks := len(breaks)
 		for p, coefficients := range tab.panels {
 			practicallyZero := isLog && !(panelMean(coefficients) > minLogProbability) // also true for NaN
-
-			if p == 0 || practicallyZero { // the first panel is never halved
+			// The first panel is never halved.
+			if p == 0 || practicallyZero {
 				continue
 			}
 			if panelError(coefficients) > tolerance {
@@ -165,30 +165,15 @@ func (s *lifetime) end() float64 { return s.timeScales[len(s.timeScales)-1] }
 //   - speed is positive, there are more than two members, and a density has kinks.
 //   - The calculated CDF and survival function do not add up to 1 within sumTolerance.
 func NewSpares(lives [][]dist.Law, speed float64) *Spares {
-	r := &Spares{}
-	var members []*lifetime
-	for _, laws := range lives {
-		if speed == 0 && len(laws) == 1 {
-			// The fixed part of a cold member's life only delays the result.
-			if shifted, ok := laws[0].(dist.Shifted); ok {
-				r.delay += shifted.After
-				laws = []dist.Law{shifted.Law}
-			}
-			if fixed, ok := laws[0].(dist.Fixed); ok {
-				r.delay += fixed.Time
-				continue
-			}
-		}
-		if len(laws) == 0 || slices.ContainsFunc(laws, isDiscrete) {
-			return nil
-		}
-		members = append(members, newLifetime(laws))
+	members, delay, ok := memberLifetimes(lives, speed)
+	if !ok {
+		return nil
 	}
 	hasKinks := func(l *lifetime) bool { return len(l.kinks) > 0 }
 	if speed > 0 && len(members) > 2 && slices.ContainsFunc(members, hasKinks) {
 		return nil
 	}
-	r.Kinks = []float64{r.delay}
+	r := &Spares{delay: delay, Kinks: []float64{delay}}
 	if len(members) == 0 {
 		return r
 	}
@@ -209,12 +194,37 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	if len(members) == 1 {
 		return r
 	}
-	// Check the accuracy: the CDF and the survival function must add up to 1. The negated test also rejects NaN.
-	if excess := total.cdf(r.median) + total.survival(r.median) - 1; !(math.Abs(excess) <= sumTolerance) {
+	// The CDF and the survival function must add up to 1.
+	excess := total.cdf(r.median) + total.survival(r.median) - 1
+	accurate := math.Abs(excess) <= sumTolerance // false for NaN
+	if !accurate {
 		return nil
 	}
-	r.table = total.tabulate(r.smallerTail)
+	r.tabulatedTail = total.tabulate(r.smallerTail)
 	return r
+}
+
+// memberLifetimes returns the lifetimes of the members of a standby, given the arguments of NewSpares. The fixed part
+// of a cold member's life only postpones the end, so it goes to delay instead. A cold member whose whole life is fixed
+// is left out. ok is false if any other member has no distribution or a discrete one.
+func memberLifetimes(lives [][]dist.Law, speed float64) (members []*lifetime, delay float64, ok bool) {
+	for _, laws := range lives {
+		if speed == 0 && len(laws) == 1 {
+			if shifted, isShifted := laws[0].(dist.Shifted); isShifted {
+				delay += shifted.After
+				laws = []dist.Law{shifted.Law}
+			}
+			if fixed, isFixed := laws[0].(dist.Fixed); isFixed {
+				delay += fixed.Time
+				continue
+			}
+		}
+		if len(laws) == 0 || slices.ContainsFunc(laws, isDiscrete) {
+			return nil, 0, false
+		}
+		members = append(members, newLifetime(laws))
+	}
+	return members, delay, true
 }
 
 // withSpare returns the distribution of the time until both s and spare have failed. The spare becomes active when s
@@ -303,15 +313,19 @@ func (r *Spares) smallerTail(t float64) float64 {
 // At returns the probability up that at least one member works at time t, and its complement down.
 func (r *Spares) At(t float64) (up, down float64) {
 	t -= r.delay
-	switch {
-	case t < 0 || t == 0 && r.totalLifetime != nil: // nothing can have failed yet
-		return 1, 0
-	case r.totalLifetime == nil: // all lives are fixed, and have ended
+	allFixed := r.totalLifetime == nil // the last member then fails exactly at the end of the delay
+	if allFixed {
+		if t < 0 {
+			return 1, 0
+		}
 		return 0, 1
 	}
+	if t <= 0 { // the last member cannot fail before the delay is over
+		return 1, 0
+	}
 	tail := r.smallerTail
-	if r.table != nil && t <= r.totalLifetime.end() {
-		tail = r.table
+	if r.tabulatedTail != nil && t <= r.totalLifetime.end() {
+		tail = r.tabulatedTail
 	}
 	p := tail(t)
 	if t < r.median {

@@ -18,21 +18,21 @@ import (
 // detected states of a failure have the same label, the undetected state gets the probability of both.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
-	race := a.States[0].Laws()
+	race := a.States[operational].Laws()
 	none, first := dist.RaceAt(race, t) // the probabilities that no failure has occurred, and that mode j came first
-	p[0] = none
-	// Each clock of state 0 is one failure mode, which leads to the state c.To.
-	for j, c := range a.States[0].Clocks {
-		next := a.States[c.To].Clocks
-		// The failure has no later state, or the caller cannot tell that state from this one.
-		if len(next) == 0 || seen[next[0].To] == seen[c.To] {
-			p[c.To] = first[j]
+	p[operational] = none
+	// Each clock of state 0 is one failure mode.
+	for j, failure := range a.States[operational].Clocks {
+		failed := failure.To
+		isFinal := len(a.States[failed].Clocks) == 0
+		if isFinal || seen[nextStage(a, failed).To] == seen[failed] { // the caller sees no further change
+			p[failed] = first[j]
 			continue
 		}
 		// The failure is still undetected if the detection takes longer than the time since the failure.
-		detect := next[0].Law
-		p[c.To] = meanSinceFailure(race, j, t, detect, detect.Survival)
-		p[next[0].To] = meanSinceFailure(race, j, t, detect, detect.CDF)
+		detection := nextStage(a, failed)
+		p[failed] = meanSinceFailure(race, j, t, detection.Law, detection.Law.Survival)
+		p[detection.To] = meanSinceFailure(race, j, t, detection.Law, detection.Law.CDF)
 	}
 	return p
 }
@@ -41,21 +41,8 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 // unless race[j] fires by t and before all other clocks in race. f must be smooth between the break points of law,
 // which are the times at which an integral over law must be split (see dist.Breaks).
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
-	// A discrete failure time has no density, so sum over its possible values.
 	if isDiscrete(race[j]) {
-		times := dist.Breaks(race[j])
-		slices.Sort(times)
-		var total, before float64
-		for _, at := range slices.Compact(times) {
-			if at > t {
-				break
-			}
-			// by[j] is the probability that race[j] has fired first by the time at.
-			_, by := dist.RaceAt(race, at)
-			total += (by[j] - before) * f(t-at)
-			before = by[j]
-		}
-		return total
+		return meanSinceDiscreteFailure(race, j, t, f)
 	}
 	var failureBreaks []float64
 	for _, l := range race {
@@ -78,4 +65,22 @@ func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(fl
 	early := dist.IntegrateFirst(race, j, t-half, byFailureTime, withMirrored(failureBreaks, delayBreaks))
 	late, _ := dist.Integrate(byDelay, 0, half, withMirrored(delayBreaks, failureBreaks))
 	return early + late
+}
+
+// meanSinceDiscreteFailure is meanSinceFailure for a discrete distribution race[j]. That has no density, so it sums
+// over the possible times of failure.
+func meanSinceDiscreteFailure(race []dist.Law, j int, t float64, f func(float64) float64) float64 {
+	times := dist.Breaks(race[j])
+	slices.Sort(times)
+	total := 0.0
+	firedBefore := 0.0 // the probability that race[j] has fired first at one of the earlier times
+	for _, at := range slices.Compact(times) {
+		if at > t {
+			break
+		}
+		_, firedFirst := dist.RaceAt(race, at) // by clock: the probability that it has fired first by then
+		total += (firedFirst[j] - firedBefore) * f(t-at)
+		firedBefore = firedFirst[j]
+	}
+	return total
 }

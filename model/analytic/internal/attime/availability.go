@@ -65,43 +65,60 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 	exponent := math.Ceil(math.Log(at*fastestRate(s, targets)) / math.Log(ratio))
 	fastest := math.Pow(ratio, exponent) / at
 
-	// Refined calls solveAt with finer and finer schedules. The results of the last call are used.
-	var c *transientSolutions
-	var curves [][]model.Prob
-	solveAt := func(schedule renewal.Schedule) ([][]model.Prob, error) {
-		c = &transientSolutions{
-			Structure: s,
-			times:     schedule.Times,
-			timesKey:  fmt.Sprint(schedule.Times),
-			byChain:   map[*process.Chain]*process.Course{},
-			byBlock:   map[*structure.Block]*process.Course{},
-		}
-		var solved []*structure.Target
-		for _, t := range targets {
-			if c.solveBlocks(t) {
-				solved = append(solved, t)
-			}
-		}
-		targets = solved
-		curves = c.availabilities(targets)
-		return curves, nil
-	}
-	schedule, _ := renewal.Refined(at, fastest, ratio, kinks, solveAt)
+	refiner := &curveRefiner{structure: s, targets: targets}
+	schedule, _ := renewal.Refined(at, fastest, ratio, kinks, refiner.solveAt)
 
-	for i, t := range targets {
-		var mean model.Prob // P is the availability and Q is 1 - P
-		for k, p := range curves[i] {
-			mean.P += schedule.Weights[k] * p.P
-			mean.Q += schedule.Weights[k] * p.Q
-		}
-		if mean.Q < mean.P { // the smaller probability is the more accurate
-			mean.P = 1 - mean.Q
-		}
-		basis := c.basis(t)
+	last := len(schedule.Times) - 1 // the last time of a schedule is its end
+	for i, t := range refiner.targets {
+		curve := refiner.curves[i]
+		basis := refiner.solutions.basis(t)
 		// BoundAt widens a probability by the error of leaving out states with many simultaneous failures.
-		t.AddChance(model.PointAvailability, at, t.Truncation.BoundAt(curves[i][len(c.times)-1]), basis)
-		t.AddChance(model.IntervalAvailability, at, t.Truncation.BoundAt(mean), basis)
+		t.AddChance(model.PointAvailability, at, t.Truncation.BoundAt(curve[last]), basis)
+		t.AddChance(model.IntervalAvailability, at, t.Truncation.BoundAt(meanOverTime(curve, schedule)), basis)
 	}
+}
+
+// A curveRefiner computes the availability curves of targets on finer and finer schedules. Its fields describe the
+// latest schedule.
+type curveRefiner struct {
+	structure *structure.Structure
+	targets   []*structure.Target // the targets whose blocks could be solved on every schedule so far
+	solutions *transientSolutions
+	curves    [][]model.Prob // the availability by target and time
+}
+
+// solveAt computes and returns r.curves for the times of schedule. If the blocks of a target cannot be solved, it
+// removes the target from r.targets and marks its measures as omitted. The error is always nil.
+func (r *curveRefiner) solveAt(schedule renewal.Schedule) ([][]model.Prob, error) {
+	r.solutions = &transientSolutions{
+		Structure: r.structure,
+		times:     schedule.Times,
+		timesKey:  fmt.Sprint(schedule.Times),
+		byChain:   map[*process.Chain]*process.Course{},
+		byBlock:   map[*structure.Block]*process.Course{},
+	}
+	var solved []*structure.Target
+	for _, t := range r.targets {
+		if r.solutions.solveBlocks(t) {
+			solved = append(solved, t)
+		}
+	}
+	r.targets = solved
+	r.curves = r.solutions.availabilities(solved)
+	return r.curves, nil
+}
+
+// meanOverTime returns the mean of an availability curve that has a value for each time of schedule. P is the
+// availability, and Q is 1 - P.
+func meanOverTime(curve []model.Prob, schedule renewal.Schedule) (mean model.Prob) {
+	for k, p := range curve {
+		mean.P += schedule.Weights[k] * p.P
+		mean.Q += schedule.Weights[k] * p.Q
+	}
+	if mean.Q < mean.P { // the smaller probability is the more accurate
+		mean.P = 1 - mean.Q
+	}
+	return mean
 }
 
 // breakpointsOf returns the times up to at where the availability of targets may not be smooth, and the ratio by which
@@ -175,13 +192,13 @@ func (c *transientSolutions) solveBlocks(t *structure.Target) bool {
 		}
 		chain := c.ChainOf(b)
 		course, err := c.solveBlock(b, chain)
-		switch {
-		case chain == nil || err != nil:
+		if chain == nil || err != nil {
 			t.Omit(model.TooManyStates, availabilityMeasures...)
 			return false
-			// Ageing means that a time to failure is not exponential. Approximating it by exponential phases misjudges
-			// how rarely a young component fails.
-		case chain.Ageing && !course.Exact:
+		}
+		// Ageing means that a time to failure is not exponential. Approximating it by exponential phases misjudges how
+		// rarely a young component fails.
+		if chain.Ageing && !course.Exact {
 			t.Omit(model.Aging, availabilityMeasures...)
 			return false
 		}
@@ -198,7 +215,8 @@ func (c *transientSolutions) solveBlock(b *structure.Block, chain *process.Chain
 		return course, nil
 	}
 	solve := func(ctx context.Context) (*process.Course, error) {
-		return c.ProcessOf(b).Course(ctx, c.times, false) // without the frequencies of failures
+		const withFailureRates = false
+		return c.ProcessOf(b).Course(ctx, c.times, withFailureRates)
 	}
 	// The digest identifies the solution only if the chain describes the block completely. It does not for a
 	// population, for approximated distributions (Phases), or for events at fixed times (Dates).
@@ -248,11 +266,13 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 		// Encode turns the distribution of a block into the probabilities of its binary variables, which begin at
 		// b.First.
 		copy(vars[b.First:], structure.Encode(pi))
-		// The block for the bad deploys of a service has the value 1 while some of them are live. It has a further
-		// variable, b.Coin, which is true if none of them hits the request.
-		if b.Coin > 0 && pi[1] > 0 {
-			// The number of live bad deploys has a Poisson distribution, so pi[1] = 1 - exp(-meanLive).
-			meanLive := -math.Log1p(-pi[1])
+		// The block for the bad deploys of a service has the value someLive while some of them are live. Only such a
+		// block has a further variable, b.Coin, which is true if none of them hits the request.
+		const someLive = 1
+		hasCoin := b.Coin > 0
+		if hasCoin && pi[someLive] > 0 {
+			// The number of live bad deploys has a Poisson distribution, so pi[someLive] = 1 - exp(-meanLive).
+			meanLive := -math.Log1p(-pi[someLive])
 			vars[b.Coin] = bdd.Prob(structure.SparedBySome(meanLive, c.Sys.Deploys[b.Deploys].Hits))
 		}
 	}

@@ -39,7 +39,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 		return v, false
 	}
 	// Build a binary decision diagram over the blocks. In it, root.Up is the Boolean function "the target is up".
-	diagram, root, err := structure.BuildExact(ctx, sys, target, limits, false /* ignore degraded states */)
+	const withDegraded = false
+	diagram, root, err := structure.BuildExact(ctx, sys, target, limits, withDegraded)
 	if err != nil {
 		return v, false
 	}
@@ -77,8 +78,9 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	if difference > exactTolerance*fine {
 		v = result.Widened(v, 2*difference, "the outage rate was integrated numerically over time")
 	}
+	agree := difference <= usefulTolerance*fine // false if a block had no exact solution, which gives NaN
 	// M is the manager of the diagram's nodes. If it has an error, the results are invalid.
-	return v, difference <= usefulTolerance*fine && diagram.M.Err() == nil
+	return v, agree && diagram.M.Err() == nil
 }
 
 // hasDiscreteLifetime reports whether any of parts has a time to failure with a discrete distribution.
@@ -101,9 +103,10 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 	for i, b := range blocks {
 		processes[i] = diagram.ProcessOf(b) // the stochastic process that the block follows over time
 	}
-	// A course is the transient solution of a block. The argument true asks for its field Leaving, which holds the
-	// frequencies of the moves out of value 0 at each time. Not every solution provides them.
-	courses := process.Courses(diagram.Ctx, processes, schedule.Times, true)
+	// A course is the transient solution of a block. Its field Leaving holds the frequencies of the moves out of value
+	// 0 at each time. Not every solution provides them.
+	const withLeaving = true
+	courses := process.Courses(diagram.Ctx, processes, schedule.Times, withLeaving)
 	unusable := func(c *process.Course) bool { return !c.Exact || len(c.Leaving) != len(schedule.Times) }
 	if courses == nil || slices.ContainsFunc(courses, unusable) {
 		return math.NaN()
@@ -116,15 +119,20 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 			if i < 0 { // b is static, or does not decide whether root is up
 				return renewal.Process{Pi: b.Pi}
 			}
-			moves := make([]renewal.Move, len(courses[i].Leaving[k]))
-			for to, rate := range courses[i].Leaving[k] {
-				moves[to] = renewal.Move{To: to, Rate: rate}
-			}
-			return renewal.Process{Pi: courses[i].Values[k], Moves: moves}
+			return snapshot(courses[i], k)
 		}
 		// Evaluate the diagram with these snapshots. exitRate(f) is how often per second the function f turns false.
 		_, exitRate := diagram.Under(stateOf)
 		mean += weight * exitRate(root.Up)
 	}
 	return mean
+}
+
+// snapshot returns the state of a block at the k-th time of its course. The only moves are those out of value 0.
+func snapshot(course *process.Course, k int) renewal.Process {
+	moves := make([]renewal.Move, len(course.Leaving[k]))
+	for to, rate := range course.Leaving[k] {
+		moves[to] = renewal.Move{From: 0, To: to, Rate: rate}
+	}
+	return renewal.Process{Pi: course.Values[k], Moves: moves}
 }

@@ -26,6 +26,22 @@ func (b unavailabilityBounds) relativeGap() float64 {
 	return (b.high.P - b.low.P) / max(b.high.P, math.SmallestNonzeroFloat64)
 }
 
+// trivialBounds are the bounds 0 and 1, which hold for every target.
+var trivialBounds = unavailabilityBounds{low: bdd.Prob{P: 0, Q: 1}, high: bdd.Prob{P: 1, Q: 0}}
+
+// needWork reports whether some of known should be narrowed further. That is so for bounds whose relative gap exceeds
+// goal, unless they already decide the requirements in q. The bounds 0 and 1 never count as deciding.
+func needWork(known []unavailabilityBounds, goal float64, q result.Request) bool {
+	return slices.ContainsFunc(known, func(b unavailabilityBounds) bool {
+		r := b.result(model.Target{})
+		trivial := b.low.P == 0 && b.high.P == 1
+		if b.relativeGap() > goal {
+			return trivial || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines)
+		}
+		return false
+	})
+}
+
 // Bounds returns lower and upper bounds on the unavailability of each target, or ErrBounds if the targets are not
 // Boolean. If it finds no better bounds than 0 and 1 for any target, it returns the error that stopped it.
 //
@@ -43,6 +59,8 @@ func Bounds(
 		firstSize    = 1 << 5
 		sizeForCases = 1 << 11 // case splitting is tried once the size has reached this
 		lastSize     = 1 << 15 // applies only if ctx has no deadline
+		sizeGrowth   = 4       // the factor from one round to the next
+		minFunctions = 64      // the first size is reduced until maxNodes holds this many functions
 
 		// Relative gaps at which the bounds are close enough, before and after case splitting.
 		narrowGap     = 1e-6
@@ -52,26 +70,14 @@ func Bounds(
 	if t == nil {
 		return nil, ErrBounds
 	}
-	inputs := upProbabilities(t.inputBlocks(), 1) // 1 leaves the failure probabilities unscaled
-	// Begin with the trivial bounds 0 and 1.
-	known := slices.Repeat([]unavailabilityBounds{{low: bdd.Prob{Q: 1}, high: bdd.Prob{P: 1}}}, len(targets))
+	inputs := upProbabilities(t.inputBlocks())
+	known := slices.Repeat([]unavailabilityBounds{trivialBounds}, len(targets))
 	goal := narrowGap
-	// isWide reports whether b needs more work: its gap exceeds the goal, and it does not decide the requirements.
-	isWide := func(b unavailabilityBounds) bool {
-		r := b.result(model.Target{})
-		trivial := b.low.P == 0 && b.high.P == 1
-		if b.relativeGap() > goal {
-			return trivial || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines)
-		}
-		return false
-	}
-
 	_, hasDeadline := ctx.Deadline()
 	lastErr := bdd.ErrNodes
 	triedCases := false
-	// Start smaller if maxNodes would not hold 64 functions of the first size.
-	for size := min(firstSize, max(1, maxNodes/64)); hasDeadline || size <= lastSize; size *= 4 {
-		if !slices.ContainsFunc(known, isWide) {
+	for size := min(firstSize, max(1, maxNodes/minFunctions)); hasDeadline || size <= lastSize; size *= sizeGrowth {
+		if !needWork(known, goal, q) {
 			break
 		}
 		lowUp, highUp, err := t.Trimmed(ctx, t.targetUp, inputs, size, maxNodes)
@@ -86,7 +92,7 @@ func Bounds(
 				known[i] = b
 			}
 		}
-		if size >= sizeForCases && !triedCases && slices.ContainsFunc(known, isWide) {
+		if size >= sizeForCases && !triedCases && needWork(known, goal, q) {
 			triedCases = true
 			goal = gapAfterCases
 			t.narrowByCases(ctx, inputs, known, goal)
@@ -134,12 +140,10 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	for cases := 0; len(open) > 0 && (hasDeadline || cases < maxCases); cases++ {
 		slices.SortStableFunc(open, func(a, b *faulttree.Enclosure) int { return cmp.Compare(b.Gap(), a.Gap()) })
 		widest := open[0]
-		improved := false
-		if narrowEnough := widest.Gap() <= goal; !narrowEnough {
-			improved = widest.Improve(ctx)
-		}
-		if !improved {
-			open = open[1:]
+		if widest.Gap() <= goal {
+			open = open[1:] // it is narrow enough
+		} else if improved := widest.Improve(ctx); !improved {
+			open = open[1:] // it cannot be narrowed further
 		}
 	}
 	for k, e := range enclosures {

@@ -41,14 +41,15 @@ func Sum(
 	dynamic := slices.ContainsFunc(blocks, func(b *structure.Block) bool { return !b.IsStatic() })
 	// FromStart lists the transient measures. q.LongRun asks for only the steady state of repairable systems.
 	wantsTransient := dynamic && !q.LongRun && q.Wants(result.FromStart...)
-	wantsDegraded := t.hasOptional && q.Wants(model.Degraded)
+	wantsDegraded := t.hasSoftDependency && q.Wants(model.Degraded)
 	if !lastResort && (wantsTransient || wantsDegraded) {
 		return nil
 	}
 	t.simplify()
 	var reports []*result.Report
-	// Allow two table entries for each node that a diagram could have had, up to a fixed limit.
-	entriesLeft := min(1<<24, 2*float64(maxNodes)) // the limit on the table entries of all targets together
+	// The tables of all targets together may have about as much memory as a diagram could have had.
+	const entriesPerNode, maxEntries = 2, 1 << 24
+	entriesLeft := min(maxEntries, entriesPerNode*float64(maxNodes))
 	for i, root := range targets {
 		sum := t.Eliminate(ctx, t.targetUp[i], entriesLeft)
 		if sum == nil {
@@ -57,7 +58,7 @@ func Sum(
 		entriesLeft -= sum.Cost
 		target := &structure.Target{Report: result.New(root)}
 		target.DependOn(lists.Pick(blocks, sum.Inputs))
-		if !addLongRun(ctx, target, sum, q, t.hasOptional) {
+		if !addLongRun(ctx, target, sum, q, t.hasSoftDependency) {
 			return nil
 		}
 		// Elimination cannot compute the transient measures.
@@ -87,27 +88,27 @@ func needsTransient(q result.Request, t *structure.Target) bool {
 	return !onlySteadyState
 }
 
-// addLongRun adds to t the steady-state measures that q wants, and reports whether elimination gave them. hasOptional
-// is true if some service has a soft dependency. model.Degraded is then marked as absent.
+// addLongRun adds to t the steady-state measures that q wants, and reports whether elimination gave them.
+// hasSoftDependency is true if some service has a soft dependency. model.Degraded is then marked as absent.
 //
 // It returns false if the elimination fails, or finds t to be always up or always down. It also returns false if the
 // outage frequency is wanted and the failure of one component can both take t down and bring it up.
 func addLongRun(
-	ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, hasOptional bool,
+	ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, hasSoftDependency bool,
 ) bool {
-	p, err := sum.Prob(ctx, upProbabilities(t.Affecting, 1))
+	p, err := sum.Prob(ctx, upProbabilities(t.Affecting))
 	if err != nil || p.P == 0 || p.Q == 0 { // elimination cannot tell a constant function from an underflow
 		return false
 	}
 	up := value.Certainly(p.P, p.Q)
 	// All requests succeed while a Boolean target is up, so its shares of time up and of successful requests are equal.
-	// The share of wrong answers is 0.
-	t.AddShares(up, up, value.Interval{})
+	var noWrongAnswers value.Interval
+	t.AddShares(up, up, noWrongAnswers)
 	if q.Wants(model.Degraded) {
-		if hasOptional {
+		if hasSoftDependency {
 			t.Omit(model.TooManyStates, model.Degraded)
 		} else {
-			t.Add(model.Degraded, value.Interval{}, t.Basis)
+			t.Add(model.Degraded, value.Interval{}, t.Basis) // exactly 0
 		}
 	}
 	if !q.WantsOutages() || !t.HasDynamics(result.OfOutages) {
@@ -115,7 +116,7 @@ func addLongRun(
 	}
 	// given[k].P and given[k].Q are the probabilities that the target is down if component k is up, and if it is down.
 	// The formula below needs a unate target, which no component's failure can both take down and bring up.
-	_, given, err := sum.Given(ctx, upProbabilities(t.Affecting, 1))
+	_, given, err := sum.Given(ctx, upProbabilities(t.Affecting))
 	if err != nil || !sum.Unate {
 		return false
 	}
@@ -135,21 +136,9 @@ func addLongRun(
 func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum *faulttree.Elimination) bool {
 	tally := budget.NewTally(sys, t.Target)
 	for _, points := range budget.Points { // use more quadrature points until the shares add up
-		factors, weights := renewal.Gauss([]float64{0, 1}, points)
-		shares := make([]float64, len(t.Affecting))
-		total := 0.0
-		for k, factor := range factors {
-			_, given, err := sum.Given(ctx, upProbabilities(t.Affecting, factor))
-			if err != nil {
-				return false
-			}
-			for i, b := range t.Affecting {
-				// Failed(b.Pi) is the probability that the component is down. The difference is its Birnbaum
-				// importance.
-				share := weights[k] * structure.Failed(b.Pi) * (given[i].Q - given[i].P)
-				shares[i] += share
-				total += share
-			}
+		shares, total, err := shapleyValues(ctx, t, sum, points)
+		if err != nil {
+			return false
 		}
 		tally.Incomplete = !budget.AddsUp(total, t.Down, points)
 		if tally.Incomplete {
@@ -165,4 +154,27 @@ func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum 
 	}
 	tally.Report(t.Report, t.Down*model.Year)
 	return true
+}
+
+// shapleyValues returns the Shapley value of each block in t.Affecting, and their total. It integrates with the given
+// number of quadrature points.
+func shapleyValues(
+	ctx context.Context, t *structure.Target, sum *faulttree.Elimination, points int,
+) (shares []float64, total float64, err error) {
+	factors, weights := renewal.Gauss([]float64{0, 1}, points)
+	shares = make([]float64, len(t.Affecting))
+	for k, factor := range factors {
+		_, given, err := sum.Given(ctx, scaledUpProbabilities(t.Affecting, factor))
+		if err != nil {
+			return nil, 0, err
+		}
+		for i, b := range t.Affecting {
+			// The Birnbaum importance is P(target down | component down) - P(target down | component up).
+			importance := given[i].Q - given[i].P
+			share := weights[k] * structure.Failed(b.Pi) * importance
+			shares[i] += share
+			total += share
+		}
+	}
+	return shares, total, nil
 }

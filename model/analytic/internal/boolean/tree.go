@@ -17,9 +17,9 @@ import (
 // A faultTree expresses "the target is up", for each target, as a Boolean function of which components are up.
 type faultTree struct {
 	*faulttree.Tree
-	targetUp    []faulttree.Literal // by target
-	parts       []int               // by input of the tree: its component
-	hasOptional bool                // some service has a soft dependency
+	targetUp          []faulttree.Literal // by target
+	parts             []int               // by input of the tree: its component
+	hasSoftDependency bool                // some service has a soft dependency
 
 	nodeGraph  *model.Structure
 	nodeUp     func(node int) faulttree.Literal // memoizes translateNode
@@ -58,19 +58,22 @@ func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	return t
 }
 
-// translateNode returns the literal that is true when node is up. It sets t.hasOptional if the node has a soft
+// alwaysUp returns the constant true, which is the conjunction of nothing.
+func (t *faultTree) alwaysUp() faulttree.Literal { return t.And() }
+
+// translateNode returns the literal that is true when node is up. It sets t.hasSoftDependency if the node has a soft
 // dependency. If the node is not Boolean, it sets t.notBoolean, and all results from then on are meaningless.
 func (t *faultTree) translateNode(node int) faulttree.Literal {
 	if t.notBoolean || !t.isBoolean(node) {
 		t.notBoolean = true
-		return t.And() // the constant true
+		return t.alwaysUp()
 	}
 	n := &t.nodeGraph.System.Nodes[node]
 	if n.Kind == model.Leaf {
 		return t.partUp(n.Part)
 	}
 	// Uses are the soft dependencies.
-	t.hasOptional = t.hasOptional || len(n.Uses) > 0
+	t.hasSoftDependency = t.hasSoftDependency || len(n.Uses) > 0
 	children := make([]faulttree.Literal, len(n.Children))
 	for i, child := range n.Children {
 		children[i] = t.nodeUp(child)
@@ -82,7 +85,7 @@ func (t *faultTree) translateNode(node int) faulttree.Literal {
 // model.None it is always true. A part that can fail by itself gets a new input, and is appended to t.parts.
 func (t *faultTree) translatePart(part int) faulttree.Literal {
 	if part == model.None {
-		return t.And()
+		return t.alwaysUp()
 	}
 	p := &t.nodeGraph.System.Parts[part]
 	// Place is the enclosing failure domain, and Causes are the other components that take this one down.
@@ -114,14 +117,15 @@ func (t *faultTree) isBoolean(node int) bool {
 		}
 		return true
 	}
-	// The node has a limited capacity (Loads), communicates over a network (Over), or lies on a dependency cycle.
+	hasCapacity := n.Loads != nil
+	usesNetwork := n.Over != nil
 	// Component is the strongly connected component of the dependency graph here.
-	if n.Loads != nil || n.Over != nil || t.nodeGraph.Cyclic(t.nodeGraph.Component[node]) {
+	if hasCapacity || usesNetwork || t.nodeGraph.Cyclic(t.nodeGraph.Component[node]) {
 		return false
 	}
 	switch n.Kind {
 	case model.Leaf:
-		return upOrDown(sys, n.Part, 0) // a leaf sees only whether its component works
+		return upOrDown(sys, n.Part, observesOnlyUpOrDown)
 	case model.Pool: // a member with an undetected failure fails some of the requests
 		return membersUpOrDown(structure.ObservesLost)
 	case model.Quorum:
@@ -134,9 +138,12 @@ func (t *faultTree) isBoolean(node int) bool {
 	return n.Kind == model.Series || n.Kind == model.AtLeast || n.Kind == model.Not || n.Kind == model.Vote
 }
 
+// observesOnlyUpOrDown describes a node that sees only whether a component works, and no further conditions.
+const observesOnlyUpOrDown structure.Observable = 0
+
 // upOrDown reports whether every state of part and of its enclosing domains looks either up or down to the node that
 // uses the part. o is the set of further conditions that this node can tell apart, such as an undetected failure (Lost)
-// or stale data (Stale). 0 is the empty set.
+// or stale data (Stale).
 func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 	for _, p := range sys.WithEnclosing(part) {
 		for _, state := range sys.Parts[p].Automaton.States {
@@ -160,14 +167,17 @@ func (t *faultTree) simplify() {
 func (t *faultTree) inputBlocks() []*structure.Block {
 	blocks := make([]*structure.Block, len(t.parts))
 	for i, part := range t.parts {
-		blocks[i] = structure.NewBlock(t.nodeGraph.System, part, 0)
+		blocks[i] = structure.NewBlock(t.nodeGraph.System, part, observesOnlyUpOrDown)
 	}
 	return blocks
 }
 
-// upProbabilities returns the probability that each of blocks is up, after its failure probabilities are multiplied by
-// factor.
-func upProbabilities(blocks []*structure.Block, factor float64) []bdd.Prob {
+// upProbabilities returns the probability that each of blocks is up.
+func upProbabilities(blocks []*structure.Block) []bdd.Prob { return scaledUpProbabilities(blocks, 1) }
+
+// scaledUpProbabilities returns the probability that each of blocks is up, after its failure probabilities are
+// multiplied by factor.
+func scaledUpProbabilities(blocks []*structure.Block, factor float64) []bdd.Prob {
 	probs := make([]bdd.Prob, len(blocks))
 	for i, b := range blocks {
 		// Pi is the distribution of the block's values, and value 0 is up.

@@ -110,16 +110,16 @@ func (t *Tally) addStates(part int, share float64, failed func(state int) bool) 
 			mixed = mixed || t.sys.CulpritOf(part, state) != own
 		}
 	}
-	var pi []float64
-	total := 0.0
-	if mixed {
-		pi = t.steadyState(&p.Automaton)
-		for _, state := range states {
-			total += pi[state]
-		}
+	if !mixed {
+		t.add(own.Event, own.Owner, share)
+		return
 	}
-	// There is only one cause, or the failed states have no probability to divide by.
-	if total == 0 {
+	pi := t.steadyState(&p.Automaton)
+	total := 0.0
+	for _, state := range states {
+		total += pi[state]
+	}
+	if total == 0 { // the failed states have no probability to divide by
 		t.add(own.Event, own.Owner, share)
 		return
 	}

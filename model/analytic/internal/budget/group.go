@@ -37,15 +37,7 @@ func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCa
 	if cached != nil && sameReliance(cached.reliance, reliance) {
 		return cached
 	}
-	b := &stateCauses{reliance: reliance, causes: make([][]int, len(g.Values))}
-	// Number each part twice: first for its failure, and then for its detection time.
-	for _, suffix := range []string{"", model.DetectionSuffix} {
-		for _, part := range g.Parts {
-			culprit := model.Culprit{Event: d.Sys.PartEvent(part), Owner: d.Sys.Parts[part].Owner}
-			culprit.Name += suffix
-			b.culprits = append(b.culprits, culprit)
-		}
-	}
+	b := &stateCauses{reliance: reliance, culprits: d.culpritsOfParts(g), causes: make([][]int, len(g.Values))}
 	numbers := map[model.Culprit]int{}
 	for number, culprit := range b.culprits {
 		numbers[culprit] = number
@@ -64,6 +56,19 @@ func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCa
 	}
 	d.causesByGroup[g] = b
 	return b
+}
+
+// culpritsOfParts returns the causes that every group has: the failure of each part of g, and then the detection time
+// of each part.
+func (d *Divider) culpritsOfParts(g *structure.Group) []model.Culprit {
+	var failures, detections []model.Culprit
+	for _, part := range g.Parts {
+		culprit := model.Culprit{Event: d.Sys.PartEvent(part), Owner: d.Sys.Parts[part].Owner}
+		failures = append(failures, culprit)
+		culprit.Name += model.DetectionSuffix
+		detections = append(detections, culprit)
+	}
+	return append(failures, detections...)
 }
 
 // sameReliance reports whether a and b depend on the same parts, standbys and quorums.
@@ -95,8 +100,9 @@ func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []flo
 			continue
 		}
 		// Interchangeable parts share their blame equally, both for their failures and for their detection times.
-		g.AverageLumped(func(part int) *float64 { return &byValue[v][part] })
-		g.AverageLumped(func(part int) *float64 { return &byValue[v][len(g.Parts)+part] })
+		failures, detections := byValue[v][:len(g.Parts)], byValue[v][len(g.Parts):]
+		g.AverageLumped(func(part int) *float64 { return &failures[part] })
+		g.AverageLumped(func(part int) *float64 { return &detections[part] })
 		for k, share := range byValue[v] {
 			shares[k] += share / p * costs[v]
 		}

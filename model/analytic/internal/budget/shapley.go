@@ -153,15 +153,7 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 			x.blocks[j] = d.blockValues(t, b, s.Pi(b.Member()), &q, slopes, drops)
 			x.total += process.Sum(x.blocks[j])
 		}
-		// Each call that may be lost has the variable call.Coin, which is false with the probability Q of a loss.
-		// call.Shares divides these losses among their causes.
-		for k, slope := range slopes {
-			for _, call := range d.Lossy {
-				for cause, share := range call.Shares {
-					x.lostCalls[cause] += share * q.weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
-				}
-			}
-		}
+		d.addLostCalls(x.lostCalls, q.weights, slopes)
 		if perfect != nil {
 			// Right is "a request succeeds", so Q is the share of the requests that fail.
 			x.overload = perfect.Prob(t.Right).Q
@@ -169,6 +161,20 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 		x.total += process.Sum(x.lostCalls) + x.overload
 	}
 	return all
+}
+
+// addLostCalls adds to byCause the Shapley value of each cause of lost calls. weights holds the weight of each
+// quadrature point. slopes holds the derivatives of the probability of success, by point and then by variable.
+func (d *Divider) addLostCalls(byCause, weights []float64, slopes [][]float64) {
+	// Each call that may be lost has the variable call.Coin, which is false with the probability Q of a loss.
+	// call.Shares divides these losses among their causes.
+	for k, slope := range slopes {
+		for _, call := range d.Lossy {
+			for cause, share := range call.Shares {
+				byCause[cause] += share * weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
+			}
+		}
+	}
 }
 
 // blockValues returns the Shapley values of block b for target t. The entries of the result depend on the kind of b:
@@ -197,18 +203,23 @@ func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []floa
 				values[n] += q.weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
 			}
 		case hasSeveralFailures(b) && drops == nil: // a diagram that is split into modules provides only slopes
-			for v, drop := range dropsFromSlopes(slope[b.First:], Scaled(pi, q.factors[k])) {
-				values[v+1] += q.weights[k] * pi[v+1] * drop
-			}
+			ownDrops := dropsFromSlopes(slope[b.First:], Scaled(pi, q.factors[k]))
+			addDrops(values, pi, ownDrops, q.weights[k])
 		case b.Group != nil, hasSeveralFailures(b):
-			for v, p := range pi[1:] {
-				values[v+1] += q.weights[k] * p * drops[k][b.First+v]
-			}
-		default:
+			addDrops(values, pi, drops[k][b.First:], q.weights[k])
+		default: // the block has a single variable
 			values[0] += q.weights[k] * slope[b.First] * structure.Failed(pi)
 		}
 	}
 	return values
+}
+
+// addDrops adds one quadrature point of the given weight to the Shapley values of the failed values 1, 2, ... of a
+// block. pi is the distribution of the block. drops[v-1] is how much value v lowers the probability of success.
+func addDrops(values, pi, drops []float64, weight float64) {
+	for v := 1; v < len(pi); v++ {
+		values[v] += weight * pi[v] * drops[v-1]
+	}
 }
 
 // dropsFromSlopes returns the drop of each value of a block after the first. The drop of a value is how much less
@@ -238,6 +249,7 @@ func dropsFromSlopes(slopes, pi []float64) []float64 {
 // the expected number of working members falls to a threshold. So the range is split there, and ten standard deviations
 // before and after.
 func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
+	const deviations = 10 // standard deviations from a peak to the splits before and after it
 	ends := []float64{0, 1}
 	for _, t := range targets {
 		for _, b := range t.Affecting {
@@ -257,7 +269,7 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 				if peak-lastPeak < width {
 					continue
 				}
-				ends = append(ends, peak-10*width, peak, peak+10*width)
+				ends = append(ends, peak-deviations*width, peak, peak+deviations*width)
 				lastPeak = peak
 			}
 		}

@@ -32,7 +32,7 @@ type Cache struct {
 	Cells      memo.Memo[string, *environment.Kind]      // solutions of cells (submodels) in shared failure domains
 	Chains     *coupled.Cache                            // the states and transitions of chains
 	Decays     memo.Memo[memo.Key, *markov.Decay]        // the tails of first-passage times
-	Summaries  memo.Memo[memo.Key, any]                  // small results, whose types belong to the packages that compute them
+	Summaries  memo.Memo[memo.Key, any]                  // small results of types that other packages define
 	Spare      atomic.Pointer[bdd.Manager]               // an idle binary decision diagram, which can be reused
 
 	periodicSolutions     memo.Memo[markov.Digest, periodicSolution]
@@ -52,6 +52,7 @@ func New() *Cache {
 	c.Courses.Most = maxNumbers
 	c.Courses.Size = func(c *process.Course) int { return len(c.Values) * len(c.Values[0]) }
 	c.periodicSolutions.Most = maxNumbers
+	// Roughly two numbers for each state and each shift. An entry for a refused chain has neither, and counts as 1.
 	c.periodicSolutions.Size = func(p periodicSolution) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
 	c.Decays.Most = maxNumbers
 	c.Decays.Size = func(d *markov.Decay) int { return len(d.Settled) }
@@ -114,18 +115,7 @@ func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Per
 func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times []float64) ([][]float64, error) {
 	key := digest(chain, slices.Concat(start, times))
 	return c.distributionsInPeriod.Get(ctx, key, func(ctx context.Context) ([][]float64, error) {
-		offsets := make([]float64, len(times)) // from the start of the chain's own period
-		order := make([]int, len(times))       // indexes into times, by ascending offset
-		for k, t := range times {
-			order[k] = k
-			offsets[k] = math.Mod(t, chain.Period)
-			// A positive multiple of the period means the end of a period, and not the start of the next.
-			if offsets[k] == 0 && t > 0 {
-				offsets[k] = chain.Period
-			}
-		}
-		slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(offsets[i], offsets[j]) })
-		slices.Sort(offsets)
+		offsets, order := sortedOffsets(times, chain.Period)
 
 		distributions := make([][]float64, len(times))
 		next := 0 // an index into order
@@ -137,6 +127,23 @@ func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times
 		err := chain.Chain.Follow(start, chain.Period, chain.Shifts, offsets, markov.Options{Context: ctx}, store)
 		return distributions, err
 	})
+}
+
+// sortedOffsets returns times modulo period, in ascending order. offsets[k] belongs to times[order[k]]. A positive
+// multiple of the period means the end of a period, and not the start of the next.
+func sortedOffsets(times []float64, period float64) (offsets []float64, order []int) {
+	offsets = make([]float64, len(times))
+	order = make([]int, len(times))
+	for k, t := range times {
+		order[k] = k
+		offsets[k] = math.Mod(t, period)
+		if offsets[k] == 0 && t > 0 {
+			offsets[k] = period
+		}
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(offsets[i], offsets[j]) })
+	slices.Sort(offsets)
+	return offsets, order
 }
 
 // digest returns a cache key for chain and the given numbers. The key also covers the chain's period and its shifts,

@@ -140,15 +140,20 @@ func (d *Division) partitionIntoCells(targets []model.Target,
 			joinCells(sys, cell, partsIn(round, below))
 		}
 		for _, queue := range queues {
-			queue = partsIn(queue, below)
-			// Join the parts that share this crew, unless that would put too many standbys in one cell. The parts
-			// below an electing quorum (Timed) are always joined.
-			if len(queue) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, queue) <= maxStandbysInCell {
-				joinCells(sys, cell, queue)
+			redundant := partsIn(queue, below)
+			if fitsInOneCell(sys, node, redundant) {
+				joinCells(sys, cell, redundant)
 			}
 		}
 	}
 	return cell
+}
+
+// fitsInOneCell reports whether parts, which are below node and share a crew, may be joined in one cell. They may
+// unless that would put more than maxStandbysInCell standbys in the cell. The parts below an electing quorum (Timed)
+// are always joined.
+func fitsInOneCell(sys *model.System, node int, parts []int) bool {
+	return len(parts) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, parts) <= maxStandbysInCell
 }
 
 // joinCells puts parts in one cell. It skips failure domains and the parts that only represent maintenance work.

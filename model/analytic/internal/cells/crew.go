@@ -29,6 +29,7 @@ const (
 const (
 	crewImageError       = 2e-2 // relative error of the surrogate for a fully loaded crew
 	sharedRepairerFactor = 5    // how much more likely cells are to be down together if they wait for the same repairer
+	maxStretchedParts    = 3    // the most parts of a cell whose wait for a long repair counts toward that error
 )
 
 // addCrewImages adds sys.Crews[k] to d. If possible, it gives each cell its own copy of the crew, with virtual
@@ -58,37 +59,46 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	surrogate.Error = crewImageError*load/float64(crew.Size) + math.Pow(longest*highestRate(sys, queue), 2)
 	for _, parts := range surrogate.Cells {
 		// While the longest repair keeps the crew busy, even a failure with the shortest repair lasts that long.
-		// This stretches the downtime of each part of the cell. The estimate counts up to three parts.
+		// This stretches the downtime of each part of the cell.
 		// Queued is the relative error of outages in which several cells wait for the same repairer.
 		stretch := slices.Max(repairs) / slices.Min(repairs)
-		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, float64(min(len(parts), 3))))
+		stretchedParts := float64(min(len(parts), maxStretchedParts))
+		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, stretchedParts))
 
-		c := crew
-		c.Parts = slices.Clone(parts)
+		ownCrew := crew
+		ownCrew.Parts = slices.Clone(parts)
 		ownLoad, ownResidual := repairLoad(sys, parts, speed)
 		otherLoad := load - ownLoad
-		// A part of this cell may have to wait once the other cells occupy this many repairers.
-		// The number of repairers that they occupy is taken to be Poisson.
-		free := max(0, c.Size-len(parts)+1)
-		// Survival(free-1) is the probability that at least free repairers are busy.
-		waitProb := distuv.Poisson{Lambda: otherLoad}.Survival(float64(free - 1))
+		waitProb := waitProbability(crew.Size, len(parts), otherLoad)
 		if waitProb <= negligibleWaitProb {
 			surrogate.Error = max(surrogate.Error, waitProb)
 		} else if otherLoad > 0 && residual > ownResidual { // otherwise the other cells' work is lost in rounding
-			// Use one customer for each repairer and a few more for the queue, but no more than the other cells have
-			// parts.
-			extra := min(maxVirtualCustomers, int(math.Ceil(otherLoad/float64(c.Size)/loadPerVirtualCustomer)))
-			customers := min(c.Size+extra, len(queue)-len(parts))
-			mode := virtualCustomerMode(customers, otherLoad, residual-ownResidual)
-			for range customers {
-				c.Parts = append(c.Parts, len(d.Parts))
-				d.Parts = append(d.Parts, model.NewPart("others", mode))
-			}
+			d.addVirtualCustomers(&ownCrew, len(queue)-len(parts), otherLoad, residual-ownResidual)
 		}
-		d.Crews = append(d.Crews, c)
+		d.Crews = append(d.Crews, ownCrew)
 	}
 	surrogate.RateError = 2 * surrogate.Error // Error applies to probabilities, and RateError to frequencies
 	d.Images = append(d.Images, surrogate)
+}
+
+// waitProbability returns the probability that the other cells, whose load is otherLoad, occupy so many repairers that
+// a cell with ownParts parts may have to wait. The number of repairers that they occupy is taken to be Poisson.
+func waitProbability(repairers, ownParts int, otherLoad float64) float64 {
+	harmless := max(0, repairers-ownParts+1) - 1 // the most busy repairers that leave one for each part; may be -1
+	return distuv.Poisson{Lambda: otherLoad}.Survival(float64(harmless))
+}
+
+// addVirtualCustomers adds new parts to d and to crew, which represent the otherParts parts of the other cells.
+// Together they bring the given load and residual work.
+func (d *Division) addVirtualCustomers(crew *model.Crew, otherParts int, load, residual float64) {
+	// Use one customer for each repairer and a few more for the queue, but no more than the other cells have parts.
+	extra := min(maxVirtualCustomers, int(math.Ceil(load/float64(crew.Size)/loadPerVirtualCustomer)))
+	customers := min(crew.Size+extra, otherParts)
+	mode := virtualCustomerMode(customers, load, residual)
+	for range customers {
+		crew.Parts = append(crew.Parts, len(d.Parts))
+		d.Parts = append(d.Parts, model.NewPart("others", mode))
+	}
 }
 
 // virtualCustomerMode returns the failure mode for each of n virtual customers. Together they bring the given load and

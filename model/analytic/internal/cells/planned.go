@@ -24,6 +24,7 @@ const (
 	sharedLeaderError  = 0.1 // per leader change that is expected between two rounds
 	hiddenFailureError = 1.5 // per period that a hidden failure stays undetected
 	anywayRateError    = 0.5 // of frequencies, if a round does not wait for repairs
+	maxLeaderChanges   = 0.9 // the most leader changes that count toward sharedLeaderError
 )
 
 // addPlannedWorkImages replaces the scheduled maintenance m of sys by a surrogate in each cell, and records the
@@ -42,31 +43,44 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	// A slot is a part that represents the work, and its repair time is the duration of a turn.
 	duration := sys.Parts[m.Slots[0]].Modes[0].Repair
 	for _, parts := range surrogate.Cells {
-		// A Round marks a failure mode as maintenance, and holds the settings of that maintenance.
-		round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-		waiting := len(parts) // turns in which a part is out or has to wait
-		if sys.Parts[parts[0]].Kind == model.Domain {
-			// The solver follows only the few domains that matter to a target, so count only a domain's own turn.
-			waiting = 1
-		}
-		work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
-		// The work must come once per period, but its clock stops while the part is out or waiting. So subtract those
-		// turns from the mean time until the next work. Subtract at most half the period.
-		work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*duration.Mean(), m.Every/2)}
-		for _, part := range parts {
-			p := &d.Parts[part]
-			p.Modes = append(slices.Clone(p.Modes), work)
-			p.Automaton = model.NewAutomaton(p.Modes) // rebuild the part's state machine
-		}
+		d.addRandomWork(m, parts, duration)
 		// The estimated error is a quarter of the share of the period that the cell's turns take.
 		surrogate.Error = max(surrogate.Error, float64(len(parts))*duration.Mean()/m.Every/4)
 	}
+	d.addErrorsOfRandomTimes(&surrogate, sys, m)
+	d.Images = append(d.Images, surrogate)
+}
 
+// addRandomWork gives each of parts, which form one cell, a failure mode that takes it out for the given duration, on
+// average once in each period of m. It changes d.Parts.
+func (d *Division) addRandomWork(m *model.Maintenance, parts []int, duration dist.Law) {
+	// A Round marks a failure mode as maintenance, and holds the settings of that maintenance.
+	round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
+	waiting := len(parts) // turns in which a part is out or has to wait
+	if d.Parts[parts[0]].Kind == model.Domain {
+		// The solver follows only the few domains that matter to a target, so count only a domain's own turn.
+		waiting = 1
+	}
+	work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
+	// The work must come once per period, but its clock stops while the part is out or waiting. So subtract those
+	// turns from the mean time until the next work. Subtract at most half the period.
+	work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*duration.Mean(), m.Every/2)}
+	for _, part := range parts {
+		p := &d.Parts[part]
+		p.Modes = append(slices.Clone(p.Modes), work)
+		p.Automaton = model.NewAutomaton(p.Modes) // rebuild the part's state machine
+	}
+}
+
+// addErrorsOfRandomTimes adds to surrogate.Error the effects of the real rounds of m that work at random times misses.
+// It also sets surrogate.RateError.
+func (d *Division) addErrorsOfRandomTimes(surrogate *Image, sys *model.System, m *model.Maintenance) {
+	taken := takenParts(m)
 	// Two standbys need at least four parts.
 	hasSeveralStandbys := func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }
 	if slices.ContainsFunc(surrogate.Cells, hasSeveralStandbys) {
 		// A real round makes the first member the leader in all of these groups, so their leaders are correlated.
-		leaderChanges := min(0.9, m.Every*highestRate(sys, taken))
+		leaderChanges := min(maxLeaderChanges, m.Every*highestRate(sys, taken))
 		surrogate.Error += sharedLeaderError * leaderChanges
 	}
 
@@ -91,7 +105,6 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		surrogate.RateError += anywayRateError
 	}
 	surrogate.Error += domainEventError * eventRate * m.Every
-	d.Images = append(d.Images, surrogate)
 }
 
 // takenParts returns the indexes of the parts that m takes out, without the entries that are model.None.

@@ -55,7 +55,13 @@ func canBeShared(sys *model.System, shock *model.Shock) bool {
 func hasManyOutcomes(sys *model.System, shock *model.Shock) bool {
 	struck := lists.Pick(sys.Parts, shock.Parts)
 	// Parts are identical if they come from the same declaration (Template) in the same group of the same service.
-	classes := lists.Group(struck, func(p model.Part) [3]any { return [3]any{p.Template, p.Group, p.Owner} })
+	type identity struct {
+		template, group string
+		owner           int
+	}
+	classes := lists.Group(struck, func(p model.Part) identity {
+		return identity{template: p.Template, group: p.Group, owner: p.Owner}
+	})
 	outcomes := 1.0
 	for _, alike := range classes {
 		// From none to all of the identical parts can be struck.

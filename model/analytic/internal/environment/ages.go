@@ -22,8 +22,8 @@ func ageQuadrature(rate, firstPanelLimit float64) (times, weights []float64) {
 	var x, w [panelPoints]float64 // the Gauss-Legendre nodes and weights on [0, 1]
 	quad.Legendre{}.FixedLocations(x[:], w[:], 0, 1)
 	from := 0.0
-	// Round down to a power of 4.
-	to := math.Pow(4, math.Floor(math.Log2(min(firstPanelLimit, 4/rate))/2))
+	longest := min(firstPanelLimit, 4/rate)
+	to := math.Pow(4, math.Floor(math.Log2(longest)/2)) // rounded down to a power of 4; log2(x)/2 is log4(x)
 	for from*rate <= maxMeanStays {
 		for i := range panelPoints {
 			t := from + x[i]*(to-from)

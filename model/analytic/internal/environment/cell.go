@@ -25,7 +25,7 @@ import (
 // A Kind caches its transition matrices, and is safe for concurrent use.
 type Kind struct {
 	Cell
-	sizes          []int                // by domain around the cell: its number of states
+	domainSizes    []int                // by domain around the cell: its number of states
 	statesIn       [][]int              // by surroundings: the states of the chain
 	position       []int                // by state of the chain: its index in statesIn[its surroundings]
 	surroundingsOf []int                // by state of the chain: the index of its surroundings
@@ -53,7 +53,7 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 	// count becomes the number of surroundings: all combinations of the states of the domains.
 	count := 1
 	for _, d := range cell.Around {
-		c.sizes = append(c.sizes, len(domains[d].Pi))
+		c.domainSizes = append(c.domainSizes, len(domains[d].Pi))
 		count *= len(domains[d].Pi)
 	}
 	c.statesIn = make([][]int, count)
@@ -82,7 +82,7 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 // state(k) is the state of the k-th of those domains, and is the k-th digit of a mixed-radix number.
 func (c *Kind) index(state func(k int) int) int {
 	at := 0
-	for k, size := range c.sizes {
+	for k, size := range c.domainSizes {
 		at = at*size + state(k)
 	}
 	return at
@@ -97,7 +97,7 @@ func (c *Kind) surroundingsIn(domains []int) int {
 // IsOwn reports whether the cell's own components cause the transition between the states from and to. That is so if
 // no failure domain around the cell changes its state, and no shock strikes.
 func (c *Cell) IsOwn(from, to int) bool {
-	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) < 0
+	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) == noShock
 }
 
 // afterJump returns the cell's state distribution right after its surroundings change from index from to index to. p
@@ -153,6 +153,7 @@ func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
 // m[i].
 func advance(next, p [][]float64, m []blas64.General) {
 	for i := range next {
+		// Gemv(Trans, α, A, x, β, y) sets y to α·x·A + β·y.
 		blas64.Gemv(blas.Trans, 1, m[i], vector(p[i]), 0, vector(next[i]))
 	}
 }
@@ -192,7 +193,7 @@ func (c *Kind) transitionMatrix(at int, time float64) blas64.General {
 // squared returns the square of the transition matrix m, with its rows normalized to remove rounding errors.
 func squared(m blas64.General) blas64.General {
 	p := zeros(m.Rows)
-	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, m, m, 0, p)
+	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, m, m, 0, p) // p = 1·m·m + 0·p
 	for i := range p.Rows {
 		normalize(row(p, i))
 	}
@@ -202,6 +203,8 @@ func squared(m blas64.General) blas64.General {
 // uniformize returns the transition matrix in the surroundings with index at, for a time of at most 1/c.maxRate. The
 // surroundings are the joint state of the failure domains around the cell.
 func (c *Kind) uniformize(at int, time float64) blas64.General {
+	// The result is the sum over k of Poisson(k; maxRate*time) * P^k, where P is the matrix of uniformizedStep.
+	const negligibleWeight = 1e-20
 	n := len(c.statesIn[at])
 	weight := math.Exp(-c.maxRate * time) // the Poisson probability of k steps
 	power := zeros(n)                     // the k-th power of the uniformized chain's matrix
@@ -210,7 +213,7 @@ func (c *Kind) uniformize(at int, time float64) blas64.General {
 		row(total, i)[i] = weight
 		row(power, i)[i] = 1
 	}
-	for k := 1; weight > 1e-20; k++ {
+	for k := 1; weight > negligibleWeight; k++ {
 		weight *= c.maxRate * time / float64(k)
 		power = c.uniformizedStep(at, power)
 		floats.AddScaled(total.Data, weight, power.Data)

@@ -58,6 +58,9 @@ type Cell struct {
 	Struck [][]int
 }
 
+// noShock is the result of Cell.Shock for a transition that no shock causes.
+const noShock = -1
+
 // Shock returns the domain index of the shock that causes the transition between two states, or -1 if no shock does.
 // That is the first shock that has taken down more parts in the state to than in the state from.
 func (c *Cell) Shock(from, to int) int {
@@ -68,7 +71,7 @@ func (c *Cell) Shock(from, to int) int {
 			}
 		}
 	}
-	return -1
+	return noShock
 }
 
 // An Environment is a set of domains with the cells in them. It is not safe for concurrent use.
@@ -76,12 +79,12 @@ type Environment struct {
 	Detail           // how finely the histories of the domains are distinguished
 	work         int // the effort of advancing all kinds of cells once
 	domains      []Domain
-	cells        []*Kind                     // one Kind for each set of identical cells
+	kinds        []*Kind                     // one Kind for each set of identical cells
 	cellsOfKind  []int                       // the number of cells of each kind
 	firstChange  float64                     // roughly the time until any cell first changes its state, in seconds
 	histories    map[string][]history        // the cached results of mergedHistories
 	meanMatrices map[string][]blas64.General // the cached results of meanMatricesIn
-	values       [][]float64                 // the storage for the result of valuesIn
+	valueBuffers [][]float64                 // the storage for the result of valuesIn
 	ctx          context.Context
 }
 
@@ -94,7 +97,7 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 	e := &Environment{
 		Detail:       detail,
 		domains:      domains,
-		cells:        kinds,
+		kinds:        kinds,
 		cellsOfKind:  counts,
 		histories:    map[string][]history{},
 		meanMatrices: map[string][]blas64.General{},
@@ -105,10 +108,11 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 	for i, c := range kinds {
 		fastest = max(fastest, c.maxRate)
 		count += counts[i]
-		e.values = append(e.values, make([]float64, c.Values))
+		e.valueBuffers = append(e.valueBuffers, make([]float64, c.Values))
 		// Advancing a cell in time multiplies a vector by a square matrix. c.statesIn groups the cell's states by the
 		// joint state of its domains, and the first group gives the size of that matrix.
-		e.work += len(c.statesIn[0]) * len(c.statesIn[0]) / 2
+		size := len(c.statesIn[0])
+		e.work += size * size / 2
 	}
 	if e.work < negligibleWork {
 		e.Detail = Fine
@@ -152,7 +156,7 @@ func (e *Environment) domainStates() []domainState {
 // isCovered reports whether the chain of every cell includes the given joint state of the domains. That can be false
 // because a truncated chain has no states in which many domains are down at once.
 func (e *Environment) isCovered(domains []int) bool {
-	for _, c := range e.cells {
+	for _, c := range e.kinds {
 		if len(c.statesIn[c.surroundingsIn(domains)]) == 0 {
 			return false
 		}

@@ -52,15 +52,16 @@ type Scenario struct {
 // state of the domains, in their latest events, and in the times since those events. events is the number of events
 // whose time is distinguished. Two scenarios are merged if that adds at most tolerance to the error.
 func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
-	// From here on, events also counts the older events, whose time is not distinguished.
+	allEvents := 0
 	if events > 0 {
-		events += e.eventsWithoutAge
+		allEvents = events + e.eventsWithoutAge // also follow some older events, whose time is not distinguished
 	}
 	var all []Scenario
 	for _, now := range e.domainStates() {
 		var some []Scenario
-		e.eachHistory(now.states, events, func(p history) {
-			some = e.merge(some, Scenario{Weight: now.weight * p.weight, Domains: now.states, Cells: p.cells}, tolerance)
+		e.eachHistory(now.states, allEvents, func(p history) {
+			s := Scenario{Weight: now.weight * p.weight, Domains: now.states, Cells: p.cells}
+			some = e.merge(some, s, tolerance)
 		})
 		all = append(all, e.overAllStates(some)...)
 	}
@@ -75,24 +76,30 @@ func (e *Environment) AfterMoves(events int, wanted func(domain int, m Move) boo
 	for _, before := range e.domainStates() {
 		for d, domain := range e.domains {
 			for _, m := range domain.Moves {
-				now := slices.Clone(before.states)
-				now[d] = m.To
-				// Skip a move that cannot happen in this state, is not asked for, or leads to a state that some cell
-				// lacks.
-				if m.From != before.states[d] || !wanted(d, m) || !e.isCovered(now) {
-					continue
+				if m.From == before.states[d] && wanted(d, m) {
+					all = append(all, e.afterMove(before, d, m, events)...)
 				}
-				var some []Scenario
-				rate := before.weight * m.Rate
-				for _, p := range e.mergedHistories(before.states, events+e.eventsWithoutAge) {
-					cells := e.afterEvent(p.cells, d, before.states, now)
-					some = e.merge(some, Scenario{Weight: rate * p.weight, Domains: now, Cells: cells}, e.mergeTolerance*rate)
-				}
-				all = append(all, e.overAllStates(some)...)
 			}
 		}
 	}
 	return all
+}
+
+// afterMove returns the scenarios right after the given domain makes the move m from the joint state before. It returns
+// none if the chain of some cell lacks the resulting state. events is the same as for AfterMoves.
+func (e *Environment) afterMove(before domainState, domain int, m Move, events int) []Scenario {
+	now := slices.Clone(before.states)
+	now[domain] = m.To
+	if !e.isCovered(now) {
+		return nil
+	}
+	var merged []Scenario
+	rate := before.weight * m.Rate
+	for _, p := range e.mergedHistories(before.states, events+e.eventsWithoutAge) {
+		cells := e.afterEvent(p.cells, domain, before.states, now)
+		merged = e.merge(merged, Scenario{Weight: rate * p.weight, Domains: now, Cells: cells}, e.mergeTolerance*rate)
+	}
+	return e.overAllStates(merged)
 }
 
 // A history is one way in which the domains reached their present states.
@@ -109,17 +116,8 @@ type history struct {
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	// total is the rate at which events occur going back in time, so the time since the last one is exponential.
 	arrivals, total := e.lastEvents(at)
-	weight := 1.0
-	for d, s := range at {
-		weight *= e.domains[d].Pi[s]
-	}
-	if events == 0 || total == 0 || weight < minHistoryProbability {
-		// Ignore the history, and take each cell to be in its steady state.
-		cells := make([][]float64, len(e.cells))
-		for i, c := range e.cells {
-			cells[i] = slices.Clone(c.steady[c.surroundingsIn(at)])
-		}
-		visit(history{weight: 1, cells: cells})
+	if events == 0 || total == 0 || e.probabilityOf(at) < minHistoryProbability {
+		visit(history{weight: 1, cells: e.steadyDistributions(at)})
 		return
 	}
 	// ages and weights are a quadrature over the time since the last event. The cells need a transition matrix for that
@@ -159,11 +157,30 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	}
 }
 
+// probabilityOf returns the steady-state probability of at, a joint state of the domains.
+func (e *Environment) probabilityOf(at []int) float64 {
+	p := 1.0
+	for d, state := range at {
+		p *= e.domains[d].Pi[state]
+	}
+	return p
+}
+
+// steadyDistributions returns a copy of the steady-state distribution of each kind of cell, given that the domains are
+// in the joint state at.
+func (e *Environment) steadyDistributions(at []int) [][]float64 {
+	cells := make([][]float64, len(e.kinds))
+	for i, c := range e.kinds {
+		cells[i] = slices.Clone(c.steady[c.surroundingsIn(at)])
+	}
+	return cells
+}
+
 // newDistributions returns an all-zero distribution for each kind of cell. Each covers only the cell's states that
 // match at, a joint state of the domains.
 func (e *Environment) newDistributions(at []int) [][]float64 {
-	cells := make([][]float64, len(e.cells))
-	for i, c := range e.cells {
+	cells := make([][]float64, len(e.kinds))
+	for i, c := range e.kinds {
 		cells[i] = make([]float64, len(c.statesIn[c.surroundingsIn(at)]))
 	}
 	return cells
@@ -182,7 +199,7 @@ func cloneAll(distributions [][]float64) [][]float64 {
 func (e *Environment) matricesIn(at []int, ages []float64) [][]blas64.General {
 	byAge := make([][]blas64.General, len(ages))
 	for k, age := range ages {
-		for _, c := range e.cells {
+		for _, c := range e.kinds {
 			byAge[k] = append(byAge[k], c.transitionMatrix(c.surroundingsIn(at), age))
 		}
 	}
@@ -195,8 +212,8 @@ func (e *Environment) matricesIn(at []int, ages []float64) [][]blas64.General {
 func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64.General {
 	key := fmt.Sprint(at)
 	if e.meanMatrices[key] == nil {
-		means := make([]blas64.General, len(e.cells))
-		for i, c := range e.cells {
+		means := make([]blas64.General, len(e.kinds))
+		for i, c := range e.kinds {
 			means[i] = c.meanMatrix(c.surroundingsIn(at), ages, weights)
 		}
 		e.meanMatrices[key] = means
@@ -237,7 +254,7 @@ func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []in
 	// A shock is represented as a domain with a single state.
 	isShock := len(d.Pi) == 1
 	after := make([][]float64, len(cells))
-	for i, c := range e.cells {
+	for i, c := range e.kinds {
 		if isShock {
 			after[i] = c.afterStrike(cells[i], c.surroundingsIn(now), domain, d.Moves[0].Rate)
 		} else {
@@ -252,7 +269,7 @@ func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []in
 // covers all states of the cell's chain, with 0 for the added states.
 func (e *Environment) overAllStates(scenarios []Scenario) []Scenario {
 	for _, s := range scenarios {
-		for i, c := range e.cells {
+		for i, c := range e.kinds {
 			states := make([]float64, len(c.States))
 			for k, state := range c.statesIn[c.surroundingsIn(s.Domains)] {
 				states[state] = s.Cells[i][k]
@@ -267,14 +284,14 @@ func (e *Environment) overAllStates(scenarios []Scenario) []Scenario {
 // of states that look the same to the rest of the system. s.Cells must cover only the states that match s.Domains. The
 // result is valid until the next call.
 func (e *Environment) valuesIn(s Scenario) [][]float64 {
-	for i, c := range e.cells {
-		values := e.values[i]
+	for i, c := range e.kinds {
+		values := e.valueBuffers[i]
 		clear(values)
 		for k, state := range c.statesIn[c.surroundingsIn(s.Domains)] {
 			values[c.Value[state]] += s.Cells[i][k]
 		}
 	}
-	return e.values
+	return e.valueBuffers
 }
 
 // merge merges s into the nearest scenario in all, or appends a copy of s if the error of merging would exceed
@@ -282,18 +299,19 @@ func (e *Environment) valuesIn(s Scenario) [][]float64 {
 // must be as in a history.
 func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Scenario {
 	s.values = e.valuesIn(s)
-	to, least := nearestOf(all, func(other *Scenario) float64 {
-		return mergeError(other.Weight, s.Weight, e.distance(other.values, s.values, math.MaxInt))
+	const allCells = math.MaxInt // every cell of a kind adds to the distance
+	nearest, least := nearestOf(all, func(other *Scenario) float64 {
+		return mergeError(other.Weight, s.Weight, e.distance(other.values, s.values, allCells))
 	})
 	if least > tolerance {
 		s.Cells = cloneAll(s.Cells)
 		s.values = cloneAll(s.values)
 		return append(all, s)
 	}
-	to.Weight += s.Weight
-	to.Error += least
-	mix(to.Cells, s.Cells, s.Weight/to.Weight)
-	mix(to.values, s.values, s.Weight/to.Weight)
+	nearest.Weight += s.Weight
+	nearest.Error += least
+	mix(nearest.Cells, s.Cells, s.Weight/nearest.Weight)
+	mix(nearest.values, s.values, s.Weight/nearest.Weight)
 	return all
 }
 
