@@ -91,10 +91,10 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	n := model.NewNode(model.Called, b.withTolerance(b.buildChild(c.X), c.Tolerates))
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {
-		n.Call.Timeout = b.positive(c.Timeout, "`timeout`", duration)
+		n.Call.Timeout = b.evalPositive(c.Timeout, "`timeout`", durationDim)
 	}
 	if c.Retry != nil {
-		n.Call.Retry = b.wholeNumber(c.Retry, "`retry`", 0, maxParts)
+		n.Call.Retry = b.evalWholeNumber(c.Retry, "`retry`", 0, maxParts)
 	}
 	rate := b.readDemand(c.Demand)
 	if c.Over != nil { // `over` names the network that the call crosses

@@ -125,9 +125,9 @@ func (b *builder) limitPools() {
 	if b.limitedPools == nil {
 		return
 	}
-	// b.spaces holds the namespace of each node. The nodes that were added for loads have none yet.
-	for len(b.spaces) < len(b.sys.Nodes) {
-		b.spaces = append(b.spaces, b.root)
+	// b.nodeNamespaces holds the namespace of each node. The nodes that were added for loads have none yet.
+	for len(b.nodeNamespaces) < len(b.sys.Nodes) {
+		b.nodeNamespaces = append(b.nodeNamespaces, b.root)
 	}
 	replacements := map[int]int{} // by pool
 	for _, pool := range b.limitedPools {
@@ -238,7 +238,7 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 			return c
 		}
 	}
-	c := &capacityShare{at: n, share: b.probability(n, "`capacity`")}
+	c := &capacityShare{at: n, share: b.evalProbability(n, "`capacity`")}
 	for _, r := range syntax.OfType[*syntax.Runs](clauses) {
 		if part := r.Members.Part; part != nil {
 			c.runs = lastName(part)
@@ -251,7 +251,7 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 // divideRequests adds and returns a node that serves g.share of the requests for each member of g that is up. It serves
 // nothing while fewer members are up than the group needs. All members together must be able to serve all requests.
 func (b *builder) divideRequests(g limitedGroup) int {
-	defer b.within(b.spaces[g.node])() // create the new nodes in the namespace of the group
+	defer b.enterNamespace(b.nodeNamespaces[g.node])() // create the new nodes in the namespace of the group
 	members := b.sys.Nodes[g.node].Children
 	least := b.sys.Nodes[g.node].K // the number of members that must be up
 	if b.sys.Nodes[g.node].Kind == model.Series {
@@ -307,7 +307,8 @@ func (b *builder) checkCapacityShares() {
 	}
 }
 
-// reportUnusedShare reports that the named component or service has a percentage capacity, but no `runs` clause uses it.
+// reportUnusedShare reports that the named component or service has a percentage capacity, but no `runs` clause uses
+// it.
 func (b *builder) reportUnusedShare(name string, c *capacityShare) {
 	help := fmt.Sprintf("If a service has `needs %s x 2`, change that `needs` to `runs`. "+
 		"Otherwise write a request rate, such as `capacity 200 rps`.", name)

@@ -53,7 +53,7 @@ func (b *builder) classifyMembers(owner *symbol, m *syntax.Members, isRun bool) 
 	// `runs pod` creates one replica, even without `x` or `in`.
 	replicated := hasSizeOrPlace(m) || (isRun && b.isSingleComponent(m.Part))
 	if replicated {
-		b.replicated[m] = true
+		b.createsReplicas[m] = true
 		b.replications = append(b.replications, replication{owner: owner, members: m})
 	}
 	sym := b.symbolNamedBy(m.Part)
@@ -82,7 +82,7 @@ func (b *builder) isSingleComponent(ref *syntax.Ref) bool {
 		return false
 	}
 	sym := b.here.lookupExact(ref.Path)
-	return sym != nil && sym.kind == componentKind && !sym.array && !endsWithIndex(ref)
+	return sym != nil && sym.kind == componentKind && !sym.isArray && !endsWithIndex(ref)
 }
 
 // markEnclosingDomains marks as failure domains the components that the declaration of owner goes down with. These are
@@ -130,7 +130,7 @@ func (b *builder) markSpread(s *syntax.Spread) {
 			continue
 		}
 		if declaredSize := domain.decl.(*syntax.Component).Size; declaredSize == nil {
-			domain.sizes = append(domain.sizes, requestedSize{size: s.Size, in: b.here})
+			domain.requestedSizes = append(domain.requestedSizes, requestedSize{size: s.Size, in: b.here})
 		}
 	}
 }
@@ -141,7 +141,7 @@ func (b *builder) markDomain(ref *syntax.Ref) *symbol {
 	if ref == nil {
 		return nil
 	}
-	sym := b.symbolNamedBy(b.singular(ref)) // singular turns `zones` into `zone`
+	sym := b.symbolNamedBy(b.singularRef(ref)) // `zones` means `zone`
 	if sym == nil || (sym.kind != componentKind && sym.kind != domainKind) {
 		return nil
 	}

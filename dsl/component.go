@@ -48,15 +48,7 @@ func (b *builder) makeParts() {
 	b.checkNesting()
 	b.checkNeeds()
 	for sym := range b.allSymbols() {
-		for i := range sym.parts.count {
-			part := &b.sys.Parts[sym.parts.first+i]
-			if sym.place != nil {
-				part.Place = sym.place.at(i) // the domain of the i-th member
-			} else {
-				part.Place = sym.space.homeDomain() // the domain around the declaration, if any
-			}
-			b.addCauses(sym, part, i) // the part also goes down with any further domains in its `needs`
-		}
+		b.placeParts(sym)
 	}
 	for sym := range b.allSymbols() {
 		if sym.place != nil {
@@ -65,7 +57,21 @@ func (b *builder) makeParts() {
 	}
 }
 
-// makeDeclaredParts sets sym.part, the prototype from which the parts of sym are copied. It handles components, domains
+// placeParts puts each part of sym into its failure domain, and makes it go down with any further domains that sym
+// `needs`.
+func (b *builder) placeParts(sym *symbol) {
+	for i := range sym.parts.count {
+		part := &b.sys.Parts[sym.parts.first+i]
+		if sym.place != nil {
+			part.Place = sym.place.at(i) // the domain of the i-th member
+		} else {
+			part.Place = sym.space.homeDomain() // the domain around the declaration, if any
+		}
+		b.addCauses(sym, part, i)
+	}
+}
+
+// makeDeclaredParts sets sym.prototype, from which the parts of sym are copied. It handles components, domains
 // and a `use` statement with an array size, and ignores other symbols. Unless sym is a template, it also adds the parts
 // to the system, one for each member of an array. It marks sym as invalid if its size is invalid or too large.
 func (b *builder) makeDeclaredParts(sym *symbol) {
@@ -106,7 +112,7 @@ func (b *builder) readComponent(sym *symbol, c *syntax.Component) *model.Part {
 	return part
 }
 
-// instantiate names prototype after sym and stores it in sym.part. Unless sym is a template, it adds a copy to the
+// instantiate names prototype after sym and stores it in sym.prototype. Unless sym is a template, it adds a copy to the
 // system for each member of sym. size is the declared array size, or nil. After an error, it marks sym as invalid.
 func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Count) {
 	prototype.Name = sym.fullName
@@ -115,7 +121,7 @@ func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Co
 	if sym.kind == domainKind {
 		prototype.Kind = model.Domain
 	}
-	sym.part = prototype
+	sym.prototype = prototype
 
 	count := b.resolveArraySize(sym, size)
 	if count == 0 {
@@ -130,7 +136,7 @@ func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Co
 		sym.valid = false
 		return
 	}
-	if sym.array {
+	if sym.isArray {
 		for i := range sym.parts.count {
 			b.sys.Parts[sym.parts.first+i].Name = memberName(prototype.Name, i)
 		}
@@ -144,14 +150,14 @@ func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Co
 // the largest requested size.
 func (b *builder) resolveArraySize(sym *symbol, declared syntax.Count) int {
 	count := 1
-	if sym.array {
-		count = b.wholeNumber(declared, "The array size", 1, maxParts)
+	if sym.isArray {
+		count = b.evalWholeNumber(declared, "The array size", 1, maxParts)
 	}
-	for _, request := range sym.sizes {
-		restore := b.within(request.in) // look up names where the clause is written
-		count = max(count, b.wholeNumber(request.size, "The number of domains", 1, maxParts))
+	for _, request := range sym.requestedSizes {
+		restore := b.enterNamespace(request.in) // look up names where the clause is written
+		count = max(count, b.evalWholeNumber(request.size, "The number of domains", 1, maxParts))
 		restore()
-		sym.array = true
+		sym.isArray = true
 	}
 	return count
 }
@@ -178,7 +184,7 @@ func (b *builder) readPlace(sym *symbol) {
 		return
 	}
 	sym.place = p
-	isSpreadOverArray := sym.kind == domainKind && p.many
+	isSpreadOverArray := sym.kind == domainKind && p.isMultiple
 	if isSpreadOverArray && sym.parts.count%p.count > 0 {
 		b.noteUnevenSpread(sym, p)
 	}

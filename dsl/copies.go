@@ -45,12 +45,12 @@ const (
 type definition struct {
 	syntax.Statement
 	name     string
-	in       *level
-	inner    *level        // the contents of a domain; nil for other statements
+	level    *level
+	contents *level        // the contents of a domain; nil for other statements
 	needs    []*definition // the definitions that it depends on or copies
 	neededBy []*definition // the definitions that depend on the original directly, as opposed to copying it
 	copied   bool          // some statement makes copies of it
-	places   [][]string    // the full paths of the original, if it remains, and of all copies; set by expand
+	paths    [][]string    // the full paths of the original, if it remains, and of all copies; set by expand
 }
 
 // newLevel returns a level: the statements of one file or domain, indexed by the names that they declare. Each domain
@@ -58,12 +58,12 @@ type definition struct {
 func (p *copier) newLevel(parent *level, path []string, statements []syntax.Statement) *level {
 	l := &level{parent: parent, path: path, statements: statements, names: map[string]*definition{}}
 	for s, name := range syntax.Named(statements) {
-		d := &definition{Statement: s, name: name.Text, in: l}
+		d := &definition{Statement: s, name: name.Text, level: l}
 		if _, twice := l.names[d.name]; !twice { // the first declaration of a name counts
 			l.names[d.name] = d
 		}
 		if c, ok := s.(*syntax.Component); ok && c.Inside != nil {
-			d.inner = p.newLevel(l, append(slices.Clone(path), d.name), c.Inside)
+			d.contents = p.newLevel(l, append(slices.Clone(path), d.name), c.Inside)
 		}
 	}
 	return l
@@ -87,10 +87,10 @@ func (l *level) follow(ref *syntax.Ref) *definition {
 		d = l.find(strings.TrimSuffix(ref.Path[0].Text, "s"))
 	}
 	for _, next := range ref.Path[1:] {
-		if d == nil || d.inner == nil || d.inner.names[next.Text] == nil {
+		if d == nil || d.contents == nil || d.contents.names[next.Text] == nil {
 			break
 		}
-		d = d.inner.names[next.Text]
+		d = d.contents.names[next.Text]
 	}
 	return d
 }
@@ -120,8 +120,8 @@ func (p *copier) link(l *level) {
 				to.neededBy = append(to.neededBy, d)
 			}
 		})
-		if d.inner != nil {
-			p.link(d.inner)
+		if d.contents != nil {
+			p.link(d.contents)
 		}
 	}
 }
@@ -154,8 +154,8 @@ func isTemplateService(s syntax.Statement) bool {
 // ancestorIn returns d if it is declared directly in l, a file or domain. Otherwise it returns the domain declared in
 // l that contains d at any depth, or nil if there is none.
 func (d *definition) ancestorIn(l *level) *definition {
-	for d != nil && d.in != l {
-		d = d.in.domain()
+	for d != nil && d.level != l {
+		d = d.level.domain()
 	}
 	return d
 }
@@ -173,7 +173,7 @@ func (l *level) domain() *definition {
 // private list holds d and the dependencies that are needed only through d, in file order. Both lists contain only
 // definitions that are declared in the same level as d.
 func splitDependencies(d *definition) (private, shared []*definition) {
-	l := d.in
+	l := d.level
 	isPrivate := privateDefinitions(d)
 	for s, name := range syntax.Named(l.statements) {
 		// Comparing the statements skips the second declaration of a name.
@@ -198,7 +198,7 @@ func splitDependencies(d *definition) (private, shared []*definition) {
 
 // privateDefinitions returns the set of d and of the copyable definitions in its level that are needed only through d.
 func privateDefinitions(d *definition) map[*definition]bool {
-	l := d.in
+	l := d.level
 	// Start with everything that d depends on. Then remove each definition that is also needed from outside this set.
 	isPrivate := reachable([]*definition{d}, func(from *definition) []*definition { return from.dependenciesIn(l) })
 	isOutsider := func(user *definition) bool {
@@ -235,8 +235,8 @@ func (d *definition) dependenciesIn(l *level) []*definition {
 // dependencies returns the direct dependencies of d and of the definitions nested in it.
 func (d *definition) dependencies() []*definition {
 	list := d.needs
-	if d.inner != nil {
-		for _, inner := range d.inner.names {
+	if d.contents != nil {
+		for _, inner := range d.contents.names {
 			list = append(slices.Clip(list), inner.dependencies()...) // Clip keeps append from writing into d.needs
 		}
 	}
@@ -246,8 +246,8 @@ func (d *definition) dependencies() []*definition {
 // users returns the definitions that depend directly on d or on a definition nested in it.
 func (d *definition) users() []*definition {
 	list := d.neededBy
-	if d.inner != nil {
-		for _, inner := range d.inner.names {
+	if d.contents != nil {
+		for _, inner := range d.contents.names {
 			list = append(slices.Clip(list), inner.users()...)
 		}
 	}
@@ -275,7 +275,7 @@ func (d *definition) onlyCopied() bool { return d.copied && len(d.neededBy) == 0
 // isSingleComponent reports whether d declares a component that is not an array and contains no declarations.
 func (d *definition) isSingleComponent() bool {
 	c, ok := d.Statement.(*syntax.Component)
-	return ok && c.Size == nil && d.inner == nil
+	return ok && c.Size == nil && d.contents == nil
 }
 
 // refersTo reports whether d, or a declaration nested in it, refers to other without copying it. The argument runs says
@@ -289,12 +289,12 @@ func (d *definition) refersTo(other *definition, runs runsPolicy) bool {
 		}
 	}
 	syntax.Dependencies(d.Statement, func(ref *syntax.Ref, copied *syntax.Members) {
-		if copied == nil && !ignored[ref] && d.in.follow(ref) == other {
+		if copied == nil && !ignored[ref] && d.level.follow(ref) == other {
 			found = true
 		}
 	})
-	if d.inner != nil {
-		for _, inner := range d.inner.names {
+	if d.contents != nil {
+		for _, inner := range d.contents.names {
 			found = found || inner.refersTo(other, runs)
 		}
 	}
@@ -320,7 +320,7 @@ func (l *level) droppedDefinitions(root *definition) map[*definition]bool {
 }
 
 // expand returns the statements of l with each `T x n` replaced by a reference to a new array of domains. It leaves out
-// the droppedDefinitions, and adds the path of every other definition to its places.
+// the droppedDefinitions, and adds the path of every other definition to its paths.
 //
 // If l holds one copy of some T, root is that T, which is never dropped for being copied. Otherwise root is nil.
 func (p *copier) expand(l *level, root *definition) []syntax.Statement {
@@ -338,22 +338,23 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 		}
 		// The statements inside a domain make their copies at their own level. Remove them while expandCopies runs,
 		// then put them back in expanded form.
-		hasContents := d.inner != nil
+		hasContents := d.contents != nil
 		if hasContents {
 			s = withInside(s, nil)
 		}
 		newDomains, rewritten := p.expandCopies(d, s)
 		if hasContents && isComponent(rewritten) {
-			rewritten = withInside(rewritten, p.expand(d.inner, nil))
+			rewritten = withInside(rewritten, p.expand(d.contents, nil))
 		}
-		d.places = append(d.places, append(slices.Clone(l.path), d.name))
+		d.paths = append(d.paths, append(slices.Clone(l.path), d.name))
 		expanded = append(expanded, newDomains...)
 		expanded = append(expanded, rewritten)
 	}
 	return expanded
 }
 
-// withInside returns a copy of the domain s that contains the given statements. It returns any other statement as it is.
+// withInside returns a copy of the domain s that contains the given statements. It returns any other statement as it
+// is.
 func withInside(s syntax.Statement, inside []syntax.Statement) syntax.Statement {
 	domain, ok := s.(*syntax.Component)
 	if !ok {
@@ -370,7 +371,7 @@ func (p *copier) expandCopies(d *definition, s syntax.Statement) ([]syntax.State
 	e := &expansion{copier: p, user: d, placed: map[*definition][]*syntax.Ref{}, seen: map[*definition]int{}}
 	syntax.Dependencies(s, func(ref *syntax.Ref, m *syntax.Members) {
 		if m != nil && isSinglePlacedCopy(m) {
-			original := d.in.follow(ref)
+			original := d.level.follow(ref)
 			e.placed[original] = append(e.placed[original], m.Place)
 		}
 	})
@@ -398,7 +399,7 @@ type expansion struct {
 // replace adds a domain for m, which is `T x n` or `T in D`, to e.domains. It returns a member list that refers to the
 // copies of T in that domain. It returns m itself if T is a component or cannot be copied, and after an error.
 func (e *expansion) replace(m *syntax.Members) *syntax.Members {
-	original := e.user.in.follow(m.Part)
+	original := e.user.level.follow(m.Part)
 	if original == nil || isComponent(original.Statement) || !copyable(original.Statement) {
 		return m
 	}
@@ -456,15 +457,16 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	private, shared := splitDependencies(original)
 	p.checkShadowing(user, m, original, private)
 	p.copiedStatements += len(private)
-	if p.copiedStatements > maxCopied {
-		p.report("E048", m.Part.Span, "The model is too large: its copies contain more than %d statements.", maxCopied).
+	if p.copiedStatements > maxCopiedStatements {
+		p.report("E048", m.Part.Span,
+			"The model is too large: its copies contain more than %d statements.", maxCopiedStatements).
 			help("Model fewer copies of `%s`.", original.name)
 		return nil
 	}
 
 	var target *definition // the domain D in `T x n in D`, if any
 	if m.Place != nil {
-		target = user.in.follow(m.Place)
+		target = user.level.follow(m.Place)
 	}
 	var statements []syntax.Statement
 	for _, d := range private {
@@ -472,7 +474,7 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 		// In `T x n in zone`, a component of T may itself be declared `in zone`. Drop that place, so that the component
 		// is in the zone of its own copy.
 		if c, ok := statement.(*syntax.Component); ok && c.Place != nil && m.Place != nil {
-			if original.in.follow(c.Place) == target {
+			if original.level.follow(c.Place) == target {
 				c.Place = nil
 			}
 		}
@@ -483,7 +485,7 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	p.copyDomains[name] = true
 	p.inProgress = append(p.inProgress, original)
 	defer func() { p.inProgress = p.inProgress[:len(p.inProgress)-1] }()
-	inside := p.newLevel(user.in, append(slices.Clone(user.in.path), name), statements)
+	inside := p.newLevel(user.level, append(slices.Clone(user.level.path), name), statements)
 	p.link(inside)
 	domain := &syntax.Component{
 		Kind:   "domain",
@@ -497,7 +499,7 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	domain.Inside = p.expand(inside, inside.names[original.name])
 	// Tell each original where its copies are, for redirectLists.
 	for _, d := range private {
-		d.places = append(d.places, inside.names[d.name].places...)
+		d.paths = append(d.paths, inside.names[d.name].paths...)
 	}
 	return domain
 }
@@ -540,8 +542,8 @@ func namesExcept(definitions []*definition, omitted *definition) []string {
 func (p *copier) checkShadowing(user *definition, m *syntax.Members, original *definition, private []*definition) {
 	for _, d := range private {
 		syntax.Dependencies(d.Statement, func(ref *syntax.Ref, _ *syntax.Members) {
-			meant := original.in.find(ref.Path[0].Text)
-			foundByCopy := user.in.find(ref.Path[0].Text)
+			meant := original.level.find(ref.Path[0].Text)
+			foundByCopy := user.level.find(ref.Path[0].Text)
 			isShared := meant != nil && !slices.Contains(private, meant)
 			if isShared && foundByCopy != meant {
 				p.report("E020", m.Part.Span,

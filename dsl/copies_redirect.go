@@ -29,8 +29,8 @@ func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax
 func (p *copier) redirectStatement(l *level, s syntax.Statement) syntax.Statement {
 	switch s := s.(type) {
 	case *syntax.Component:
-		if d := l.names[s.Name.Text]; d != nil && d.inner != nil { // a domain with statements inside
-			return withInside(s, p.redirectLists(d.inner, s.Inside))
+		if d := l.names[s.Name.Text]; d != nil && d.contents != nil { // a domain with statements inside
+			return withInside(s, p.redirectLists(d.contents, s.Inside))
 		}
 	case *syntax.CommonCause:
 		clone := *s
@@ -104,7 +104,7 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 	var list []*syntax.Ref
 	last := len(ref.Path) - 1
 	owner := &syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}
-	namesInstances := last > 0 && d.inner == nil && d == l.follow(owner)
+	namesInstances := last > 0 && d.contents == nil && d == l.follow(owner)
 	if namesInstances {
 		for _, to := range p.redirect(l, owner) {
 			list = append(list, &syntax.Ref{Span: ref.Span, Path: slices.Concat(to.Path, ref.Path[last:])})
@@ -112,14 +112,14 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return list
 	}
 
-	// d.places holds the full paths of the original, if it remains, and of its copies. The path of a copy is longer
+	// d.paths holds the full paths of the original, if it remains, and of its copies. The path of a copy is longer
 	// than any way to write the original, because it includes the domain of the copy.
 	writtenLength := len(l.path) + len(ref.Path)
-	onlyOriginal := len(d.places) == 1 && len(d.places[0]) <= writtenLength
-	if len(d.places) == 0 || onlyOriginal {
+	onlyOriginal := len(d.paths) == 1 && len(d.paths[0]) <= writtenLength
+	if len(d.paths) == 0 || onlyOriginal {
 		return []*syntax.Ref{ref}
 	}
-	for _, path := range d.places {
+	for _, path := range d.paths {
 		list = append(list, withPath(ref, l.relativePath(path)))
 	}
 	return list

@@ -21,7 +21,7 @@ func (b *builder) readCrews() {
 	for sym, c := range declaredAs[*syntax.Crew](b) {
 		crew := model.Crew{
 			Name: sym.fullName,
-			Size: b.wholeNumber(c.Size, "The crew size", 1, maxParts),
+			Size: b.evalWholeNumber(c.Size, "The crew size", 1, maxParts),
 			Pos:  b.pos(c.Name.Span),
 		}
 		for _, ref := range c.Repairs {

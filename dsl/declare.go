@@ -21,13 +21,13 @@ type assignment struct {
 	in    *namespace // where the value is written
 }
 
-// maxCopied limits the number of statements in all copies of domains and files.
-const maxCopied = 300_000
+// maxCopiedStatements limits the number of statements in all copies of domains and files.
+const maxCopiedStatements = 300_000
 
 // declareAll declares the names in statements in the namespace s, and recurses into its domains and used files. The
 // given assignments come from outside of s, and override the `set` statements in s.
 func (b *builder) declareAll(s *namespace, statements []syntax.Statement, given []assignment) {
-	defer b.within(s)() // look up names in s until this function returns
+	defer b.enterNamespace(s)() // look up names in s until this function returns
 	b.createSymbols(s, statements)
 	settings := b.collectStatements(s, statements)
 	// nested holds the assignments to the params inside each domain or used file, by its name.
@@ -55,7 +55,7 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 	if s.index == 0 { // s is not in an array, or is its first member
 		b.declareNames(s, statements)
 	} else {
-		s.cloneSymbols(s.owner.inner[0])
+		s.cloneSymbols(s.owner.contents[0])
 	}
 	for _, sym := range s.symbols {
 		sym.space = s
@@ -72,9 +72,9 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 		case *syntax.Param:
 			sym.param = &param{declared: d.Value, bounds: d.Range}
 		case *syntax.Component:
-			sym.array = d.Size != nil
+			sym.isArray = d.Size != nil
 		case *syntax.Use:
-			sym.array = d.Size != nil
+			sym.isArray = d.Size != nil
 		}
 	}
 }
@@ -91,7 +91,7 @@ func (b *builder) declareNames(s *namespace, statements []syntax.Statement) {
 		return
 	}
 	for _, statement := range statements {
-		syntax.Guesses(statement, func(place string, g *syntax.Guess) { b.declareGuess(s, place, g) })
+		syntax.Guesses(statement, func(place string, g *syntax.Guess) { b.declareInlineRange(s, place, g) })
 	}
 }
 
@@ -201,7 +201,7 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 	}
 	count := 1
 	if size != nil {
-		count = b.wholeNumber(size, "The array size", 1, maxParts) // 0 after an error
+		count = b.evalWholeNumber(size, "The array size", 1, maxParts) // 0 after an error
 	}
 	if count == 0 || !b.countCopiedStatements(sym, count, len(statements)) {
 		sym.valid = false
@@ -213,7 +213,7 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 		if size != nil {
 			inner.prefix = memberName(sym.fullName, i) + "."
 		}
-		sym.inner = append(sym.inner, inner)
+		sym.contents = append(sym.contents, inner)
 		list := common
 		if special, ok := byCopy[i]; ok {
 			list = special
@@ -234,15 +234,16 @@ func useAssignments(sym *symbol, use *syntax.Use) []assignment {
 }
 
 // countCopiedStatements adds the copies of the domain or used file sym to the size of the model, and reports whether
-// the size is still within maxCopied. If it is not, the model gets an error.
+// the size is still within maxCopiedStatements. If it is not, the model gets an error.
 func (b *builder) countCopiedStatements(sym *symbol, copies, statementsPerCopy int) bool {
-	b.expanded += copies * (1 + statementsPerCopy) // the copy itself counts as one statement
-	if b.expanded <= maxCopied {
+	b.innerStatements += copies * (1 + statementsPerCopy) // the copy itself counts as one statement
+	if b.innerStatements <= maxCopiedStatements {
 		return true
 	}
 	if !b.tooLarge {
 		b.report("E048", sym.name.Span,
-			"The model is too large: the copies of its domains and files contain more than %d statements.", maxCopied).
+			"The model is too large: the copies of its domains and files contain more than %d statements.",
+			maxCopiedStatements).
 			help("Make the array `%s` smaller, and model only a sample.", sym.name.Text)
 	}
 	b.tooLarge = true
@@ -261,7 +262,7 @@ func (b *builder) shareUsedFile(sym *symbol, source *Source, given []assignment)
 		b.sharedFiles[source.name] = sym
 		return false
 	}
-	sym.inner = first.inner
+	sym.contents = first.contents
 	if len(given) > 0 {
 		b.report("E071", given[0].value.Extent(),
 			"Params cannot be set through `%s`: it is the same shared file as `%s`.", sym.fullName, first.fullName).
@@ -291,8 +292,8 @@ func (b *builder) splitAssignments(
 			}
 			continue
 		}
-		restore := b.within(a.in)
-		if !sym.array {
+		restore := b.enterNamespace(a.in)
+		if !sym.isArray {
 			b.reportIndexOnSingle(sym, first)
 		} else if i, ok := b.evalIndex(sym, first, count); ok {
 			if byCopy[i] == nil {
@@ -326,8 +327,8 @@ func isSharedUse(sym *symbol) bool {
 func (b *builder) loadUsedFile(sym *symbol, use *syntax.Use) *Source {
 	from := sym.space.file()
 	name := use.File.Value()
-	if !strings.HasSuffix(name, extension) {
-		b.report("E088", use.File.Span, "`use` needs a model file, but `%s` does not end in `%s`.", name, extension).
+	if !strings.HasSuffix(name, modelExtension) {
+		b.report("E088", use.File.Span, "`use` needs a model file, but `%s` does not end in `%s`.", name, modelExtension).
 			help("Name a model file, such as `use \"payments.nines\" as payments`.")
 		return nil
 	}
@@ -337,7 +338,19 @@ func (b *builder) loadUsedFile(sym *symbol, use *syntax.Use) *Source {
 			help("Give the path of a model in the same repository, relative to the folder of this file.")
 		return nil
 	}
-	// Walk outward through the files that lead to this `use`, looking for source among them.
+	if cycle := useCycle(from, source); cycle != nil {
+		b.report("E088", use.File.Span, "These files use each other in a cycle: %s.", strings.Join(cycle, " -> ")).
+			help("Move the declarations that they share into a separate file.")
+		return nil
+	}
+	b.include(source)             // adds its syntax errors
+	b.recordUnparsedNames(source) // records the names whose declarations may not have parsed
+	return source
+}
+
+// useCycle returns the names of the files on the cycle that a `use` of source in the file from would close, starting
+// and ending with source. It returns nil if source is not among the files whose `use` statements lead to from.
+func useCycle(from *namespace, source *Source) []string {
 	route := []string{source.name}
 	for s := from; s != nil; s = s.parent {
 		if s.source == nil { // a domain, not a file
@@ -346,18 +359,14 @@ func (b *builder) loadUsedFile(sym *symbol, use *syntax.Use) *Source {
 		route = append(route, s.source.name)
 		if s.source.name == source.name {
 			slices.Reverse(route)
-			b.report("E088", use.File.Span, "These files use each other in a cycle: %s.", strings.Join(route, " -> ")).
-				help("Move the declarations that they share into a separate file.")
-			return nil
+			return route
 		}
 	}
-	b.include(source)         // adds its syntax errors
-	b.noteBrokenNames(source) // records the names whose declarations may not have parsed
-	return source
+	return nil
 }
 
-// extension is the file name extension of models.
-const extension = ".nines"
+// modelExtension is the file name extension of models.
+const modelExtension = ".nines"
 
 // openUsed returns the parsed file that src refers to by name. It calls open only the first time, and is safe for
 // concurrent use.

@@ -22,16 +22,16 @@ type dependencyAt struct{ node, position int }
 
 // traffic holds the demands and capacities of a model, in requests per second.
 type traffic struct {
-	demand      map[int]float64        // by service node
-	needs       map[edge][]float64     // one entry each time the dependency is listed; 0 if it has no `demand`
-	capacity    map[int]float64        // by service node
-	weekly      map[int]*model.Traffic // by service node, if its demand varies over the week
-	fullLoad    map[int]bool           // the Mix nodes that pass their whole load to every branch, without splitting it
-	inflow      [][]model.Load         // by node: the loads that reach it
-	firstDemand syntax.Node            // the first `demand` that was read; nil if the model has none
+	demand         map[int]float64        // by service node
+	edgeDemands    map[edge][]float64     // one entry each time the dependency is listed; 0 if it has no `demand`
+	capacity       map[int]float64        // by service node
+	weekly         map[int]*model.Traffic // by service node, if its demand varies over the week
+	passesFullLoad map[int]bool           // the Mix nodes that pass their whole load to every branch
+	inflow         [][]model.Load         // by node: the loads that reach it
+	firstDemand    syntax.Node            // the first `demand` that was read; nil if the model has none
 
-	priorities map[string]declaredPriority // by full name of a service
-	declared   map[dependencyAt]bool       // the dependencies whose load is a `demand`, and not what the callers send
+	priorities   map[string]declaredPriority // by full name of a service
+	hasOwnDemand map[dependencyAt]bool       // the dependencies whose load is a `demand`, and not what the callers send
 }
 
 // readCapacity returns the `capacity` among the clauses of s in requests per second, or 0 if there is none. A
@@ -53,7 +53,7 @@ func (b *builder) readCapacity(s subject, clauses []syntax.Clause) float64 {
 			help("Move `capacity` to the components in it.")
 		return 0
 	}
-	return b.positive(c.Rate, "`capacity`", requestRate)
+	return b.evalPositive(c.Rate, "`capacity`", requestRateDim)
 }
 
 // readDemand evaluates a `demand` in requests per second. It returns 0 if q is nil or invalid.
@@ -64,7 +64,7 @@ func (b *builder) readDemand(q syntax.Quantity) float64 {
 	if b.traffic.firstDemand == nil {
 		b.traffic.firstDemand = q
 	}
-	return b.positive(q, "`demand`", requestRate)
+	return b.evalPositive(q, "`demand`", requestRateDim)
 }
 
 // readServiceDemand records the `demand` of a service node. A demand that varies over the week also weights the
@@ -96,24 +96,24 @@ func (b *builder) ownLoads(service int) []model.Load {
 
 // recordDemand records one more listing of the dependency e. rate is its `demand`, or 0 if it has none.
 func (t *traffic) recordDemand(e edge, rate float64) {
-	t.needs[e] = append(t.needs[e], rate)
+	t.edgeDemands[e] = append(t.edgeDemands[e], rate)
 }
 
 // takeDemand removes and returns the first rate that recordDemand has recorded for e, or 0 if there is none.
 func (t *traffic) takeDemand(e edge) float64 {
-	rates := t.needs[e]
+	rates := t.edgeDemands[e]
 	if len(rates) == 0 {
 		return 0
 	}
-	t.needs[e] = rates[1:]
+	t.edgeDemands[e] = rates[1:]
 	return rates[0]
 }
 
 // moveDemand transfers the demands recorded for the edge from, if any, to the edge to.
 func (t *traffic) moveDemand(from, to edge) {
-	if rates, given := t.needs[from]; given {
-		t.needs[to] = rates
-		delete(t.needs, from)
+	if rates, given := t.edgeDemands[from]; given {
+		t.edgeDemands[to] = rates
+		delete(t.edgeDemands, from)
 	}
 }
 
@@ -135,9 +135,9 @@ func (t *traffic) addLoads(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaled returns a copy of loads (streams of requests) with each demand multiplied by share. It appends fronts to
+// scaledLoads returns a copy of loads (streams of requests) with each demand multiplied by share. It appends fronts to
 // each load's list of the caches and primaries that its requests try first.
-func scaled(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
+func scaledLoads(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
 		loads[i].Demand *= share
@@ -207,14 +207,14 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 		isOrigin := n.Kind == model.Cached && i == 1
 		isFallback := n.Kind == model.Else && i == 1
 		switch {
-		case n.Kind == model.Mix && !t.fullLoad[node]:
-			t.addLoads(child, scaled(loads, n.Shares[i].P)) // the branch's share of the requests
+		case n.Kind == model.Mix && !t.passesFullLoad[node]:
+			t.addLoads(child, scaledLoads(loads, n.Shares[i].P)) // the branch's share of the requests
 		case n.Kind == model.Called:
 			// Arrivals is the mean number of attempts per call that reach the callee, including retries.
-			t.addLoads(child, scaled(loads, b.sys.Arrivals(n.Call)))
+			t.addLoads(child, scaledLoads(loads, b.sys.Arrivals(n.Call)))
 		case isOrigin:
 			// The origin gets the whole load, with a front that says how much of it the cache intercepts.
-			t.addLoads(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
+			t.addLoads(child, scaledLoads(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
 		case isFallback && isLimited(child):
 			t.addLoads(child, b.overflowLoads(node, loads)) // the requests that the primary does not serve
 		default:
@@ -244,7 +244,7 @@ func (b *builder) applyDeclaredDemand() *model.System {
 		for i, child := range dependenciesOf(n) {
 			rate := t.takeDemand(edge{service: service, callee: child})
 			if rate > 0 || t.demand[service] > 0 {
-				t.declared[dependencyAt{node: service, position: i}] = true
+				t.hasOwnDemand[dependencyAt{node: service, position: i}] = true
 			}
 			switch {
 			case rate > 0:

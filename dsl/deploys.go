@@ -22,13 +22,13 @@ func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 		return model.None // only `drops` or `downtime`, or an incomplete clause that the parser has reported
 	}
 	errorsBefore := b.errorCount
-	deployRate := b.evalAs(d.Rate, "`deploys`", rate) // rate is the required dimension
-	bad := b.probability(d.Bad, "`bad`")              // the share of deploys that are bad
-	hits := model.Prob{P: 1}                          // the share of requests that a bad deploy fails
+	deployRate := b.evalAs(d.Rate, "`deploys`", rateDim)
+	bad := b.evalProbability(d.Bad, "`bad`") // the share of deploys that are bad
+	hits := model.Prob{P: 1}                 // the share of requests that a bad deploy fails
 	detect, _ := b.readDetection(d.Detect)
 	rollback := b.evalTime(d.Rollback, "`rollback`", zeroAllowed)
 	if d.Hits != nil {
-		hits = b.probability(d.Hits, "`hits`")
+		hits = b.evalProbability(d.Hits, "`hits`")
 	}
 	if b.errorCount > errorsBefore {
 		return model.None
@@ -120,8 +120,8 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 	if d.Drops == nil {
 		return nil
 	}
-	deployRate := b.positive(d.Rate, "`deploys`", rate)
-	time := b.positive(d.Drops, "`drops`", duration)
+	deployRate := b.evalPositive(d.Rate, "`deploys`", rateDim)
+	time := b.evalPositive(d.Drops, "`drops`", durationDim)
 	if deployRate == 0 || time == 0 {
 		return nil
 	}
@@ -148,8 +148,8 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 	if d.Downtime == nil {
 		return nil
 	}
-	deployRate := b.positive(d.Rate, "`deploys`", rate)
-	time := b.positive(d.Downtime, "`downtime`", duration)
+	deployRate := b.evalPositive(d.Rate, "`deploys`", rateDim)
+	time := b.evalPositive(d.Downtime, "`downtime`", durationDim)
 	if deployRate == 0 || time == 0 {
 		return nil
 	}
@@ -167,13 +167,13 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 // requests whenever a batch of them is taken out. It reports an error if there is no such pool, or if the maintenance
 // is `announced`. It adds nothing if the model has errors.
 func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenance) {
-	time := b.positive(s.Drops, "`drops`", duration)
+	time := b.evalPositive(s.Drops, "`drops`", durationDim)
 	if m.Announced {
 		b.report("E094", s.Drops.Extent(),
 			"`drops` cannot be combined with `announced`: dropped requests always count as downtime.").
 			help("Remove either `drops` or `announced`.")
 	}
-	if b.failed() {
+	if b.hasErrors() {
 		return
 	}
 	found := false // some pool has members in the maintenance

@@ -83,7 +83,7 @@ type reporter struct {
 // An includedFile is a file in which a reporter can report diagnostics.
 type includedFile struct {
 	*Source
-	number       int   // its position in the order in which the files were read
+	readOrder    int   // its position in the order in which the files were read
 	errorOffsets []int // offsets of syntax errors, ascending
 }
 
@@ -96,7 +96,7 @@ type diagnosticKey struct {
 // diagnostic is a model.Diagnostic under construction.
 type diagnostic struct {
 	model.Diagnostic
-	once bool // if several diagnostics with the same code have this set, only the first is kept
+	firstOnly bool // if several diagnostics with the same code have this set, only the first is kept
 }
 
 // newReporter returns a reporter, which collects the diagnostics of a model file and the files that it uses. It
@@ -112,7 +112,7 @@ func (r *reporter) include(src *Source) {
 	if r.files[src.name] != nil {
 		return
 	}
-	file := &includedFile{Source: src, number: len(r.files)}
+	file := &includedFile{Source: src, readOrder: len(r.files)}
 	r.files[src.name] = file
 	for _, err := range src.errs {
 		d := r.reportAt(err.Code, r.pos(syntax.Span{Pos: err.Pos, EndPos: err.End}), "%s", err.Message)
@@ -215,19 +215,19 @@ func (r *reporter) pos(at syntax.Span) model.Pos {
 	return at.ModelPos()
 }
 
-// failed reports whether there is an error among the diagnostics.
-func (r *reporter) failed() bool {
+// hasErrors reports whether there is an error among the diagnostics.
+func (r *reporter) hasErrors() bool {
 	return slices.ContainsFunc(r.diagnostics, func(d *diagnostic) bool { return d.Severity == model.Error })
 }
 
-// sorted returns the final list of diagnostics, sorted by file, position and code. Diagnostics without a position come
-// first. Of the diagnostics whose field once is set, it keeps only the first with each code. It adds help to errors
-// caused by a decimal comma.
-func (r *reporter) sorted() []model.Diagnostic {
+// sortedDiagnostics returns the final list of diagnostics, sorted by file, position and code. Diagnostics without a
+// position come first. Of the diagnostics whose field firstOnly is set, it keeps only the first with each code. It
+// adds help to errors caused by a decimal comma.
+func (r *reporter) sortedDiagnostics() []model.Diagnostic {
 	// number returns the position of d's file in the order in which the files were read.
 	number := func(d *diagnostic) int {
 		if file := r.files[d.Pos.File]; file != nil {
-			return file.number
+			return file.readOrder
 		}
 		return 0
 	}
@@ -240,9 +240,9 @@ func (r *reporter) sorted() []model.Diagnostic {
 		)
 	})
 	list := make([]model.Diagnostic, 0, len(r.diagnostics))
-	shown := map[string]bool{} // codes of the diagnostics marked once
+	shown := map[string]bool{} // the codes of the firstOnly diagnostics so far
 	for _, d := range r.diagnostics {
-		if d.once {
+		if d.firstOnly {
 			if shown[d.Code] {
 				continue
 			}

@@ -18,14 +18,14 @@ import (
 // A quantity has an exact value and a dimension, such as time. A param is a named quantity. An uncertain param has a
 // range of values instead of one value.
 type evaluator struct {
-	*scope                                         // looks up names in the namespace here, and reports diagnostics
-	pending  []*symbol                             // the stack of params that are being evaluated
-	openFile func(from, name string) (File, error) // Options.Open
-	samples  map[samplesKey]dist.Law               // the empirical distributions read so far; nil for an invalid file
+	*scope                                           // looks up names in the namespace here, and reports diagnostics
+	paramStack []*symbol                             // the stack of params that are being evaluated
+	openFile   func(from, name string) (File, error) // Options.Open
+	samples    map[samplesKey]dist.Law               // the empirical distributions read so far; nil for an invalid file
 
-	quantiles      map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
-	guessNames     map[*syntax.Guess]string // the names of the params generated for inline ranges
-	uncertainReads int                      // counts reads of uncertain params, so that callers can detect them
+	quantiles        map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
+	inlineRangeNames map[*syntax.Guess]string // the names of the params generated for inline ranges
+	uncertainReads   int                      // counts reads of uncertain params, so that callers can detect them
 }
 
 // maxBits limits the numerator and denominator of an exact value, to about 2,400 digits.
@@ -52,9 +52,9 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		if x.invalid() {
 			return quantity{}
 		}
-		return quantity{value: new(big.Rat).Neg(x.value), dim: x.dim, share: x.share}
+		return quantity{value: new(big.Rat).Neg(x.value), dim: x.dim, writtenAsShare: x.writtenAsShare}
 	case *syntax.Guess: // an uncertainty range that is written inline
-		return v.evalGuess(q)
+		return v.evalInlineRange(q)
 	case *syntax.Per:
 		result = v.evalPer(q)
 	case *syntax.Binary:
@@ -135,7 +135,7 @@ func (v *evaluator) evalMinMax(q *syntax.Call, args []quantity) quantity {
 	result := args[0]
 	for _, arg := range args[1:] {
 		if arg.dim != result.dim {
-			v.report("E032", q.Span, "`%s` cannot compare %s with %s.", name, result.kind(), arg.kind()).
+			v.report("E032", q.Span, "`%s` cannot compare %s with %s.", name, result.describe(), arg.describe()).
 				help("Use values of the same kind, such as `%s(30m, 1h)`.", name)
 			return quantity{}
 		}
@@ -152,10 +152,10 @@ func (v *evaluator) evalMinMax(q *syntax.Call, args []quantity) quantity {
 func (v *evaluator) evalRounding(q *syntax.Call, args []quantity) quantity {
 	name := q.Func.Text
 	x := args[0]
-	if len(args) != 1 || x.dim != number { // number is the dimension of values without a unit
+	if len(args) != 1 || x.dim != numberDim {
 		got := "several values"
 		if len(args) == 1 {
-			got = x.kind()
+			got = x.describe()
 		}
 		v.report("E032", q.Span, "`%s` takes one plain number, not %s.", name, got).
 			help("Pass one number without a unit, such as `%s(90m / 1h)`.", name)
@@ -170,17 +170,17 @@ func (v *evaluator) evalRounding(q *syntax.Call, args []quantity) quantity {
 }
 
 // rangeMedian returns the median of the uncertainty range from low to high; see rangeQuantile. It returns low if the
-// range is invalid, and leaves it to sampleRange to report that.
+// range is invalid, and leaves it to applyRange to report that.
 func rangeMedian(low, high quantity) quantity {
 	belowOne := high.value.Cmp(big.NewRat(1, 1)) < 0
 	ordered := low.dim == high.dim && low.value.Sign() > 0 && low.value.Cmp(high.value) < 0
-	reaches100Percent := low.share && !belowOne
+	reaches100Percent := low.writtenAsShare && !belowOne
 	if !ordered || reaches100Percent {
 		return low
 	}
-	isProbability := low.dim == number && belowOne
+	isProbability := low.dim == numberDim && belowOne
 	median := rangeQuantile(low.value, high.value, 0.5, isProbability)
-	return quantity{value: median, dim: low.dim, share: low.share}
+	return quantity{value: median, dim: low.dim, writtenAsShare: low.writtenAsShare}
 }
 
 // evalPer evaluates an amount per period, such as `3/y` or `1/30d`. If the word after the slash is a declared name, it
@@ -213,13 +213,13 @@ func (v *evaluator) evalBinary(q *syntax.Binary) quantity {
 	if x.invalid() || y.invalid() {
 		return quantity{}
 	}
-	result := quantity{value: new(big.Rat), dim: x.dim, share: x.share || y.share}
+	result := quantity{value: new(big.Rat), dim: x.dim, writtenAsShare: x.writtenAsShare || y.writtenAsShare}
 	switch {
 	case q.Op == "*":
 		result.value.Mul(x.value, y.value)
 		// A dimension holds the exponents of time and of requests, which add up in a product.
 		result.dim = dimension{time: x.dim.time + y.dim.time, requests: x.dim.requests + y.dim.requests}
-		result.share = x.share && y.share
+		result.writtenAsShare = x.writtenAsShare && y.writtenAsShare
 	case q.Op == "/" && y.value.Sign() == 0:
 		v.report("E036", q.Y.Extent(), "Division by zero: `%s` is 0.", syntax.Written(q.Y)).
 			help("Divide by a value other than zero.")
@@ -228,7 +228,7 @@ func (v *evaluator) evalBinary(q *syntax.Binary) quantity {
 		result = x.dividedBy(y)
 	case x.dim != y.dim:
 		formats := map[string]string{"+": "Cannot add %s to %s.", "-": "Cannot subtract %s from %s."}
-		v.report("E032", q.Span, formats[q.Op], y.kind(), x.kind()).
+		v.report("E032", q.Span, formats[q.Op], y.describe(), x.describe()).
 			help("Use the same kind of value on both sides of `%s`, such as `2h %[1]s 30m`.", q.Op)
 		return quantity{}
 	case q.Op == "+":
@@ -250,8 +250,8 @@ func (v *evaluator) checkDimension(got quantity, q syntax.Quantity, what string,
 	if got.valid() && got.dim != dim {
 		// asTyped replaces a keyword in what by the synonym that the user wrote.
 		v.report("E031", q.Extent(),
-			"%s must be %s, but `%s` is %s.", v.asTyped(what, q), dim, syntax.Written(q), got.kind()).
-			help("%s", dimensions[dim].hint)
+			"%s must be %s, but `%s` is %s.", v.asTyped(what, q), dim, syntax.Written(q), got.describe()).
+			help("%s", dimensionTexts[dim].hint)
 		return quantity{}
 	}
 	return got
@@ -269,25 +269,25 @@ func (v *evaluator) toFloat(q quantity, at syntax.Quantity) float64 {
 	return f
 }
 
-// positive evaluates q in base units, such as seconds. It reports an error and returns 0 unless the result has the
+// evalPositive evaluates q in base units, such as seconds. It reports an error and returns 0 unless the result has the
 // dimension dim and is greater than zero. what names the value in error messages.
-func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) float64 {
+func (v *evaluator) evalPositive(q syntax.Quantity, what string, dim dimension) float64 {
 	got := v.evalAs(q, what, dim)
 	switch {
 	case got.invalid():
 		return 0
 	case got.value.Sign() <= 0:
 		v.report("E034", q.Extent(), "%s must be greater than zero, but it is %s.", v.asTyped(what, q), got).
-			help("%s", dimensions[dim].hint)
+			help("%s", dimensionTexts[dim].hint)
 		return 0
 	}
 	return v.toFloat(got, q)
 }
 
-// probability evaluates q as a probability and its complement, each rounded once from the exact value. It reports an
-// error and returns the zero Prob unless q is from 0 to 1. what names the value in error messages.
-func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
-	got := v.evalAs(q, what, number)
+// evalProbability evaluates q as a probability and its complement, each rounded once from the exact value. It reports
+// an error and returns the zero Prob unless q is from 0 to 1. what names the value in error messages.
+func (v *evaluator) evalProbability(q syntax.Quantity, what string) model.Prob {
+	got := v.evalAs(q, what, numberDim)
 	if got.invalid() {
 		return model.Prob{}
 	}
@@ -303,7 +303,7 @@ func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 func (v *evaluator) reportNoProbability(q syntax.Quantity, what string, got quantity) {
 	d := v.report("E033", q.Extent(), "%s must be between 0%% and 100%%, but it is %s.", v.asTyped(what, q), got)
 	// A missing percent sign is not the cause if the value already has one, or is outside 0 to 100.
-	if got.share || got.value.Sign() < 0 || got.value.Cmp(big.NewRat(100, 1)) > 0 {
+	if got.writtenAsShare || got.value.Sign() < 0 || got.value.Cmp(big.NewRat(100, 1)) > 0 {
 		d.help("Write a percentage, such as `5%%` or `99.9%%`.")
 		return
 	}
@@ -334,17 +334,17 @@ func (v *evaluator) reportLiteral(at syntax.Span, err error) {
 // numerals lists the words that can be written for small counts. The word at index i means i+1.
 var numerals = []string{"one", "two", "three", "four", "five"}
 
-// wholeNumber evaluates a count. It reports an error and returns 0 unless the count is an integer from least to most
-// that does not depend on an uncertain param. An undeclared word from "one" to "five" is accepted without these
+// evalWholeNumber evaluates a count. It reports an error and returns 0 unless the count is an integer from least to
+// most that does not depend on an uncertain param. An undeclared word from "one" to "five" is accepted without these
 // checks. what names the count in error messages.
-func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) int {
+func (v *evaluator) evalWholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.isUndeclared(name.Text) {
 		if i := slices.Index(numerals, name.Text); i >= 0 {
 			return i + 1
 		}
 	}
-	got := v.evalAs(q, what, number)
+	got := v.evalAs(q, what, numberDim)
 	if got.invalid() { // the error has been reported
 		return 0
 	}
@@ -353,7 +353,7 @@ func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) 
 		v.report("E092", q.Extent(),
 			"%s must be an exact number, but it depends on a param with an uncertainty range.", what).
 			help("Remove the range from the param. To compare several values, use `nines sweep`.")
-	case !got.value.IsInt() || got.share:
+	case !got.value.IsInt() || got.writtenAsShare:
 		v.report("E035", q.Extent(), "%s must be a whole number, but it is %s.", what, got).
 			help("Write a whole number, or round a calculation with `ceil(...)` or `floor(...)`.")
 	case got.value.Cmp(big.NewRat(least, 1)) < 0:

@@ -41,7 +41,7 @@ func (b *builder) singleNode(ref *syntax.Ref) int {
 	switch {
 	case r == nil:
 		return model.None
-	case r.many:
+	case r.isMultiple:
 		name := refText(ref)
 		b.report("E023", ref.Span,
 			"`%s` is an array of %d, and the model does not say how many of them must be up.", name, r.count()).
@@ -123,7 +123,7 @@ func (b *builder) buildChild(x syntax.Expr) int {
 }
 
 // isBareReplicas reports whether m creates replicas and does not say how many must be up, as in `pod x 3`.
-func (b *builder) isBareReplicas(m *syntax.Members) bool { return b.replicated[m] && !hasCount(m) }
+func (b *builder) isBareReplicas(m *syntax.Members) bool { return b.createsReplicas[m] && !hasCount(m) }
 
 // buildItems returns the nodes for a list of expressions. An array or `P x n` contributes one node for each member.
 func (b *builder) buildItems(list []syntax.Expr) []int {
@@ -140,7 +140,7 @@ func (b *builder) buildItems(list []syntax.Expr) []int {
 		ref, named := x.(*syntax.Ref)
 		if !named {
 			nodes = append(nodes, b.buildChild(x))
-			b.countMentions(1, x) // counts toward the limit on the size of the model
+			b.countListItems(1, x) // counts toward the limit on the size of the model
 			continue
 		}
 		nodes = append(nodes, b.nodesOf(b.resolve(ref), ref)...)
@@ -157,7 +157,7 @@ func (b *builder) nodesOf(r *referent, ref *syntax.Ref) []int {
 		return b.leavesOf(b.listParts(r, ref), ref)
 	}
 	b.checkNotCache(r, ref)
-	if !b.countMentions(len(r.nodes), ref) { // the model has become too large
+	if !b.countListItems(len(r.nodes), ref) { // the model has become too large
 		return nil
 	}
 	return r.nodes
@@ -216,7 +216,7 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	case x.Word == "any":
 		n.K = 1
 	case b.errorCount > errorsBefore: // the members have errors, so size cannot be trusted
-		b.wholeNumber(x.K, "The number before `of`", 1, maxParts) // only to report its errors too
+		b.evalWholeNumber(x.K, "The number before `of`", 1, maxParts) // only to report its errors too
 	default:
 		n.K = b.requiredMembers(x, size)
 	}
@@ -235,7 +235,7 @@ func (b *builder) buildElse(x *syntax.Else) model.Node {
 	n.Covers = model.Prob{P: 1} // 100%
 	b.recordUnlimitedGroup(x.Span, []syntax.Expr{x.X, x.Y})
 	if x.Covers != nil {
-		n.Covers = b.probability(x.Covers, "`covers`")
+		n.Covers = b.evalProbability(x.Covers, "`covers`")
 	}
 	if b.errorCount == errorsBefore && n.Covers.P == 0 {
 		b.report("W110", x.Covers.Extent(), "The fallback is never used: it covers 0%% of requests.").
@@ -252,11 +252,11 @@ func (b *builder) buildMix(x *syntax.Mix) model.Node {
 	}
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.Mix)
-	// Add the shares as exact fractions. The field share makes the sum print as a percentage.
-	sum := quantity{value: new(big.Rat), share: true}
+	// Add the shares as exact fractions. writtenAsShare makes the sum print as a percentage.
+	sum := quantity{value: new(big.Rat), writtenAsShare: true}
 	for _, branch := range x.Branches {
 		n.Children = append(n.Children, b.buildChild(branch.X))
-		n.Shares = append(n.Shares, b.probability(branch.Share, "A share in `mix`"))
+		n.Shares = append(n.Shares, b.evalProbability(branch.Share, "A share in `mix`"))
 		if b.errorCount == errorsBefore {
 			sum.value.Add(sum.value, b.eval(branch.Share).value)
 		}
@@ -288,7 +288,7 @@ func (b *builder) buildFallback(x *syntax.Else) int {
 func (b *builder) buildEqualMix(ref *syntax.Ref) model.Node {
 	r := b.resolve(ref)
 	n := model.NewNode(model.Mix, slices.Clone(b.nodesOf(r, ref))...)
-	if r != nil && !r.many {
+	if r != nil && !r.isMultiple {
 		b.report("E024", ref.Span,
 			"`%s` has no share of the requests. Only the members of an array are split equally by default.",
 			refText(ref)).

@@ -40,7 +40,7 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 			}
 			modes = append(modes, b.failureMode(s, c))
 		case *syntax.Availability:
-			p := b.probability(withoutPeriod(c.Value), "`"+c.Kind+"`")
+			p := b.evalProbability(withoutPeriod(c.Value), "`"+c.Kind+"`")
 			repair := b.evalRepair(c.Repair)
 			if c.Kind == "unavailability" {
 				p = p.Not()
@@ -171,7 +171,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	if f.Loses != nil {
 		m.Loses = model.Prob{P: 1} // `loses data` without a probability means always
 		if f.Loses.Share != nil {
-			m.Loses = b.probability(f.Loses.Share, "`loses data`")
+			m.Loses = b.evalProbability(f.Loses.Share, "`loses data`")
 		}
 	}
 	if b.errorCount > errorsBefore {
@@ -286,7 +286,7 @@ func (b *builder) reportRunning(s subject, running *syntax.Running) {
 
 // secondsText formats a number of seconds as a duration for a message, such as "1.5h".
 func secondsText(s float64) string {
-	return quantity{value: new(big.Rat).SetFloat64(s), dim: duration}.String()
+	return quantity{value: new(big.Rat).SetFloat64(s), dim: durationDim}.String()
 }
 
 // timeToFailure returns the distribution of the time to failure, given either a time (`every`) or a rate (`at`). It
@@ -299,7 +299,7 @@ func (b *builder) timeToFailure(every syntax.Time, at syntax.Quantity) dist.Law 
 		b.failWithoutMessage()
 		return nil
 	}
-	got := b.evalAs(at, "The value after `at`", rate)
+	got := b.evalAs(at, "The value after `at`", rateDim)
 	switch {
 	case got.invalid(): // invalid, and already reported
 		return nil

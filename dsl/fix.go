@@ -110,15 +110,15 @@ func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Di
 		edits++
 		bytesLoaded += len(src.text)
 		overLimit := edits > maxEdits || bytesLoaded > max(maxVerifiedBytes, minVerifiedEdits*len(src.text))
-		if edit.At.File != src.name || overLimit || !src.fixes(*edit, opts) {
+		if edit.At.File != src.name || overLimit || !src.editWorks(*edit, opts) {
 			*edit = model.Edit{}
 		}
 	}
 	return list
 }
 
-// fixes loads the source with an edit applied, and reports whether no error starts in or right after the new text.
-func (src *Source) fixes(edit model.Edit, opts Options) bool {
+// editWorks loads the source with an edit applied, and reports whether no error starts in or right after the new text.
+func (src *Source) editWorks(edit model.Edit, opts Options) bool {
 	changed := Apply(src.text, []model.Edit{edit})
 	from := byteOffset(src.text, edit.At.Line, edit.At.Column)
 	to := from + len(edit.Text)

@@ -28,13 +28,13 @@ const noGroup kind = ""
 // arrayParts returns the parts of m, which is `P x n` or the name of an array, or nil after an error. If m gives the
 // members of a group, group is its kind, and the parts must be components. Otherwise group is noGroup.
 func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
-	if b.replicated[m] { // m creates its own replicas
+	if b.createsReplicas[m] { // m creates its own replicas
 		copies, made := b.replicaParts[replicaKey{members: m, in: b.here}]
 		if !made { // the reason has been reported
 			b.failWithoutMessage()
 			return nil
 		}
-		return b.listParts(&referent{spans: []partRange{copies}}, m)
+		return b.listParts(&referent{partRanges: []partRange{copies}}, m)
 	}
 	r := b.resolve(m.Part)
 	if r == nil {
@@ -43,7 +43,7 @@ func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
 	if group != noGroup && !b.checkComponent(r, m.Part, group) {
 		return nil
 	}
-	if r.many { // an array or a set of replicas
+	if r.isMultiple { // an array or a set of replicas
 		return b.listParts(r, m.Part)
 	}
 	b.reportNotArray(r, m)
@@ -77,14 +77,14 @@ func (b *builder) memberNodes(m *syntax.Members) []int {
 	case m.List != nil:
 		b.warnRepeated(m.List)
 		return b.buildItems(m.List)
-	case b.replicated[m]:
+	case b.createsReplicas[m]:
 		return b.leavesOf(b.arrayParts(m, noGroup), m)
 	}
 	r := b.resolve(m.Part)
-	if r != nil && !r.many {
+	if r != nil && !r.isMultiple {
 		// The name is a declared group. Its members are looked up in the namespace that declares it.
 		if group := groupMembers(r.symbol.decl); group != nil && len(m.Part.Path) == 1 {
-			defer b.within(r.symbol.space)()
+			defer b.enterNamespace(r.symbol.space)()
 			return b.leavesOf(b.memberParts(group, r.symbol.kind), m)
 		}
 		b.reportNotArray(r, m)
@@ -120,7 +120,7 @@ func (b *builder) memberParts(m *syntax.Members, group kind) []int {
 	b.warnRepeated(m.List)
 	var parts []int
 	for _, x := range m.List {
-		if one, ok := x.(*syntax.Members); ok && b.replicated[one] {
+		if one, ok := x.(*syntax.Members); ok && b.createsReplicas[one] {
 			parts = append(parts, b.arrayParts(one, group)...)
 			continue
 		}
@@ -146,9 +146,9 @@ func (b *builder) requiredMembers(m *syntax.Members, n int) int {
 	if isName && (name.Text == "quorum" || name.Text == "majority") && b.here.lookup(name.Text) == nil {
 		k = majority(n)
 	} else {
-		k = b.wholeNumber(m.K, "The number before `of`", 1, maxParts)
+		k = b.evalWholeNumber(m.K, "The number before `of`", 1, maxParts)
 	}
-	if k == 0 { // wholeNumber has reported an error
+	if k == 0 { // evalWholeNumber has reported an error
 		return 0
 	}
 	if k <= n {
@@ -222,7 +222,7 @@ func (b *builder) buildPool(sym *symbol, m *syntax.Members, retry syntax.Count, 
 	errorsBefore := b.errorCount
 	n := b.buildGroup(sym, model.Pool, m)
 	if retry != nil {
-		n.Retry = b.wholeNumber(retry, "`retry`", 0, maxParts)
+		n.Retry = b.evalWholeNumber(retry, "`retry`", 0, maxParts)
 		if size := len(n.Children); b.errorCount == errorsBefore && n.Retry >= size {
 			b.report("W112", retry.Extent(),
 				"`retry %d` is more than this group can use: "+
@@ -264,26 +264,32 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 			help("Require a majority: %d of %d.", least, len(n.Children))
 		return n
 	}
-	// Over.At records where each member is attached to the network. These are network nodes, not graph nodes.
-	n.Over = &model.Over{Network: net.index}
-	for _, child := range n.Children {
-		part := b.sys.Nodes[child].Part
-		at := net.nodeOf(b.sys, part)
-		if at == model.None && net.nodesValid {
-			b.report("E081", q.Over.Span,
-				"`%s` is not placed in any node of network `%s`.", b.sys.Parts[part].Name, netSymbol.name.Text).
-				related(b.declaredAt(netSymbol)).
-				help("Place the members in the domains that the network lists under `nodes`, " +
-					"such as `etcd x 3 in zone`.")
-			n.Over = nil
-			break
-		}
-		n.Over.At = append(n.Over.At, at)
-	}
+	n.Over = b.attachToNetwork(n.Children, netSymbol, q.Over)
 	if !net.nodesValid {
 		b.failWithoutMessage() // the network's error has been reported, but the quorum is invalid too
 	}
 	return n
+}
+
+// attachToNetwork returns the node of the network netSymbol that each of the leaves is in. If a leaf is outside all
+// nodes of a valid network, it reports an error at the name after `over`, and returns nil.
+func (b *builder) attachToNetwork(leaves []int, netSymbol *symbol, name *syntax.Name) *model.Over {
+	net := b.networks[netSymbol]
+	over := &model.Over{Network: net.index}
+	for _, leaf := range leaves {
+		part := b.sys.Nodes[leaf].Part
+		at := net.nodeOf(b.sys, part)
+		if at == model.None && net.nodesValid {
+			b.report("E081", name.Span,
+				"`%s` is not placed in any node of network `%s`.", b.sys.Parts[part].Name, netSymbol.name.Text).
+				related(b.declaredAt(netSymbol)).
+				help("Place the members in the domains that the network lists under `nodes`, " +
+					"such as `etcd x 3 in zone`.")
+			return nil
+		}
+		over.At = append(over.At, at)
+	}
+	return over
 }
 
 // buildStore fills in the read and write nodes of a store, adds the store to the system, and returns a node that needs
@@ -335,7 +341,7 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 func (b *builder) operationQuorum(operation string, count syntax.Count, fragments, size int) int {
 	k := fragments
 	if count != nil {
-		k = b.wholeNumber(count, "`"+operation+"`", 1, maxParts)
+		k = b.evalWholeNumber(count, "`"+operation+"`", 1, maxParts)
 	}
 	switch {
 	case k == 0: // the count is missing or invalid

@@ -32,7 +32,7 @@ func (b *builder) readBalancing(options syntax.Balancing, hasRetry bool) *model.
 		if q == nil {
 			return 0
 		}
-		return b.positive(q, what, duration)
+		return b.evalPositive(q, what, durationDim)
 	}
 	h := &model.Health{
 		Eject:    seconds(options.Eject, "`eject for`"),
@@ -65,16 +65,16 @@ func (b *builder) readBalancing(options syntax.Balancing, hasRetry bool) *model.
 // readHealthCheck evaluates a health check, and fills in the defaults of `timeout` and `rise`.
 func (b *builder) readHealthCheck(c *syntax.HealthCheck) model.HealthCheck {
 	check := model.HealthCheck{
-		Every: b.positive(c.Every, "`every`", duration),
-		Fall:  b.wholeNumber(c.Fall, "`fall`", 1, model.MostChecks),
+		Every: b.evalPositive(c.Every, "`every`", durationDim),
+		Fall:  b.evalWholeNumber(c.Fall, "`fall`", 1, model.MostChecks),
 		Rise:  1,
 	}
 	check.Timeout = check.Every
 	if c.Timeout != nil {
-		check.Timeout = b.positive(c.Timeout, "`timeout`", duration)
+		check.Timeout = b.evalPositive(c.Timeout, "`timeout`", durationDim)
 	}
 	if c.Rise != nil {
-		check.Rise = b.wholeNumber(c.Rise, "`rise`", 1, model.MostChecks)
+		check.Rise = b.evalWholeNumber(c.Rise, "`rise`", 1, model.MostChecks)
 	}
 	return check
 }
@@ -126,8 +126,8 @@ func (b *builder) checkRunsBalancing(r *syntax.Runs) {
 	}
 }
 
-// watchedParts returns the components that are direct members of n, if n is a pool or standby.
-func (b *builder) watchedParts(n *model.Node) []int {
+// memberComponents returns the components that are direct members of n, if n is a pool or standby.
+func (b *builder) memberComponents(n *model.Node) []int {
 	if n.Kind != model.Pool && n.Kind != model.Standby {
 		return nil
 	}
@@ -188,7 +188,7 @@ func (b *builder) attachHealth() {
 	firstGroup := map[int]*model.Node{} // by part
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		for _, part := range b.watchedParts(n) {
+		for _, part := range b.memberComponents(n) {
 			p := &b.sys.Parts[part]
 			first := firstGroup[part]
 			if first == nil {
@@ -227,17 +227,17 @@ func (b *builder) checkMember(n *model.Node, p *model.Part) {
 	}
 }
 
-// A translation is a part whose failure modes have been rewritten to include the effect of its Health, together with
+// A rewrittenPart is a part whose failure modes have been rewritten to include the effect of its Health, together with
 // the other inputs of that rewriting. Identical parts share the result.
-type translation struct {
+type rewrittenPart struct {
 	part      *model.Part
 	crewed    bool  // the part has a repair crew
 	triggered []int // the modes that shocks trigger
 }
 
-// appliesTo reports whether p can reuse the rewritten failure modes of t.part. It can if all inputs of the rewriting are
-// the same: the Health settings, the declared failure modes, and the arguments crewed and triggered.
-func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
+// appliesTo reports whether p can reuse the rewritten failure modes of t.part. It can if all inputs of the rewriting
+// are the same: the Health settings, the declared failure modes, and the arguments crewed and triggered.
+func (t rewrittenPart) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
 	if t.part == nil || t.crewed != crewed || !slices.Equal(t.triggered, triggered) {
 		return false
 	}
@@ -254,15 +254,15 @@ func (b *builder) applyHealth() {
 	b.setRequestGaps()
 	crewed := b.partsWithCrew()
 	triggered := b.modesTriggeredByShocks()
-	cache := &b.root.source.health        // keeps rewritten modes between loads of the same file
-	latest := map[model.Pos]translation{} // by the position of the part's first failure mode
+	cache := &b.root.source.health          // keeps rewritten modes between loads of the same file
+	latest := map[model.Pos]rewrittenPart{} // by the position of the part's first failure mode
 	for i := range b.sys.Parts {
 		p := &b.sys.Parts[i]
 		if p.Health == nil || len(p.Modes) == 0 {
 			continue
 		}
 		key := p.Modes[0].Pos
-		// Replicas come from one declaration, so they can usually reuse the previous replica's translation.
+		// Replicas come from one declaration, so they can usually reuse the previous replica's modes.
 		if t := latest[key]; t.appliesTo(p, crewed[i], triggered[i]) {
 			p.Declared = t.part.Declared
 			p.Modes = t.part.Modes
@@ -273,7 +273,7 @@ func (b *builder) applyHealth() {
 		if modeErr, failed := errors.AsType[*model.ModeError](err); failed {
 			b.reportUntranslatable(p, modeErr)
 		}
-		latest[key] = translation{part: p, crewed: crewed[i], triggered: triggered[i]}
+		latest[key] = rewrittenPart{part: p, crewed: crewed[i], triggered: triggered[i]}
 	}
 	b.limitRetries()
 	b.noteHealthLimits(crewed)
@@ -315,7 +315,7 @@ func (b *builder) setRequestGaps() {
 		h := *n.Health
 		h.Gap = float64(len(n.Children)) / demand
 		n.Health = &h
-		for _, part := range b.watchedParts(n) {
+		for _, part := range b.memberComponents(n) {
 			if p := &b.sys.Parts[part]; p.Health.Gap < h.Gap {
 				p.Health = &h
 			}
@@ -371,7 +371,7 @@ func (b *builder) limitRetries() {
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
 		inTime := n.Health.RetriesInTime(n.Retry)
-		if inTime == n.Retry || !slices.ContainsFunc(b.watchedParts(n), canHang) {
+		if inTime == n.Retry || !slices.ContainsFunc(b.memberComponents(n), canHang) {
 			continue
 		}
 		deadline := n.Health.Deadline

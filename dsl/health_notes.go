@@ -26,7 +26,7 @@ func (b *builder) noteHealthLimits(crewed map[int]bool) {
 			continue
 		}
 		b.noteDomainFailures(n)
-		for _, part := range b.watchedParts(n) { // the components in the pool
+		for _, part := range b.memberComponents(n) { // the components in the pool
 			if direct[part] {
 				b.noteSharedView(n, &b.sys.Parts[part])
 			}
@@ -95,7 +95,7 @@ func (b *builder) noteDomainFailures(n *model.Node) {
 		return
 	}
 	membersIn := map[int]int{} // by domain
-	for _, part := range b.watchedParts(n) {
+	for _, part := range b.memberComponents(n) {
 		for _, domain := range b.sys.Enclosing(part) {
 			membersIn[domain]++
 		}

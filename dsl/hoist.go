@@ -16,15 +16,14 @@ import (
 // reports a `crew` clause that names an undeclared crew.
 func (b *builder) hoistClauses(list []syntax.Statement) []syntax.Statement {
 	var out hoisted
-	b.singleComponents = map[string]bool{}
 	if b.crewClauses == nil {
 		b.crewClauses = map[syntax.Span]syntax.Span{}
 	}
-	b.replicaGroups = func(component string) (groups [][]*syntax.Ref) { return b.replicaGroupsOf(component, list) }
-	for _, s := range list {
-		// Domains are also parsed as a syntax.Component, with another Kind.
-		if c, ok := s.(*syntax.Component); ok && c.Kind == "component" {
-			b.singleComponents[c.Name.Text] = c.Size == nil // false for an array
+	b.fileStatements = list
+	b.topComponents = map[string]*syntax.Component{}
+	for _, c := range syntax.OfType[*syntax.Component](list) {
+		if c.Kind == "component" { // a domain is a syntax.Component too
+			b.topComponents[c.Name.Text] = c
 		}
 	}
 	list = b.hoistFromAll(list, nil, &out)
@@ -71,7 +70,7 @@ func (b *builder) assignToCrews(list []syntax.Statement, assignments []crewParts
 			clone := *list[i].(*syntax.Crew)
 			clone.Repairs = append(slices.Clip(clone.Repairs), a.parts...)
 			list[i] = &clone
-		} else if !b.broken[name] { // a broken name may have a declaration that failed to parse
+		} else if !b.maybeUnparsed[name] {
 			b.report("E021", a.crew.Span, "Crew `%s` is not declared.", name).
 				help("Declare it with the number of repairs that it can do at once, such as `crew %s x 1`.", name)
 		}
@@ -164,7 +163,7 @@ func (b *builder) hoistCommonCause(c *syntax.CommonCause, ref *syntax.Ref, decl 
 	var groups [][]*syntax.Ref // one list of components for each common cause to add
 	// A component that is not an array may be replicated by services and groups.
 	if part, ok := decl.(*syntax.Component); ok && part.Kind == "component" && part.Size == nil {
-		groups = b.replicaGroups(part.Name.Text)
+		groups = b.replicaGroupsOf(part.Name.Text, b.fileStatements)
 		if groups != nil {
 			b.report(SeparateRepairs, c.Span,
 				"A `common cause` takes down all replicas of `%s` at once, "+
@@ -245,7 +244,7 @@ func (b *builder) neededComponents(in syntax.Statement) (list []*syntax.Ref) {
 			if ref == nil || containsRef(list, ref) {
 				return
 			}
-			if _, component := b.singleComponents[refText(ref)]; component { // arrays are in the map too, as false
+			if b.topComponents[refText(ref)] != nil {
 				list = append(list, ref)
 			}
 		})
@@ -273,7 +272,9 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 			continue
 		}
 		// Replicas that the service creates are named after it, as in `web.pod`.
-		if m.Size != nil || b.singleComponents[refText(part)] {
+		component := b.topComponents[refText(part)]
+		isSingleComponent := component != nil && component.Size == nil // `runs pod` creates one replica of it
+		if m.Size != nil || isSingleComponent {
 			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(declRef.Path), part.Path[len(part.Path)-1])}
 		}
 		list = append(list, part)

@@ -27,7 +27,7 @@ type ignoreComment struct {
 
 // applyIgnoreComments runs applyIgnoreCommentsIn on every file, in the order in which the files were read.
 func (r *reporter) applyIgnoreComments() {
-	byNumber := func(a, b *includedFile) int { return cmp.Compare(a.number, b.number) }
+	byNumber := func(a, b *includedFile) int { return cmp.Compare(a.readOrder, b.readOrder) }
 	for _, file := range slices.SortedFunc(maps.Values(r.files), byNumber) {
 		r.applyIgnoreCommentsIn(file.Source)
 	}
@@ -53,7 +53,7 @@ func (r *reporter) applyIgnoreCommentsIn(src *Source) {
 		}
 		return ignored
 	})
-	if r.failed() {
+	if r.hasErrors() {
 		return
 	}
 	for _, c := range comments {

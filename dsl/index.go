@@ -13,14 +13,14 @@ import (
 // An Index maps the names in a model file, and in the files that it uses, to their declarations and references. It is
 // meant for editors, and covers the statements that parse even if the file has errors.
 //
-// Internally, a symbol is one declaration, and a namespace holds the symbols of one file or domain. The field inner of
-// a symbol holds the namespace of its contents, if it is a domain or a `use` statement.
+// Internally, a symbol is one declaration, and a namespace holds the symbols of one file or domain. The field contents
+// of a symbol holds the namespace of its contents, if it is a domain or a `use` statement.
 type Index struct {
-	open     func(from, name string) (File, error)
-	files    map[string]*namespace  // by file name
-	via      map[string]syntax.Span // by name of a used file: the `use` in the main file that leads to that file
-	names    map[*symbol]*Name
-	mentions map[string][]mention // by file name, sorted by position
+	open       func(from, name string) (File, error)
+	files      map[string]*namespace  // by file name
+	leadingUse map[string]syntax.Span // by name of a used file: the `use` in the main file that leads to that file
+	names      map[*symbol]*Name
+	mentions   map[string][]mention // by file name, sorted by position
 }
 
 // A Name is a declared name with the positions at which it appears.
@@ -48,11 +48,11 @@ type mention struct {
 // Index builds an index of the names in src. It reads used files with open, which works like Options.Open.
 func (src *Source) Index(open func(from, name string) (File, error)) *Index {
 	x := &Index{
-		open:     open,
-		files:    map[string]*namespace{},
-		via:      map[string]syntax.Span{},
-		names:    map[*symbol]*Name{},
-		mentions: map[string][]mention{},
+		open:       open,
+		files:      map[string]*namespace{},
+		leadingUse: map[string]syntax.Span{},
+		names:      map[*symbol]*Name{},
+		mentions:   map[string][]mention{},
 	}
 	x.addFile(src, "")
 	for _, file := range x.files {
@@ -83,9 +83,9 @@ func (x *Index) addFile(src *Source, prefix string) *namespace {
 	return x.files[src.name]
 }
 
-// add declares a name in the namespace s, records the declaration as its first mention, and returns its symbol.
+// addSymbol declares a name in the namespace s, records the declaration as its first mention, and returns its symbol.
 // If the name is declared twice, lookups still find the first declaration.
-func (x *Index) add(s *namespace, keyword string, name *syntax.Name, statement syntax.Statement) *symbol {
+func (x *Index) addSymbol(s *namespace, keyword string, name *syntax.Name, statement syntax.Statement) *symbol {
 	sym := &symbol{kind: kind(keyword), name: name, decl: statement, space: s, fullName: s.prefix + name.Text}
 	if _, twice := s.names[name.Text]; !twice {
 		s.names[name.Text] = len(s.symbols)
@@ -105,17 +105,17 @@ func (x *Index) declare(s *namespace, statements []syntax.Statement) {
 		if name == nil {
 			continue
 		}
-		sym := x.add(s, keyword, name, statement)
+		sym := x.addSymbol(s, keyword, name, statement)
 		switch d := statement.(type) {
 		case *syntax.Component:
 			// Inside holds the declarations nested in a domain.
 			if d.Inside == nil {
 				for _, name := range d.More { // the other names in `component a, b`
-					x.add(s, keyword, name, statement)
+					x.addSymbol(s, keyword, name, statement)
 				}
 			} else {
 				inner := &namespace{parent: s, owner: sym, prefix: sym.fullName + "."}
-				sym.inner = []*namespace{inner}
+				sym.contents = []*namespace{inner}
 				x.declare(inner, d.Inside)
 			}
 		case *syntax.Use:
@@ -124,10 +124,10 @@ func (x *Index) declare(s *namespace, statements []syntax.Statement) {
 	}
 }
 
-// addUsedFile indexes the file that a `use` names, and makes it the inner namespace of sym. It does nothing if the
+// addUsedFile indexes the file that a `use` names, and makes it the contents of sym. It does nothing if the
 // file is not a .nines file or cannot be opened.
 func (x *Index) addUsedFile(sym *symbol, use *syntax.Use) {
-	if !strings.HasSuffix(use.File.Value(), extension) {
+	if !strings.HasSuffix(use.File.Value(), modelExtension) {
 		return
 	}
 	from := sym.space.file().source
@@ -136,14 +136,14 @@ func (x *Index) addUsedFile(sym *symbol, use *syntax.Use) {
 		return
 	}
 	// If from is itself a used file, the new file is reached through the same `use` of the main file.
-	via, indirect := x.via[from.name]
+	via, indirect := x.leadingUse[from.name]
 	if !indirect {
 		via = use.File.Span
 	}
 	if x.files[used.name] == nil {
-		x.via[used.name] = via
+		x.leadingUse[used.name] = via
 	}
-	sym.inner = []*namespace{x.addFile(used, sym.fullName+".")}
+	sym.contents = []*namespace{x.addFile(used, sym.fullName+".")}
 }
 
 // addMention records that the name of sym appears at the given span, both in its Places and in the mentions of the
@@ -164,8 +164,8 @@ func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 		if use, ok := statement.(*syntax.Use); ok {
 			// The params that a `use` sets are declared in the used file, but their values belong to this one.
 			for _, set := range use.Settings {
-				if used := s.symbols[s.names[use.Name.Text]]; len(used.inner) > 0 {
-					x.addPathsIn(used.inner[0], set.Param)
+				if used := s.symbols[s.names[use.Name.Text]]; len(used.contents) > 0 {
+					x.addPathsIn(used.contents[0], set.Param)
 				}
 				x.addPathsIn(s, set.Value)
 			}
@@ -180,7 +180,7 @@ func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 	}
 	for _, sym := range s.symbols {
 		if d, ok := sym.decl.(*syntax.Component); ok && d.Inside != nil {
-			x.addReferences(sym.inner[0], d.Inside)
+			x.addReferences(sym.contents[0], d.Inside)
 		}
 	}
 }
@@ -208,7 +208,7 @@ func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 	found := s.follow(path)
 	if n := len(found); 0 < n && n < len(path) {
 		// Only the first n names are declarations. The next may be a replicated component, like the pod in `web.pod`.
-		templates := found[n-1].templates()
+		templates := found[n-1].replicatedComponents()
 		i := slices.IndexFunc(templates, func(sym *symbol) bool { return sym.name.Text == path[n].Text })
 		if i >= 0 {
 			found = append(found, templates[i])
@@ -222,8 +222,8 @@ func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 	}
 }
 
-// templates returns the components that the declaration of s replicates: the P of each `P x n`.
-func (s *symbol) templates() (list []*symbol) {
+// replicatedComponents returns the components that the declaration of s replicates: the P of each `P x n`.
+func (s *symbol) replicatedComponents() (list []*symbol) {
 	syntax.Structures(s.decl, func(e syntax.Expr) {
 		if m, ok := e.(*syntax.Members); ok && m.Size != nil {
 			if sym := s.space.lookupExact(m.Part.Path); sym != nil {
@@ -258,11 +258,11 @@ func (x *Index) Text(file string) string {
 }
 
 // Used returns the position of the `use` in the main file that leads to the given file, directly or indirectly.
-func (x *Index) Used(file string) model.Pos { return x.via[file].ModelPos() }
+func (x *Index) Used(file string) model.Pos { return x.leadingUse[file].ModelPos() }
 
 // Opened returns the name of a file that the `use` path at the given position leads to, or "" if there is none.
 func (x *Index) Opened(file string, line, column int) string {
-	for name, at := range x.via {
+	for name, at := range x.leadingUse {
 		at := at.ModelPos()
 		if at.File == file && at.Line == line && at.Column <= column && column <= at.EndColumn {
 			return name
@@ -297,10 +297,10 @@ func (x *Index) Taken(name *Name, text string) *Name {
 func (x *Index) Declared(file string, in *Name) []*Name {
 	s := x.files[file]
 	if in != nil {
-		if len(in.symbol.inner) == 0 {
+		if len(in.symbol.contents) == 0 {
 			return nil
 		}
-		s = in.symbol.inner[0]
+		s = in.symbol.contents[0]
 	}
 	var names []*Name
 	if s != nil {
@@ -336,10 +336,10 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 	if sym == nil {
 		return nil
 	}
-	if len(sym.inner) > 0 {
+	if len(sym.contents) > 0 {
 		return x.Declared("", x.names[sym]) // the file is not needed for the names inside sym
 	}
-	for _, template := range sym.templates() {
+	for _, template := range sym.replicatedComponents() {
 		names = append(names, x.names[template])
 	}
 	return names
@@ -348,13 +348,13 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 // innermostAt returns the namespace of the innermost domain in s whose declaration contains pos, or s if there is none.
 func (s *namespace) innermostAt(pos model.Pos) *namespace {
 	for _, sym := range slices.Backward(s.symbols) {
-		if !isComponent(sym.decl) || len(sym.inner) == 0 {
+		if !isComponent(sym.decl) || len(sym.contents) == 0 {
 			continue
 		}
 		start := sym.decl.Extent().ModelPos()
 		end := model.Pos{File: pos.File, Line: start.EndLine, Column: start.EndColumn}
 		if comparePos(start, pos) < 0 && comparePos(pos, end) < 0 {
-			return sym.inner[0].innermostAt(pos)
+			return sym.contents[0].innermostAt(pos)
 		}
 	}
 	return s

@@ -36,12 +36,12 @@ func (v *evaluator) evalTime(t syntax.Time, what string, zero zeroPolicy) dist.L
 		law := v.evalDistribution(l)
 		if law != nil && zero == nonZero && law.Mean() == 0 {
 			v.report("E034", l.Span, "%s must be greater than zero, but it is 0s.", v.asTyped(what, l)).
-				help("%s", dimensions[duration].hint)
+				help("%s", dimensionTexts[durationDim].hint)
 			return nil
 		}
 		return law
 	}
-	return v.timeWithMean(v.evalAs(t, what, duration), t, what, zero)
+	return v.timeWithMean(v.evalAs(t, what, durationDim), t, what, zero)
 }
 
 // evalRepair evaluates a repair time like evalTime, but also accepts a repair rate, such as `0.5/h`. It refuses a
@@ -54,11 +54,11 @@ func (v *evaluator) evalRepair(t syntax.Time) dist.Law {
 	got := v.eval(t)
 	name, isName := t.(*syntax.Name)
 	isSchedule := isName && v.here.lookup(name.Text) == nil // a word such as `daily`, not a param
-	isRepairRate := got.valid() && got.dim == rate && got.value.Sign() > 0 && !isSchedule
+	isRepairRate := got.valid() && got.dim == rateDim && got.value.Sign() > 0 && !isSchedule
 	if isRepairRate {
 		got = got.reciprocal() // the mean time to repair
 	}
-	return v.timeWithMean(v.checkDimension(got, t, what, duration), t, what, nonZero)
+	return v.timeWithMean(v.checkDimension(got, t, what, durationDim), t, what, nonZero)
 }
 
 // timeWithMean returns the distribution for the plain duration q, which is the value of t; see evalTime. It reports an
@@ -75,7 +75,7 @@ func (v *evaluator) timeWithMean(q quantity, t syntax.Time, what string, zero ze
 			rule = "not be negative"
 		}
 		v.report("E034", t.Extent(), "%s must %s, but it is %s.", v.asTyped(what, t), rule, q).
-			help("%s", dimensions[duration].hint)
+			help("%s", dimensionTexts[durationDim].hint)
 		return nil
 	}
 	return v.exponential(v.toFloat(q, t), t)
@@ -144,13 +144,13 @@ func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
 		arg, what := argumentFor(l, i, p.Label)
 		switch p.Kind {
 		case dist.Number:
-			args = append(args, v.positive(arg.Value, what, number))
+			args = append(args, v.evalPositive(arg.Value, what, numberDim))
 		case dist.Duration:
-			args = append(args, v.positive(arg.Value, what, duration))
+			args = append(args, v.evalPositive(arg.Value, what, durationDim))
 		case dist.Count:
-			args = append(args, float64(v.wholeNumber(arg.Value, what, 1, maxCountArgument)))
+			args = append(args, float64(v.evalWholeNumber(arg.Value, what, 1, maxCountArgument)))
 		case dist.Time: // unlike a Duration, it need not be positive
-			if q := v.evalAs(arg.Value, what, duration); q.valid() {
+			if q := v.evalAs(arg.Value, what, durationDim); q.valid() {
 				args = append(args, v.toFloat(q, arg.Value))
 			}
 		case dist.Samples:
@@ -235,10 +235,10 @@ func (v *evaluator) reportUnknownForm(l *syntax.Law, family *dist.Family, labels
 func (v *evaluator) evalBranches(l *syntax.Law) []float64 {
 	errorsBefore := v.errorCount
 	var args []float64
-	sum := quantity{value: new(big.Rat), share: true} // share makes it print as a percentage
+	sum := quantity{value: new(big.Rat), writtenAsShare: true} // it prints as a percentage
 	for _, a := range l.Args {
-		share := v.evalAs(a.Share, "The probability of a branch", number)
-		mean := v.positive(a.Value, "The time of a branch", duration)
+		share := v.evalAs(a.Share, "The probability of a branch", numberDim)
+		mean := v.evalPositive(a.Value, "The time of a branch", durationDim)
 		if v.errorCount == errorsBefore {
 			sum.value.Add(sum.value, share.value)
 			p, _ := share.float()

@@ -105,28 +105,28 @@ type builder struct {
 	byName          map[string]*symbol // all symbols by full name; set only for the warnings
 
 	// State of hoistClauses.
-	singleComponents map[string]bool                        // top-level components by name; false for an array
-	crewClauses      map[syntax.Span]syntax.Span            // by the span of a service's name: its `crew` clause
-	replicaGroups    func(component string) [][]*syntax.Ref // replicaGroupsOf for the current file
+	fileStatements []syntax.Statement           // the top-level statements of the current file, before hoisting
+	topComponents  map[string]*syntax.Component // the components among them, by name
+	crewClauses    map[syntax.Span]syntax.Span  // by the span of a service's name: its `crew` clause
 
 	// Parts.
-	replications   []replication            // every `P x n`, in file order
-	replicated     map[*syntax.Members]bool // the member lists that create new parts
-	replicaParts   map[replicaKey]partRange // the parts that each `P x n` created
-	misplaced      bool                     // some part has an invalid failure domain
-	failoverGroups map[int]*symbol          // by part: its standby, or its quorum with a leader
-	inList         []bool                   // by part: scratch space for distinctParts
-	shocks         []shock                  // shocks and common causes, until applyShocks
+	replications      []replication            // every `P x n`, in file order
+	createsReplicas   map[*syntax.Members]bool // the member lists that create new parts
+	replicaParts      map[replicaKey]partRange // the parts that each `P x n` created
+	hasPlacementError bool                     // some part has an invalid failure domain
+	failoverGroups    map[int]*symbol          // by part: its standby, or its quorum with a leader
+	inList            []bool                   // by part: scratch space for distinctParts
+	shocks            []shock                  // shocks and common causes, until applyShocks
 
 	// Nodes.
-	spaces    []*namespace // by node: the namespace in which it was created
-	leaves    []int        // by part: its leaf node, or model.None
-	networks  map[*symbol]*network
-	detectors map[*symbol]int      // by detector: its index in sys.Detectors
-	probes    map[int]bool         // the nodes that exist only to tell a standby whether a member is healthy
-	targets   map[int]int          // by node: its index in sys.Targets
-	reported  map[targetKey][]int  // by namespace and kind: indexes into sys.Targets
-	hours     map[int]*model.Hours // by service node: the hours in which downtime counts
+	nodeNamespaces []*namespace // by node: the namespace in which it was created
+	leafOfPart     []int        // by part: its leaf node, or model.None
+	networks       map[*symbol]*network
+	detectors      map[*symbol]int      // by detector: its index in sys.Detectors
+	healthProbes   map[int]bool         // the nodes that exist only to tell a standby whether a member is healthy
+	targetOfNode   map[int]int          // by node: its index in sys.Targets
+	targetsByKind  map[targetKey][]int  // by namespace and kind: indexes into sys.Targets
+	serviceHours   map[int]*model.Hours // by service node: the hours in which downtime counts
 
 	// Requests.
 	traffic         traffic
@@ -139,9 +139,9 @@ type builder struct {
 	bareCalls       []int // nodes of calls with neither a network nor a timeout
 
 	// Size limits.
-	expanded int  // the number of statements in all copies of domains and files
-	mentions int  // the total length of all lists of parts and nodes built so far
-	tooLarge bool // a size limit was exceeded and reported
+	innerStatements int  // the number of statements in all copies of domains and files
+	listItems       int  // the total length of all lists of parts and nodes built so far
+	tooLarge        bool // a size limit was exceeded and reported
 }
 
 // newBuilder returns a builder, which holds the state of compiling the parsed file src into a model.System. That
@@ -150,32 +150,32 @@ func newBuilder(src *Source, opts Options) *builder {
 	root := &namespace{source: src}
 	return &builder{
 		evaluator: &evaluator{
-			scope:     &scope{reporter: newReporter(src), here: root, broken: map[string]bool{}},
+			scope:     &scope{reporter: newReporter(src), here: root, maybeUnparsed: map[string]bool{}},
 			openFile:  opts.Open,
 			samples:   map[samplesKey]dist.Law{},
 			quantiles: opts.Quantiles,
 		},
-		sys:            &model.System{Mission: model.Year},
-		root:           root,
-		sharedFiles:    map[string]*symbol{},
-		replicated:     map[*syntax.Members]bool{},
-		replicaParts:   map[replicaKey]partRange{},
-		failoverGroups: map[int]*symbol{},
-		networks:       map[*symbol]*network{},
-		detectors:      map[*symbol]int{},
-		probes:         map[int]bool{},
-		targets:        map[int]int{},
-		reported:       map[targetKey][]int{},
-		hours:          map[int]*model.Hours{},
+		sys:             &model.System{Mission: model.Year},
+		root:            root,
+		sharedFiles:     map[string]*symbol{},
+		createsReplicas: map[*syntax.Members]bool{},
+		replicaParts:    map[replicaKey]partRange{},
+		failoverGroups:  map[int]*symbol{},
+		networks:        map[*symbol]*network{},
+		detectors:       map[*symbol]int{},
+		healthProbes:    map[int]bool{},
+		targetOfNode:    map[int]int{},
+		targetsByKind:   map[targetKey][]int{},
+		serviceHours:    map[int]*model.Hours{},
 		traffic: traffic{
-			demand:   map[int]float64{},
-			needs:    map[edge][]float64{},
-			capacity: map[int]float64{},
-			fullLoad: map[int]bool{},
-			weekly:   map[int]*model.Traffic{},
+			demand:         map[int]float64{},
+			edgeDemands:    map[edge][]float64{},
+			capacity:       map[int]float64{},
+			passesFullLoad: map[int]bool{},
+			weekly:         map[int]*model.Traffic{},
 
-			priorities: map[string]declaredPriority{},
-			declared:   map[dependencyAt]bool{},
+			priorities:   map[string]declaredPriority{},
+			hasOwnDemand: map[dependencyAt]bool{},
 		},
 		cachedNeeds:    map[int]cachedNeed{},
 		capacityShares: map[string][]*capacityShare{},
@@ -193,11 +193,11 @@ type targetKey struct {
 // diagnostic is an error. Both results are nil if opts.Context is canceled.
 func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	b := newBuilder(src, opts)
-	b.noteBrokenNames(src)
+	b.recordUnparsedNames(src)
 	// ifValid wraps a pass so that it is skipped once the model has an error.
 	ifValid := func(pass func()) func() {
 		return func() {
-			if !b.failed() {
+			if !b.hasErrors() {
 				pass()
 			}
 		}
@@ -206,7 +206,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	passes := []func(){
 		func() {
 			statements := b.desugar(src.file)
-			overrides := b.overrides(b.root, src.file.Statements, opts)
+			overrides := b.outsideAssignments(b.root, src.file.Statements, opts)
 			b.declareAll(b.root, statements, overrides)
 		},
 		b.classifyComponents,
@@ -231,7 +231,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		ifValid(b.checkTolerated),
 		ifValid(b.checkReducedService),
 		ifValid(b.checkStartups),
-		ifValid(b.warn),
+		ifValid(b.addWarnings),
 		ifValid(b.applyPriorities),
 	}
 	for _, pass := range passes {
@@ -241,18 +241,18 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		}
 	}
 	b.applyIgnoreComments()
-	if b.failed() {
-		return nil, src.verifyEdits(b.sorted(), opts)
+	if b.hasErrors() {
+		return nil, src.verifyEdits(b.sortedDiagnostics(), opts)
 	}
-	return b.sys, src.verifyEdits(b.sorted(), opts)
+	return b.sys, src.verifyEdits(b.sortedDiagnostics(), opts)
 }
 
-// noteBrokenNames adds to b.broken every name that src appears to declare, if src has syntax errors. The parser may
-// have skipped these declarations, so references to them must not be reported as undeclared.
-func (b *builder) noteBrokenNames(src *Source) {
+// recordUnparsedNames adds to b.maybeUnparsed every name that src appears to declare, if src has syntax errors. The
+// parser may have skipped these declarations, so references to them must not be reported as undeclared.
+func (b *builder) recordUnparsedNames(src *Source) {
 	if len(src.errs) > 0 {
 		for _, m := range declarationPattern().FindAllSubmatch(src.text, -1) {
-			b.broken[string(m[1])] = true
+			b.maybeUnparsed[string(m[1])] = true
 		}
 	}
 }
@@ -285,7 +285,7 @@ func (b *builder) readStatements() {
 		case *syntax.Mission:
 			if mission == nil {
 				mission = s
-				b.sys.Mission = b.positive(s.Horizon, "`mission`", duration)
+				b.sys.Mission = b.evalPositive(s.Horizon, "`mission`", durationDim)
 			} else {
 				b.report("E020", s.Span, "The file has more than one `mission`.").
 					related(b.pos(mission.Span), "the first one is here").
@@ -313,7 +313,7 @@ func (b *builder) readStatements() {
 func Format(name string, src []byte) ([]byte, []model.Diagnostic) {
 	source := Parse(name, src)
 	if len(source.errs) > 0 {
-		reasons := newReporter(source).sorted()
+		reasons := newReporter(source).sortedDiagnostics()
 		for i := range reasons {
 			reasons[i].Severity = model.Error // an error in a requirement is otherwise only a warning
 		}

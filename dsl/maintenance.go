@@ -26,11 +26,11 @@ func (b *builder) readMaintenances() {
 	}
 	b.applyExcludedMaintenance()
 	b.addInspections()
-	if !b.failed() {
+	if !b.hasErrors() {
 		b.checkPlannedRequirements()
 	}
 	// NewCalendar fails if the combined cycle has more than model.MostDues windows.
-	if _, ok := model.NewCalendar(b.sys.Maintenances); !ok && !b.failed() {
+	if _, ok := model.NewCalendar(b.sys.Maintenances); !ok && !b.hasErrors() {
 		last := b.sys.Maintenances[len(b.sys.Maintenances)-1]
 		b.reportAt("E090", last.Pos,
 			"The maintenance schedules take too long to line up again: "+
@@ -88,11 +88,11 @@ func (b *builder) applyExcludedMaintenance() {
 // days if the maintenance is not weekly.
 func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 	hasLaterDays := s.On != nil && slices.Contains(s.On.Later[:], true)
-	if !hasLaterDays || b.failed() {
+	if !hasLaterDays || b.hasErrors() {
 		return
 	}
 	_, periodIsWeekday := b.weekdayOf(s.Every) // `every sat` already names the only day
-	if periodIsWeekday || b.positive(s.Every, "`every`", duration) != model.Week {
+	if periodIsWeekday || b.evalPositive(s.Every, "`every`", durationDim) != model.Week {
 		b.report("E090", s.On.Span, "A maintenance on several days, such as `%s`, must repeat every week.", s.On.Text).
 			help("Remove the period, or name only one day.")
 		return
@@ -193,7 +193,7 @@ func (b *builder) batchSize(s *syntax.Maintenance, total int) int {
 	case s.Together.Count == nil: // all at once
 		return total
 	}
-	return b.wholeNumber(s.Together.Count, "`at a time`", 1, maxParts)
+	return b.evalWholeNumber(s.Together.Count, "`at a time`", 1, maxParts)
 }
 
 // checkCanWait reports whether the maintenance s can wait for the repair of the parts that it takes out and of their
@@ -228,10 +228,10 @@ func (b *builder) weekdayOf(every syntax.Quantity) (day int, ok bool) {
 // nil, the first occurrence is after one period. It reports a first occurrence that is later than that.
 func (b *builder) readPeriod(every, from syntax.Quantity) model.Inspection {
 	errorsBefore := b.errorCount
-	d := model.Inspection{Every: b.positive(every, "`every`", duration)}
+	d := model.Inspection{Every: b.evalPositive(every, "`every`", durationDim)}
 	d.First = d.Every
 	if from != nil {
-		d.First = b.positive(from, "`from`", duration)
+		d.First = b.evalPositive(from, "`from`", durationDim)
 		if d.First > d.Every && b.errorCount == errorsBefore {
 			b.report("E090", from.Extent(),
 				"`from` is later than one full period: the first occurrence must be within the first %s.",
@@ -387,7 +387,7 @@ func copiesMadeBy(sym *symbol) []*symbol {
 		if !strings.HasPrefix(domain.name.Text, sym.name.Text+".") {
 			continue
 		}
-		for _, contents := range domain.inner {
+		for _, contents := range domain.contents {
 			for _, s := range contents.symbols {
 				if s.node != model.None && strings.HasSuffix(s.fullName, "]") {
 					copies = append(copies, s)
@@ -555,7 +555,7 @@ func (b *builder) dependsOnWeek(s *syntax.Maintenance) bool {
 			}
 		}
 	}
-	for _, hours := range b.hours {
+	for _, hours := range b.serviceHours {
 		if hours != nil {
 			return true
 		}

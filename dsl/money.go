@@ -29,7 +29,7 @@ func (b *builder) readCosts() {
 			t.DowntimeCosts = cmp.Or(t.DowntimeCosts, downtimeCosts[node])
 		}
 	}
-	if !b.failed() { // otherwise a missing cost may be the result of an error
+	if !b.hasErrors() { // otherwise a missing cost may be the result of an error
 		b.checkMoney()
 	}
 }
@@ -62,7 +62,7 @@ func (b *builder) collectCosts() (money *model.Money, downtimeCosts map[int]floa
 			}
 		case *syntax.Crew:
 			if d.Costs != nil {
-				b.addRunningCost(money, d.Costs, b.wholeNumber(d.Size, "The crew size", 1, maxParts))
+				b.addRunningCost(money, d.Costs, b.evalWholeNumber(d.Size, "The crew size", 1, maxParts))
 			}
 		}
 	}
@@ -97,9 +97,9 @@ func (b *builder) readPrice(q syntax.Quantity) float64 {
 	switch {
 	case got.invalid(): // invalid, and already reported
 		return 0
-	case got.dim != rate:
+	case got.dim != rateDim:
 		b.report("E031", q.Extent(),
-			"A cost must be an amount per unit of time, but `%s` is %s.", syntax.Written(q), got.kind()).
+			"A cost must be an amount per unit of time, but `%s` is %s.", syntax.Written(q), got.describe()).
 			help("Add the period, such as `420/mo`.")
 		return 0
 	case got.value.Sign() == 0:

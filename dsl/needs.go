@@ -35,7 +35,7 @@ func hasOptions(need *syntax.Need) bool { return need.Said() }
 // meant for a list that continues in the following items.
 func (b *builder) startsBareList(need *syntax.Need) bool {
 	m, isMembers := need.X.(*syntax.Members)
-	countsName := isMembers && m.Part != nil && hasCount(m) && !b.replicated[m]
+	countsName := isMembers && m.Part != nil && hasCount(m) && !b.createsReplicas[m]
 	return countsName && !hasOptions(need) && b.namesOneMember(m.Part)
 }
 
@@ -70,12 +70,12 @@ func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 	// A path such as `region.db` names one db in each region, if region or a domain inside it is an array.
 	if startsWithUnindexedDomain := len(ref.Path) > 1 && ref.Path[0].Index == nil; startsWithUnindexedDomain {
 		for s := sym.space; s.owner != nil && s != b.here; s = s.parent {
-			if s.owner.array {
+			if s.owner.isArray {
 				return false
 			}
 		}
 	}
-	wholeArray := sym.array && !endsWithIndex(ref)
+	wholeArray := sym.isArray && !endsWithIndex(ref)
 	return !wholeArray && groupMembers(sym.decl) == nil
 }
 
@@ -133,14 +133,14 @@ func (b *builder) buildCachedNeed(node int, need *syntax.Need) int {
 // buildPartialNeed returns a node for a dependency on node that only some requests have. The argument hits is their
 // share. It returns node itself if that share is 100% or invalid.
 func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
-	share := b.probability(hits, "`hits`")
+	share := b.evalProbability(hits, "`hits`")
 	if share.Q == 0 { // Q is the complement of the share
 		return node
 	}
 	n := model.NewNode(model.Mix, node, b.addAlwaysUp(hits)) // the other requests always succeed
 	n.Shares = []model.Prob{share, share.Not()}
 	mix := b.addNode(n, hits)
-	b.traffic.fullLoad[mix] = true // the demand on node is not reduced to its share
+	b.traffic.passesFullLoad[mix] = true // the demand on node is not reduced to its share
 	return mix
 }
 
@@ -155,30 +155,17 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 // Each member is modeled as a standby with a spare that never fails. The original node still decides whether enough
 // members are left.
 func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime syntax.Time, hits syntax.Quantity) int {
-	redundant := node != model.None && (b.sys.Nodes[node].Kind == model.AtLeast || b.sys.Nodes[node].Kind == model.Pool)
-	if !redundant {
-		d := b.report("E056", x.Extent(),
-			"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
-			help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
-		if fallback, ok := x.(*syntax.Else); ok {
-			d.help("A fallback with `else` takes over at once. For a delay, declare `standby pair { %s, %s switch %s }` "+
-				"and depend on that.", syntax.Written(fallback.X), syntax.Written(fallback.Y),
-				syntax.Written(cmp.Or(switchTime, detect)))
-		}
+	if !b.isRedundantGroup(node) {
+		b.reportNothingToFailOverTo(x, cmp.Or(switchTime, detect))
 		return model.None
 	}
 	errorsBefore := b.errorCount
-	delay := 0.0
-	for _, t := range []syntax.Time{detect, switchTime} {
-		if law := b.evalTime(t, "`switch`", zeroAllowed); law != nil {
-			delay += law.Mean()
-		}
-	}
+	delay := b.meanFailoverDelay(detect, switchTime)
 	members := b.sys.Nodes[node].Children
 	equalShare := quantity{value: big.NewRat(1, int64(max(len(members), 1)))}
 	share, _ := equalShare.probability()
 	if hits != nil {
-		share = b.probability(hits, "`hits`")
+		share = b.evalProbability(hits, "`hits`")
 	} else if b.errorCount == errorsBefore {
 		b.report("N301", x.Extent(),
 			"When one of the %d members of `%s` fails, %.3g%% of requests fail for up to %s, "+
@@ -221,13 +208,44 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 	return b.addNode(model.NewNode(model.Series, node, b.addNode(mix, x)), x)
 }
 
+// isRedundantGroup reports whether node, which may be model.None, is a pool or a k-of-n node.
+func (b *builder) isRedundantGroup(node int) bool {
+	if node == model.None {
+		return false
+	}
+	kind := b.sys.Nodes[node].Kind
+	return kind == model.AtLeast || kind == model.Pool
+}
+
+// reportNothingToFailOverTo reports that the dependency x has the given failover delay, but is not a redundant group.
+func (b *builder) reportNothingToFailOverTo(x syntax.Expr, delay syntax.Time) {
+	d := b.report("E056", x.Extent(),
+		"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
+		help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
+	if fallback, ok := x.(*syntax.Else); ok {
+		d.help("A fallback with `else` takes over at once. For a delay, declare `standby pair { %s, %s switch %s }` "+
+			"and depend on that.", syntax.Written(fallback.X), syntax.Written(fallback.Y), syntax.Written(delay))
+	}
+}
+
+// meanFailoverDelay returns the sum of the means of both times, in seconds. A nil or invalid time counts as 0.
+func (b *builder) meanFailoverDelay(detect, switchTime syntax.Time) float64 {
+	delay := 0.0
+	for _, t := range []syntax.Time{detect, switchTime} {
+		if law := b.evalTime(t, "`switch`", zeroAllowed); law != nil {
+			delay += law.Mean()
+		}
+	}
+	return delay
+}
+
 // addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
 // spare delay seconds after member fails. The expression x is the group as written.
 func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
 	// A component (a Leaf) directly below a standby would become its member. Wrap it, so that it is only watched.
 	if b.sys.Nodes[member].Kind == model.Leaf {
 		member = b.addNode(model.NewNode(model.Series, member), x)
-		b.probes[member] = true // the wrapper only reports the component's health
+		b.healthProbes[member] = true // the wrapper only reports the component's health
 	}
 	route := model.NewNode(model.Standby, member, spare)
 	route.Waiting = instantFailover()

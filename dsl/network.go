@@ -53,7 +53,7 @@ func (b *builder) readNetworks() {
 			case *syntax.Delay:
 				n.Delay = b.evalTime(c.Law, "`delay`", zeroAllowed)
 			case *syntax.Loss:
-				n.Loss = b.probability(c.Share, "`loss`")
+				n.Loss = b.evalProbability(c.Share, "`loss`")
 			case *syntax.Timing:
 				if timing == nil {
 					timing = c
@@ -64,7 +64,7 @@ func (b *builder) readNetworks() {
 			timings := map[string]model.Timing{"synchronous": model.Synchronous, "partial": model.Partial}
 			n.Timing = timings[timing.Model] // any other word gives the zero value, model.Asynchronous
 			if timing.Bound != nil {
-				n.Bound = b.positive(timing.Bound, "The delay bound", duration)
+				n.Bound = b.evalPositive(timing.Bound, "The delay bound", durationDim)
 			}
 		}
 		timingValid := b.errorCount == errorsBefore
@@ -96,8 +96,8 @@ func (b *builder) readDetectors() {
 		d := model.Detector{
 			Name:      sym.fullName,
 			Pos:       b.pos(sym.name.Span),
-			Heartbeat: b.positive(s.Heartbeat, "`heartbeat`", duration),
-			Timeout:   b.positive(s.Timeout, "`timeout`", duration),
+			Heartbeat: b.evalPositive(s.Heartbeat, "`heartbeat`", durationDim),
+			Timeout:   b.evalPositive(s.Timeout, "`timeout`", durationDim),
 		}
 		_, net := b.findNetwork(s.Over)
 		if b.errorCount > errorsBefore {
@@ -171,7 +171,7 @@ func (b *builder) readTopology() {
 		}
 		errorsBefore := b.errorCount
 		b.addNetworkNodes(net, nodes)
-		net.nodesValid = b.errorCount == errorsBefore && !b.misplaced // misplaced: some part has an invalid domain
+		net.nodesValid = b.errorCount == errorsBefore && !b.hasPlacementError
 		b.sys.Networks[net.index].Nodes = net.leaves
 		for _, c := range syntax.OfType[*syntax.Link](s.Clauses) {
 			b.addLink(sym, c)
@@ -191,7 +191,7 @@ func (b *builder) addNetworkNodes(net *network, nodes *syntax.Nodes) {
 			continue
 		}
 		r.symbol.occupied = true // so that it is not reported as unused
-		if r.nodes != nil {      // a group, service or system
+		if !r.namesParts() {     // a group, service or system
 			b.report("E022", ref.Span,
 				"`%s` is a %s, but the nodes of a network must be domains or components.",
 				refText(ref), r.symbol.kind).
@@ -325,6 +325,6 @@ func (b *builder) buildConnected(over *syntax.Name, ends []*syntax.Ref, x syntax
 	for i := range net.leaves {
 		n.Over.At = append(n.Over.At, i)
 	}
-	b.countMentions(len(net.leaves), x) // count the list toward the limit on the size of the model
+	b.countListItems(len(net.leaves), x) // count the list toward the limit on the size of the model
 	return n
 }

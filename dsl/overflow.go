@@ -29,9 +29,9 @@ func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 			"Results may be too pessimistic, because nines assumes that this fallback gets all requests: "+
 				"requests reach it through more than %d combinations of other fallbacks and caches.", maxOverflowPaths).
 			help("Give its service a fixed request rate, such as `demand 300 rps`.")
-		return scaled(loads, n.Covers.P)
+		return scaledLoads(loads, n.Covers.P)
 	}
-	return scaled(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
+	return scaledLoads(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
 }
 
 // resolveOverflows finishes the loads on fallbacks. It removes the overflow fronts that cannot be calculated, such as
@@ -60,7 +60,7 @@ func (b *builder) resolveOverflows() {
 				help(fixedDemandHelp)
 		}
 	}
-	b.removeUntimedOverflows(loaded)
+	b.removeUntrackableOverflows(loaded)
 	joined := map[primaryPair]int{}
 	for _, node := range loaded {
 		loads := b.sys.Nodes[node].Loads
@@ -87,10 +87,10 @@ func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool
 	return removed && demand > b.capacityOf(node)
 }
 
-// removeUntimedOverflows handles the loaded nodes that a standby depends on. A standby must track everything that its
-// members depend on, including the primaries that determine their load. If it cannot track a primary,
-// removeUntimedOverflows removes that overflow front and warns about it.
-func (b *builder) removeUntimedOverflows(loaded []int) {
+// removeUntrackableOverflows handles the loaded nodes that a standby depends on. A standby must track everything that
+// its members depend on, including the primaries that determine their load. If it cannot track a primary,
+// removeUntrackableOverflows removes that overflow front and warns about it.
+func (b *builder) removeUntrackableOverflows(loaded []int) {
 	roots := b.standbyInputs()
 	inside := b.sys.Below(roots...)                 // by node: it is a root, or a hard or soft dependency of one
 	watched := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
@@ -103,7 +103,7 @@ func (b *builder) removeUntimedOverflows(loaded []int) {
 					continue
 				}
 				addsWeeklyDemand := b.sys.Nodes[below].Weekly() && !n.Weekly() // a load that varies over the week
-				if b.hidesFromStandby(below) || addsWeeklyDemand {
+				if b.isUntrackable(below) || addsWeeklyDemand {
 					return true
 				}
 			}
@@ -120,9 +120,9 @@ func (b *builder) removeUntimedOverflows(loaded []int) {
 	}
 }
 
-// hidesFromStandby reports whether a standby cannot track the state of a node. That is true of `tolerates`, and of a
+// isUntrackable reports whether a standby cannot track the state of a node. That is true of `tolerates`, and of a
 // leaf that depends on a part with silent failures or with an availability but no repair time.
-func (b *builder) hidesFromStandby(node int) bool {
+func (b *builder) isUntrackable(node int) bool {
 	n := &b.sys.Nodes[node]
 	if n.Kind != model.Leaf {
 		return n.Kind == model.Tolerant
@@ -172,7 +172,8 @@ func (b *builder) joinOverflows(fronts []model.Front, joined map[primaryPair]int
 	return result
 }
 
-// joinPrimaries returns the node `first else second` for pair. It adds that node on first use, and records it in joined.
+// joinPrimaries returns the node `first else second` for pair. It adds that node on first use, and records it in
+// joined.
 func (b *builder) joinPrimaries(pair primaryPair, joined map[primaryPair]int) int {
 	if _, known := joined[pair]; !known {
 		n := model.NewNode(model.Else, pair.first, pair.second)

@@ -12,9 +12,9 @@ import (
 // An override replaces the declared value of a param. It comes from a `set` or `use` statement, from a scenario, or
 // from Options.Set, which holds the --set flags.
 
-// overrides returns the assignments of the selected scenario, followed by those of Options.Set, which override them. It
-// reports duplicate and unknown scenarios, and names or values in Options.Set that do not parse.
-func (b *builder) overrides(root *namespace, statements []syntax.Statement, opts Options) []assignment {
+// outsideAssignments returns the assignments of the selected scenario, followed by those of Options.Set, which
+// override them. It reports duplicate and unknown scenarios, and names or values in Options.Set that do not parse.
+func (b *builder) outsideAssignments(root *namespace, statements []syntax.Statement, opts Options) []assignment {
 	var given []assignment
 	if chosen := b.findScenario(statements, opts.Scenario); chosen != nil {
 		for _, set := range chosen.Settings {
@@ -88,8 +88,8 @@ func (b *builder) parseSetting(name, value string) *syntax.Setting {
 // the `set` statements of each namespace. That reports unknown params, wrong dimensions and duplicates.
 func (b *builder) checkOverrides() {
 	for sym := range b.allSymbols() {
-		if use, ok := sym.decl.(*syntax.Use); ok && len(sym.inner) > 0 {
-			b.checkSettings(use.Settings, sym.inner[0], " in this `use`")
+		if use, ok := sym.decl.(*syntax.Use); ok && len(sym.contents) > 0 {
+			b.checkSettings(use.Settings, sym.contents[0], " in this `use`")
 		}
 	}
 	b.here = b.root
@@ -109,7 +109,7 @@ func (b *builder) checkOverrides() {
 	for _, s := range b.statements {
 		if list := sets[s.in]; list != nil {
 			delete(sets, s.in)
-			restore := b.within(s.in)
+			restore := b.enterNamespace(s.in)
 			b.checkSettings(list, s.in, "")
 			restore()
 		}
@@ -145,7 +145,7 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 			if inEffect := sym.param.override == set.Value; !inEffect && sym.param.value.valid() {
 				b.evalOverride(sym, set.Value, sym.param.value.dim)
 			}
-		case sym != nil && inModelFile && !b.broken[name]:
+		case sym != nil && inModelFile && !b.maybeUnparsed[name]:
 			b.report("E071", at, "`%s` is a %s, but only params can be set.", name, sym.kind).
 				related(b.declaredAt(sym)).
 				help("Declare a param for the value that you want to change, and set that param.")
@@ -157,7 +157,7 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 
 // reportUnknownParam reports a setting for a param that does not exist, and suggests a similar name.
 func (b *builder) reportUnknownParam(name string, at syntax.Span) {
-	if b.broken[name] { // a syntax error may hide its declaration
+	if b.maybeUnparsed[name] { // a syntax error may hide its declaration
 		return
 	}
 	d := b.report("E071", at, "The model has no param `%s`.", name)

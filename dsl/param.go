@@ -36,20 +36,20 @@ const (
 	evaluated
 )
 
-// maxChain limits the length of a chain of params that are defined in terms of each other.
-const maxChain = 1000
+// maxParamChain limits the length of a chain of params that are defined in terms of each other.
+const maxParamChain = 1000
 
 // evalParam returns the value of a param, and evaluates it on the first call. An override replaces the declared value,
 // and must have the same dimension. It reports params that are defined in terms of themselves, chains longer than
-// maxChain, and values of an unsupported dimension.
+// maxParamChain, and values of an unsupported dimension.
 func (v *evaluator) evalParam(sym *symbol) quantity {
 	p := sym.param
 	switch {
 	case p.state == evaluating:
 		v.reportParamCycle(sym)
-	case p.state == unevaluated && len(v.pending) == maxChain:
+	case p.state == unevaluated && len(v.paramStack) == maxParamChain:
 		v.report("E037", sym.name.Span,
-			"More than %d params are defined in terms of each other in one chain.", maxChain).
+			"More than %d params are defined in terms of each other in one chain.", maxParamChain).
 			help("Give some of them plain values.")
 		p.state = evaluated
 	case p.state == unevaluated:
@@ -67,8 +67,8 @@ func (v *evaluator) evalParam(sym *symbol) quantity {
 // reportParamCycle reports that the param sym is defined in terms of itself. It marks all params on the cycle as
 // evaluated, which leaves them without a value.
 func (v *evaluator) reportParamCycle(sym *symbol) {
-	// v.pending is the stack of params that are being evaluated. The params from sym upward form the cycle.
-	cycle := v.pending[slices.Index(v.pending, sym):]
+	// v.paramStack is the stack of params that are being evaluated. The params from sym upward form the cycle.
+	cycle := v.paramStack[slices.Index(v.paramStack, sym):]
 	at := sym.name.Span
 	for _, s := range cycle {
 		s.param.state = evaluated
@@ -86,13 +86,13 @@ func (v *evaluator) reportParamCycle(sym *symbol) {
 // in sym.param.
 func (v *evaluator) computeParam(sym *symbol) {
 	p := sym.param
-	v.pending = append(v.pending, sym)
+	v.paramStack = append(v.paramStack, sym)
 	p.state = evaluating
-	defer v.within(sym.space)() // look up names where the param is declared
+	defer v.enterNamespace(sym.space)() // look up names where the param is declared
 	// v.uncertainReads counts the reads of uncertain params. If the evaluation raises it, this param is uncertain too.
 	readsBefore := v.uncertainReads
 	value := v.eval(p.declared)
-	if value.valid() && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
+	if value.valid() && !slices.Contains([]dimension{numberDim, durationDim, rateDim, requestRateDim}, value.dim) {
 		v.report("E032", p.declared.Extent(),
 			"Param `%s` must be a number, a duration, a rate or a probability, but it is %s.",
 			sym.name.Text, value.dim).
@@ -105,20 +105,21 @@ func (v *evaluator) computeParam(sym *symbol) {
 		v.uncertainReads = readsBefore // the uncertainty of the replaced value does not count
 		value = v.evalOverride(sym, p.override, value.dim)
 	case value.valid() && p.bounds != nil:
-		value = v.sampleRange(sym, value)
+		value = v.applyRange(sym, value)
 		v.uncertainReads++
 	}
 	p.uncertain = v.uncertainReads > readsBefore
-	v.pending = v.pending[:len(v.pending)-1]
+	v.paramStack = v.paramStack[:len(v.paramStack)-1]
 	if p.state == evaluating { // otherwise it turned out to be on a cycle, and has no value
 		p.value = value
 		p.state = evaluated
 	}
 }
 
-// declareGuess declares a param in s for g, an uncertainty range inside a clause, as in `repair 30m (10m to 90m)`.
-// The argument place describes that clause, and becomes the param's name. A number is added if that name is taken.
-func (b *builder) declareGuess(s *namespace, place string, g *syntax.Guess) {
+// declareInlineRange declares a param in s for g, an uncertainty range inside a clause, as in
+// `repair 30m (10m to 90m)`. The argument place describes that clause, and becomes the param's name. A number is added
+// if that name is taken.
+func (b *builder) declareInlineRange(s *namespace, place string, g *syntax.Guess) {
 	unique := place
 	for n := 2; ; n++ {
 		if _, taken := s.names[unique]; !taken {
@@ -126,10 +127,10 @@ func (b *builder) declareGuess(s *namespace, place string, g *syntax.Guess) {
 		}
 		unique = fmt.Sprintf("%s %d", place, n)
 	}
-	if b.guessNames == nil {
-		b.guessNames = map[*syntax.Guess]string{}
+	if b.inlineRangeNames == nil {
+		b.inlineRangeNames = map[*syntax.Guess]string{}
 	}
-	b.guessNames[g] = unique
+	b.inlineRangeNames[g] = unique
 	value := g.X
 	if value == nil { // only the range is written
 		value = &syntax.Call{
@@ -146,9 +147,10 @@ func (b *builder) declareGuess(s *namespace, place string, g *syntax.Guess) {
 // It contains spaces, so a model cannot call it.
 const medianFunc = "the middle of"
 
-// evalGuess returns the value of an inline uncertainty range. It reports an error if ranges are not allowed there.
-func (v *evaluator) evalGuess(q *syntax.Guess) quantity {
-	if sym := v.here.lookup(v.guessNames[q]); sym != nil {
+// evalInlineRange returns the value of an inline uncertainty range. It reports an error if ranges are not allowed
+// there.
+func (v *evaluator) evalInlineRange(q *syntax.Guess) quantity {
+	if sym := v.here.lookup(v.inlineRangeNames[q]); sym != nil {
 		sym.used = true
 		return v.evalParam(sym)
 	}
@@ -156,9 +158,9 @@ func (v *evaluator) evalGuess(q *syntax.Guess) quantity {
 	return quantity{}
 }
 
-// sampleRange checks the uncertainty range of a param against its declared value, and stores the bounds. It returns
+// applyRange checks the uncertainty range of a param against its declared value, and stores the bounds. It returns
 // the quantile that Options.Quantiles requests for the param, or else value. After an error, it returns no value.
-func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
+func (v *evaluator) applyRange(sym *symbol, value quantity) quantity {
 	p := sym.param
 	low, high := v.eval(p.bounds.Low), v.eval(p.bounds.High)
 	if low.invalid() || high.invalid() || !v.checkRange(sym, value, low, high) {
@@ -167,7 +169,7 @@ func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 	p.low, p.high = low, high
 	if share, requested := v.quantiles[model.Unindexed(sym.fullName)]; requested {
 		// A plain number whose range is below 1 is treated as a probability.
-		isProbability := value.dim == number && high.value.Cmp(big.NewRat(1, 1)) < 0
+		isProbability := value.dim == numberDim && high.value.Cmp(big.NewRat(1, 1)) < 0
 		value.value = rangeQuantile(low.value, high.value, share, isProbability)
 	}
 	return value
@@ -179,10 +181,11 @@ func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 func (v *evaluator) checkRange(sym *symbol, value, low, high quantity) bool {
 	at := sym.param.bounds.Span
 	startsAtZero := low.value.Sign() <= 0
-	reaches100Percent := value.share && high.value.Cmp(big.NewRat(1, 1)) >= 0
+	reaches100Percent := value.writtenAsShare && high.value.Cmp(big.NewRat(1, 1)) >= 0
 	switch {
 	case low.dim != value.dim || high.dim != value.dim:
-		v.report("E092", at, "Both bounds of the range of `%s` must be %s, like its value.", sym.name.Text, value.kind()).
+		v.report("E092", at,
+			"Both bounds of the range of `%s` must be %s, like its value.", sym.name.Text, value.describe()).
 			help("Use the same kind of unit throughout, such as `30m (10m to 90m)`.")
 	case low.value.Cmp(high.value) >= 0:
 		v.report("E092", at, "The range of `%s` must go from a lower value to a higher one.", sym.name.Text).
@@ -243,9 +246,9 @@ func logOf(x *big.Rat) float64 {
 func (v *evaluator) evalOverride(sym *symbol, q syntax.Quantity, dim dimension) quantity {
 	value := v.eval(q)
 	if value.valid() && value.dim != dim {
-		v.report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.name.Text, dim, value.kind()).
+		v.report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.name.Text, dim, value.describe()).
 			related(v.declaredAt(sym)).
-			help("%s", dimensions[dim].hint)
+			help("%s", dimensionTexts[dim].hint)
 		return quantity{}
 	}
 	return value

@@ -15,8 +15,9 @@ import (
 // The place of a component is the failure domain that it is in. That is the domain after `in`, or else the first one
 // that the component `needs`. The other domains that it needs are its extraPlaces.
 
-// singular returns a reference to "zone" if ref is "zones" and only the singular is declared. Otherwise it returns ref.
-func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
+// singularRef returns a reference to "zone" if ref is "zones" and only the singular is declared. Otherwise it returns
+// ref.
+func (b *builder) singularRef(ref *syntax.Ref) *syntax.Ref {
 	name := ref.Path[0].Text
 	singular, endsInS := strings.CutSuffix(name, "s")
 	if len(ref.Path) > 1 || !endsInS {
@@ -36,7 +37,7 @@ func (b *builder) reportIfUnknownDomain(ref *syntax.Ref, size string) bool {
 	if len(ref.Path) > 1 || !b.isUndeclared(name) {
 		return false
 	}
-	b.misplaced = true // tells later checks that the placement is unreliable
+	b.hasPlacementError = true // tells later checks that the placement is unreliable
 	d := b.report("E021", ref.Span, "Failure domain `%s` is not declared.", name)
 	var names []string
 	for s := b.here; s != nil; s = s.parent {
@@ -57,7 +58,7 @@ func (b *builder) reportIfUnknownDomain(ref *syntax.Ref, size string) bool {
 func (b *builder) resolveSpread(s *syntax.Spread) *place {
 	all := &place{}
 	for _, ref := range s.Places {
-		ref = b.singular(ref)
+		ref = b.singularRef(ref)
 		if s.Size != nil && b.reportIfUnknownDomain(ref, syntax.Written(s.Size)) {
 			return nil
 		}
@@ -65,8 +66,8 @@ func (b *builder) resolveSpread(s *syntax.Spread) *place {
 		if p == nil {
 			return nil
 		}
-		if p.many && len(s.Places) > 1 {
-			b.misplaced = true
+		if p.isMultiple && len(s.Places) > 1 {
+			b.hasPlacementError = true
 			d := b.report("E023", ref.Span,
 				"`%s` is an array of %d domains, so it cannot be listed together with other domains after `in`.",
 				refText(ref), p.count)
@@ -82,13 +83,13 @@ func (b *builder) resolveSpread(s *syntax.Spread) *place {
 		}
 	}
 	all.count = len(all.domains)
-	all.many = true
+	all.isMultiple = true
 	if s.Size == nil {
 		return all
 	}
-	count := b.wholeNumber(s.Size, "The number of domains", 1, maxParts)
+	count := b.evalWholeNumber(s.Size, "The number of domains", 1, maxParts)
 	if count > all.count {
-		b.misplaced = true
+		b.hasPlacementError = true
 		b.report("E025", s.Span,
 			"There are only %d of `%s`, but %d are requested here.", all.count, refText(s.Places[0]), count).
 			related(b.declaredAt(all.symbol)).
@@ -220,7 +221,7 @@ func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular
 // reportIfArrayPlace reports an error and returns true if sym is a single component or domain but its place p is a
 // whole array. The argument ref is the reference to p, and keyword is the word before it: "in" or "needs".
 func (b *builder) reportIfArrayPlace(sym *symbol, p *place, ref *syntax.Ref, keyword string) bool {
-	if !p.many || sym.array || sym.isTemplate() {
+	if !p.isMultiple || sym.isArray || sym.isTemplate() {
 		return false
 	}
 	b.report("E047", ref.Span,
@@ -235,11 +236,11 @@ const maxNesting = 15
 
 // A place is a list of failure domains over which parts are spread round-robin.
 type place struct {
-	symbol  *symbol // the declaration of the first domain
-	first   int     // the part of the first domain, if the domains are consecutive parts
-	domains []int   // the parts of the domains; nil if first is used instead
-	count   int     // the number of domains
-	many    bool    // the model names a whole array or a list, not one domain
+	symbol     *symbol // the declaration of the first domain
+	first      int     // the part of the first domain, if the domains are consecutive parts
+	domains    []int   // the parts of the domains; nil if first is used instead
+	count      int     // the number of domains
+	isMultiple bool    // the model names a whole array or a list, not one domain
 }
 
 // at returns the part of the domain in which the replica with the zero-based index i is placed. After the last domain,
@@ -261,11 +262,11 @@ func (b *builder) resolvePlace(ref *syntax.Ref) *place {
 	}
 	r := b.resolve(ref)
 	if r == nil {
-		b.misplaced = true
+		b.hasPlacementError = true
 		return nil
 	}
 	if r.symbol.kind != domainKind {
-		b.misplaced = true
+		b.hasPlacementError = true
 		b.report("E046", ref.Span, "`%s` is a %s, but a failure domain is needed here.", refText(ref), r.symbol.kind).
 			related(b.declaredAt(r.symbol)).
 			help("Declare it as `domain %s { ... }`, or make it a dependency of a service with `needs`.",
@@ -273,9 +274,9 @@ func (b *builder) resolvePlace(ref *syntax.Ref) *place {
 		return nil
 	}
 	r.symbol.occupied = true // so that it is not reported as unused
-	p := &place{symbol: r.symbol, first: r.firstPart(), count: r.count(), many: r.many}
-	if len(r.spans) > 1 { // such as the zones of several regions
-		p.domains = interleave(r.spans)
+	p := &place{symbol: r.symbol, first: r.firstPart(), count: r.count(), isMultiple: r.isMultiple}
+	if len(r.partRanges) > 1 { // such as the zones of several regions
+		p.domains = interleave(r.partRanges)
 	}
 	return p
 }
@@ -347,7 +348,7 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 // The argument copies is the number of replicas, and where holds their domains. It checks only a template that got its
 // place from `needs`.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
-	if template == nil || where == nil || b.misplaced {
+	if template == nil || where == nil || b.hasPlacementError {
 		return
 	}
 	if !template.placedByNeeds || template.place == nil {
@@ -355,7 +356,7 @@ func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, a
 	}
 	needed := template.place
 	name := needed.symbol.name.Text
-	if !needed.many {
+	if !needed.isMultiple {
 		name = b.sys.Parts[needed.at(0)].Name
 	}
 	for i := range min(copies, where.count) {

@@ -130,9 +130,9 @@ type viewKey struct {
 // A prioritizer makes the copies of nodes for each priority.
 type prioritizer struct {
 	*builder
-	affected map[int]bool    // the nodes that pass requests on to a contested capacity, or have one
-	plain    []model.Node    // the nodes before any dependency was redirected to a copy
-	views    map[viewKey]int // the nodes that have been added
+	affected  map[int]bool    // the nodes that pass requests on to a contested capacity, or have one
+	originals []model.Node    // the nodes before any dependency was redirected to a copy
+	views     map[viewKey]int // the nodes that have been added
 }
 
 // applyPriorities creates the views, so that each caller gets the availability for its own priority. It warns if the
@@ -165,9 +165,9 @@ func (b *builder) applyPriorities() {
 			p.separateState(node)
 		}
 	}
-	p.plain = slices.Clone(b.sys.Nodes)
-	for node := range p.plain {
-		n := p.redirected(node, p.mixAt(node))
+	p.originals = slices.Clone(b.sys.Nodes)
+	for node := range p.originals {
+		n := p.redirectedCopy(node, p.mixAt(node))
 		b.sys.Nodes[node] = n
 	}
 }
@@ -239,7 +239,7 @@ func (p *prioritizer) findAffected(contested []int) {
 	for node := range p.sys.Nodes {
 		n := &p.sys.Nodes[node]
 		for i, child := range dependenciesOf(n) {
-			hasOwnDemand := p.traffic.declared[dependencyAt{node: node, position: i}]
+			hasOwnDemand := p.traffic.hasOwnDemand[dependencyAt{node: node, position: i}]
 			if !hasOwnDemand && n.Kind != model.Connected { // Connected only tests the network between its children
 				callers[child] = append(callers[child], node)
 			}
@@ -296,17 +296,17 @@ func (p *prioritizer) appendNode(n model.Node) int {
 	return len(p.sys.Nodes) - 1
 }
 
-// redirected returns a copy of node for requests with the given mix of priorities. Each dependency is replaced by its
-// view for that mix. Each front of a load is replaced by its view for the priority of that load.
-func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
-	n := p.plain[node]
+// redirectedCopy returns a copy of node for requests with the given mix of priorities. Each dependency is replaced by
+// its view for that mix. Each front of a load is replaced by its view for the priority of that load.
+func (p *prioritizer) redirectedCopy(node int, mix priorityMix) model.Node {
+	n := p.originals[node]
 	all := dependenciesOf(&n)
 	for i, child := range all {
 		childMix := mix
-		if p.traffic.declared[dependencyAt{node: node, position: i}] { // node itself is the source of these requests
-			childMix = only(p.priorityOf(node))
+		if p.traffic.hasOwnDemand[dependencyAt{node: node, position: i}] { // node itself is the source of these requests
+			childMix = onlyPriority(p.priorityOf(node))
 		}
-		all[i] = p.view(child, childMix)
+		all[i] = p.viewOf(child, childMix)
 	}
 	hard := len(n.Children)
 	if n.Children != nil {
@@ -321,22 +321,22 @@ func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 		l.Fronts = slices.Clone(l.Fronts)
 		for k := range l.Fronts {
 			// The field Cache holds the node of the front, even if that is a primary.
-			l.Fronts[k].Cache = p.view(l.Fronts[k].Cache, only(l.Priority))
+			l.Fronts[k].Cache = p.viewOf(l.Fronts[k].Cache, onlyPriority(l.Priority))
 		}
 	}
 	return n
 }
 
-// only returns the mix in which all requests have the given priority.
-func only(level model.Priority) priorityMix {
+// onlyPriority returns the mix in which all requests have the given priority.
+func onlyPriority(level model.Priority) priorityMix {
 	var mix priorityMix
 	mix[level] = 1
 	return mix
 }
 
-// view returns the node that represents the requests to node that have the given mix of priorities. That is node itself
-// if priorities make no difference to it, or if the mix is empty or the same as for all its requests.
-func (p *prioritizer) view(node int, mix priorityMix) int {
+// viewOf returns the node that represents the requests to node that have the given mix of priorities. That is node
+// itself if priorities make no difference to it, or if the mix is empty or the same as for all its requests.
+func (p *prioritizer) viewOf(node int, mix priorityMix) int {
 	levels := mix.levels()
 	if !p.affected[node] || levels == nil || mix.equals(p.mixAt(node)) {
 		return node
@@ -350,7 +350,7 @@ func (p *prioritizer) view(node int, mix priorityMix) int {
 	var n model.Node
 	if len(levels) == 1 {
 		// Copy the node. Loads of a lower priority are served later, so they take no capacity from these requests.
-		n = p.redirected(node, mix)
+		n = p.redirectedCopy(node, mix)
 		n.Loads = slices.DeleteFunc(n.Loads, func(l model.Load) bool { return l.Priority < levels[0] })
 		if len(n.Loads) == 0 {
 			n.Loads = nil
@@ -359,10 +359,10 @@ func (p *prioritizer) view(node int, mix priorityMix) int {
 	} else {
 		// Split the requests among the copies for their single priorities.
 		n = model.NewNode(model.Mix)
-		n.Pos = p.plain[node].Pos
+		n.Pos = p.originals[node].Pos
 		n.View = &model.View{Of: node}
 		for _, level := range levels {
-			n.Children = append(n.Children, p.view(node, only(level)))
+			n.Children = append(n.Children, p.viewOf(node, onlyPriority(level)))
 			n.Shares = append(n.Shares, model.ProbOf(mix[level]))
 		}
 	}

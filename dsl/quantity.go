@@ -16,9 +16,9 @@ import (
 // A quantity is an exact value in the base units, seconds and requests. Exact arithmetic makes 1 - 99.95% exactly
 // 5e-4, and ceil(0.07 * 100) exactly 7.
 type quantity struct {
-	value *big.Rat // nil after an error
-	dim   dimension
-	share bool // it was written with % or nines, so it is a probability and not a count
+	value          *big.Rat // nil after an error
+	dim            dimension
+	writtenAsShare bool // it was written with % or nines, so it is a probability and not a count
 }
 
 // valid reports whether q has a value.
@@ -31,32 +31,32 @@ func (q quantity) invalid() bool { return q.value == nil }
 type dimension struct{ time, requests int }
 
 var (
-	number      = dimension{}
-	duration    = dimension{time: 1}
-	rate        = dimension{time: -1}
-	requestRate = dimension{time: -1, requests: 1}
+	numberDim      = dimension{}
+	durationDim    = dimension{time: 1}
+	rateDim        = dimension{time: -1}
+	requestRateDim = dimension{time: -1, requests: 1}
 )
 
-// dimensions gives each dimension a name for messages and, for some, a hint on how to write it.
-var dimensions = map[dimension]struct{ name, hint string }{
-	number:        {"a number", "Write a number without a unit of time, such as `4` or `99.95%`."},
-	duration:      {"a duration", "Write a duration, such as `30m`, `1h30m` or `20d`."},
-	rate:          {"a rate", "Write a rate, such as `3/y` or `5/w`."},
-	requestRate:   {"a request rate", "Write a request rate, such as `200 rps`."},
-	{requests: 1}: {"a number of requests", ""},
+// dimensionTexts gives each dimension a name for messages and, for some, a hint on how to write it.
+var dimensionTexts = map[dimension]struct{ name, hint string }{
+	numberDim:      {"a number", "Write a number without a unit of time, such as `4` or `99.95%`."},
+	durationDim:    {"a duration", "Write a duration, such as `30m`, `1h30m` or `20d`."},
+	rateDim:        {"a rate", "Write a rate, such as `3/y` or `5/w`."},
+	requestRateDim: {"a request rate", "Write a request rate, such as `200 rps`."},
+	{requests: 1}:  {"a number of requests", ""},
 }
 
 // String describes the dimension for a message, such as "a duration".
 func (d dimension) String() string {
-	if known, ok := dimensions[d]; ok {
+	if known, ok := dimensionTexts[d]; ok {
 		return known.name
 	}
 	return fmt.Sprintf("a value with the unit s^%d requests^%d", d.time, d.requests)
 }
 
-// kind describes q for a message, such as "a duration", or "a probability" if it was written as one.
-func (q quantity) kind() string {
-	if q.dim == number && q.share {
+// describe describes q for a message, such as "a duration", or "a probability" if it was written as one.
+func (q quantity) describe() string {
+	if q.dim == numberDim && q.writtenAsShare {
 		return "a probability"
 	}
 	return q.dim.String()
@@ -67,17 +67,17 @@ func (q quantity) String() string {
 	value := q.value
 	unit := ""
 	switch {
-	case q.dim == number && q.share:
+	case q.dim == numberDim && q.writtenAsShare:
 		value = new(big.Rat).Mul(value, big.NewRat(100, 1))
 		unit = "%"
-	case q.dim == duration:
+	case q.dim == durationDim:
 		var seconds *big.Rat
 		unit, seconds = durationUnitFor(value)
 		value = new(big.Rat).Quo(value, seconds)
-	case q.dim == rate:
+	case q.dim == rateDim:
 		value = new(big.Rat).Mul(value, big.NewRat(int64(model.Year), 1))
 		unit = "/y"
-	case q.dim == requestRate:
+	case q.dim == requestRateDim:
 		unit = " rps"
 	}
 	if value.IsInt() && value.Num().BitLen() < 64 {
@@ -112,7 +112,7 @@ func (q quantity) float() (f float64, ok bool) {
 // dividedBy returns q / r with the resulting dimension. The divisor must not be zero.
 func (q quantity) dividedBy(r quantity) quantity {
 	dim := dimension{time: q.dim.time - r.dim.time, requests: q.dim.requests - r.dim.requests}
-	return quantity{value: new(big.Rat).Quo(q.value, r.value), dim: dim, share: false}
+	return quantity{value: new(big.Rat).Quo(q.value, r.value), dim: dim, writtenAsShare: false}
 }
 
 // reciprocal returns 1 / q, such as the mean time for a rate. q must not be zero.
@@ -134,9 +134,9 @@ var units = func() map[string]quantity {
 	values := map[string]quantity{}
 	for _, u := range syntax.Units {
 		values[u.Name] = quantity{
-			value: u.Worth(),
-			dim:   dimension{time: u.Time, requests: u.Requests},
-			share: u.Name == "%",
+			value:          u.Worth(),
+			dim:            dimension{time: u.Time, requests: u.Requests},
+			writtenAsShare: u.Name == "%",
 		}
 	}
 	return values
@@ -163,7 +163,7 @@ func parseTerms(terms []syntax.Term) (quantity, error) {
 		switch {
 		case i == 0:
 			total = q
-		case q.dim != duration || total.dim != duration:
+		case q.dim != durationDim || total.dim != durationDim:
 			return invalidLiteral("Write one number with one unit, or a duration such as `1h30m`.",
 				"only durations can have several units")
 		default:
@@ -191,7 +191,7 @@ func parseTerm(t syntax.Term) (quantity, error) {
 		return invalidLiteral("Write a number such as `4`, `0.5` or `1e-6`.", "`%s` is not a number", t.Digits)
 	}
 	if unit, known := units[t.Unit]; known {
-		return quantity{value: value.Mul(value, unit.value), dim: unit.dim, share: unit.share}, nil
+		return quantity{value: value.Mul(value, unit.value), dim: unit.dim, writtenAsShare: unit.writtenAsShare}, nil
 	}
 	switch t.Unit {
 	case "":
@@ -201,7 +201,7 @@ func parseTerm(t syntax.Term) (quantity, error) {
 			return invalidLiteral("Use fewer nines.", "the limit is %d nines", syntax.MaxExponent)
 		}
 		one := big.NewRat(1, 1)
-		return quantity{value: one.Sub(one, tenToMinus(value)), dim: number, share: true}, nil
+		return quantity{value: one.Sub(one, tenToMinus(value)), dim: numberDim, writtenAsShare: true}, nil
 	}
 	return quantity{}, unknownUnit(t.Unit)
 }
@@ -265,8 +265,8 @@ func Duration(text string) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if q.dim != duration {
-		return 0, fmt.Errorf("expected a duration such as 30m or 1h30m, got %s", q.kind())
+	if q.dim != durationDim {
+		return 0, fmt.Errorf("expected a duration such as 30m or 1h30m, got %s", q.describe())
 	}
 	s, ok := q.float()
 	if !ok {
@@ -281,8 +281,8 @@ func Probability(text string) (model.Prob, error) {
 	if err != nil {
 		return model.Prob{}, err
 	}
-	if q.dim != number {
-		return model.Prob{}, fmt.Errorf("expected a probability such as 99.95%% or 0.9995, got %s", q.kind())
+	if q.dim != numberDim {
+		return model.Prob{}, fmt.Errorf("expected a probability such as 99.95%% or 0.9995, got %s", q.describe())
 	}
 	return q.probability()
 }

@@ -17,7 +17,7 @@ func (b *builder) addReducedService() {
 			continue
 		}
 		errorsBefore := b.errorCount
-		share := b.probability(s.Serves.Share, "`serves`")
+		share := b.evalProbability(s.Serves.Share, "`serves`")
 		lasts := b.evalTime(s.Serves.For, "`for`", zeroAllowed)
 		if active := b.sys.Nodes[sym.node].K; active > 1 {
 			b.report("E173", s.Serves.Span,

@@ -35,9 +35,9 @@ func appendAlternatives(list []syntax.Expr, x syntax.Expr) []syntax.Expr {
 	return list
 }
 
-// An entry is the first occurrence of a name in a list of members. A later name repeats it if it is identical, as in
-// `db, db`, or overlaps with it, as in `disk, disk[2]`.
-type entry struct {
+// A listedName is the first occurrence of a name in a list of members. A later name repeats it if it is identical, as
+// in `db, db`, or overlaps with it, as in `disk, disk[2]`.
+type listedName struct {
 	ref     *syntax.Ref
 	repeat  *syntax.Ref // the first later name that repeats ref; nil if there is none
 	repeats int         // how many later names are identical to ref
@@ -75,10 +75,10 @@ func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 
 // entriesOf returns an entry for the first occurrence of each name in list, with its repeats. An array and one of its
 // members count as the same name.
-func (b *builder) entriesOf(list []syntax.Expr) []*entry {
-	var entries []*entry
-	byName := map[string]*entry{}
-	arrays := map[string]*entry{} // by the name of an array: an entry for the array or one of its members
+func (b *builder) entriesOf(list []syntax.Expr) []*listedName {
+	var entries []*listedName
+	byName := map[string]*listedName{}
+	arrays := map[string]*listedName{} // by the name of an array: an entry for the array or one of its members
 	for _, x := range list {
 		ref, named := unparen(x).(*syntax.Ref)
 		if !named {
@@ -87,7 +87,7 @@ func (b *builder) entriesOf(list []syntax.Expr) []*entry {
 		name := refText(ref)
 		array := refText(withoutIndex(ref))
 		isMember := name != array
-		var first *entry // the earlier entry that ref repeats, if any
+		var first *listedName // the earlier entry that ref repeats, if any
 		overlap := ""
 		switch {
 		case byName[name] != nil: // the same name
@@ -100,7 +100,7 @@ func (b *builder) entriesOf(list []syntax.Expr) []*entry {
 			overlap = refText(first.ref)
 		}
 		if first == nil {
-			e := &entry{ref: ref}
+			e := &listedName{ref: ref}
 			entries = append(entries, e)
 			byName[name] = e
 			arrays[array] = e

@@ -51,7 +51,7 @@ func (r *replicaMaker) addReplicas(m *syntax.Members) {
 	template := r.findTemplate(m.Part)
 	count := 1
 	if m.Size != nil {
-		count = r.wholeNumber(m.Size, "The number of replicas", 1, maxParts)
+		count = r.evalWholeNumber(m.Size, "The number of replicas", 1, maxParts)
 	}
 	where := r.replicaPlace(m, template)
 	r.checkNeededPlace(template, where, count, m.Span)
@@ -78,7 +78,7 @@ func (r *replicaMaker) addReplicas(m *syntax.Members) {
 		r.addReplicaCauses(template, p, i, hasOwnPlace)
 	}
 	r.checkPlace(parts, m.Span, owner.space)
-	if hasSeveralDomains := where != nil && where.many && where.count > 1; hasSeveralDomains && count == 1 {
+	if hasSeveralDomains := where != nil && where.isMultiple && where.count > 1; hasSeveralDomains && count == 1 {
 		r.noteSharedFirstDomain(template, where.at(0), m)
 	}
 
@@ -107,7 +107,7 @@ func (r *replicaMaker) noteSharedFirstDomain(template *symbol, domain int, m *sy
 // replicaPrototype returns the part that is copied to make each replica of template. The argument m is the `P x n` in
 // the declaration of owner.
 func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) model.Part {
-	prototype := *template.part
+	prototype := *template.prototype
 	prototype.Group = owner.fullName
 	prototype.Pos = b.pos(m.Span)
 	if owner.kind == serviceKind {
@@ -142,7 +142,7 @@ func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
 			help("List existing members by name instead, such as `2 of (a, b, c)`.")
 	case !template.valid: // already reported
 		b.failWithoutMessage()
-	case template.array:
+	case template.isArray:
 		b.report("E024", ref.Span,
 			"`%s` is already an array, so it cannot be replicated with `x` or placed with `in` here.", head.Text).
 			related(b.declaredAt(template)).

@@ -18,7 +18,7 @@ import (
 // readErrors records the `errors` rate of a component or service in b.errorRates, if it is above zero.
 func (b *builder) readErrors(sym *symbol) {
 	if c := atMostOne[*syntax.Errors](b, sym, "errors"); c != nil {
-		if share := b.probability(c.Share, "`errors`"); share.P > 0 {
+		if share := b.evalProbability(c.Share, "`errors`"); share.P > 0 {
 			b.errorRates[sym.fullName] = share
 		}
 	}
@@ -174,7 +174,7 @@ func (p *errorPropagator) redirectDependencies(node int) {
 	if p.isComponentGroup(node) || isAddedCall { // the errors of its children are already counted
 		return
 	}
-	if p.probes[node] { // it gets no requests, and only reports the health of a member to a failover
+	if p.healthProbes[node] { // it gets no requests, and only reports the health of a member to a failover
 		return
 	}
 	for _, list := range dependencyLists(&n) {
@@ -199,7 +199,7 @@ func (p *errorPropagator) redirectDependencies(node int) {
 
 // checkCalls reports each `calls` that is pointless because it has no timeout, no network and no errors to retry.
 func (b *builder) checkCalls() {
-	if len(b.errorRates) > 0 && b.failed() { // propagateErrors may not have run
+	if len(b.errorRates) > 0 && b.hasErrors() { // propagateErrors may not have run
 		return
 	}
 	// bareCalls are the calls with neither a network nor a timeout.
@@ -215,7 +215,7 @@ func (b *builder) checkCalls() {
 // addBeside adds n to the system, in the same namespace as the node other, and returns its index.
 func (b *builder) addBeside(n model.Node, other int) int {
 	b.sys.Nodes = append(b.sys.Nodes, n)
-	b.spaces = append(b.spaces, b.spaces[other])
+	b.nodeNamespaces = append(b.nodeNamespaces, b.nodeNamespaces[other])
 	return len(b.sys.Nodes) - 1
 }
 

@@ -43,8 +43,8 @@ func (b *builder) readRequirement(r *syntax.Require) {
 			targets = b.thresholdTargets(targets, r.Measure, q.Measure)
 		}
 	}
-	// countMentions returns false if the model has become too large.
-	if b.errorCount == errorsBefore && b.countMentions(len(targets), r) {
+	// countListItems returns false if the model has become too large.
+	if b.errorCount == errorsBefore && b.countListItems(len(targets), r) {
 		for _, target := range targets {
 			q.Target = target
 			b.sys.Requirements = append(b.sys.Requirements, q)
@@ -67,7 +67,7 @@ func (b *builder) requirementTargets(r *syntax.Require) []int {
 	}
 	var targets []int
 	for _, node := range subject.nodes {
-		if target, ok := b.targets[node]; ok {
+		if target, ok := b.targetOfNode[node]; ok {
 			targets = append(targets, target)
 		}
 	}
@@ -86,14 +86,14 @@ func (b *builder) requirementTargets(r *syntax.Require) []int {
 // or, if there is no system, the only service. Without such a target, the requirement has an error and the result is
 // nil.
 func (b *builder) implicitTargets(r *syntax.Require) []int {
-	candidates := b.reported[targetKey{in: b.here, kind: systemKind}]
+	candidates := b.targetsByKind[targetKey{in: b.here, kind: systemKind}]
 	if len(candidates) == 0 {
-		candidates = b.reported[targetKey{in: b.here, kind: serviceKind}]
+		candidates = b.targetsByKind[targetKey{in: b.here, kind: serviceKind}]
 	}
 	switch {
 	case len(candidates) == 1:
 		return candidates
-	case len(b.broken) > 0: // a syntax error may hide the system
+	case len(b.maybeUnparsed) > 0: // a syntax error may hide the system
 		b.failWithoutMessage()
 	default:
 		b.report("E060", r.Span, "This requirement does not say which service or system it applies to.").
@@ -215,10 +215,10 @@ func (b *builder) readMeasureTime(q *model.Requirement, at syntax.Quantity) {
 	what := fmt.Sprintf("The time of `%s`", q.Measure)
 	switch {
 	case q.Measure.TakesTime():
-		q.At = b.positive(at, what, duration)
+		q.At = b.evalPositive(at, what, durationDim)
 	case q.Measure == model.Durability, q.Measure == model.DataLoss:
 		// The usual period is stored as 0, so that `durability(1y)` and `durability` are the same requirement.
-		if period := b.positive(at, what, duration); period != model.Year {
+		if period := b.evalPositive(at, what, durationDim); period != model.Year {
 			q.At = period
 		}
 	default:
@@ -298,7 +298,7 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 				"but this limit does not show its window.").
 			help("Write the limit per window, such as `20m/mo with 95%%`.")
 	default:
-		q.Confidence = b.probability(m.Confidence, "`with`")
+		q.Confidence = b.evalProbability(m.Confidence, "`with`")
 		// A value that was already reported as invalid has P == Q == 0, and so is neither zero nor one.
 		isZero := q.Confidence.P == 0 && q.Confidence.Q != 0
 		isOne := q.Confidence.Q == 0 && q.Confidence.P != 0
@@ -320,15 +320,15 @@ func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 	case unitNumber:
 		b.readNumberBound(q, bound, what)
 	case unitSeconds:
-		q.Bound.P = b.limitValue(b.evalAs(bound, what, duration), bound, what)
+		q.Bound.P = b.limitValue(b.evalAs(bound, what, durationDim), bound, what)
 	case unitPerYear:
-		perSecond := b.limitValue(b.evalAs(bound, what, rate), bound, what)
+		perSecond := b.limitValue(b.evalAs(bound, what, rateDim), bound, what)
 		q.Bound.P = perSecond * model.Year
 	case unitMoneyPerMonth:
-		perSecond := b.limitValue(b.evalAs(bound, what, rate), bound, what)
+		perSecond := b.limitValue(b.evalAs(bound, what, rateDim), bound, what)
 		q.Bound.P = perSecond * model.Month
 	default:
-		q.Bound.P = b.limitValue(b.evalAs(bound, what, number), bound, what)
+		q.Bound.P = b.limitValue(b.evalAs(bound, what, numberDim), bound, what)
 	}
 }
 
@@ -341,11 +341,11 @@ func (b *builder) readNumberBound(q *model.Requirement, bound syntax.Quantity, w
 		return
 	}
 	if q.Measure != model.Nines {
-		q.Bound = b.probability(bound, what)
+		q.Bound = b.evalProbability(bound, what)
 		return
 	}
-	got := b.evalAs(bound, what, number)
-	if got.valid() && got.share {
+	got := b.evalAs(bound, what, numberDim)
+	if got.valid() && got.writtenAsShare {
 		b.report("E031", bound.Extent(), "`nines` must be a plain number, but this is the probability %s.", got).
 			help("Write a number of nines, such as `nines >= 3.5`, or use `availability` instead.")
 		return
@@ -360,12 +360,12 @@ func (b *builder) readDowntimeBound(q *model.Requirement, bound syntax.Quantity,
 	if got.invalid() {
 		return
 	}
-	if _, literal := bound.(*syntax.Number); literal && got.dim == duration { // `4h` means `4h/y`
+	if _, literal := bound.(*syntax.Number); literal && got.dim == durationDim { // `4h` means `4h/y`
 		bound = &syntax.Per{Span: bound.Extent(), X: bound, Unit: &syntax.Name{Text: "y"}}
 		got = b.eval(bound)
-	} else if literal || got.dim != number {
+	} else if literal || got.dim != numberDim {
 		b.report("E031", bound.Extent(),
-			"%s must be a duration per year, month, week or day, but this is %s.", what, got.kind()).
+			"%s must be a duration per year, month, week or day, but this is %s.", what, got.describe()).
 			help("Write a limit such as `4h/y` or `20m/mo`.")
 		return
 	}
@@ -374,7 +374,7 @@ func (b *builder) readDowntimeBound(q *model.Requirement, bound syntax.Quantity,
 	}
 	window, _ := parseNumber(cmp.Or(periodOf(bound), "1y")) // eval has already checked it
 	q.Window, _ = window.value.Float64()
-	seconds := quantity{value: new(big.Rat).Mul(got.value, window.value), dim: duration}
+	seconds := quantity{value: new(big.Rat).Mul(got.value, window.value), dim: durationDim}
 	q.Bound.P = b.toFloat(seconds, bound)
 }
 
@@ -424,7 +424,7 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 	case q.Measure == model.Unavailability && !q.AtLeast:
 		lost = q.Bound.P
 	case q.Measure == model.Downtime && !q.AtLeast && periodOf(m.Bound) == "": // `downtime <= 4h in 1y`
-		q.Window = b.positive(m.Window, "`in`", duration)
+		q.Window = b.evalPositive(m.Window, "`in`", durationDim)
 		return
 	default:
 		b.report("E063", m.Window.Extent(),
@@ -432,7 +432,7 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 			help("Write an SLO per window as `availability >= 99.9%% in 30d with 95%%`.")
 		return
 	}
-	window := b.positive(m.Window, "`in`", duration)
+	window := b.evalPositive(m.Window, "`in`", durationDim)
 	if m.Confidence == nil {
 		b.report("N330", m.Window.Extent(),
 			"This SLO is checked against the average over all windows of %s, so single windows can still miss it.",
@@ -458,13 +458,13 @@ func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 	}
 	count := 1
 	if s.K != nil {
-		count = b.wholeNumber(s.K, "The number after `any`", 1, maxParts)
+		count = b.evalWholeNumber(s.K, "The number after `any`", 1, maxParts)
 	} else if !s.Any {
 		count = len(parts) // without `any`, they all fail at once
 	}
 	// For `any component` or `any domain`, errors in other declarations may have left the list incomplete.
 	isInvalid := func(sym *symbol) bool { return !sym.valid }
-	incomplete := s.Kind != "" && (len(b.broken) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
+	incomplete := s.Kind != "" && (len(b.maybeUnparsed) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
 	tooFewParts := count > len(parts) || len(parts) == 0
 	if b.errorCount == errorsBefore && !incomplete && tooFewParts {
 		b.report("E064", s.Span,
@@ -481,7 +481,7 @@ func (b *builder) survivalParts(s *syntax.Survives) []int {
 	if s.Kind != "" {
 		return b.allPartsOfKind(s)
 	}
-	r := b.resolve(b.singular(s.What))
+	r := b.resolve(b.singularRef(s.What))
 	if r == nil {
 		return nil
 	}
@@ -494,7 +494,7 @@ func (b *builder) survivalParts(s *syntax.Survives) []int {
 		return nil
 	}
 	// A whole array needs `any`. A template, which is a component that exists only as replicas, does not.
-	if r.many && !s.Any && !r.symbol.isTemplate() {
+	if r.isMultiple && !s.Any && !r.symbol.isTemplate() {
 		b.report("E023", s.What.Span,
 			"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).
 			related(b.declaredAt(r.symbol)).
@@ -523,7 +523,7 @@ func (b *builder) allPartsOfKind(s *syntax.Survives) []int {
 			parts = append(parts, i)
 		}
 	}
-	b.countMentions(len(parts), s)
+	b.countListItems(len(parts), s)
 	return parts
 }
 
@@ -556,7 +556,7 @@ func (b *builder) exceptParts(parts []int, except []*syntax.Ref, canWarn bool) [
 // of a variant that counts only longer outages, and adds that variant to the system if it is new. If the time is
 // invalid or the measure does not support the option, it reports an error and returns targets.
 func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure model.Measure) []int {
-	over := b.positive(m.Over, "`counting outages over`", duration)
+	over := b.evalPositive(m.Over, "`counting outages over`", durationDim)
 	if over == 0 {
 		return targets
 	}

@@ -12,23 +12,23 @@ import (
 // A referent is the result of resolving a reference. It has either parts (things that can fail) or nodes (vertices of
 // the dependency graph), never both.
 type referent struct {
-	symbol *symbol     // the first symbol in all
-	all    []*symbol   // the declaration's symbol in each copy of a domain that the reference covers
-	spans  []partRange // the parts, for components and domains
-	nodes  []int       // the nodes, for groups, services, systems and stores
-	many   bool        // the reference names a whole array or set of replicas
+	symbol     *symbol     // the first symbol in all
+	all        []*symbol   // the declaration's symbol in each copy of a domain that the reference covers
+	partRanges []partRange // the parts, for components and domains
+	nodes      []int       // the nodes, for groups, services, systems and stores
+	isMultiple bool        // the reference names a whole array or set of replicas
 }
 
 // namesParts reports whether r names components or domains, as opposed to groups, services, systems or stores.
 func (r *referent) namesParts() bool { return r.nodes == nil }
 
 // firstPart returns the first part that r names. r must name parts.
-func (r *referent) firstPart() int { return r.spans[0].first }
+func (r *referent) firstPart() int { return r.partRanges[0].first }
 
 // count returns the number of parts (such as components) or nodes that the resolved reference r names.
 func (r *referent) count() int {
 	n := len(r.nodes)
-	for _, s := range r.spans {
+	for _, s := range r.partRanges {
 		n += s.count
 	}
 	return n
@@ -54,38 +54,38 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 		}
 	}
 	last := w.rest[len(w.rest)-1]
-	if w.many && last.Index != nil { // as in `region.zone[2]`
+	if w.isMultiple && last.Index != nil { // as in `region.zone[2]`
 		if len(w.rest) > 1 {
 			w.example += w.found[0].name.Text + "."
 		}
 		b.reportAmbiguousIndex(last, w.example)
 		return nil
 	}
-	r := &referent{symbol: w.found[0], all: w.found, many: w.many}
+	r := &referent{symbol: w.found[0], all: w.found, isMultiple: w.isMultiple}
 	for _, sym := range w.found {
 		member := b.resolveMember(sym, w.rest, ref)
 		if member == nil {
 			return nil
 		}
-		r.spans = append(r.spans, member.spans...)
+		r.partRanges = append(r.partRanges, member.partRanges...)
 		r.nodes = append(r.nodes, member.nodes...)
-		r.many = r.many || member.many
+		r.isMultiple = r.isMultiple || member.isMultiple
 	}
 	return r
 }
 
 // A pathWalk is the progress of resolve through the domains and used files at the start of a path.
 type pathWalk struct {
-	rest    []syntax.Segment // the end of the path, starting with the name of the symbols in found
-	found   []*symbol        // the symbol of that name in each copy of a domain that the path covers
-	many    bool             // the path has passed through an array without an index
-	example string           // the path before rest with an index on each array, such as "region[1].", for messages
+	rest       []syntax.Segment // the end of the path, starting with the name of the symbols in found
+	found      []*symbol        // the symbol of that name in each copy of a domain that the path covers
+	isMultiple bool             // the path has passed through an array without an index
+	example    string           // the path before rest with an index on each array, such as "region[1].", for messages
 }
 
 // canDescend reports whether w is at a domain with contents or at a used file, and the path continues after it.
 func (w *pathWalk) canDescend() bool {
 	sym := w.found[0]
-	return len(w.rest) > 1 && (sym.inner != nil || sym.kind == useKind)
+	return len(w.rest) > 1 && (sym.contents != nil || sym.kind == useKind)
 }
 
 // descend advances w by one name, into the domain or used file that it is at. It returns false after an error.
@@ -98,15 +98,15 @@ func (b *builder) descend(w *pathWalk) bool {
 	}
 	var spaces []*namespace // one for each copy of outer
 	for _, sym := range w.found {
-		spaces = append(spaces, sym.inner...)
+		spaces = append(spaces, sym.contents...)
 	}
 	switch {
 	case segment.Index == nil:
-		w.many = w.many || outer.array
-	case w.many:
+		w.isMultiple = w.isMultiple || outer.isArray
+	case w.isMultiple:
 		b.reportAmbiguousIndex(segment, w.example)
 		return false
-	case !outer.array:
+	case !outer.isArray:
 		b.reportIndexOnSingle(outer, segment)
 		return false
 	default:
@@ -116,7 +116,7 @@ func (b *builder) descend(w *pathWalk) bool {
 		}
 		spaces = spaces[i : i+1]
 	}
-	if outer.array {
+	if outer.isArray {
 		w.example += outer.name.Text + "[1]."
 	} else {
 		w.example += outer.name.Text + "."
@@ -132,7 +132,7 @@ func (b *builder) findInside(outer *symbol, spaces []*namespace, name syntax.Seg
 	// All copies declare the same names at the same positions, so one lookup is enough.
 	i, ok := spaces[0].names[name.Text]
 	if !ok {
-		if b.broken[name.Text] { // a syntax error may hide the declaration
+		if b.maybeUnparsed[name.Text] { // a syntax error may hide the declaration
 			b.failWithoutMessage()
 			return nil
 		}
@@ -171,8 +171,8 @@ func (b *builder) reportIndexOnSingle(sym *symbol, at syntax.Segment) {
 // evalIndex evaluates the index of a path segment, which must be from 1 to count, the size of the array sym. The result
 // counts from 0, so `disk[1]` gives 0. After an error, ok is false.
 func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) (index int, ok bool) {
-	written := b.wholeNumber(at.Index, "An index", 1, maxParts)
-	if written == 0 { // wholeNumber has reported an error
+	written := b.evalWholeNumber(at.Index, "An index", 1, maxParts)
+	if written == 0 { // evalWholeNumber has reported an error
 		return 0, false
 	}
 	if written > count {
@@ -185,8 +185,8 @@ func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) (index in
 }
 
 // resolveMember resolves the end of ref, such as `disk[2]`, `orders.read` or `web.pod`. The argument path is that end,
-// and sym is the symbol of its first name. It returns nil after an error. In the result, it sets only the fields spans,
-// nodes and many.
+// and sym is the symbol of its first name. It returns nil after an error. In the result, it sets only the fields
+// partRanges, nodes and isMultiple.
 func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *referent {
 	head, last := path[0], path[len(path)-1]
 	indexesOwner := len(path) == 2 && head.Index != nil // as in `web[1].pod`
@@ -215,19 +215,19 @@ func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.
 		return b.selectParts(sym, sym.replicas, head)
 	case sym.kind != componentKind && sym.kind != domainKind:
 		return b.resolveNode(sym, head, ref)
-	case sym.array:
+	case sym.isArray:
 		return b.selectParts(sym, []partRange{sym.parts}, head)
 	case head.Index != nil:
 		b.reportIndexOnSingle(sym, head)
 		return nil
 	}
-	return &referent{spans: []partRange{sym.parts}} // a single component or domain
+	return &referent{partRanges: []partRange{sym.parts}} // a single component or domain
 }
 
 // selectParts returns the part among ranges that the index of segment selects, or all of them if it has no index. The
 // ranges hold the members or replicas of sym. It returns nil after an error.
 func (b *builder) selectParts(sym *symbol, ranges []partRange, segment syntax.Segment) *referent {
-	all := &referent{spans: ranges, many: true}
+	all := &referent{partRanges: ranges, isMultiple: true}
 	if segment.Index == nil {
 		return all
 	}
@@ -237,7 +237,7 @@ func (b *builder) selectParts(sym *symbol, ranges []partRange, segment syntax.Se
 	}
 	for _, r := range ranges {
 		if i < r.count {
-			return &referent{spans: []partRange{{first: r.first + i, count: 1}}}
+			return &referent{partRanges: []partRange{{first: r.first + i, count: 1}}}
 		}
 		i -= r.count
 	}
@@ -299,8 +299,8 @@ func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
 // last name in ref.
 func (b *builder) reportWholeFile(sym *symbol, name string, ref *syntax.Ref) {
 	example := "NAME" // for the help: the last service or system in the file, if there is one
-	if len(sym.inner) > 0 {
-		for _, s := range sym.inner[0].symbols {
+	if len(sym.contents) > 0 {
+		for _, s := range sym.contents[0].symbols {
 			if s.kind == serviceKind || s.kind == systemKind {
 				example = s.name.Text
 			}
@@ -312,33 +312,33 @@ func (b *builder) reportWholeFile(sym *symbol, name string, ref *syntax.Ref) {
 }
 
 const (
-	maxParts    = 1_000_000  // limits the parts in a system
-	maxMentions = 10_000_000 // limits the total length of all lists of parts and nodes
+	maxParts     = 1_000_000  // limits the parts in a system
+	maxListItems = 10_000_000 // limits the total length of all lists of parts and nodes
 )
 
-// listParts returns the parts of r as a list. If that would exceed maxMentions, it reports an error at the given
+// listParts returns the parts of r as a list. If that would exceed maxListItems, it reports an error at the given
 // syntax node and returns nil.
 func (b *builder) listParts(r *referent, at syntax.Node) []int {
-	if !b.countMentions(r.count(), at) {
+	if !b.countListItems(r.count(), at) {
 		return nil
 	}
 	var list []int
-	for _, s := range r.spans {
+	for _, s := range r.partRanges {
 		list = s.appendTo(list)
 	}
 	return list
 }
 
-// countMentions adds n to the total length of all lists of parts and nodes, and reports whether the total is still
-// within maxMentions. If it is not, the model gets an error at the given syntax node.
-func (b *builder) countMentions(n int, at syntax.Node) bool {
-	b.mentions += n
-	if b.mentions <= maxMentions {
+// countListItems adds n to the total length of all lists of parts and nodes, and reports whether the total is still
+// within maxListItems. If it is not, the model gets an error at the given syntax node.
+func (b *builder) countListItems(n int, at syntax.Node) bool {
+	b.listItems += n
+	if b.listItems <= maxListItems {
 		return true
 	}
 	if !b.tooLarge {
 		b.report("E048", at.Extent(),
-			"The model is too large: its lists refer to components more than %d times.", maxMentions).
+			"The model is too large: its lists refer to components more than %d times.", maxListItems).
 			help("Put components that are listed repeatedly into one group or service, and refer to that.")
 	}
 	b.tooLarge = true

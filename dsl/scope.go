@@ -69,15 +69,15 @@ type symbol struct {
 	*usage
 
 	// For components, domains and used files.
-	array         bool
-	inner         []*namespace    // the declarations inside it, one namespace for each copy
-	part          *model.Part     // the prototype of its parts
-	sizes         []requestedSize // array sizes requested by clauses such as `in 3 zones`
-	parts         partRange       // the parts that the declaration creates; empty for a template
-	replicas      []partRange     // the parts that `P x n` creates from it
-	place         *place          // the domains that it is in; nil for none
-	placedByNeeds bool            // place comes from its first `needs`, not from `in`
-	extraPlaces   []*place        // its other needs, whose failures also take it down
+	isArray        bool
+	contents       []*namespace    // the declarations inside it, one namespace for each copy
+	prototype      *model.Part     // the prototype of its parts
+	requestedSizes []requestedSize // array sizes requested by clauses such as `in 3 zones`
+	parts          partRange       // the parts that the declaration creates; empty for a template
+	replicas       []partRange     // the parts that `P x n` creates from it
+	place          *place          // the domains that it is in; nil for none
+	placedByNeeds  bool            // place comes from its first `needs`, not from `in`
+	extraPlaces    []*place        // its other needs, whose failures also take it down
 
 	// For groups, services, systems and `let` expressions.
 	node        int            // model.None for other kinds
@@ -121,13 +121,13 @@ type replicaSet struct {
 
 // isTemplate reports whether s is a component that is used only as `P x n`, and so has no part of its own.
 func (s *symbol) isTemplate() bool {
-	return s.kind == componentKind && !s.array && s.replicated && !s.referenced
+	return s.kind == componentKind && !s.isArray && s.replicated && !s.referenced
 }
 
 // asDependency returns what to write after `needs` to depend on the component s, which has the given name. That is the
 // name, with "all of " in front for an array.
 func (s *symbol) asDependency(name string) string {
-	if s.array {
+	if s.isArray {
 		return "all of " + name
 	}
 	return name
@@ -138,13 +138,15 @@ type scope struct {
 	*reporter
 	here             *namespace      // where names are looked up
 	symbols          []*symbol       // in file order, one copy of a domain after the other
-	broken           map[string]bool // names whose declarations may have syntax errors
+	maybeUnparsed    map[string]bool // names whose declarations may have syntax errors
 	spellingSearches int             // searches for misspelled names so far
 }
 
 // isUndeclared reports whether name is certainly not declared: it is not visible here, and no syntax error can have
 // hidden its declaration.
-func (s *scope) isUndeclared(name string) bool { return s.here.lookup(name) == nil && !s.broken[name] }
+func (s *scope) isUndeclared(name string) bool {
+	return s.here.lookup(name) == nil && !s.maybeUnparsed[name]
+}
 
 // reserveNodes adds placeholder nodes for a group, service, system or `let`, so that forward references work. It also
 // registers systems, services and stores as targets. It does nothing for other symbols.
@@ -190,9 +192,9 @@ const noTitle = ""
 
 // addTarget makes a node of sym a target with the given name and title.
 func (b *builder) addTarget(sym *symbol, node int, name, title string) {
-	b.targets[node] = len(b.sys.Targets)
+	b.targetOfNode[node] = len(b.sys.Targets)
 	key := targetKey{in: sym.space, kind: sym.kind}
-	b.reported[key] = append(b.reported[key], len(b.sys.Targets))
+	b.targetsByKind[key] = append(b.targetsByKind[key], len(b.sys.Targets))
 	b.sys.Targets = append(b.sys.Targets, model.Target{
 		Name:  name,
 		Title: title,
@@ -211,7 +213,7 @@ const maxSpellingSearches = 100
 func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	sym := s.here.lookup(name)
 	isAmbiguous := sym != nil && sym.ambiguous
-	mayBeHidden := sym == nil && s.broken[name]
+	mayBeHidden := sym == nil && s.maybeUnparsed[name]
 	switch {
 	case isAmbiguous || mayBeHidden:
 		s.failWithoutMessage()

@@ -44,7 +44,7 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 		b.readServiceDemand(sym.node, d)
 	}
 	if open, ok := clauses.single["hours"].(*syntax.Open); ok {
-		b.hours[sym.node] = hoursOf(open.Hours)
+		b.serviceHours[sym.node] = hoursOf(open.Hours)
 	}
 	b.readPriority(sym)
 	b.readErrors(sym)
@@ -170,7 +170,7 @@ func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools [
 		if clauses.noDeploys != nil || file.deploys == nil {
 			return
 		}
-		defer b.within(file)() // look up names where the default is written
+		defer b.enterNamespace(file)() // look up names where the default is written
 		streams = []*syntax.Deploys{file.deploys}
 	}
 	// A node has room for one stream of deploys. Each further stream becomes a dependency.
@@ -220,7 +220,7 @@ func withDefaultCount(m *syntax.Members) *syntax.Members {
 // buildRunsOfServices returns the node for the clause r, which runs services or groups. m is its member list with a
 // count. `runs web` of a single service or group is a plain dependency. Anything else is a `k of` expression.
 func (b *builder) buildRunsOfServices(m *syntax.Members, r *syntax.Runs) int {
-	isPlainName := m.List == nil && !b.replicated[r.Members]
+	isPlainName := m.List == nil && !b.createsReplicas[r.Members]
 	if isPlainName && b.namesOneMember(m.Part) {
 		return b.singleNode(m.Part)
 	}
@@ -248,7 +248,7 @@ func (b *builder) hasNonComponent(m *syntax.Members) bool {
 // readUpAt evaluates an `up at` threshold: the share of requests that must succeed for a service to count as up. It
 // reports an error for 0%.
 func (b *builder) readUpAt(share syntax.Quantity) float64 {
-	p := b.probability(share, "`up at`")
+	p := b.evalProbability(share, "`up at`")
 	if p == (model.Prob{Q: 1}) { // exactly 0%: Q is the complement, and is 0 for an invalid share
 		b.report("E034", share.Extent(),
 			"`up at` must be above 0%%. Otherwise the service would count as up even when every request fails.").

@@ -17,13 +17,25 @@ import (
 // A shock is a `shock` or `common cause` statement, both of which make parts fail together. All of them are read
 // before applyShocks changes any part.
 type shock struct {
-	at     syntax.Node
-	common bool // it is a common cause
-	name   string
-	parts  []int
-	share  model.Prob // common cause: the share of failures that are common (beta); shock: the chance to hit a part
-	every  dist.Law   // the time between shocks; nil for a common cause
-	repair dist.Law   // the repair time after a shock; nil if there is none
+	at            syntax.Node
+	isCommonCause bool // it is a common cause
+	name          string
+	parts         []int
+
+	commonShare model.Prob // for a common cause: the share of the failures of its parts that are common (beta)
+
+	// For a shock.
+	hitChance model.Prob // the probability that one shock hits a given part
+	every     dist.Law   // the time between shocks
+	repair    dist.Law   // the repair time after a shock; nil if there is none
+}
+
+// hasEffect reports whether s can make any part fail.
+func (s shock) hasEffect() bool {
+	if s.isCommonCause {
+		return s.commonShare.P != 0
+	}
+	return s.hitChance.P != 0
 }
 
 // partsOf returns the parts that ref names. These can be the members of an array, group or service, or all replicas of
@@ -38,7 +50,7 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 	case len(r.symbol.members) > 0:
 		var parts []int
 		for _, sym := range r.all {
-			b.countMentions(len(sym.members), ref) // count the list toward the limit on the size of the model
+			b.countListItems(len(sym.members), ref) // count the list toward the limit on the size of the model
 			parts = append(parts, sym.members...)
 		}
 		return parts
@@ -95,7 +107,7 @@ func listText(refs []*syntax.Ref) string {
 // standby member that has only a probability of starting.
 func (b *builder) readCommonCause(c *syntax.CommonCause) {
 	errorsBefore := b.errorCount
-	share := b.probability(c.Share, "`common cause`")
+	share := b.evalProbability(c.Share, "`common cause`")
 	parts := b.distinctParts(c.Among)
 	if b.errorCount > errorsBefore || slices.ContainsFunc(parts, b.isInvalidPart) {
 		return
@@ -138,7 +150,13 @@ func (b *builder) readCommonCause(c *syntax.CommonCause) {
 			return
 		}
 	}
-	b.shocks = append(b.shocks, shock{at: c, common: true, name: listText(c.Among), parts: parts, share: share})
+	b.shocks = append(b.shocks, shock{
+		at:            c,
+		isCommonCause: true,
+		name:          listText(c.Among),
+		parts:         parts,
+		commonShare:   share,
+	})
 }
 
 // reportUnlikeParts reports a common cause that covers two parts with different failures.
@@ -159,15 +177,15 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 func (b *builder) readShock(s *syntax.Shock) {
 	errorsBefore := b.errorCount
 	t := shock{
-		at:     s,
-		name:   listText(s.Hits),
-		parts:  b.distinctParts(s.Hits),
-		share:  model.Prob{P: 1},
-		every:  b.timeToFailure(s.Every, s.At),
-		repair: b.evalTime(s.Repair, "`repair`", nonZero),
+		at:        s,
+		name:      listText(s.Hits),
+		parts:     b.distinctParts(s.Hits),
+		hitChance: model.Prob{P: 1},
+		every:     b.timeToFailure(s.Every, s.At),
+		repair:    b.evalTime(s.Repair, "`repair`", nonZero),
 	}
 	if s.Each != nil {
-		t.share = b.probability(s.Each, "`each`")
+		t.hitChance = b.evalProbability(s.Each, "`each`")
 	}
 	if b.errorCount > errorsBefore {
 		return
@@ -197,13 +215,13 @@ func (b *builder) applyShocks() {
 		keepIndependentFailures(&b.sys.Parts[part], share)
 	}
 	for _, s := range b.shocks {
-		if s.share.P == 0 { // it has no effect
+		if !s.hasEffect() {
 			continue
 		}
 		// The parts of a common cause are identical, so the first one represents them all.
 		declared := original[s.parts[0]]
 		switch {
-		case !s.common:
+		case !s.isCommonCause:
 			b.addShock(s)
 		case declared.Static != nil:
 			b.addStaticCommonCause(s, *declared.Static)
@@ -228,12 +246,12 @@ func (b *builder) commonShares() (map[int]model.Prob, bool) {
 		for _, part := range s.parts {
 			share, known := common[part]
 			switch {
-			case !known && !s.common:
+			case !known && !s.isCommonCause:
 				share = model.Prob{Q: 1} // 0%, because a shock replaces none of the part's own failures
 			case !known:
-				share = s.share
-			case s.common: // the shares of several common causes add up
-				share = model.Prob{P: share.P + s.share.P, Q: share.Q - s.share.P}
+				share = s.commonShare
+			case s.isCommonCause: // the shares of several common causes add up
+				share = model.Prob{P: share.P + s.commonShare.P, Q: share.Q - s.commonShare.P}
 			}
 			if share.P > 1 {
 				b.report("E083", s.at.Extent(),
@@ -269,7 +287,7 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 // part that has the common share of their unavailability and takes them all down.
 func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	// The unavailability of the new part is share * up.Q, and its availability is the rest.
-	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.share.Q*up.Q, Q: s.share.P * up.Q})
+	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.commonShare.Q*up.Q, Q: s.commonShare.P * up.Q})
 	joint.Kind = model.CommonCause
 	joint.Pos = b.pos(s.at.Extent())
 	cause := b.addParts(&joint, 1, s.at)
@@ -284,7 +302,7 @@ func (b *builder) addShock(s shock) {
 	at := b.pos(s.at.Extent())
 	mode := model.Mode{
 		Kind:   model.FailStop,
-		Every:  thinned(s.every, s.share), // a shock hits a given part only with the probability s.share
+		Every:  thinned(s.every, s.hitChance),
 		Repair: s.repair,
 		Loses:  model.ProbOf(0),
 		Pos:    at,
@@ -295,7 +313,7 @@ func (b *builder) addShock(s shock) {
 		Name:    s.name,
 		Parts:   s.parts,
 		Pos:     at,
-		Each:    s.share,
+		Each:    s.hitChance,
 		Repair:  s.repair,
 		Strikes: []model.Strike{strike},
 	})
@@ -310,10 +328,10 @@ func (b *builder) addCommonCause(s shock, declaredModes []model.Mode) {
 		Parts:  s.parts,
 		Pos:    b.pos(s.at.Extent()),
 		Each:   model.Prob{P: 1}, // every event hits all the parts
-		Share:  s.share,
+		Share:  s.commonShare,
 	}
 	for _, mode := range declaredModes {
-		mode.Every = thinned(mode.Every, s.share)
+		mode.Every = thinned(mode.Every, s.commonShare)
 		joint.Strikes = append(joint.Strikes, model.Strike{Every: mode.Every, Modes: b.addModeToAll(s.parts, mode)})
 	}
 	b.sys.Shocks = append(b.sys.Shocks, joint)

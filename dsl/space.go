@@ -63,14 +63,14 @@ func (s *namespace) follow(path []syntax.Segment) []*symbol {
 	}
 	found := []*symbol{sym}
 	for _, next := range path[1:] {
-		if len(sym.inner) == 0 {
+		if len(sym.contents) == 0 {
 			break
 		}
-		i, ok := sym.inner[0].names[next.Text]
+		i, ok := sym.contents[0].names[next.Text]
 		if !ok {
 			break
 		}
-		sym = sym.inner[0].symbols[i]
+		sym = sym.contents[0].symbols[i]
 		found = append(found, sym)
 	}
 	return found
@@ -86,7 +86,7 @@ func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []synta
 		return nil, path
 	}
 	// If follow stopped at a symbol with an inner namespace, such as a domain, the next name is missing from it.
-	if n < len(path) && len(found[n-1].inner) > 0 {
+	if n < len(path) && len(found[n-1].contents) > 0 {
 		return nil, path[n:]
 	}
 	return found[n-1], path[n-1:]
@@ -134,7 +134,7 @@ type scopedStatement struct {
 // allSymbols yields every symbol in file order. During each iteration, names are looked up in the symbol's namespace.
 func (b *builder) allSymbols() iter.Seq[*symbol] {
 	return func(yield func(*symbol) bool) {
-		defer b.within(b.here)() // restore the current namespace afterward
+		defer b.enterNamespace(b.here)() // restore the current namespace afterward
 		for _, sym := range b.symbols {
 			b.here = sym.space
 			if !yield(sym) {
@@ -166,8 +166,8 @@ func (s *symbol) clauses() []syntax.Clause {
 	return nil
 }
 
-// within switches name lookup to the given namespace, and returns a function that switches it back.
-func (s *scope) within(in *namespace) func() {
+// enterNamespace switches name lookup to the given namespace, and returns a function that switches it back.
+func (s *scope) enterNamespace(in *namespace) func() {
 	was := s.here
 	s.here = in
 	return func() { s.here = was }

@@ -44,7 +44,7 @@ func TestUse(t *testing.T) {
 			t.Fatal(err)
 		}
 		opts := Options{Open: func(_, name string) (File, error) {
-			if strings.HasSuffix(name, extension) {
+			if strings.HasSuffix(name, modelExtension) {
 				return File{Name: file, Text: text}, nil
 			}
 			return File{Name: name, Text: []byte("1h\n2h\n")}, nil

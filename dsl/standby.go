@@ -76,7 +76,7 @@ func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 		case "cold":
 			w.Rate = 0 // spares do not fail
 		default: // warm
-			w.Rate = b.probability(s.Waiting.Rate, "`warm`").P
+			w.Rate = b.evalProbability(s.Waiting.Rate, "`warm`").P
 		}
 	}
 	if s.Detect != nil {
@@ -95,7 +95,7 @@ func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 		w.Switch = b.evalTime(s.Switch, "`switch`", zeroAllowed)
 	}
 	if s.Succeeds != nil {
-		w.Succeeds = b.probability(s.Succeeds, "`succeeds`")
+		w.Succeeds = b.evalProbability(s.Succeeds, "`succeeds`")
 	}
 	w.Else = b.evalTime(s.Else, "`else`", zeroAllowed) // the time of a manual failover
 	b.readFailedFailover(s, n)
@@ -112,7 +112,7 @@ func (b *builder) checkStandbys() {
 			continue
 		}
 		n := &b.sys.Nodes[sym.node]
-		b.checkStarting(sym, s)
+		b.checkStartChances(sym, s)
 		stacked := b.sys.Stacked(sym.node)
 		if stacked && s.Waiting != nil && s.Waiting.Mode != "hot" {
 			b.report("E067", s.Waiting.Span,
@@ -132,10 +132,10 @@ func (b *builder) checkStandbys() {
 	}
 }
 
-// checkStarting checks the members of a standby that have an availability but no repair time. Such an availability is
-// the probability that the member starts on failover. It reports an error if the standby has several active members or
-// a detector, or if something else depends on the member.
-func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
+// checkStartChances checks the members of a standby that have an availability but no repair time. Such an availability
+// is the probability that the member starts on failover. It reports an error if the standby has several active members
+// or a detector, or if something else depends on the member.
+func (b *builder) checkStartChances(sym *symbol, s *syntax.Standby) {
 	n := &b.sys.Nodes[sym.node]
 	for _, leaf := range n.Children {
 		if b.sys.Nodes[leaf].Kind != model.Leaf {
@@ -193,7 +193,7 @@ func (b *builder) checkFailoverMembers(sym *symbol, members *syntax.Members, ove
 		}
 		b.failoverGroups[part] = sym
 		timed := b.sys.WithEnclosing(part) // the part, followed by its domains
-		if sym.kind == standbyKind {       // checkStarting checks the member itself
+		if sym.kind == standbyKind {       // checkStartChances checks the member itself
 			timed = timed[1:]
 		}
 		if !b.checkRepairTimes(timed, members) {
@@ -247,7 +247,7 @@ func (b *builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 				help("Keep only one of the two settings.")
 			return
 		}
-		w.Succeeds = b.probability(t.Share, "`fails`").Not()
+		w.Succeeds = b.evalProbability(t.Share, "`fails`").Not()
 		w.Else = b.evalTime(t.Repair, "`repair`", zeroAllowed)
 	}
 }
@@ -358,10 +358,10 @@ func (b *builder) sortTargets() {
 	slices.SortStableFunc(b.sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })
 	moved := make([]int, len(b.sys.Targets)) // the new index of each target, by its old index
 	for i, t := range b.sys.Targets {
-		moved[b.targets[t.Node]] = i
-		b.targets[t.Node] = i
+		moved[b.targetOfNode[t.Node]] = i
+		b.targetOfNode[t.Node] = i
 	}
-	for _, list := range b.reported {
+	for _, list := range b.targetsByKind {
 		for i, old := range list {
 			list[i] = moved[old]
 		}

@@ -21,7 +21,7 @@ func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 		b.report("E043", f.Span, "`fails to start` takes only a probability and a `repair` time.").
 			help("Write later failures separately, such as `fails every 1000h while running`.")
 	}
-	starts := b.probability(f.Start, "`fails to start`").Not()
+	starts := b.evalProbability(f.Start, "`fails to start`").Not()
 	m := model.NewStart(starts, b.evalTime(f.Repair, "`repair`", nonZero))
 	m.Shift = b.readShift(f)
 	m.Pos = b.pos(f.Span)

@@ -119,7 +119,8 @@ func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *m
 	}
 	name := sym.name.Text
 	if sym.members == nil {
-		b.report("E095", cold.Span, "`%s` has nothing to start: it runs no instances and has no failures of its own.", name).
+		b.report("E095", cold.Span,
+			"`%s` has nothing to start: it runs no instances and has no failures of its own.", name).
 			help("Move `cold start` to a service on the cycle that has `runs` or `fails`.")
 		return
 	}

@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -39,7 +40,8 @@ func (b *builder) checkStartups() {
 }
 
 // warnUnplacedInstances warns about a service that depends on a failure domain, while its instances with start
-// dependencies are outside that domain. The instances then run through an outage of the domain, and never wait to start.
+// dependencies are outside that domain. The instances then run through an outage of the domain, and never wait to
+// start.
 func (b *builder) warnUnplacedInstances() {
 	for sym := range declaredAs[*syntax.Service](b) {
 		var waiting []int // its instances that have start dependencies
@@ -86,7 +88,8 @@ func (b *builder) checkStartedPart(part int) bool {
 		b.reportAt("E096", at,
 			"`%s` cannot have a start dependency together with a `health check`, `eject`, `deadline` or detected hang.",
 			p.Template).
-			help("Remove that setting, and describe the detection in the failure: `fails silent every 30d detect 30s repair 1m`.")
+			help("Remove that setting, and describe the detection in the failure: " +
+				"`fails silent every 30d detect 30s repair 1m`.")
 		return false
 	}
 	for i := range b.sys.Stores {
@@ -170,33 +173,38 @@ func (b *builder) checkTimedParts(parts []int, at model.Pos) bool {
 	return true
 }
 
+// A startWait is a part and the node of a start dependency that it waits for.
+type startWait struct{ part, need int }
+
+// arrayName returns the name of a part for a message. For a member of an array, it is the name of the array.
+func (b *builder) arrayName(part int) string { return model.Array(b.sys.PartEvent(part).Name) }
+
 // reportDeadlock reports that the given parts can never start again once they are all down. The message names a cycle
 // of start dependencies among them.
 func (b *builder) reportDeadlock(parts []int) {
-	// Follow the waits from part to part until one repeats. needs[k] is the dependency that path[k] waits for.
-	var path, needs []int
+	// Follow the waits from part to part until one repeats.
+	var path []startWait
+	positionOf := func(part int) int { return slices.IndexFunc(path, func(w startWait) bool { return w.part == part }) }
 	part := parts[0]
-	for part != model.None && !slices.Contains(path, part) {
-		node, next := b.blockerOf(part, parts)
-		path = append(path, part)
-		needs = append(needs, node)
-		part = next
+	for part != model.None && positionOf(part) < 0 {
+		need, blocker := b.blockerOf(part, parts)
+		path = append(path, startWait{part: part, need: need})
+		part = blocker
 	}
 	if part == model.None { // there is no cycle: the last dependency is never available
-		node := needs[len(needs)-1]
-		b.reportAt("E097", b.sys.Nodes[node].Pos,
+		last := path[len(path)-1]
+		b.reportAt("E097", b.sys.Nodes[last.need].Pos,
 			"`%s` can never start again, because `%s` is unavailable even when nothing has failed.",
-			model.Array(b.sys.PartEvent(path[len(path)-1]).Name), b.sys.NameOf(node)).
-			help("Give `%s` enough capacity for its demand, or lower its `up at`.", b.sys.NameOf(node))
+			b.arrayName(last.part), b.sys.NameOf(last.need)).
+			help("Give `%s` enough capacity for its demand, or lower its `up at`.", b.sys.NameOf(last.need))
 		return
 	}
-	first := slices.Index(path, part)
+	cycle := path[positionOf(part):]
 	var waits []string
-	for k := first; k < len(path); k++ {
-		name := model.Array(b.sys.PartEvent(path[k]).Name)
-		waits = append(waits, "`"+name+"` needs `"+b.sys.NameOf(needs[k])+"` to start")
+	for _, w := range cycle {
+		waits = append(waits, fmt.Sprintf("`%s` needs `%s` to start", b.arrayName(w.part), b.sys.NameOf(w.need)))
 	}
-	d := b.reportAt("E097", b.sys.Nodes[needs[first]].Pos,
+	d := b.reportAt("E097", b.sys.Nodes[cycle[0].need].Pos,
 		"These start dependencies can deadlock: %s. If everything on this cycle is down at once, nothing can start first.",
 		model.JoinNames(waits))
 	d.help("Remove one of them, or run one of the components in a service that has a `cold start` time.")

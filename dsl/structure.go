@@ -83,7 +83,7 @@ func (b *builder) buildDeclaration(sym *symbol) model.Node {
 	case *syntax.Cache:
 		n = b.buildGroup(sym, model.Pool, s.Members)
 		if s.Hit != nil {
-			sym.hitRate = b.probability(s.Hit, "`hit`")
+			sym.hitRate = b.evalProbability(s.Hit, "`hit`")
 		}
 		if s.Before != nil {
 			sym.origin = b.singleNode(s.Before)
@@ -151,11 +151,11 @@ func (b *builder) buildNamed(x syntax.Expr) model.Node {
 
 // defaultUpAt returns the default `up at` share of the file that declares a node, or 0 if the file has none.
 func (b *builder) defaultUpAt(node int) float64 {
-	file := b.spaces[node].file()
+	file := b.nodeNamespaces[node].file()
 	if file.upAt == nil {
 		return 0
 	}
-	defer b.within(file)() // look up names where the default is written
+	defer b.enterNamespace(file)() // look up names where the default is written
 	return b.readUpAt(file.upAt.Share)
 }
 
@@ -218,7 +218,7 @@ func (b *builder) upAtOf(node int) float64 {
 func (b *builder) addNode(n model.Node, at syntax.Node) int {
 	n.Pos = b.pos(at.Extent())
 	b.sys.Nodes = append(b.sys.Nodes, n)
-	b.spaces = append(b.spaces, b.here)
+	b.nodeNamespaces = append(b.nodeNamespaces, b.here)
 	return len(b.sys.Nodes) - 1
 }
 
@@ -227,22 +227,22 @@ func (b *builder) addAlwaysUp(at syntax.Node) int { return b.addNode(model.NewNo
 
 // leaf returns the leaf node of a part. The first call for a part creates the node, at the given source position.
 func (b *builder) leaf(part int, at syntax.Node) int {
-	for len(b.leaves) < len(b.sys.Parts) {
-		b.leaves = append(b.leaves, model.None)
+	for len(b.leafOfPart) < len(b.sys.Parts) {
+		b.leafOfPart = append(b.leafOfPart, model.None)
 	}
-	if b.leaves[part] == model.None {
+	if b.leafOfPart[part] == model.None {
 		n := model.NewNode(model.Leaf)
 		n.Part = part
-		b.leaves[part] = b.addNode(n, at)
+		b.leafOfPart[part] = b.addNode(n, at)
 	}
-	return b.leaves[part]
+	return b.leafOfPart[part]
 }
 
 // leavesOf returns the leaf node of each part. It creates the missing ones at the given source position.
 func (b *builder) leavesOf(parts []int, at syntax.Node) []int {
 	missing := 0
 	for _, part := range parts {
-		if part >= len(b.leaves) || b.leaves[part] == model.None {
+		if part >= len(b.leafOfPart) || b.leafOfPart[part] == model.None {
 			missing++
 		}
 	}

@@ -14,25 +14,25 @@ func (b *builder) withTolerance(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
 	}
-	if got := b.evalAs(time, "`tolerates`", duration); got.invalid() || got.value.Sign() == 0 {
+	if got := b.evalAs(time, "`tolerates`", durationDim); got.invalid() || got.value.Sign() == 0 {
 		return node
 	}
 	n := model.NewNode(model.Tolerant, node)
-	n.Tolerates = b.positive(time, "`tolerates`", duration)
+	n.Tolerates = b.evalPositive(time, "`tolerates`", durationDim)
 	return b.addNode(n, time)
 }
 
-// withRecovery returns a new node that prolongs the outages of node by the `recovers in` time. It returns node itself if
-// the time is nil, zero or not a duration.
+// withRecovery returns a new node that prolongs the outages of node by the `recovers in` time. It returns node itself
+// if the time is nil, zero or not a duration.
 func (b *builder) withRecovery(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
 	}
-	if got := b.evalAs(time, "`recovers in`", duration); got.invalid() || got.value.Sign() == 0 {
+	if got := b.evalAs(time, "`recovers in`", durationDim); got.invalid() || got.value.Sign() == 0 {
 		return node
 	}
 	n := model.NewNode(model.Tolerant, node)
-	n.Recovers = b.positive(time, "`recovers in`", duration)
+	n.Recovers = b.evalPositive(time, "`recovers in`", durationDim)
 	return b.addNode(n, time)
 }
 
@@ -48,7 +48,7 @@ func timeOption(n *model.Node) (keyword string, seconds float64) {
 // reportIfHitsIsDuration reports an error and returns true if the `hits` of a dependency is a duration instead of a
 // share of the requests, as in `needs grid else battery for 8h`, where `for` is a synonym of `hits`.
 func (b *builder) reportIfHitsIsDuration(need *syntax.Need) bool {
-	if got := b.eval(need.Hits); got.invalid() || got.dim != duration {
+	if got := b.eval(need.Hits); got.invalid() || got.dim != durationDim {
 		return false
 	}
 	// There is no automatic edit, because `tolerates` is only a guess and would drop a fallback.
@@ -136,7 +136,7 @@ func (b *builder) readShift(f *syntax.Fails) *model.Shift {
 // If t is an alias, such as `system s = shop`, the values come from the node at the end of the chain of aliases.
 func (b *builder) setTargetHours(t *model.Target) {
 	for node := range b.aliasChain(t.Node) {
-		t.Hours = b.hours[node]
+		t.Hours = b.serviceHours[node]
 		t.Traffic = b.traffic.weekly[node]
 	}
 }

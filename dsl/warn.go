@@ -18,8 +18,8 @@ const maxGroupWork = 4_000_000
 // level.
 const maxTries = 4
 
-// warn adds warnings and notes about likely modeling mistakes. The system must have no errors.
-func (b *builder) warn() {
+// addWarnings adds warnings and notes about likely modeling mistakes. The system must have no errors.
+func (b *builder) addWarnings() {
 	b.byName = make(map[string]*symbol, len(b.symbols))
 	for _, sym := range b.symbols {
 		b.byName[sym.fullName] = sym
@@ -38,7 +38,7 @@ func (b *builder) warn() {
 	b.warnRedundancy()
 	b.warnFallbacks()
 	b.warnSameAlternatives()
-	b.warnFixed()
+	b.warnFixedTimes()
 	b.warnOverload()
 	b.warnNoTimeout()
 	b.warnRetryStorms()
@@ -76,7 +76,7 @@ func (b *builder) warnUnused() {
 		case systemKind, storeKind, crewKind, maintenanceKind: // they have an effect without being referred to
 		default:
 			// A target, which has results of its own, need not be referred to.
-			if _, reported := b.targets[sym.node]; !sym.used && !reported {
+			if _, reported := b.targetOfNode[sym.node]; !sym.used && !reported {
 				b.report("W122", sym.name.Span,
 					"The %s `%s` has no effect on the results: nothing refers to it.", sym.kind, name).
 					help("Use `%s` in the model, or delete it.", name)
@@ -136,8 +136,8 @@ func (b *builder) warnNoTimeout() {
 
 // homeOf returns the part of the failure domain in which a node is declared, or model.None if there is none.
 func (b *builder) homeOf(node int) int {
-	if node < len(b.spaces) {
-		return b.spaces[node].homeDomain()
+	if node < len(b.nodeNamespaces) {
+		return b.nodeNamespaces[node].homeDomain()
 	}
 	return model.None // a node added for loads, which has no namespace
 }
@@ -168,8 +168,8 @@ func hasRandomTime(p *model.Part) bool {
 	return false
 }
 
-// warnFixed warns about repairable parts whose failure and repair times are all fixed, once for each declaration.
-func (b *builder) warnFixed() {
+// warnFixedTimes warns about repairable parts whose failure and repair times are all fixed, once for each declaration.
+func (b *builder) warnFixedTimes() {
 	seen := map[string]bool{}
 	for i := range b.sys.Parts {
 		p := &b.sys.Parts[i]

@@ -105,7 +105,7 @@ func (b *builder) leafFailurePoints(part int) []int {
 		p := &b.sys.Parts[part]
 		isDomain := p.Kind == model.Domain
 		canFail := len(p.Modes) > 0 || p.Static != nil // Static is a plain availability
-		sharedByDesign := canFail && isDomain && aroundDomain && !b.byName[p.Template].array
+		sharedByDesign := canFail && isDomain && aroundDomain && !b.byName[p.Template].isArray
 		if canFail && !sharedByDesign {
 			points = append(points, part)
 		}
@@ -118,18 +118,18 @@ func (b *builder) leafFailurePoints(part int) []int {
 // A factor of a node is a condition that must hold for the node to be up. For example, a service that needs `a` and
 // `b or c` has two factors. Nodes with the same factors always fail together.
 //
-// The type factors finds them, and identifies each by a number. That is the index of a node, except for a redundant
+// A factorFinder finds them, and identifies each by a number. That is the index of a node, except for a redundant
 // structure such as `b or c`. Equivalent redundant structures share one number, which is above all node indexes.
-type factors struct {
+type factorFinder struct {
 	*builder
-	numbers map[string]int // by the canonical text of a structure
-	known   map[int]int    // by node: its number
-	work    int            // compared with maxCompareWork
+	byStructure map[string]int // by the canonical text of a structure
+	byNode      map[int]int    // by node: its number
+	work        int            // compared with maxCompareWork
 }
 
 // factorsOf returns the sorted numbers of the factors of a node. It looks inside series and services, and leaves out
 // parts that never fail.
-func (f *factors) factorsOf(node int) []int {
+func (f *factorFinder) factorsOf(node int) []int {
 	var list []int
 	seen := map[int]bool{node: true}
 	stack := []int{node}
@@ -144,7 +144,7 @@ func (f *factors) factorsOf(node int) []int {
 		fullFallback := n.Kind == model.Else && n.Covers.P == 1 // it covers all requests
 		switch {
 		case someOf || fullFallback: // a redundant structure
-			list = append(list, f.number(node))
+			list = append(list, f.numberOf(node))
 		case n.Deploys != model.None || n.Loads != nil: // deploys or an overload can fail even a series
 			list = append(list, node)
 		case !isSeries && !f.neverFails(node):
@@ -161,16 +161,16 @@ func (f *factors) factorsOf(node int) []int {
 	return slices.Compact(list)
 }
 
-// number returns the factor number of a k-of-n or fallback node. Nodes with the same structure get the same number.
+// numberOf returns the factor number of a k-of-n or fallback node. Nodes with the same structure get the same number.
 // Once maxCompareWork is used up, a new node gets its own index, and so matches no other node.
-func (f *factors) number(node int) int {
-	if number, ok := f.known[node]; ok {
+func (f *factorFinder) numberOf(node int) int {
+	if number, ok := f.byNode[node]; ok {
 		return number
 	}
 	if f.work > maxCompareWork {
 		return node
 	}
-	f.known[node] = node // in case a cycle leads back to it
+	f.byNode[node] = node // in case a cycle leads back to it
 	n := &f.sys.Nodes[node]
 	var children []string
 	for _, child := range n.Children {
@@ -180,18 +180,18 @@ func (f *factors) number(node int) int {
 		slices.Sort(children)
 	}
 	text := fmt.Sprint(n.Kind, n.K, children)
-	if _, ok := f.numbers[text]; !ok {
-		f.numbers[text] = len(f.sys.Nodes) + len(f.numbers) // the next number that is not a node index
+	if _, ok := f.byStructure[text]; !ok {
+		f.byStructure[text] = len(f.sys.Nodes) + len(f.byStructure) // the next number that is not a node index
 	}
-	f.known[node] = f.numbers[text]
-	return f.known[node]
+	f.byNode[node] = f.byStructure[text]
+	return f.byNode[node]
 }
 
 // warnSameAlternatives warns about alternatives that depend on exactly the same components, and so give no redundancy.
 // It examines fallbacks and k-of-n nodes with k < n, and reports the first such pair in each. It skips lists of plain
 // components, nodes that warnFallbacks has warned about, and all further nodes once maxCompareWork is used up.
 func (b *builder) warnSameAlternatives() {
-	f := &factors{builder: b, numbers: map[string]int{}, known: map[int]int{}}
+	f := &factorFinder{builder: b, byStructure: map[string]int{}, byNode: map[int]int{}}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
 		hasAlternatives := (n.Kind == model.AtLeast && n.K < len(n.Children)) || n.Kind == model.Else
@@ -244,7 +244,7 @@ func (b *builder) sameAlternativesHelp(needs []int) string {
 	if first >= 0 {
 		part := &b.sys.Parts[b.sys.Nodes[needs[first]].Part]
 		// An empty Group means that the part is declared by itself, and is not a replica.
-		if part.Kind == model.Component && part.Group == "" && !b.byName[part.Template].array {
+		if part.Kind == model.Component && part.Group == "" && !b.byName[part.Template].isArray {
 			return fmt.Sprintf("If each has its own `%s`, replace `%[1]s` with `all of %[1]s x 1` in both, "+
 				"which creates a separate instance. Do the same for any other component that they do not share.",
 				part.Name)

@@ -35,7 +35,7 @@ func (b *builder) warnUnusedCapacity() {
 	for sym := range b.allSymbols() {
 		var where string
 		switch {
-		case sym.part != nil && sym.part.Capacity > 0:
+		case sym.prototype != nil && sym.prototype.Capacity > 0:
 			where = "a service that depends on it"
 		case sym.kind == serviceKind && b.traffic.capacity[sym.node] > 0:
 			where = "this service"

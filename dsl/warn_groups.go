@@ -47,8 +47,8 @@ func (b *builder) warnRedundancy() {
 }
 
 // warnStore warns if a store has only one copy, or if its reads or writes need every copy. Otherwise it calls
-// warnShared for the operation that needs more copies. It also warns if none of the store's failures loses data.
-// The argument replaceable says whether the model has an alternative to the whole store.
+// warnCommonFailures for the operation that needs more copies. It also warns if none of the store's failures loses
+// data. The argument replaceable says whether the model has an alternative to the whole store.
 func (b *builder) warnStore(s *model.Store, replaceable bool) {
 	// Check the operation that needs more copies.
 	store := &b.sys.Nodes[s.Node]
@@ -69,7 +69,7 @@ func (b *builder) warnStore(s *model.Store, replaceable bool) {
 			help("Require fewer copies, such as `%s %d`. If this is intended, add `# nines: ignore W119 REASON`.",
 				word, size-1)
 	default:
-		b.warnShared(n, n.K, replaceable, b.homeOf(s.Node))
+		b.warnCommonFailures(n, n.K, replaceable, b.homeOf(s.Node))
 	}
 	if !b.sys.Loses(s) {
 		b.reportAt("W134", n.Pos,
@@ -101,7 +101,7 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 //   - a group other than a standby, vote or bft group needs all of its members
 //   - a majority quorum has an even number of members
 //
-// For a group that can lose a member, it also calls warnShared, which explains the other arguments.
+// For a group that can lose a member, it also calls warnCommonFailures, which explains the other arguments.
 func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 	if n.Kind == model.Else && b.neverFails(n.Children[0]) {
 		b.reportAt("W107", n.Pos,
@@ -130,7 +130,7 @@ func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 		d := b.reportAt("W119", n.Pos,
 			"No redundancy: this group has only one member. This warning is shown only for the first such group.")
 		d.help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
-		d.once = true // drop later warnings of this kind
+		d.firstOnly = true // drop later warnings of this kind
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
 		b.reportAt("W119", n.Pos,
 			"No redundancy: %s %s are required, so losing one is an outage.", allOf(size), b.memberNoun(n)).
@@ -139,7 +139,7 @@ func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 		if n.Kind == model.Quorum && size%2 == 0 && k == majority(size) {
 			b.warnEvenQuorum(n)
 		}
-		b.warnShared(n, k, replaceable, home)
+		b.warnCommonFailures(n, k, replaceable, home)
 	}
 }
 
@@ -155,13 +155,14 @@ func (b *builder) warnEvenQuorum(n *model.Node) {
 		help("Use an odd number of members: %d or %d.", size-1, size+1)
 }
 
-// warnShared warns if a member of the group n, which needs k members, never fails, or if the loss of one domain leaves
-// fewer than k members. It checks domains only if all members are components. These domains get no warning:
+// warnCommonFailures warns if a member of the group n, which needs k members, never fails, or if the loss of one
+// domain leaves fewer than k members. It checks domains only if all members are components. These domains get no
+// warning:
 //
 //   - a domain around the whole group, if the model has an alternative to the group (replaceable)
 //   - home, the domain in which the group is declared
 //   - the domain after `in` in the declaration of the members' component
-func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
+func (b *builder) warnCommonFailures(n *model.Node, k int, replaceable bool, home int) {
 	for _, child := range n.Children {
 		// Over a network, even a member that never fails can be cut off.
 		if b.neverFails(child) && n.Over == nil {
