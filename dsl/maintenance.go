@@ -125,8 +125,8 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	m.Takes = b.allTakenOut(s.Takes, mode)
 	m.Together = b.batchSize(s, len(m.Takes))
 	// With Anyway set, the work goes ahead even while another part in m.Takes is down.
-	m.Anyway = mode == takeWhole || hasOption(s, "anyway")
-	m.Announced = hasOption(s, "announced")
+	m.Anyway = mode == takeWhole || hasKeyword(s, "anyway")
+	m.Announced = hasKeyword(s, "announced")
 	if b.errorCount > errorsBefore || len(m.Takes) == 0 {
 		return
 	}
@@ -311,13 +311,13 @@ const (
 // hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.
 func hasBatchSize(s *syntax.Maintenance) bool { return s.Together != nil && s.Together.Count != nil }
 
-// hasOption reports whether a maintenance has the given one-word option, such as "announced".
-func hasOption(s *syntax.Maintenance, word string) bool {
+// hasKeyword reports whether a maintenance has the given one-word option, such as "announced".
+func hasKeyword(s *syntax.Maintenance, word string) bool {
 	return slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == word })
 }
 
 // isRolling reports whether a maintenance has the option `rolling`.
-func isRolling(s *syntax.Maintenance) bool { return hasOption(s, "rolling") }
+func isRolling(s *syntax.Maintenance) bool { return hasKeyword(s, "rolling") }
 
 // takeoutModeOf returns which parts the maintenance s takes out. The first rule that applies decides:
 //
