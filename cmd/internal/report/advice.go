@@ -30,54 +30,24 @@ const (
 // the fixes that are harmful, within the noise of a simulation, or not calculated. If there is no fix to list, the
 // table has only sentences.
 func (v targetView) changes() table {
+	fixes := v.classifyFixes()
+	if len(fixes.helpful) == 0 {
+		reason := withoutEmpty(v.noFixes())
+		return textBlock(append(reason, v.fixFootnotes(fixes)...)...)
+	}
+
 	t := table{align: "lrrrr", head: []string{"FIX", "SAVES/YEAR", "SHARE", "NINES AFTER", "IF PERFECT"}}
-	// For a fault tree or a mission, the amounts are probabilities of failure instead of downtime per year.
-	if v.inProbabilities() {
-		t.head[1] = "SAVES"
-		t.head[3] = "TIMES SAFER"
+	if v.inProbabilities() { // a fault tree or a mission, which has no downtime per year
+		t.head = []string{"FIX", "SAVES", "SHARE", "TIMES SAFER", "IF PERFECT"}
 	}
-	var harmful []string
-	var listed, unclear []model.Improvement
-	for _, alike := range v.groupImprovements() { // fixes with the same effect share a row
+	for _, alike := range fixes.helpful {
 		fix := alike[0]
-		switch share := v.savedShare(fix); {
-		case fix.WithinNoise(): // the simulation cannot tell whether it helps
-			unclear = append(unclear, alike...)
-		case share < -minGain:
-			if fix.Change != model.Perfect { // Perfect means "never fails", which is not a change that anyone could make
-				harmful = append(harmful, v.action(alike)+v.harm(fix, -share))
-			}
-		case share >= minGain && (len(listed) < maxChanges || v.Complete): // Complete is set by --all
-			t.rows = append(t.rows, []string{
-				v.action(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gain(fix), v.ifPerfect(fix),
-			})
-			listed = append(listed, fix)
-		}
+		share := v.savedShare(fix)
+		t.rows = append(t.rows, []string{
+			v.action(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gain(fix), v.ifPerfect(fix),
+		})
 	}
-	t.after = adviceAssumptions(listed, "")
-	// Explain the marks on simulated savings, unless the total downtime is simulated too.
-	if slices.ContainsFunc(listed, isSimulated) && quantity.FormOf(v.total()) != quantity.Simulated {
-		t.after = append(t.after, "A saving with ± or a range was simulated, because the solver has no precise value.")
-	}
-	if unclear != nil {
-		t.after = append(t.after, v.noiseText(unclear))
-	}
-	if slices.ContainsFunc(listed, func(i model.Improvement) bool { return v.ifPerfect(i) != "" }) {
-		t.after = append(t.after, "IF PERFECT is what the component would save if it never failed.")
-	}
-	for _, action := range lists.Few(harmful, maxNames) {
-		t.after = append(t.after, "Not recommended: "+action+".")
-	}
-	if len(v.Open) > 0 && !v.FaultTree { // Open has the fixes whose effect is unknown
-		t.after = append(t.after, leftOutText(v.Open))
-	}
-	if len(listed) == 0 {
-		var lines []string
-		if reason := v.noFixes(); reason != "" {
-			lines = append(lines, reason)
-		}
-		return table{after: append(lines, t.after...)}
-	}
+	t.after = v.fixFootnotes(fixes)
 	if v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		t.after = append(t.after, "Some other fixes were not tried, to keep the answer quick.")
 	}
@@ -88,6 +58,60 @@ func (v targetView) changes() table {
 		return t.inline("Effect of each event")
 	}
 	return t.inline("Best fixes, each on its own")
+}
+
+// classifiedFixes holds the fixes of a service that are worth mentioning, by their effect on the downtime.
+type classifiedFixes struct {
+	helpful [][]model.Improvement // one group for each row of the table; the fixes in a group have the same effect
+	harmful []string              // phrases that name a fix and the downtime that it adds
+	unclear []model.Improvement   // the simulation cannot tell whether these help
+}
+
+// classifyFixes sorts the fixes of the service by their effect. It drops those that change the downtime by less than
+// the share minGain. Without --all, it keeps only the first maxChanges groups of helpful fixes.
+func (v targetView) classifyFixes() classifiedFixes {
+	var fixes classifiedFixes
+	for _, alike := range v.groupImprovements() {
+		fix := alike[0]
+		share := v.savedShare(fix)
+		hasRoom := len(fixes.helpful) < maxChanges || v.Complete // Complete is set by --all
+		switch {
+		case fix.WithinNoise():
+			fixes.unclear = append(fixes.unclear, alike...)
+		case share < -minGain && fix.Change != model.Perfect: // Perfect, "never fails", is only hypothetical
+			fixes.harmful = append(fixes.harmful, v.action(alike)+v.harm(fix, -share))
+		case share >= minGain && hasRoom:
+			fixes.helpful = append(fixes.helpful, alike)
+		}
+	}
+	return fixes
+}
+
+// fixFootnotes returns the sentences that explain the rows of the helpful fixes, and that name the fixes whose effect
+// is unclear, harmful or unknown.
+func (v targetView) fixFootnotes(fixes classifiedFixes) []string {
+	var listed []model.Improvement // the fix whose numbers each row shows
+	for _, alike := range fixes.helpful {
+		listed = append(listed, alike[0])
+	}
+	lines := adviceAssumptions(listed, noFlagHint)
+	// Explain the marks on simulated savings, unless the total downtime is simulated too.
+	if slices.ContainsFunc(listed, isSimulated) && quantity.FormOf(v.total()) != quantity.Simulated {
+		lines = append(lines, "A saving with ± or a range was simulated, because the solver has no precise value.")
+	}
+	if fixes.unclear != nil {
+		lines = append(lines, v.noiseText(fixes.unclear))
+	}
+	if slices.ContainsFunc(listed, func(i model.Improvement) bool { return v.ifPerfect(i) != "" }) {
+		lines = append(lines, "IF PERFECT is what the component would save if it never failed.")
+	}
+	for _, action := range lists.Few(fixes.harmful, maxNames) {
+		lines = append(lines, "Not recommended: "+action+".")
+	}
+	if len(v.Open) > 0 && !v.FaultTree { // Open has the fixes whose effect is unknown
+		lines = append(lines, leftOutText(v.Open))
+	}
+	return lines
 }
 
 // softenings lists what the service would save by depending less on its costliest dependencies. These fixes have their
@@ -147,22 +171,23 @@ func leftOutText(open []model.Improvement) string {
 
 // effectText formats the amount of downtime that a change saves or adds. share is that amount as a positive share of
 // the unavailability, v.Down. A simulated amount includes its confidence interval.
-func (v targetView) effectText(i model.Improvement, share float64) string {
-	if isSimulated(i) {
-		// i.Saved and its bounds are in seconds per full year. The amount to show is positive, and covers only the
-		// hours in which the service's downtime counts. For a harmful change, scale is negative and swaps the bounds.
-		shown := share * v.Down * v.Target.Year()
-		scale := shown / i.Saved
-		return quantity.InProse(model.Value{
-			Measure: model.Downtime,
-			Method:  model.Simulated,
-			Value:   i.Saved * scale,
-			Bounded: true,
-			Low:     min(i.SavedLow*scale, i.SavedHigh*scale),
-			High:    max(i.SavedLow*scale, i.SavedHigh*scale),
-		})
+func (v targetView) effectText(fix model.Improvement, share float64) string {
+	if !isSimulated(fix) {
+		return v.downText(share * v.Down)
 	}
-	return v.downText(share * v.Down)
+	// fix.Saved and its bounds are in seconds per full year, and are negative for a harmful change. Scale all three to
+	// the amount to show, which is positive and covers only the service hours.
+	secondsShown := share * v.Down * v.Target.Year()
+	scale := secondsShown / fix.Saved
+	low, high := fix.SavedLow*scale, fix.SavedHigh*scale
+	return quantity.InProse(model.Value{
+		Measure: model.Downtime,
+		Method:  model.Simulated,
+		Value:   fix.Saved * scale,
+		Bounded: true,
+		Low:     min(low, high), // a negative scale swaps the bounds
+		High:    max(low, high),
+	})
 }
 
 // effectShare formats the share of the downtime that a change saves, as a percentage.
@@ -183,7 +208,7 @@ func (v targetView) noFixes() string {
 		return ""
 	case slices.ContainsFunc(v.Improvements, model.Improvement.WithinNoise):
 		return "No fix clearly helps."
-	case math.IsNaN(v.Down):
+	case math.IsNaN(v.Down): // the probability of being down is unknown
 		return "Fixes were not calculated, because some failure rates change with age."
 	case v.endsDown():
 		return "Fixes were not calculated. For components that interact, as in a standby, nines compares only long-run " +
@@ -228,10 +253,13 @@ func (v targetView) ifPerfect(i model.Improvement) string {
 	return ""
 }
 
-// adviceAssumptions returns the sentence that says what the results of some fixes assume, or nil if they assume
-// nothing. The sentence names the longest failover time, any instant failover, and each other assumption once.
-// flag is a remark that follows the failover time and names the command-line option for it. It may be "".
-func adviceAssumptions(list []model.Improvement, flag string) []string {
+// noFlagHint is the flagHint of adviceAssumptions for a command that has no flag to set the failover time.
+const noFlagHint = ""
+
+// adviceAssumptions returns a list with one sentence that says what the results of some fixes assume, or nil if they
+// assume nothing. The sentence names the longest failover time, any instant failover, and each other assumption once.
+// flagHint follows the failover time, as in "Assumes a 30 s failover (--takeover)."
+func adviceAssumptions(list []model.Improvement, flagHint string) []string {
 	var failover float64
 	var instant bool
 	var others []string
@@ -248,7 +276,7 @@ func adviceAssumptions(list []model.Improvement, flag string) []string {
 	}
 	var assumed []string
 	if failover > 0 {
-		text := "a " + quantity.ProseDuration(failover) + " failover" + flag
+		text := "a " + quantity.ProseDuration(failover) + " failover" + flagHint
 		if instant {
 			text += " or an instant one within an existing group"
 		}
@@ -288,17 +316,18 @@ func (v targetView) groupImprovements() [][]model.Improvement {
 // that a component never fails. A fault tree lists only that change. Other models list it only for a cause that no
 // real fix helps, and never for a failure domain.
 func (v targetView) isListed(i model.Improvement) bool {
-	switch {
-	case v.FaultTree:
-		return i.Change == model.Perfect
-	case i.Change != model.Perfect:
-		return true
-	case i.Subject.Cause == model.Domain.Cause():
-		return false
+	isRealFix := i.Change != model.Perfect
+	if v.FaultTree {
+		return !isRealFix
 	}
-	return !slices.ContainsFunc(v.Improvements, func(other model.Improvement) bool {
+	if isRealFix {
+		return true
+	}
+	isFailureDomain := i.Subject.Cause == model.Domain.Cause()
+	hasRealFix := slices.ContainsFunc(v.Improvements, func(other model.Improvement) bool {
 		return other.Subject == i.Subject && other.Change != model.Perfect && v.savedShare(other) >= minGain
 	})
+	return !isFailureDomain && !hasRealFix
 }
 
 // equallyGood reports whether two improvements are the same change with the same effect, to about three digits. It is

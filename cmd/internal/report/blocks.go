@@ -25,26 +25,35 @@ const (
 // inlineBar is the length in columns of the longest bar in a block of inlineKind.
 const inlineBar = 20
 
+// textBlock returns a block that has only some lines of text. They are laid out like the footnotes of a table.
+func textBlock(lines ...string) table { return table{after: lines} }
+
 // legendBlock returns a block that adds a line to the header, or an empty block if text is "". It must be the first
 // block of its document.
 func legendBlock(text string) table {
 	if text == "" {
 		return table{}
 	}
-	return table{kind: legendKind, after: []string{text}} // after holds the lines below a table, here the only line
+	return table{kind: legendKind, after: []string{text}} // the only footnote holds the line
 }
 
-// notesBlock returns a block with the first limit notes and a count of the others. A limit of 0 shows all of them. The
-// block is empty if there are no notes.
-func notesBlock(notes []model.Diagnostic, limit int) table {
+// notesBlock returns a block with all the given notes. The block is empty if there are none.
+func notesBlock(notes []model.Diagnostic) table {
 	if len(notes) == 0 {
 		return table{}
 	}
-	t := table{kind: notesKind, notes: notes}
-	if more := len(notes) - limit; limit > 0 && more > 0 {
-		t.notes = notes[:limit]
-		t.after = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+	return table{kind: notesKind, notes: notes}
+}
+
+// shortNotesBlock returns a block with the first maxNotes notes and a count of the others. The block is empty if there
+// are no notes.
+func shortNotesBlock(notes []model.Diagnostic) table {
+	more := len(notes) - maxNotes
+	if more <= 0 {
+		return notesBlock(notes)
 	}
+	t := notesBlock(notes[:maxNotes])
+	t.after = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
 	return t
 }
 
@@ -85,31 +94,25 @@ func (t table) blockText(b *strings.Builder, style Style) {
 
 // inlineText writes a table whose caption shares a line with the headings of the other columns.
 func (t table) inlineText(b *strings.Builder, style Style) {
-	const indent = "  "
-	// Build an ordinary table with the caption as its first heading, and with its rows indented below the caption.
-	merged := table{head: append([]string{strings.Join(t.caption, " ")}, t.head[1:]...), align: t.align}
-	for _, row := range t.rows {
-		merged.rows = append(merged.rows, append([]string{indent + row[0]}, row[1:]...))
-	}
-	room := style.width - 1               // every line starts with a space
-	merged, widths := merged.fitted(room) // widths has the width of each column
+	caption := strings.Join(t.caption, " ")
+	room := style.width - 1 // every line starts with a space
+	merged, widths := t.withFirstHeading(caption).fitted(room)
 	b.WriteString("\n")
-	caption := merged.head[0]
 	for i, line := range merged.lines(merged.head, widths) {
 		// Style the caption as a title, and the rest of its line as headings. A caption that wraps gets no style.
-		if i == 0 && strings.HasPrefix(line, caption) {
-			line = style.title.Render(caption) + style.head.Render(line[len(caption):])
+		if headings, hasWholeCaption := strings.CutPrefix(line, caption); i == 0 && hasWholeCaption {
+			line = style.title.Render(caption) + style.head.Render(headings)
 		}
 		fmt.Fprintf(b, " %s\n", line)
 	}
-	start := lineWidth(widths) + gap     // the column at which the bars start
-	length := min(inlineBar, room-start) // of the longest bar
+	barColumn := lineWidth(widths) + gap
+	longestBar := min(inlineBar, room-barColumn)
 	for i, row := range merged.rows {
-		hasBar := t.bars != nil && t.bars[i] > 0 && length > 0
+		hasBar := t.bars != nil && t.bars[i] > 0 && longestBar > 0
 		for k, line := range merged.lines(row, widths) {
 			// A row can wrap onto several lines. The bar goes on the first.
 			if k == 0 && hasBar {
-				line = padRight(line, start) + style.bars.Render(bar(t.bars[i], length))
+				line = padRight(line, barColumn) + style.bars.Render(bar(t.bars[i], longestBar))
 			}
 			fmt.Fprintf(b, " %s\n", line)
 		}
@@ -117,6 +120,17 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 	for _, text := range t.after {
 		style.paragraph(b, margin, text, style.dim)
 	}
+}
+
+// withFirstHeading returns a table that has only the headings, rows and alignment of t. The given heading replaces that
+// of the first column, and the rows are indented below it.
+func (t table) withFirstHeading(heading string) table {
+	const indent = "  "
+	out := table{head: append([]string{heading}, t.head[1:]...), align: t.align}
+	for _, row := range t.rows {
+		out.rows = append(out.rows, append([]string{indent + row[0]}, row[1:]...))
+	}
+	return out
 }
 
 // listText writes a caption, and below it labels with their phrases beside them.
@@ -128,12 +142,12 @@ func (t table) listText(b *strings.Builder, style Style) {
 		column = max(column, textWidth(row[0])+gap)
 	}
 	for _, row := range t.rows {
-		label := row[0]
+		label, phrases := row[0], row[1:]
 		color := style.text
 		if label == "" {
 			color = style.dim
 		}
-		for _, line := range fillPhrases(row[1:], style.width-len(margin)-column) {
+		for _, line := range fillPhrases(phrases, style.width-len(margin)-column) {
 			fmt.Fprintf(b, "%s%s%s\n", margin, padRight(label, column), color.Render(line))
 			label = "" // only the first line shows the label
 		}
@@ -196,22 +210,23 @@ func (t table) blockMarkdown(b *strings.Builder) {
 	case listKind:
 		fmt.Fprintf(b, "\n**%s**\n", escape(strings.Join(t.caption, " ")))
 		for _, row := range t.rows {
-			if row[0] != "" {
-				fmt.Fprintf(b, "\n- %s:", escape(row[0]))
+			label, phrases := row[0], row[1:]
+			if label != "" { // a row without a label continues the item above
+				fmt.Fprintf(b, "\n- %s:", escape(label))
 			}
-			fmt.Fprintf(b, " %s", escape(strings.Join(row[1:], " ")))
+			fmt.Fprintf(b, " %s", escape(strings.Join(phrases, " ")))
 		}
 		b.WriteString("\n")
 	case verdictsKind:
 		fmt.Fprintf(b, "\n**%s**\n", escape(strings.Join(t.caption, " ")))
-		markdownRequirements(b, "Result", t.verdicts)
-		table{after: t.after}.markdown(b) // writes only the footnotes
+		markdownRequirements(b, t.verdicts)
+		t.markdownFootnotes(b)
 	case notesKind:
 		b.WriteString("\n")
 		for _, note := range t.notes {
 			fmt.Fprintf(b, "- %s\n", escape(noteLead(note)+" "+note.Summary+" "+note.Help))
 		}
-		table{after: t.after}.markdown(b)
+		t.markdownFootnotes(b)
 	case nextKind: // a reader of Markdown is not at a command line
 	default:
 		t.markdown(b)

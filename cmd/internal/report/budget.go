@@ -66,43 +66,57 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 // tree, the probability), the share and a bar. For a service, it also says whether the cause is its own or inherited.
 // rest sums up the causes that have no row, and becomes a footnote.
 func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) table {
-	t := table{
-		caption: []string{res.label() + ":", "causes of downtime"},
-		head:    []string{"CAUSE", "DOWN/YEAR", "SHARE", "ORIGIN"},
-		align:   "lrrl", // left or right, for each column
-		plain:   true,   // the text format omits the headings
-	}
 	total, _ := res.Measures.Find(model.Downtime)
-	amounts := func(c summary.Cause) (string, string) { return c.Amounts(total) }
+	topic := "causes of downtime"
+	amountHead := "DOWN/YEAR"
 	if r.FaultTree {
-		t.caption[1] = "causes of the unavailability"
-		t.head[1] = "PROBABILITY"
-		amounts = func(c summary.Cause) (string, string) {
-			return quantity.Number(c.Down / model.Year), summary.Percent(c.Share) // c.Down is in seconds per year
-		}
+		topic = "causes of the unavailability"
+		amountHead = "PROBABILITY"
 	} else if res.Measures.text(model.Downtime) != "" { // the total downtime is known
-		t.caption[1] = fmt.Sprintf("causes of the %s of downtime per year", quantity.InProse(total))
+		topic = fmt.Sprintf("causes of the %s of downtime per year", quantity.InProse(total))
+	}
+	t := table{
+		caption: []string{res.label() + ":", topic},
+		head:    []string{"CAUSE", amountHead, "SHARE", "ORIGIN"},
+		align:   "lrrl", // left or right, for each column
+		plain:   true,
 	}
 	for _, c := range rows {
-		amount, share := amounts(c)
-		row := []string{causeLabel(c), amount, padLeft(share, len("100.0 %")), ""} // the same width in all tables
+		amount, share := r.causeAmounts(c, total)
+		share = padLeft(share, len("100.0 %")) // the same width in all tables
+		origin := ""
 		if res.Kind == "service" {
-			row[3] = "inherited" // from a dependency
-			if c.Own {
-				row[3] = "own"
-			}
+			origin = originOf(c)
 		}
-		t.rows = append(t.rows, row)
+		t.rows = append(t.rows, []string{causeLabel(c), amount, share, origin})
 		t.bars = append(t.bars, c.Share/rows[0].Share) // relative to the largest cause
 	}
 	if len(rest.Entries) > 0 {
-		amount, share := amounts(rest)
+		amount, share := r.causeAmounts(rest, total)
+		text := share
 		if amount != "" {
-			share = amount + ", " + share
+			text = amount + ", " + share
 		}
-		t.after = []string{fmt.Sprintf("%d more: %s", len(rest.Entries), share)}
+		t.after = []string{fmt.Sprintf("%d more: %s", len(rest.Entries), text)}
 	}
 	return t.dropEmptyColumns()
+}
+
+// causeAmounts formats the downtime per year of a cause, and its share of total. In a fault tree, the amount is a
+// probability instead.
+func (r *Report) causeAmounts(c summary.Cause, total model.Value) (amount, share string) {
+	if r.FaultTree {
+		return quantity.Number(c.Down / model.Year), summary.Percent(c.Share) // c.Down is in seconds per year
+	}
+	return c.Amounts(total)
+}
+
+// originOf returns "own" for a cause that belongs to the service itself, and "inherited" for one in a dependency.
+func originOf(c summary.Cause) string {
+	if c.Own {
+		return "own"
+	}
+	return "inherited"
 }
 
 // detailed reports whether a result is shown in full. A system always is. A service is shown in full in these cases:
@@ -110,9 +124,7 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 //   - The report has at most maxDetailed results.
 //   - The summary at the top of the report is about this service alone.
 func (r *Report) detailed(res *Result) bool {
-	// r.Headline lists the services and systems that the summary is about.
-	onlyHeadline := len(r.Headline) == 1 && r.inHeadline(res.Name)
-	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || onlyHeadline
+	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || r.isOnlyHeadline(res.Name)
 }
 
 // titled returns the name of a service followed by its title in parentheses, if it has one. The result is safe to print.

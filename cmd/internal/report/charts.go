@@ -51,7 +51,6 @@ func sourceNote(list []Variant, method string) string {
 
 // source returns the last line of a chart of one model: its title, file, scenario and params, and then method.
 func (in Input) source(method string) string {
-	// words gives the file, the scenario and the params. Clean replaces control characters.
 	phrases := slices.Concat([]string{chart.Clean(in.Model)}, in.words(), []string{method})
 	return strings.Join(withoutEmpty(phrases...), " · ")
 }
@@ -120,40 +119,9 @@ func NinesChart(list []Variant) *chart.Dots {
 	if len(list) == 1 {
 		g.Columns = []string{"available", "down/year"}
 	}
-	headline := summary.Choose(list[0].System, nil) // the services that the summary is about
-	allowed := allowedUnavailability(list[0].System)
-	rowOf := map[string]int{}
-	for k, v := range list {
-		for i := range v.Results {
-			r := &v.Results[i]
-			if _, seen := rowOf[r.Name]; !seen {
-				// Keep stops the chart from omitting the row. A dot stays NaN if its variant has no value.
-				rowOf[r.Name] = len(g.Rows)
-				g.Rows = append(g.Rows, chart.DotRow{
-					Name:     r.Name,
-					Required: allowed[r.Name],
-					Keep:     len(headline) == 1 && r.Name == headline[0],
-					Dots:     slices.Repeat([]chart.Dot{{Value: math.NaN()}}, len(list)),
-					Texts:    make([]string, len(list)),
-				})
-			}
-			u, known := r.Measures.Find(model.Unavailability)
-			if !known {
-				continue
-			}
-			row := &g.Rows[rowOf[r.Name]]
-			row.Dots[k] = dot(u)
-			row.Texts[k] = quantity.Share(model.ProbOf(u.Value).Not()) // the availability
-			if len(list) == 1 {
-				downtime := u.Value * model.Year
-				if d, ok := r.Measures.Find(model.Downtime); ok { // it differs for a service with service hours
-					downtime = d.Value
-				}
-				row.Texts = append(row.Texts, quantity.ProseDuration(downtime))
-			}
-		}
-	}
-	// Move the headline service to the top.
+	g.Rows = availabilityRows(list)
+
+	// Move the headline service, which is the only row with Keep set, to the top.
 	if i := slices.IndexFunc(g.Rows, func(r chart.DotRow) bool { return r.Keep }); i > 0 {
 		first := g.Rows[i]
 		g.Rows = slices.Insert(slices.Delete(g.Rows, i, i+1), 0, first)
@@ -163,6 +131,47 @@ func NinesChart(list []Variant) *chart.Dots {
 		return &r.Name, fmt.Sprintf("%.9g %g", r.Dots, r.Required)
 	})
 	return g
+}
+
+// availabilityRows returns a row for each service and system of any variant, with a dot for its unavailability in each
+// variant. If the summary is about a single service, its row has Keep set, so that the chart never omits it.
+func availabilityRows(list []Variant) []chart.DotRow {
+	headline := summary.Choose(list[0].System, nil) // the services that the summary is about if none is selected
+	allowed := allowedUnavailability(list[0].System)
+	noValue := chart.Dot{Value: math.NaN()}
+	var rows []chart.DotRow
+	rowOf := map[string]int{}
+	for variant, v := range list {
+		for i := range v.Results {
+			r := &v.Results[i]
+			if _, seen := rowOf[r.Name]; !seen {
+				rowOf[r.Name] = len(rows)
+				rows = append(rows, chart.DotRow{
+					Name:     r.Name,
+					Required: allowed[r.Name],
+					Keep:     len(headline) == 1 && r.Name == headline[0],
+					Dots:     slices.Repeat([]chart.Dot{noValue}, len(list)),
+					Texts:    make([]string, len(list)),
+				})
+			}
+			unavailability, known := r.Measures.Find(model.Unavailability)
+			if !known {
+				continue
+			}
+			availability := model.ProbOf(unavailability.Value).Not()
+			row := &rows[rowOf[r.Name]]
+			row.Dots[variant] = dot(unavailability)
+			row.Texts[variant] = quantity.Share(availability)
+			if len(list) == 1 { // a single variant gets a second column
+				downtime := unavailability.Value * model.Year
+				if d, ok := r.Measures.Find(model.Downtime); ok { // it differs for a service with service hours
+					downtime = d.Value
+				}
+				row.Texts = append(row.Texts, quantity.ProseDuration(downtime))
+			}
+		}
+	}
+	return rows
 }
 
 // omittedServices returns a note that counts the rows for which an availability chart has no room. The note gives
@@ -213,7 +222,7 @@ func CostChart(list []Variant) *chart.Bars {
 	}
 	lowest := math.Inf(1)
 	for _, v := range list {
-		if total := totalCost(v.Results[0].Measures); total < lowest {
+		if total := totalCost(v.Results[0].Measures); total < lowest { // false if the cost is unknown (NaN)
 			lowest = total
 		}
 	}
@@ -238,31 +247,36 @@ func CostChart(list []Variant) *chart.Bars {
 func allowedUnavailability(sys *model.System) map[string]float64 {
 	allowed := map[string]float64{}
 	for _, q := range sys.Requirements {
-		// Skip the requirements that do not limit the average: those with a confidence level, and those about surviving
-		// a failure.
-		if q.Confidence.P > 0 || q.Survives != nil {
-			continue
-		}
-		// Bound.P is the threshold, and Bound.Q is 1 minus the threshold.
-		down := 0.0
-		switch q.Measure {
-		case model.Availability:
-			down = q.Bound.Q
-		case model.Unavailability:
-			down = q.Bound.P
-		case model.Downtime:
-			down = q.Bound.P / cmp.Or(q.Window, model.Year) // the threshold is in seconds per Window
-		case model.Nines:
-			down = math.Pow(10, -q.Bound.P)
-		}
+		down := unavailabilityLimit(&q)
 		name := sys.Targets[q.Target].Name
 		strictest, seen := allowed[name]
 		isStricter := !seen || down < strictest
-		if down > 0 && isStricter { // down is still 0 for any other measure
+		if down > 0 && isStricter {
 			allowed[name] = down
 		}
 	}
 	return allowed
+}
+
+// unavailabilityLimit converts the threshold of a requirement to an average unavailability. It returns 0 if the
+// requirement is about something else.
+func unavailabilityLimit(q *model.Requirement) float64 {
+	aboutWindows := q.Confidence.P > 0 // as in "with 95%": it applies to a share of months, not to the average
+	if aboutWindows || q.Survives != nil {
+		return 0
+	}
+	threshold, oneMinusThreshold := q.Bound.P, q.Bound.Q
+	switch q.Measure {
+	case model.Availability:
+		return oneMinusThreshold
+	case model.Unavailability:
+		return threshold
+	case model.Downtime:
+		return threshold / cmp.Or(q.Window, model.Year) // the threshold is in seconds per Window
+	case model.Nines:
+		return math.Pow(10, -threshold)
+	}
+	return 0
 }
 
 // dot converts a value to a dot of a chart, with its interval if that can be shown.
@@ -288,22 +302,25 @@ func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 	g.Head = titled(r.Target) + ": effect of uncertain inputs"
 	g.Below = "Likely range of availability (90 % interval), for all params together and for each one alone."
 	g.Source = v.source("the combined range is estimated by sampling")
-	add := func(name string, a, b float64) {
-		low, high := min(a, b), max(a, b)
-		g.Rows = append(g.Rows, chart.DotRow{
-			Name:  name,
-			Dots:  []chart.Dot{{Value: u.Value, Low: low, High: high}},
-			Texts: []string{quantity.ProseDuration(low*model.Year) + " to " + quantity.ProseDuration(high*model.Year)},
-		})
-	}
 	if u.Range != nil {
-		add("all params together", u.Range.Low, u.Range.High)
+		g.Rows = append(g.Rows, rangeRow("all params together", u.Value, u.Range.Low, u.Range.High))
 	}
 	// Sensitivity holds the unavailability with each param at both ends of its range.
 	for _, s := range r.Sensitivity { // the largest effect comes first
-		add(s.Param.Declared+" = "+s.Param.Text, s.Low, s.High)
+		g.Rows = append(g.Rows, rangeRow(s.Param.Declared+" = "+s.Param.Text, u.Value, s.Low, s.High))
 	}
 	return g
+}
+
+// rangeRow returns a row with a dot at the typical unavailability, and an interval between two other unavailabilities,
+// which may come in either order.
+func rangeRow(name string, typical, oneEnd, otherEnd float64) chart.DotRow {
+	low, high := min(oneEnd, otherEnd), max(oneEnd, otherEnd)
+	return chart.DotRow{
+		Name:  name,
+		Dots:  []chart.Dot{{Value: typical, Low: low, High: high}},
+		Texts: []string{quantity.ProseDuration(low*model.Year) + " to " + quantity.ProseDuration(high*model.Year)},
+	}
 }
 
 // The legend of the charts of causes and importance. A row with Alarm set is highlighted as a single point of failure.
@@ -322,29 +339,28 @@ func BudgetChart(list []Variant) *chart.Bars {
 		Calm:    combinedLegend,
 		More:    notShown("cause", "causes"),
 	}
-	rows := barIndex{Bars: b, index: map[string]int{}}
-	// Causes that are too small or too many to list share a last row, "other".
-	rests := make([]chart.Bar, len(list)) // its bar for each variant
-	restCount := 0                        // the most causes that one of these bars adds up
-	for k, v := range list {
-		s := v.firstView()
-		withPercent := len(list) == 1
-		causes, rest := summary.Causes(s.Budget, false) // false: causes of one kind may share a row
-		times := map[string]int{}                       // replicas with different shares have the same label
+	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
+	// Causes that are too small or too many to list share a last row. Its Count is the most causes in one of its bars.
+	other := chart.Row{Name: "other", Rest: true, Bars: make([]chart.Bar, len(list))}
+	withPercent := len(list) == 1
+	for variant, v := range list {
+		service := v.firstView()
+		causes, rest := summary.Causes(service.Budget, false /* limit the rows */)
+		repeats := map[string]int{} // replicas with different shares have the same label, but need separate rows
 		for _, c := range causes {
 			name := c.TitledLabel()
-			times[name]++
-			row := rows.row(name, times[name])
-			row.Bars[k] = s.causeBar(c.Share, withPercent)
-			row.Alarm = s.allSinglePoints(c.Entries)
+			row := rows.row(barRowKey{name: name, repeat: repeats[name]})
+			repeats[name]++
+			row.Bars[variant] = service.causeBar(c.Share, withPercent)
+			row.Alarm = service.allSinglePoints(c.Entries)
 		}
 		if len(rest.Entries) > 0 {
-			rests[k] = s.causeBar(rest.Share, withPercent)
-			restCount = max(restCount, len(rest.Entries))
+			other.Bars[variant] = service.causeBar(rest.Share, withPercent)
+			other.Count = max(other.Count, len(rest.Entries))
 		}
 	}
-	if restCount > 0 {
-		b.Rows = append(b.Rows, chart.Row{Name: "other", Rest: true, Count: restCount, Bars: rests})
+	if other.Count > 0 {
+		b.Rows = append(b.Rows, other)
 	}
 	return b
 }
@@ -368,7 +384,7 @@ func (v targetView) causeBar(share float64, withPercent bool) chart.Bar {
 // allSinglePoints reports whether every one of the causes is a single point of failure.
 func (v targetView) allSinglePoints(causes []model.Cost) bool {
 	for _, c := range causes {
-		if _, single := v.failing(c.Subject(), c.Cause); !single {
+		if !v.isSinglePoint(c.Subject(), c.Cause) {
 			return false
 		}
 	}
@@ -414,18 +430,22 @@ func budgetCaption(list []Variant) chart.Caption {
 // A barIndex is a bar chart under construction, whose rows can be looked up by name.
 type barIndex struct {
 	*chart.Bars
-	index map[string]int
+	index map[barRowKey]int // the index of each row in Rows
 }
 
-// row returns the row of the bar chart with the given name, and appends one with empty bars if there is none yet. n
-// tells apart several rows that have the same name.
-func (r barIndex) row(name string, n int) *chart.Row {
-	key := fmt.Sprintf("%d %s", n, name)
+// A barRowKey identifies a row of a bar chart.
+type barRowKey struct {
+	name   string
+	repeat int // the number of earlier rows with the same name
+}
+
+// row returns the row of the bar chart with the given key, and appends one with empty bars if there is none yet.
+func (r barIndex) row(key barRowKey) *chart.Row {
 	i, seen := r.index[key]
 	if !seen {
 		i = len(r.Rows)
 		r.index[key] = i
-		r.Rows = append(r.Rows, chart.Row{Name: name, Bars: make([]chart.Bar, len(r.Groups))})
+		r.Rows = append(r.Rows, chart.Row{Name: key.name, Bars: make([]chart.Bar, len(r.Groups))})
 	}
 	return &r.Rows[i]
 }
@@ -456,18 +476,18 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 	b.Head = titled(list[0].Explanations[0].Target) + ": most important components"
 	b.Below = importanceSubtitles[measure]
 	b.Source = longRunSource(list)
-	rows := barIndex{Bars: b, index: map[string]int{}}
-	for k, v := range list {
-		s := v.firstView()
-		for _, i := range s.Importance {
-			worth := importanceOf(measure).of(&i)
-			if i.Mode || !quantity.Finite(worth) || worth <= 0 { // Mode marks the entry for a single failure mode
+	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
+	for variant, v := range list {
+		service := v.firstView()
+		for _, event := range service.Importance {
+			worth := importanceOf(measure).of(&event)
+			isFailureMode := event.Mode // the entry is for one failure mode, not for the whole component
+			if isFailureMode || !quantity.Finite(worth) || worth <= 0 {
 				continue
 			}
-			row := rows.row(i.Label(), 1) // 1: there is only one row with each name
-			row.Bars[k] = chart.Bar{Length: worth, Text: quantity.Number(worth)}
-			_, single := s.failing(i.Name, i.Cause) // whether it is a single point of failure
-			row.Alarm = row.Alarm || single
+			row := rows.row(barRowKey{name: event.Label()})
+			row.Bars[variant] = chart.Bar{Length: worth, Text: quantity.Number(worth)}
+			row.Alarm = row.Alarm || service.isSinglePoint(event.Name, event.Cause)
 		}
 	}
 	// Sort the longest bars first, and drop the rows at the end that are too many or too short.
@@ -587,35 +607,36 @@ func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Capt
 	k := chart.Caption{Head: cmp.Or(chart.Clean(r.Model), chart.Clean(r.File)), Source: longRunSource(variants)}
 	if len(down) > 0 {
 		k.Below = "Impact of a failure of " + chart.Clean(strings.Join(down, ", ")) + "."
-		return k
-	}
-	if len(list) == 0 {
-		return k
-	}
-	x := &list[0]
-	const atMissionEnd = " at the end of the %s mission. Colors show the causes of failure."
-	// At is the length of the mission if nothing is repaired. Budget lists the causes of downtime.
-	switch {
-	case x.At > 0 && hasPartialFailures(x):
-		k.Below = "Probability that a request succeeds" + fmt.Sprintf(atMissionEnd, chartPeriod(x.At))
-	case x.At > 0:
-		k.Below = "Probability of being up" + fmt.Sprintf(atMissionEnd, chartPeriod(x.At))
-	case len(x.Budget) == 0:
-		k.Below = "" // the diagram has no colors to explain
-	case len(list) > 1:
-		const maxListed = 3
-		var names []string
-		for i := range list {
-			names = append(names, list[i].Target.Name)
-		}
-		names = lists.Few(names, maxListed) // a long list ends in a count, such as "3 more"
-		last := len(names) - 1
-		k.Below = fmt.Sprintf("Colors show each node's largest share of the downtime of %s or %s.",
-			strings.Join(names[:last], ", "), names[last])
-	default:
-		downtime, _ := x.Find(model.Downtime)
-		k.Below = fmt.Sprintf("Colors show the causes of downtime of %s (%s per year).",
-			x.Target.Name, quantity.ProseDuration(downtime.Value))
+	} else if len(list) > 0 {
+		k.Below = graphColorsText(list)
 	}
 	return k
+}
+
+// graphColorsText says what the colors of an architecture diagram mean, given at least one explanation. It returns ""
+// if the diagram has no colors, because the causes of downtime (Budget) are unknown.
+func graphColorsText(list []model.Explanation) string {
+	x := &list[0]
+	if mission := x.At; mission > 0 { // At is set only if nothing is repaired
+		measure := "Probability of being up"
+		if hasPartialFailures(x) {
+			measure = "Probability that a request succeeds"
+		}
+		return measure + " at the end of the " + chartPeriod(mission) + " mission. Colors show the causes of failure."
+	}
+	if len(x.Budget) == 0 {
+		return ""
+	}
+	if len(list) == 1 {
+		downtime, _ := x.Find(model.Downtime)
+		return fmt.Sprintf("Colors show the causes of downtime of %s (%s per year).",
+			x.Target.Name, quantity.ProseDuration(downtime.Value))
+	}
+	const maxListed = 3
+	var names []string
+	for i := range list {
+		names = append(names, list[i].Target.Name)
+	}
+	names = lists.Few(names, maxListed) // a long list ends in a count, such as "3 more"
+	return "Colors show each node's largest share of the downtime of " + joinOr(names) + "."
 }

@@ -70,14 +70,16 @@ func (c *Check) undecidedHelp(v *model.Verdict) string {
 // availability or data loss.
 func needsOutageLengths(v *model.Verdict) bool {
 	q := v.Requirement
-	// Confidence.P is the share of time windows that must meet the requirement, or 0 if it is about an average.
-	if q.Confidence.P > 0 {
+	aboutWindows := q.Confidence.P > 0 // as in "with 95%": it applies to a share of months, not to the average
+	if aboutWindows {
 		return true
 	}
-	// Basis is the measure that another is derived from.
-	steadyState := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
+	if v.Value != nil {
+		return false
+	}
+	followsFromUnavailability := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
 	aboutDataLoss := q.Measure.OfData()
-	return v.Value == nil && !steadyState && !aboutDataLoss
+	return !followsFromUnavailability && !aboutDataLoss
 }
 
 // absenceHelp returns the advice from the note that explains why a value is missing.
@@ -112,12 +114,20 @@ func (c *Checks) json() string {
 }
 
 // A tally counts requirements by their status, the models with errors, and the warnings.
-type tally struct{ pass, fail, undecided, wrong, warnings int }
+type tally struct {
+	pass, fail, undecided int // requirements
+	wrong                 int // models
+	warnings              int
+}
+
+// requirements returns the number of requirements of any status.
+func (t tally) requirements() int { return t.pass + t.fail + t.undecided }
 
 // tally adds up the verdicts, the models with errors and the distinct warnings of all reports.
 func (c *Checks) tally() tally {
-	// The diagnostics that are at least warnings include the errors, so subtract those.
-	t := tally{warnings: len(c.diagnostics(model.Warning)) - len(c.diagnostics(model.Error))}
+	errorsAndWarnings := len(c.diagnostics(model.Warning))
+	errors := len(c.diagnostics(model.Error))
+	t := tally{warnings: errorsAndWarnings - errors}
 	for i := range c.Reports {
 		m := &c.Reports[i]
 		for _, q := range m.Requirements {
@@ -194,7 +204,7 @@ func (c *Checks) summary() string { return c.tally().text(c.strict()) }
 // text returns the counts as one line, such as "1 of 5 requirements missed, 2 warnings". If strict is set, it adds that
 // warnings fail the check.
 func (t tally) text(strict bool) string {
-	n := t.pass + t.fail + t.undecided
+	n := t.requirements()
 	total := plural(n, "1 requirement", "%d requirements")
 	var parts []string
 	switch {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/summary"
 	"nines/model"
@@ -38,7 +39,7 @@ func (c *Check) mixesMethods() bool {
 func (c *Check) headerParts() (words []string, legend string) {
 	values := c.shownValues()
 	if c.Wrong || len(values) == 0 {
-		return c.words(), "" // only the file, the scenario and the params
+		return c.words(), ""
 	}
 	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
 	words, legend = c.heading(values, approximate)
@@ -66,8 +67,8 @@ func (c *Check) headline() []string {
 
 // methods returns the part of the header that says how the requirements were decided, or nil if there is none.
 func (c *Check) methods() []string {
-	// The header starts with c.words(), which name the input. Skip them.
-	if how := c.headline()[len(c.words()):]; len(how) > 0 {
+	inputPhrases := len(c.words()) // the header starts with these
+	if how := c.headline()[inputPhrases:]; len(how) > 0 {
 		return how
 	}
 	return nil
@@ -123,16 +124,15 @@ func (c *Check) assumptions() string {
 // simulatedLabel follows a simulated value among calculated ones, because an asymmetric interval has no "±".
 const simulatedLabel = " (simulated)"
 
-// rows lists the requirements that have one of the statuses, or all of them if no status is given.
-// Copies of a service with the same outcome share a row. A simulated value among calculated ones is labeled.
+// rows is like rowsWithin, but keeps each fix on one line.
 func (c *Check) rows(statuses ...model.Status) []requirementRow {
-	return c.rowsWithin(math.MaxInt, statuses)
+	return c.rowsWithin(math.MaxInt, statuses...)
 }
 
-// rowsWithin returns a table row for each requirement that has one of the statuses, or for all if statuses is nil.
-// Copies of a service with the same outcome share a row. If a fix is wider than width columns, its result goes on a
-// second line.
-func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow {
+// rowsWithin returns a table row for each requirement that has one of the statuses, or for all if none is given.
+// Copies of a service with the same outcome share a row. A simulated value among calculated ones is labeled. If a fix
+// is wider than width columns, its result goes on a second line.
+func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow {
 	var list []requirementRow
 	mixed := c.mixesMethods()
 	for i := range c.Requirements {
@@ -140,23 +140,22 @@ func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow 
 		if statuses != nil && !slices.Contains(statuses, q.Status) {
 			continue
 		}
-		row := requirementRow{
+		value := chart.Clean(q.Measured)
+		if mixed && q.Method == model.Simulated {
+			value += simulatedLabel
+		}
+		details := q.cleanDetails()
+		if q.Fix != nil && len(details) > 0 {
+			// The last detail is the fix on a single line. Replace it with lines that fit the width.
+			details = append(details[:len(details)-1], q.Fix.lines(noScope, width)...)
+		}
+		list = append(list, requirementRow{
 			Mark:   sign(q.Status),
 			Text:   q.required(),
-			Answer: q.answer(),
+			Answer: append([]string{value}, details...),
 			Status: string(q.Status),
 			Line:   q.Line,
-		}
-		// Answer holds the value and then the details. Replace the last detail, the fix, with lines that fit the width.
-		hasDetails := len(row.Answer) > 1
-		if q.Fix != nil && hasDetails {
-			withoutFix := row.Answer[:len(row.Answer)-1]
-			row.Answer = append(withoutFix, q.Fix.lines("", width)...) // "": the fix is for this row only
-		}
-		if mixed && q.Method == model.Simulated {
-			row.Answer[0] += simulatedLabel
-		}
-		list = append(list, row)
+		})
 	}
 	return foldRequirements(list)
 }
@@ -179,18 +178,17 @@ func (c *Checks) text(style Style) string {
 		if len(m.Requirements) > 0 {
 			b.WriteString("\n")
 			const detailIndent = "     "
-			style.requirements(&b, " ", detailIndent, m.rowsWithin(style.width-len(detailIndent), nil))
+			style.requirements(&b, " ", detailIndent, m.rowsWithin(style.width-len(detailIndent)))
 		}
 		if text := m.assumptions(); text != "" {
 			b.WriteString("\n")
 			style.paragraph(&b, " ", text, style.dim)
 		}
-		notesBlock(m.verdictNotes(), 0).blockText(&b, style) // 0: no limit on the number of notes
+		notesBlock(m.verdictNotes()).blockText(&b, style)
 	}
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
-	requirements := t.pass + t.fail + t.undecided
-	if len(c.Reports) > 0 && t.wrong == 0 && requirements == 0 {
+	if len(c.Reports) > 0 && t.wrong == 0 && t.requirements() == 0 {
 		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
 	}
 	b.WriteString("\n")
@@ -217,17 +215,17 @@ func (c *Checks) markdown() string {
 		unmet := m.rows(model.Fail, model.Undecided)
 		met := m.rows(model.Pass)
 		if len(met) <= maxMet {
-			markdownRequirements(&b, "Result", append(unmet, met...))
+			markdownRequirements(&b, append(unmet, met...))
 		} else {
-			markdownRequirements(&b, "Result", unmet)
+			markdownRequirements(&b, unmet)
 			fmt.Fprintf(&b, "\n<details><summary>%d requirements met</summary>\n", len(met))
-			markdownRequirements(&b, "Result", met)
+			markdownRequirements(&b, met)
 			b.WriteString("\n</details>\n")
 		}
 		if text := m.assumptions(); text != "" {
 			fmt.Fprintf(&b, "\n%s\n", escape(text))
 		}
-		notesBlock(m.verdictNotes(), 0).blockMarkdown(&b)
+		notesBlock(m.verdictNotes()).blockMarkdown(&b)
 	}
 	if list := c.diagnostics(model.Warning); len(list) > 0 {
 		b.WriteString("\n")

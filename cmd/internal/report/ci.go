@@ -54,10 +54,10 @@ func (c *Checks) findings() []finding {
 		}
 		list = append(list, f)
 	}
-	for k := range c.Reports {
-		for n := range c.Reports[k].Requirements {
-			if r := &c.Reports[k].Requirements[n]; r.Status != model.Pass {
-				list = append(list, r.finding(c.Reports[k].Scenario))
+	for _, check := range c.Reports {
+		for _, r := range check.Requirements {
+			if r.Status != model.Pass {
+				list = append(list, r.finding(check.Scenario))
 			}
 		}
 	}
@@ -75,19 +75,26 @@ func (r *requirement) finding(scenario string) finding {
 		severity: model.Error,
 		pos:      model.Pos(r.position),
 		text:     r.sentence(scenario),
-		subject:  r.required(),
+		subject:  r.findingSubject(scenario),
 	}
 	if r.Status == model.Undecided {
 		f.rule = undecidedRule.ID
 		f.severity = model.Warning
 	}
-	// Code scanners recognize a finding by a hash of its subject (see fingerprints). They have stored such hashes, so
-	// do not change how the subject is built.
-	if scenario != "" {
-		f.subject = "in scenario " + chart.Clean(scenario)
-	}
-	f.subject, _, _ = strings.Cut(f.subject, ": ") // keep only the text before the first ": "
 	return f
+}
+
+// findingSubject returns the text that identifies the finding for a requirement: "in scenario NAME" if scenario is set,
+// and otherwise the requirement itself. Either text is cut at its first ": ".
+//
+// Code scanners have stored hashes of these texts (see fingerprints), so the texts must not change.
+func (r *requirement) findingSubject(scenario string) string {
+	text := r.required()
+	if scenario != "" {
+		text = "in scenario " + chart.Clean(scenario)
+	}
+	subject, _, _ := strings.Cut(text, ": ")
+	return subject
 }
 
 // inRepository returns the path of a file relative to the root of its git repository, with forward slashes, as GitHub

@@ -51,12 +51,15 @@ func fold[T any](list []T, split func(*T) (name *string, rest string)) []T {
 
 // foldRows merges the table rows that are equal except for the indexes in their first cell. See fold.
 func foldRows(rows [][]string) [][]string {
-	return fold(rows, func(row *[]string) (*string, string) { return &(*row)[0], strings.Join((*row)[1:], "\n") })
+	return fold(rows, func(row *[]string) (name *string, rest string) {
+		cells := *row
+		return &cells[0], strings.Join(cells[1:], "\n")
+	})
 }
 
 // foldRequirements merges the rows of a requirement that has the same outcome for several copies of a service.
 func foldRequirements(list []requirementRow) []requirementRow {
-	return fold(list, func(r *requirementRow) (*string, string) {
+	return fold(list, func(r *requirementRow) (name *string, rest string) {
 		return &r.Text, fmt.Sprint(r.Mark, r.Line, strings.Join(r.Answer, "\n"))
 	})
 }
@@ -66,22 +69,23 @@ func foldRequirements(list []requirementRow) []requirementRow {
 func (r *Explained) foldCopies() *Explained {
 	folded := *r
 	folded.Explanations = nil
-	first := map[string]int{}    // by fingerprint, the index in folded.Explanations
-	others := map[int][]string{} // by that index, the names of the copies that were dropped
+	keptAt := map[string]int{}         // for each key, the index of its first explanation in folded.Explanations
+	droppedNames := map[int][]string{} // for each such index, the names of the copies that the explanation replaces
 	for i := range r.Explanations {
 		x := &r.Explanations[i]
-		if name := x.Target.Name; model.Unindexed(name) != name {
+		name := x.Target.Name
+		if isCopy := model.Unindexed(name) != name; isCopy {
 			key := model.Unindexed(name) + "\n" + fingerprint(x, model.Unindexed)
-			if k, known := first[key]; known {
-				others[k] = append(others[k], name)
+			if kept, seen := keptAt[key]; seen {
+				droppedNames[kept] = append(droppedNames[kept], name)
 				continue
 			}
-			first[key] = len(folded.Explanations)
+			keptAt[key] = len(folded.Explanations)
 		}
 		folded.Explanations = append(folded.Explanations, *x)
 	}
-	for k, names := range others {
-		t := &folded.Explanations[k].Target
+	for kept, names := range droppedNames {
+		t := &folded.Explanations[kept].Target
 		if t.Title != "" {
 			t.Title += ", "
 		}

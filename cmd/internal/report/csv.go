@@ -66,15 +66,19 @@ func csvText(rows [][]string) string {
 func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
 // finiteNumber formats x with the fewest digits that represent it exactly. It returns "" if x is infinite or NaN.
-func finiteNumber(x float64) string { return numberIf(x, true) }
-
-// numberIf formats x with the fewest digits that represent it exactly. It returns "" if applies is false, or if x is
-// infinite or NaN.
-func numberIf(x float64, applies bool) string {
-	if !applies || !quantity.Finite(x) {
+func finiteNumber(x float64) string {
+	if !quantity.Finite(x) {
 		return ""
 	}
 	return number(x)
+}
+
+// numberIf returns finiteNumber(x) if applies is true, and otherwise "".
+func numberIf(x float64, applies bool) string {
+	if !applies {
+		return ""
+	}
+	return finiteNumber(x)
 }
 
 // spreadRows returns the CSV rows for the simulated distributions of a result. A window is a period such as a month.
@@ -85,38 +89,54 @@ func numberIf(x float64, applies bool) string {
 //   - the share of outages that each cause begins and ends
 //
 // In rows about windows, the "at" column holds the length of the window.
-func (r *Report) spreadRows(res *Result) (rows [][]string) {
-	// The unit "1" marks a count or a share.
-	add := func(measure, unit, at string, of estimate) {
-		e := of.numbers()
-		rows = append(rows, []string{
-			res.Name, res.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
-			finiteNumber(e.Low), finiteNumber(e.High), number(r.Simulation.Confidence), at,
-			"", "", "", "", // no complement and no bound
-		})
-	}
-	addAll := func(name, unit, at string, s *spread) {
-		for i, e := range s.statistics() {
-			add(name+"_"+statisticNames[i], unit, at, *e)
-		}
-	}
+func (r *Report) spreadRows(res *Result) [][]string {
+	const (
+		seconds  = "s"
+		unitless = "1" // a count or a share
+		noWindow = ""
+	)
+	out := estimateRows{target: res.target, simulation: r.Simulation}
 	for _, w := range res.Spread.Windows {
-		at := number(w.Length)
-		addAll("window_downtime", "s", at, &w.Downtime)
-		addAll("window_outages", "1", at, &w.Outages)
-		for _, l := range w.Limits {
-			add("window_within "+quantity.Number(l.Downtime)+" s", "1", at, l.Kept) // share of windows within the limit
+		window := number(w.Length)
+		out.addStatistics("window_downtime", seconds, window, &w.Downtime)
+		out.addStatistics("window_outages", unitless, window, &w.Outages)
+		for _, l := range w.Limits { // Kept is the share of windows within the error budget
+			out.add("window_within "+quantity.Number(l.Downtime)+" s", unitless, window, l.Kept)
 		}
 	}
 	if res.Spread.Outage != nil {
-		addAll("outage", "s", "", res.Spread.Outage)
+		out.addStatistics("outage", seconds, noWindow, res.Spread.Outage)
 	}
 	if res.Spread.FirstFailure != nil {
-		addAll("first_failure", "s", "", res.Spread.FirstFailure)
+		out.addStatistics("first_failure", seconds, noWindow, res.Spread.FirstFailure)
 	}
 	for _, c := range res.Spread.Causes {
-		add("outages_begun_by "+c.Name, "1", "", c.Begins)
-		add("outages_ended_by "+c.Name, "1", "", c.Ends)
+		out.add("outages_begun_by "+c.Name, unitless, noWindow, c.Begins)
+		out.add("outages_ended_by "+c.Name, unitless, noWindow, c.Ends)
 	}
-	return rows
+	return out.rows
+}
+
+// estimateRows collects CSV rows with the simulated estimates for one target.
+type estimateRows struct {
+	target     target
+	simulation *Simulation
+	rows       [][]string
+}
+
+// add appends the row for one estimate. measure, unit and at fill the columns with those names.
+func (r *estimateRows) add(measure, unit, at string, simulated estimate) {
+	e := simulated.numbers()
+	r.rows = append(r.rows, []string{
+		r.target.Name, r.target.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
+		finiteNumber(e.Low), finiteNumber(e.High), number(r.simulation.Confidence), at,
+		"", "", "", "", // no complement and no bound
+	})
+}
+
+// addStatistics appends a row for the mean and for each percentile of s, with measures such as "outage_p90".
+func (r *estimateRows) addStatistics(prefix, unit, at string, s *spread) {
+	for i, e := range s.statistics() {
+		r.add(prefix+"_"+statisticNames[i], unit, at, *e)
+	}
 }

@@ -31,36 +31,52 @@ func (v targetView) jointCutSets() table {
 	case c.Count == nil:
 		return table{caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
 	}
-	t := table{align: "lrrr", head: []string{"FAILURES", "PROBABILITY", v.downHead(), "IMPACT"}}
-	if v.inProbabilities() { // a fault tree or a mission, which has no yearly downtime
-		t.head[1] = "EACH"
-		t.head[2] = "TOGETHER"
+	if listed := v.listedCutGroups(); len(listed) > 0 {
+		return v.cutGroupTable(listed)
 	}
-	listed := v.listedCutGroups()
-	// The IMPACT column is filled only if some set makes fewer than all requests fail.
-	anyPartial := slices.ContainsFunc(listed, func(k cutGroup) bool { return partialShare(k.failing) != "" })
-	for _, k := range listed {
-		t.rows = append(t.rows, v.cutSetRow(k, anyPartial))
-	}
-	switch {
-	case len(listed) > 0:
-		t.after = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
-		return t.inline("Combinations of failures")
-	case v.wantsCutSets() || c.Order > 0 || v.FaultTree:
-		return table{caption: []string{v.cutSetCount()}, after: v.approximationNotes()}
-	case v.combinations().Sign() <= 0:
+	var caption string
+	switch limitedBySize := c.Order > 0; {
+	case v.wantsCutSets() || limitedBySize || v.FaultTree:
+		caption = v.cutSetCount()
+	case v.combinations().Sign() > 0:
+		caption = v.combinationsText()
+	default:
 		return table{}
 	}
+	return table{caption: []string{caption}, after: v.approximationNotes()}
+}
+
+// cutGroupTable returns the table "Combinations of failures", with a row for each of the groups.
+func (v targetView) cutGroupTable(groups []cutGroup) table {
+	t := table{align: "lrrr", head: []string{"FAILURES", "PROBABILITY", v.downHead(), "IMPACT"}}
+	if v.inProbabilities() { // a fault tree or a mission, which has no yearly downtime
+		t.head = []string{"FAILURES", "EACH", "TOGETHER", "IMPACT"}
+	}
+	// The IMPACT column is filled only if some set makes fewer than all requests fail.
+	anyPartial := slices.ContainsFunc(groups, func(k cutGroup) bool { return partialShare(k.failing) != "" })
+	for _, k := range groups {
+		impact := ""
+		if anyPartial {
+			impact = impactText(k.failing)
+		}
+		probability, amount := v.cutGroupAmounts(k)
+		t.rows = append(t.rows, []string{k.text(), probability, amount, impact})
+	}
+	t.after = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+	return t.inline("Combinations of failures")
+}
+
+// combinationsText counts the cut sets of several events, as in "3 combinations of failures also make requests fail".
+// The word "also" appears if the service has single points of failure.
+func (v targetView) combinationsText() string {
 	text := countOf(v.combinations(), "combination") + " of failures"
 	if len(v.Singles) > 0 {
 		text += " also"
 	}
 	if isOne(v.combinations()) {
-		text += " makes requests fail"
-	} else {
-		text += " make requests fail"
+		return text + " makes requests fail"
 	}
-	return table{caption: []string{text}, after: v.approximationNotes()}
+	return text + " make requests fail"
 }
 
 // wantsCutSets reports whether the user asked for cut sets, directly or with --all.
@@ -106,16 +122,12 @@ func (v targetView) amountOf(k cutGroup) float64 {
 	return k.probability * float64(k.count) * k.failing
 }
 
-// cutSetRow returns the table row for a group of similar cut sets. Its cells are their names, their probability, the
-// downtime that they cause and, if withImpact is set, the share of requests that fail. The probability and the
-// downtime are empty if the probability is unknown or the service ends up down for good.
-func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
-	row := []string{k.text(), "", "", ""}
-	if withImpact {
-		row[3] = impactText(k.failing)
-	}
+// cutGroupAmounts formats the two numbers in the row of a group of cut sets. Normally these are the probability of the
+// whole group and its downtime per year. For a fault tree or a mission, they are the probability of each set and of the
+// whole group. Both are "" if the probability is unknown or the service ends up down for good.
+func (v targetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
 	if math.IsNaN(k.probability) || v.endsDown() {
-		return row
+		return "", ""
 	}
 	// atLeast marks an exact amount as a lower bound if the group may be incomplete.
 	atLeast := func(text string) string {
@@ -124,16 +136,14 @@ func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
 		}
 		return text
 	}
-	// The second column has the probability of each set, or of the whole group if the output shows yearly downtime.
-	// marked adds "≈" if the results are approximate.
+	const digits = 2
 	if v.inProbabilities() {
-		row[1] = v.marked(quantity.Significant(k.probability, 2))
+		probability = v.marked(quantity.Significant(k.probability, digits))
 	} else {
 		together := k.probability * float64(k.count)
-		row[1] = atLeast(v.marked(quantity.Significant(together, 2)))
+		probability = atLeast(v.marked(quantity.Significant(together, digits)))
 	}
-	row[2] = atLeast(v.downText(v.amountOf(k)))
-	return row
+	return probability, atLeast(v.downText(v.amountOf(k)))
 }
 
 // cutSetCount says how many minimal cut sets there are, as in "There are 5 minimal cut sets: 2 single failures and 3
@@ -177,7 +187,8 @@ func (v targetView) approximationNotes() (lines []string) {
 	if math.IsNaN(v.Down) || v.endsDown() {
 		return nil
 	}
-	if c.Coherent && c.Order == 0 && isOne(c.Count) { // with only one cut set, the approximations are exact
+	hasSingleCutSet := c.Coherent && c.Order == 0 && isOne(c.Count)
+	if hasSingleCutSet { // the approximations are then exact
 		return nil
 	}
 	digits := func(p float64) string { return v.marked(quantity.Significant(p, 4)) }
@@ -228,8 +239,8 @@ func (v targetView) paths() table {
 
 // A cutGroup holds cut sets that differ only in the indexes of their components.
 type cutGroup struct {
-	first       string          // the events of the first set
-	unindexed   string          // the events without indexes
+	first       string          // the events of the first set, as in "db[1] + db[2] + cache"
+	unindexed   string          // the same events without indexes, as in "2 of db + cache"
 	array       string          // the array that all events belong to; "" if there are several
 	size        int             // the number of events in each set
 	members     map[string]bool // the events that occur in any of the sets

@@ -33,7 +33,7 @@ func Diagnostics(w io.Writer, list []model.Diagnostic, source Source, style Styl
 
 // countBySeverity returns a summary of the diagnostics, such as "2 errors, 1 warning".
 func countBySeverity(list []model.Diagnostic) string {
-	var counts [3]int // by severity
+	var counts [model.Note + 1]int // by severity, of which Note is the last
 	for _, d := range list {
 		counts[d.Severity]++
 	}
@@ -64,21 +64,9 @@ type underline struct {
 
 // diagnostic appends one diagnostic to the output: its summary, position, source excerpt and help.
 func (p *printer) diagnostic(d model.Diagnostic) {
-	lead := d.Severity.String()
-	if d.Code != "" {
-		lead += "[" + d.Code + "]"
-	}
-	lead += ":"
 	d = summary.WithHint(d) // fills in a missing Help from the code of the diagnostic
 	color := p.severityColor(d.Severity)
-	lines := []string{lead + " " + chart.Clean(d.Summary)}
-	if p.style.Terminal { // elsewhere one line is easier to search
-		lines = wrap(lines[0], p.style.width-2) // later lines are indented by 2
-	}
-	fmt.Fprintf(&p.out, "%s%s\n", color.Render(lead), p.style.title.Render(lines[0][len(lead):]))
-	for _, line := range lines[1:] {
-		fmt.Fprintf(&p.out, "  %s\n", p.style.title.Render(line))
-	}
+	p.summaryLines(d, color)
 
 	gutter := 1 // width of the line numbers
 	if d.Pos.Line != 0 {
@@ -96,10 +84,31 @@ func (p *printer) diagnostic(d model.Diagnostic) {
 	p.out.WriteString("\n")
 }
 
+// summaryLines appends the top of a diagnostic, as in "error[E101]: unknown name". The part before the message gets the
+// given color. Only a terminal gets wrapped lines, because elsewhere a single line is easier to search.
+func (p *printer) summaryLines(d model.Diagnostic, color lipgloss.Style) {
+	const indent = "  " // of the lines after the first
+	lead := d.Severity.String()
+	if d.Code != "" {
+		lead += "[" + d.Code + "]"
+	}
+	lead += ":"
+	text := lead + " " + chart.Clean(d.Summary)
+	lines := []string{text}
+	if p.style.Terminal {
+		lines = wrap(text, p.style.width-len(indent))
+	}
+	afterLead := lines[0][len(lead):]
+	fmt.Fprintf(&p.out, "%s%s\n", color.Render(lead), p.style.title.Render(afterLead))
+	for _, line := range lines[1:] {
+		fmt.Fprintf(&p.out, "%s%s\n", indent, p.style.title.Render(line))
+	}
+}
+
 // severityColor returns the color for errors, warnings or notes.
 func (p *printer) severityColor(s model.Severity) lipgloss.Style {
-	// The order is that of the Severity constants: Error, Warning, Note.
-	return [...]lipgloss.Style{p.style.failure, p.style.warning, p.style.note}[s]
+	colors := [...]lipgloss.Style{model.Error: p.style.failure, model.Warning: p.style.warning, model.Note: p.style.note}
+	return colors[s]
 }
 
 // emptyGutter returns blanks in place of a line number that is gutter columns wide, followed by border.
@@ -117,7 +126,8 @@ func (p *printer) excerpt(underlines []underline, gutter int, primaryColor lipgl
 		if !ok {
 			continue
 		}
-		view := newView(text, u.pos, p.style.width-gutter-3) // " │ " takes 3 columns
+		const borderWidth = 3 // of " │ "
+		view := newView(text, u.pos, p.style.width-gutter-borderWidth)
 		if u.pos.Line != lastLine {
 			number := p.style.link.Render(fmt.Sprintf("%*d │", gutter, u.pos.Line))
 			fmt.Fprintln(&p.out, strings.TrimRight(number+" "+view.text, " "))
@@ -173,9 +183,9 @@ func newView(runes []rune, pos model.Pos, room int) view {
 		to = min(max(pos.EndColumn-1, from), len(runes))
 	}
 	before, marked, after := runes[:from], runes[from:to], runes[to:]
-	var lead, tail string // ellipses
-	// Cut a line that is too wide. The first test only avoids measuring a huge line.
-	if len(runes) > 10*room || runesWidth(runes) > room {
+	var lead, tail string          // ellipses
+	isHuge := len(runes) > 10*room // measuring the width of such a line would be slow
+	if isHuge || runesWidth(runes) > room {
 		before = lastColumns(before, min(leadColumns, room/3))
 		if len(before) < from {
 			lead = "…"
@@ -206,9 +216,9 @@ func lastColumns(r []rune, width int) []rune {
 	return r
 }
 
-// truncate returns the longest prefix of r that fits into width columns. Its second result is "…" if it cut something
-// off, and otherwise "".
-func truncate(r []rune, width int) ([]rune, string) {
+// truncate returns the longest prefix of r that fits into width columns. ellipsis is "…" if that cuts something off,
+// and otherwise "".
+func truncate(r []rune, width int) (prefix []rune, ellipsis string) {
 	used := 0
 	for i, c := range r {
 		used += textWidth(expandTabs(string(c)))

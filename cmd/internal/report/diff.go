@@ -91,6 +91,26 @@ type (
 	}
 )
 
+// The kinds of change, for the How fields above.
+const (
+	// Statements, results and requirements.
+	howAdded     = "added"
+	howRemoved   = "removed"
+	howChanged   = "changed"
+	howUnchanged = "unchanged"
+	howUnknown   = "unknown" // a value is missing, or its bounds could hide a change
+
+	// Requirements.
+	howBreaks   = "breaks"   // it was met, and is now missed or undecided
+	howRepaired = "repaired" // it was not met, and now is
+
+	// Cut sets.
+	howAppears  = "appears"
+	howVanishes = "vanishes"
+	howWorsens  = "worsens"  // it makes a larger share of the requests fail than before
+	howImproves = "improves" // it makes a smaller share of the requests fail than before
+)
+
 // ShowAll makes a diff that was read from JSON show every service, measure and cut set.
 func (d *Diff) ShowAll() { d.Complete = true }
 
@@ -115,13 +135,13 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 		}
 		down := change.Value * model.Year
 		c.Interval = &changeInterval{Low: change.Low * model.Year, High: change.High * model.Year}
-		if change.Low > 0 || change.High < 0 {
-			c.How = "changed"
+		if excludesZero := change.Low > 0 || change.High < 0; excludesZero {
+			c.How = howChanged
 			c.Downtime = &down
 		} else {
 			c.Downtime = nil
-			if c.How == "unchanged" {
-				c.How = "unknown"
+			if c.How == howUnchanged {
+				c.How = howUnknown
 			}
 		}
 	}
@@ -150,15 +170,30 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 	if d.Headline != nil {
 		d.HeadlineMeasure = string(summary.Measure(after.headlineServices()...))
 	}
-	// Throughout this file, "was" belongs to the old version and "is" to the new one.
+	d.addResults(before, after)
+	d.addRequirements(before.Requirements, after.Requirements)
+	d.addCuts(before.Explanations, after.Explanations)
+	return d
+}
+
+// modelEdited reports whether the statements of the two versions differ.
+func (d *Diff) modelEdited() bool { return len(d.Changes) > 0 }
+
+// addResults records the change of each service of the new version, and then the services that were removed.
+// Throughout this file, "was" belongs to the old version and "is" to the new one.
+func (d *Diff) addResults(before, after *Side) {
 	for _, is := range after.Results {
-		c := resultChange{target: is.target, How: "added", After: is.Measures.where(value.finite)}
-		c.ViewOf = is.ViewOf
-		c.MTTFAfter = is.SimulatedMTTF
+		c := resultChange{
+			target:    is.target,
+			How:       howAdded,
+			After:     is.Measures.where(value.finite),
+			ViewOf:    is.ViewOf,
+			MTTFAfter: is.SimulatedMTTF,
+		}
 		if was := before.ResultOf(is.Name); was != nil {
 			c.MTTFBefore = was.SimulatedMTTF
 			c.Before = was.Measures.where(value.finite)
-			c.compare(was.Measures, is.Measures, len(d.Changes) > 0)
+			c.compare(was.Measures, is.Measures, d.modelEdited())
 		}
 		d.Results = append(d.Results, c)
 	}
@@ -166,25 +201,26 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 		if after.ResultOf(was.Name) == nil {
 			d.Results = append(d.Results, resultChange{
 				target: was.target,
-				How:    "removed",
+				How:    howRemoved,
 				Before: was.Measures.where(value.finite),
 				ViewOf: was.ViewOf,
 			})
 		}
 	}
-	d.addRequirements(before.Requirements, after.Requirements)
-	for i := range before.Explanations {
-		was := &before.Explanations[i]
-		for k := range after.Explanations {
-			is := &after.Explanations[k]
+}
+
+// addCuts records the cut sets that appear, vanish or change, for each service that is explained in both versions.
+func (d *Diff) addCuts(before, after []model.Explanation) {
+	for i := range before {
+		for k := range after {
+			was, is := &before[i], &after[k]
 			if was.Target.Name == is.Target.Name {
-				d.addUnmatchedCuts(is, was, "appears")
-				d.addUnmatchedCuts(was, is, "vanishes")
+				d.addUnmatchedCuts(is, was, howAppears)
+				d.addUnmatchedCuts(was, is, howVanishes)
 				d.addChangedCuts(was, is)
 			}
 		}
 	}
-	return d
 }
 
 // compare sets c.How, c.Downtime and c.Nines from the old and new measures of a service. edited says whether the
@@ -196,17 +232,17 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 func (c *resultChange) compare(was, is Measures, edited bool) {
 	before, knownBefore := was.Find(model.Unavailability)
 	after, knownAfter := is.Find(model.Unavailability)
-	c.How = "unchanged"
+	c.How = howUnchanged
 	if !knownBefore && !knownAfter && edited {
-		c.How = "unknown"
+		c.How = howUnknown
 	}
 	for _, m := range model.Measures() {
 		if Moved(was, is, m) {
-			c.How = "changed"
+			c.How = howChanged
 			break
 		}
 		if MayHaveMoved(was, is, m, edited) {
-			c.How = "unknown"
+			c.How = howUnknown
 		}
 	}
 	if knownBefore && knownAfter && !wideBounds(before) && !wideBounds(after) {
@@ -286,9 +322,8 @@ func wideBounds(v model.Value) bool { return quantity.Bounded(v) && v.High-v.Low
 // requirements come last. A requirement "breaks" if it was met and is now missed or undecided, and is "repaired" in
 // the opposite case.
 func (d *Diff) addRequirements(before, after []requirement) {
-	// required returns the text of a requirement, which serves as its key.
-	old := map[string]*requirement{}
-	var gone []*requirement // the old requirements that have not been found in the new version so far
+	old := map[string]*requirement{} // by their text
+	var gone []*requirement          // the old requirements that have not been found in the new version so far
 	for i := range before {
 		was := &before[i]
 		if old[was.required()] == nil { // a repeated requirement counts once
@@ -298,21 +333,21 @@ func (d *Diff) addRequirements(before, after []requirement) {
 	}
 	for i := range after {
 		is := &after[i]
-		c := requirementChange{Text: is.Text, Name: is.Name, How: "added", After: is}
+		c := requirementChange{Text: is.Text, Name: is.Name, How: howAdded, After: is}
 		if was := old[is.required()]; was != nil {
 			c.Before = was
-			c.How = "unchanged"
+			c.How = howUnchanged
 			if was.Status == model.Pass && is.Status != model.Pass {
-				c.How = "breaks"
+				c.How = howBreaks
 			} else if was.Status != model.Pass && is.Status == model.Pass {
-				c.How = "repaired"
+				c.How = howRepaired
 			}
 			gone = slices.DeleteFunc(gone, func(r *requirement) bool { return r == was })
 		}
 		d.Requirements = append(d.Requirements, c)
 	}
 	for _, was := range gone {
-		c := requirementChange{Text: was.Text, Name: was.Name, How: "removed", Before: was}
+		c := requirementChange{Text: was.Text, Name: was.Name, How: howRemoved, Before: was}
 		d.Requirements = append(d.Requirements, c)
 	}
 }
@@ -333,9 +368,16 @@ func (d *Diff) addUnmatchedCuts(x, other *model.Explanation, how string) {
 	// Count is nil if there were too many cut sets to count.
 	truncated := other.Cuts.Count == nil || other.Cuts.Count.Cmp(big.NewInt(int64(len(listed)))) != 0
 	hasCutoff := truncated && len(listed) > 0
+	// wouldBeListed reports whether other would list the cut set c if it had that set.
+	wouldBeListed := func(c model.Cut) bool {
+		if !hasCutoff || len(c.Events) == 1 {
+			return true
+		}
+		leastLikely := listed[len(listed)-1]
+		return c.Probability > leastLikely.Probability
+	}
 	for _, c := range x.Cuts.Listed {
-		wouldBeListed := !hasCutoff || len(c.Events) == 1 || c.Probability > listed[len(listed)-1].Probability
-		if !known[cutKey(c)] && wouldBeListed {
+		if !known[cutKey(c)] && wouldBeListed(c) {
 			d.Cuts = append(d.Cuts, newCutChange(x.Target.Name, how, c))
 		}
 	}
@@ -364,9 +406,9 @@ func (d *Diff) addChangedCuts(was, is *model.Explanation) {
 		if !known || math.Abs(c.Failing-failing) < minFailingChange {
 			continue
 		}
-		how := "worsens"
+		how := howWorsens
 		if c.Failing < failing {
-			how = "improves"
+			how = howImproves
 		}
 		change := newCutChange(is.Target.Name, how, c)
 		change.Before = &failing
@@ -390,8 +432,8 @@ func cutKey(c model.Cut) string {
 func (d *Diff) Broken(added bool) []string {
 	var broken []string
 	for _, c := range d.Requirements {
-		newAndUnmet := c.How == "added" && c.After.Status != model.Pass
-		if c.How == "breaks" || (added && newAndUnmet) {
+		newAndUnmet := c.How == howAdded && c.After.Status != model.Pass
+		if c.How == howBreaks || (added && newAndUnmet) {
 			broken = append(broken, requirementText(c.Text, c.Name))
 		}
 	}
@@ -402,7 +444,7 @@ func (d *Diff) Broken(added bool) []string {
 func (d *Diff) NewSingles() []string {
 	var singles []string
 	for _, c := range d.Cuts {
-		if (c.How == "appears" || c.How == "worsens") && len(c.Events) == 1 {
+		if c.isForTheWorse() && len(c.Events) == 1 {
 			singles = append(singles, chart.Clean(c.Events[0]+" of "+c.Name))
 		}
 	}

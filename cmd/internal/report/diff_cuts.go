@@ -23,46 +23,56 @@ import (
 // to the larger cut sets, for each service and kind of change.
 const maxCutChanges = 6
 
-// sortedCuts returns the changed cut sets: single points of failure first, then the likeliest.
+// isForTheWorse reports whether the cut set is new, or makes more requests fail than before.
+func (c cutChange) isForTheWorse() bool { return c.How == howAppears || c.How == howWorsens }
+
+// sortedCuts returns the changed cut sets: those without events, then the single points of failure, and then all larger
+// sets. Within each of the three groups, the likeliest set comes first, and those of unknown probability come last.
 func (d *Diff) sortedCuts() []cutChange {
+	const unknownProbability = -1
+	group := func(c cutChange) int { return min(len(c.Events), 2) }
+	probability := func(c cutChange) float64 { return orElse(c.Probability, unknownProbability) }
 	return slices.SortedStableFunc(slices.Values(d.Cuts), func(a, b cutChange) int {
-		return cmp.Or(
-			// All sets of two or more events rank the same by size. An unknown probability sorts last.
-			cmp.Compare(min(len(a.Events), 2), min(len(b.Events), 2)),
-			cmp.Compare(orElse(b.Probability, -1), orElse(a.Probability, -1)),
-		)
+		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(probability(b), probability(a)))
 	})
+}
+
+// changedSinglePoints returns the changed cut sets that have at most one event, in the order of sortedCuts.
+//
+// If a service gains the empty cut set, all its other cut sets vanish, because they are no longer minimal. That is not
+// an improvement, so they are left out.
+func (d *Diff) changedSinglePoints() []cutChange {
+	var singles []cutChange
+	gainedEmptySet := map[string]bool{} // by service
+	for _, c := range d.sortedCuts() {  // the empty sets come first
+		if len(c.Events) == 0 && c.How == howAppears {
+			gainedEmptySet[c.Name] = true
+		}
+		superseded := gainedEmptySet[c.Name] && c.How == howVanishes
+		if len(c.Events) <= 1 && !superseded {
+			singles = append(singles, c)
+		}
+	}
+	return singles
 }
 
 // singlePoints returns a block with a sentence for each single point of failure that appears, disappears or changes,
 // and for requests that fail with everything up. Changes for the worse come first. Services with the same change share
 // a sentence. Without --all, a long list is cut to maxCutChanges sentences and a count.
 func (d *Diff) singlePoints() table {
-	var singles []cutChange
-	alwaysFails := map[string]bool{}   // the services whose requests now fail with everything up
-	for _, c := range d.sortedCuts() { // sets without events come first
-		if len(c.Events) == 0 && c.How == "appears" {
-			alwaysFails[c.Name] = true
-		}
-		// A new empty set makes all other cut sets non-minimal, so they vanish. That is not an improvement.
-		superseded := alwaysFails[c.Name] && c.How == "vanishes"
-		if len(c.Events) <= 1 && !superseded {
-			singles = append(singles, c)
-		}
-	}
 	var bad, good []string
-	// Changes that read the same for several services share a sentence.
-	for _, same := range lists.Group(singles, func(c cutChange) string { return d.singlePointText(c, "") }) {
+	textWithoutServices := func(c cutChange) string { return d.singlePointText(c, noScope) }
+	for _, same := range lists.Group(d.changedSinglePoints(), textWithoutServices) {
 		var names []string
 		for _, c := range same {
 			names = append(names, c.Name)
 		}
 		scope := " for " + model.JoinNames(names)
 		if len(d.Headline) == 1 && slices.Contains(names, d.Headline[0]) {
-			scope = "" // the summary is about this service, so it need not be named
+			scope = noScope // the summary is about this service, so it need not be named
 		}
 		text := chart.Clean(d.singlePointText(same[0], scope))
-		if how := same[0].How; how == "appears" || how == "worsens" {
+		if same[0].isForTheWorse() {
 			bad = append(bad, text)
 		} else {
 			good = append(good, text)
@@ -73,26 +83,27 @@ func (d *Diff) singlePoints() table {
 	if more > 1 && !d.Complete { // a single extra line takes no more room than the count would
 		lines = append(lines[:maxCutChanges], fmt.Sprintf("%d more single points of failure change: see --all", more))
 	}
-	return table{after: lines}
+	return textBlock(lines...)
 }
 
 // singlePointText returns a sentence about the change of a cut set with at most one event. scope names the services
 // that it concerns, as in " for shop", or is "".
 func (d *Diff) singlePointText(c cutChange, scope string) string {
+	inBothVersions := c.Before != nil // only the share of the requests that fail has changed
 	if len(c.Events) == 0 {
-		if c.Before != nil { // both versions have the set, but a different share of the requests fails
+		if inBothVersions {
 			return "Requests that fail even when every component is up" + scope + ": " + c.failingChange()
 		}
-		if c.How == "appears" {
+		if c.How == howAppears {
 			return "Some requests" + scope + " now fail even when every component is up"
 		}
 		return "Requests" + scope + " no longer fail when every component is up"
 	}
 	event := c.Events[0]
 	switch {
-	case c.Before != nil:
+	case inBothVersions:
 		return fmt.Sprintf("Single point of failure%s: %s (affects %s of requests)", scope, event, c.failingChange())
-	case c.How != "appears":
+	case c.How != howAppears:
 		return fmt.Sprintf("No longer a single point of failure%s: %s", scope, event)
 	}
 	var facts []string
@@ -122,8 +133,8 @@ func (d *Diff) combinations() table {
 	for _, c := range d.Results {
 		unavailability[c.Name] = max(c.Before[model.Unavailability].Value, c.After[model.Unavailability].Value)
 	}
-	words := map[string]string{"appears": "new", "vanishes": "gone", "worsens": "worse", "improves": "better"}
-	shown := map[[2]string]int{} // the number of sets so far, by service and kind of change
+	type serviceAndKind struct{ service, how string }
+	shown := map[serviceAndKind]int{} // the number of sets so far
 	omitted := 0
 	for _, c := range d.sortedCuts() {
 		if len(c.Events) <= 1 {
@@ -135,26 +146,35 @@ func (d *Diff) combinations() table {
 		if negligible && !d.Complete {
 			continue
 		}
-		kind := [2]string{c.Name, c.How}
+		kind := serviceAndKind{service: c.Name, how: c.How}
 		shown[kind]++
 		if shown[kind] > maxCutChanges && !d.Complete {
 			omitted++
 			continue
 		}
-		row := []string{chart.Clean(c.Name), words[c.How], chart.Clean(strings.Join(c.Events, " + ")), "", ""}
-		if c.Before != nil {
-			row[2] += " (" + c.failingChange() + " of requests)"
-		}
-		if c.Probability != nil {
-			row[3] = quantity.Significant(*c.Probability, 2)
-		}
-		if c.Probability != nil && d.headlineMeasure() == model.Availability {
-			row[4] = quantity.Duration(*c.Probability * c.Failing * model.Year)
-		}
-		t.rows = append(t.rows, row)
+		t.rows = append(t.rows, d.combinationRow(c))
 	}
 	if omitted > 0 {
 		t.after = []string{fmt.Sprintf("%d more: see --all", omitted)}
 	}
 	return t.withCaption("Combinations of failures that make requests fail (cut sets)")
+}
+
+// cutChangeWords has the word in the CHANGE column for each kind of change of a cut set.
+var cutChangeWords = map[string]string{howAppears: "new", howVanishes: "gone", howWorsens: "worse", howImproves: "better"}
+
+// combinationRow returns the table row for a changed cut set. Cells without a value are "".
+func (d *Diff) combinationRow(c cutChange) []string {
+	failures := chart.Clean(strings.Join(c.Events, " + "))
+	if c.Before != nil {
+		failures += " (" + c.failingChange() + " of requests)"
+	}
+	var probability, downtime string
+	if c.Probability != nil {
+		probability = quantity.Significant(*c.Probability, 2)
+		if d.headlineMeasure() == model.Availability {
+			downtime = quantity.Duration(*c.Probability * c.Failing * model.Year)
+		}
+	}
+	return []string{chart.Clean(c.Name), cutChangeWords[c.How], failures, probability, downtime}
 }

@@ -27,8 +27,19 @@ const (
 // A sharedEffect is a change of results that one or more services have in common.
 type sharedEffect struct {
 	services []*resultChange
-	rows     [][]string // label, before, after, change
-	spread   string     // the range of the change of downtime, or ""
+	rows     []measureRow
+	spread   string // a sentence with the likely range of the change of downtime, or ""
+}
+
+// A measureRow compares the old and the new value of one measure, as text.
+type measureRow struct {
+	label, before, after string
+	change               string // the size of the change, or "" if it is not shown
+}
+
+// newMeasureRow returns the row that compares the measure m in was and is, without the size of the change.
+func newMeasureRow(m model.Measure, was, is Measures) measureRow {
+	return measureRow{label: measureLabel(m, was, is), before: cellText(was, m), after: cellText(is, m)}
 }
 
 // sortedEffects holds the services of a diff, classified by how their results change.
@@ -76,10 +87,11 @@ func (d *Diff) effects() sortedEffects {
 		}
 		effect := d.effectOn(c)
 		key := fmt.Sprint(effect.rows, effect.spread)
+		hasRoom := d.Complete || len(e.blocks) < maxEffectBlocks
 		switch same := byText[key]; {
 		case same != nil:
 			same.services = append(same.services, c)
-		case len(effect.rows) > 0 && (d.Complete || len(e.blocks) < maxEffectBlocks):
+		case len(effect.rows) > 0 && hasRoom:
 			byText[key] = effect
 			e.blocks = append(e.blocks, effect)
 		default:
@@ -94,13 +106,13 @@ func (d *Diff) effects() sortedEffects {
 // removed gets no block, unless it is the new and only headline service.
 func (d *Diff) deservesBlock(c *resultChange) bool {
 	switch {
-	case c.How == "added":
+	case c.How == howAdded:
 		return len(d.Headline) == 1 && d.inHeadline(c.Name)
-	case c.How == "removed":
+	case c.How == howRemoved:
 		return false
 	case d.changesVisibly(c):
 		return true
-	case c.How == "unchanged" || c.How == "unknown":
+	case c.How == howUnchanged || c.How == howUnknown:
 		return false
 	}
 	return d.Complete && len(d.otherRows(c)) > 0
@@ -111,11 +123,11 @@ func (d *Diff) deservesBlock(c *resultChange) bool {
 func (d *Diff) addWithoutBlock(e *sortedEffects, c *resultChange) {
 	name := chart.Clean(c.Name)
 	switch {
-	case c.How == "added" || c.How == "removed":
+	case c.How == howAdded || c.How == howRemoved:
 		e.rest = append(e.rest, c)
-	case c.How == "unchanged":
+	case c.How == howUnchanged:
 		e.unchanged = append(e.unchanged, name)
-	case c.How == "unknown":
+	case c.How == howUnknown:
 		e.unknown = append(e.unknown, name)
 	case len(d.otherRows(c)) == 0: // no measure changes visibly
 		e.slight = append(e.slight, name)
@@ -131,7 +143,7 @@ func (d *Diff) rankedResults() []*resultChange {
 		if c.Downtime == nil {
 			return math.Inf(1) // an unknown change may be the largest
 		}
-		if c.How == "unchanged" {
+		if c.How == howUnchanged {
 			return 0
 		}
 		return float64(float32(math.Abs(*c.Downtime))) // keep 7 digits, so that rounding errors do not change the order
@@ -144,9 +156,9 @@ func (d *Diff) rankedResults() []*resultChange {
 			others = append(others, c)
 		}
 	}
-	for _, list := range [][]*resultChange{main, others} {
-		slices.SortStableFunc(list, func(a, b *resultChange) int { return cmp.Compare(size(b), size(a)) })
-	}
+	largestFirst := func(a, b *resultChange) int { return cmp.Compare(size(b), size(a)) }
+	slices.SortStableFunc(main, largestFirst)
+	slices.SortStableFunc(others, largestFirst)
 	return append(main, others...)
 }
 
@@ -174,7 +186,7 @@ func (d *Diff) changesVisibly(c *resultChange) bool {
 			return true
 		}
 	}
-	return MayHaveMoved(was, is, d.headlineMeasure(), len(d.Changes) > 0) // wide bounds could hide a change
+	return MayHaveMoved(was, is, d.headlineMeasure(), d.modelEdited()) // wide bounds could hide a change
 }
 
 // effectOn returns the rows that compare the old and new measures of one service, with the likely range of its change
@@ -184,7 +196,8 @@ func (d *Diff) effectOn(c *resultChange) *sharedEffect {
 	was, is := c.shownMeasures()
 	for _, m := range d.mainMeasures() {
 		if was.text(m) != "" || is.text(m) != "" {
-			row := []string{measureLabel(m, was, is), cellText(was, m), cellText(is, m), c.changeCell(m)}
+			row := newMeasureRow(m, was, is)
+			row.change = c.changeCell(m)
 			e.rows = append(e.rows, row)
 		}
 	}
@@ -192,19 +205,20 @@ func (d *Diff) effectOn(c *resultChange) *sharedEffect {
 		e.rows = append(e.rows, d.otherRows(c)...)
 	}
 	if r := c.Range; r != nil {
-		e.spread = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s",
-			signOf(r.P5)+quantity.ProseDuration(math.Abs(r.P5)), signOf(r.P95)+quantity.ProseDuration(math.Abs(r.P95)))
+		low := signOf(r.P5) + quantity.ProseDuration(math.Abs(r.P5))
+		high := signOf(r.P95) + quantity.ProseDuration(math.Abs(r.P95))
+		e.spread = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s", low, high)
 	}
 	return e
 }
 
 // otherRows returns the rows for the measures that change and are not among the main ones. It returns nil for a service
 // that was added or removed. It leaves out changes that are too small to show, and measures that only repeat another.
-func (d *Diff) otherRows(c *resultChange) [][]string {
+func (d *Diff) otherRows(c *resultChange) []measureRow {
 	if c.Before == nil || c.After == nil {
 		return nil
 	}
-	var rows [][]string
+	var rows []measureRow
 	was, is := c.shownMeasures()
 	main := d.mainMeasures()
 	for _, m := range model.Measures() {
@@ -212,10 +226,10 @@ func (d *Diff) otherRows(c *resultChange) [][]string {
 			was.text(m) == was.text(model.Outages) && is.text(m) == is.text(model.Outages)
 		// An Implied measure is derived from the downtime or from another measure, so its change shows there.
 		redundant := slices.Contains(main, m) || m.Implied() || repeatsOutages
-		if redundant || !Moved(was, is, m) || was.text(m) == is.text(m) {
-			continue
+		visiblyChanged := Moved(was, is, m) && was.text(m) != is.text(m)
+		if visiblyChanged && !redundant {
+			rows = append(rows, newMeasureRow(m, was, is))
 		}
-		rows = append(rows, []string{measureLabel(m, was, is), cellText(was, m), cellText(is, m), ""})
 	}
 	return rows
 }
@@ -257,14 +271,17 @@ func cellText(measures Measures, m model.Measure) string {
 // changeCell formats the size of the change in downtime, unavailability or availability. It returns "" for any other
 // measure, and if the change is unknown or too small to show.
 func (c *resultChange) changeCell(m model.Measure) string {
-	switch {
-	case c.Downtime == nil || c.How != "changed" || !c.notable() || *c.Downtime == 0:
+	const minNines = 0.005 // the smallest change that shows in two decimals
+	hasKnownChange := c.How == howChanged && c.Downtime != nil && *c.Downtime != 0
+	if !hasKnownChange || !c.notable() {
 		return ""
+	}
+	switch {
 	case m == model.Downtime:
 		return signedChange(*c.Downtime, c.changeSize(m, *c.Downtime))
 	case m == model.Unavailability && c.Before[m].Value > 0:
 		return quantity.Number(c.After[m].Value/c.Before[m].Value) + " times"
-	case m == model.Availability && c.Nines != nil && math.Abs(*c.Nines) >= 0.005: // it shows in two decimals
+	case m == model.Availability && c.Nines != nil && math.Abs(*c.Nines) >= minNines:
 		return signedChange(*c.Nines, c.changeSize(model.Nines, *c.Nines)) + " nines"
 	}
 	return ""
@@ -347,21 +364,21 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	if len(e.rest) > 0 {
 		blocks = append(blocks, d.restBlock(e.rest))
 	}
-	var lines []string
-	list := func(label string, names []string) {
-		if len(names) > 0 {
-			lines = append(lines, label+": "+lists.Join(names, limit))
+	footnote := func(label string, names []string) string {
+		if len(names) == 0 {
+			return ""
 		}
+		return label + ": " + lists.Join(names, limit)
 	}
-	list("Only other measures change (see --all)", e.minor)
-	list("Too imprecise to compare", e.unknown)
+	minor := footnote("Only other measures change (see --all)", e.minor)
+	unknown := footnote("Too imprecise to compare", e.unknown)
 	if blocks == nil {
-		return []table{{after: lines}}
+		return []table{textBlock(withoutEmpty(minor, unknown)...)}
 	}
-	list("Almost unchanged", e.slight)
-	list("Unchanged", e.unchanged)
+	slight := footnote("Almost unchanged", e.slight)
+	unchanged := footnote("Unchanged", e.unchanged)
 	last := &blocks[len(blocks)-1]
-	last.after = append(last.after, lines...)
+	last.after = append(last.after, withoutEmpty(minor, unknown, slight, unchanged)...)
 	return blocks
 }
 
@@ -375,7 +392,7 @@ func (e *sharedEffect) block(limit, width int) table {
 	)
 	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", ""}, align: "lrrr"}
 	for _, row := range e.rows {
-		t.rows = append(t.rows, slices.Clone(row))
+		t.rows = append(t.rows, []string{row.label, row.before, row.after, row.change})
 	}
 	names := e.names()
 	subject := model.JoinNames(names)
@@ -393,8 +410,9 @@ func (e *sharedEffect) block(limit, width int) table {
 	// The caption shares the first column with the indented labels.
 	widths[0] = max(widths[0]+len(margin), textWidth(caption)+1)
 	if lineWidth(widths) > width {
+		const changeColumn = 3
 		for _, row := range t.rows {
-			row[3] = "" // the size of the change
+			row[changeColumn] = "" // withCaption drops the empty column
 		}
 	}
 	return t.withCaption(caption)
@@ -411,13 +429,14 @@ func (d *Diff) restBlock(list []*resultChange) table {
 		list = list[:maxEffectRows]
 	}
 	for _, c := range list {
-		row := []string{chart.Clean(c.Name), cellText(c.Before, m), cellText(c.After, m), ""}
-		if c.How == "added" || c.How == "removed" {
-			row[0] += " (" + c.How + ")"
+		name := chart.Clean(c.Name)
+		downtimeChange := ""
+		if c.How == howAdded || c.How == howRemoved {
+			name += " (" + c.How + ")"
 		} else if m == model.Availability {
-			row[3] = c.changeCell(model.Downtime)
+			downtimeChange = c.changeCell(model.Downtime)
 		}
-		t.rows = append(t.rows, row)
+		t.rows = append(t.rows, []string{name, cellText(c.Before, m), cellText(c.After, m), downtimeChange})
 	}
 	return t.withCaption(measureLabel(m, list[0].Before, list[0].After))
 }
@@ -441,7 +460,7 @@ func (d *Diff) otherMeasures(e sortedEffects) table {
 			continue
 		}
 		for _, row := range d.otherRows(c) {
-			t.rows = append(t.rows, []string{name, row[0], row[1], row[2]})
+			t.rows = append(t.rows, []string{name, row.label, row.before, row.after})
 		}
 	}
 	return t.withCaption("Other measures")

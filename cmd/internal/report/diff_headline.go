@@ -29,16 +29,23 @@ func (d *Diff) headline(width int) (lines []string, overall trend) {
 		lines = append(lines, cost)
 	}
 	v := d.verdictChanges()
-	count := func(list []requirementChange, t trend, one, many string) {
-		if len(list) > 0 {
-			lines = append(lines, plural(len(list), one, many))
-			overall = max(overall, t)
+	for _, kind := range []struct {
+		count     int
+		trend     trend
+		one, many string
+	}{
+		{len(v.missed), worse,
+			"1 requirement was met and is now missed", "%d requirements were met and are now missed"},
+		{len(v.undecided), worse,
+			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"},
+		{len(v.addedUnmet), worse, "1 new requirement is not met", "%d new requirements are not met"},
+		{len(v.met), better, "1 more requirement is now met", "%d more requirements are now met"},
+	} {
+		if kind.count > 0 {
+			lines = append(lines, plural(kind.count, kind.one, kind.many))
+			overall = max(overall, kind.trend)
 		}
 	}
-	count(v.missed, worse, "1 requirement was met and is now missed", "%d requirements were met and are now missed")
-	count(v.undecided, worse, "1 requirement was met and is now undecided", "%d requirements were met and are now undecided")
-	count(v.addedUnmet, worse, "1 new requirement is not met", "%d new requirements are not met")
-	count(v.met, better, "1 more requirement is now met", "%d more requirements are now met")
 	return lines, overall
 }
 
@@ -88,7 +95,7 @@ func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 	var lines []string
 	if mainChange != nil {
 		lines = append(lines, d.changeText(mainChange, mainTrend, width)...)
-	} else if len(main) == 1 && main[0].How == "unchanged" {
+	} else if len(main) == 1 && main[0].How == howUnchanged {
 		lines = append(lines, chart.Clean(main[0].Name)+": no change")
 	}
 	if otherTrend > mainTrend { // neutral < better < worse
@@ -100,10 +107,13 @@ func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 // newModelText returns the headline for a model that has no earlier version. It includes the availability if main has
 // exactly one service.
 func (d *Diff) newModelText(main []*resultChange) string {
-	if len(main) != 1 || d.headlineMeasure() != model.Availability || main[0].After.text(model.Availability) == "" {
+	if len(main) != 1 || d.headlineMeasure() != model.Availability {
 		return "New model"
 	}
 	availability := main[0].After.text(model.Availability)
+	if availability == "" {
+		return "New model"
+	}
 	return fmt.Sprintf("New model: %s is %s available", chart.Clean(main[0].Name), availability)
 }
 
@@ -111,47 +121,60 @@ func (d *Diff) newModelText(main []*resultChange) string {
 // failure if the headline is about durability or reliability. It is negative for a gain, and 0 if the change is unknown
 // or too small to show.
 func (d *Diff) loss(c *resultChange) float64 {
-	m := d.headlineMeasure()
-	switch {
-	case c.How != "changed":
+	if c.How != howChanged {
 		return 0
-	case m == model.Durability || m == model.Reliability:
-		was, knownBefore := c.Before.Find(m)
-		is, knownAfter := c.After.Find(m)
-		if !knownBefore || !knownAfter {
-			return 0
-		}
-		withinError := !Moved(c.Before, c.After, m)
-		if withinError || c.Before.text(m) == c.After.text(m) { // the change may be too small to show
-			return 0
-		}
-		return is.Complement.Value - was.Complement.Value // the complement is the probability of failure
-	case c.Downtime == nil || !c.notable():
+	}
+	if m := d.headlineMeasure(); m == model.Durability || m == model.Reliability {
+		return c.addedRisk(m)
+	}
+	if c.Downtime == nil || !c.notable() {
 		return 0
 	}
 	return *c.Downtime // the new downtime minus the old
 }
 
+// addedRisk returns the rise in the probability of failure, 1 - m, where m is durability or reliability. It returns 0
+// if the change is unknown, within the error of the values, or too small to show.
+func (c *resultChange) addedRisk(m model.Measure) float64 {
+	was, knownBefore := c.Before.Find(m)
+	is, knownAfter := c.After.Find(m)
+	if !knownBefore || !knownAfter {
+		return 0
+	}
+	withinError := !Moved(c.Before, c.After, m)
+	looksTheSame := c.Before.text(m) == c.After.text(m)
+	if withinError || looksTheSame {
+		return 0
+	}
+	return is.Complement.Value - was.Complement.Value
+}
+
 // largestChange returns the service with the largest loss or, if none gets worse, the largest gain. Among nearly equal
 // changes it prefers the first. It returns nil if nothing changes noticeably.
 func (d *Diff) largestChange(list []*resultChange) (*resultChange, trend) {
-	const nearlyEqual = 0.99
-	for _, t := range []trend{worse, better} {
-		sign := 1.0
-		if t == better {
-			sign = -1
-		}
-		largest := 0.0
-		for _, c := range list {
-			largest = max(largest, sign*d.loss(c))
-		}
-		for _, c := range list {
-			if largest > 0 && sign*d.loss(c) >= nearlyEqual*largest {
-				return c, t
-			}
-		}
+	if c := firstOfLargest(list, d.loss); c != nil {
+		return c, worse
+	}
+	gain := func(c *resultChange) float64 { return -d.loss(c) }
+	if c := firstOfLargest(list, gain); c != nil {
+		return c, better
 	}
 	return nil, neutral
+}
+
+// firstOfLargest returns the first change whose size is within 1 % of the largest, or nil if no size is positive.
+func firstOfLargest(list []*resultChange, size func(*resultChange) float64) *resultChange {
+	const nearlyEqual = 0.99
+	largest := 0.0
+	for _, c := range list {
+		largest = max(largest, size(c))
+	}
+	for _, c := range list {
+		if largest > 0 && size(c) >= nearlyEqual*largest {
+			return c
+		}
+	}
+	return nil
 }
 
 // notable reports whether the change of the downtime is large enough to show in three significant digits. An unknown
@@ -204,16 +227,17 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 func (d *Diff) noChangeText() string {
 	m := d.headlineMeasure()
 	seen := map[string]bool{} // the kinds of change that occur
-	var hidden, slight bool   // some change is unknown; some change is too small to show
+	hasUnknownChange := false // a service changes, but its change in downtime is unknown
+	hasSlightChange := false  // m changes, but by too little to show
 	for i := range d.Results {
 		c := &d.Results[i]
 		seen[c.How] = true
-		if c.Before == nil || c.After == nil || c.How == "unchanged" {
+		if c.Before == nil || c.After == nil || c.How == howUnchanged {
 			continue
 		}
 		moved := Moved(c.Before, c.After, m)
 		if c.Downtime != nil {
-			slight = slight || moved
+			hasSlightChange = hasSlightChange || moved
 			continue
 		}
 		// The change of downtime is unknown, but the values may still show that m changes.
@@ -222,18 +246,18 @@ func (d *Diff) noChangeText() string {
 		if was != "" && is != "" && moved {
 			return fmt.Sprintf("%s: %s changes (%s → %s)", chart.Clean(c.Name), m, was, is)
 		}
-		hidden = true
+		hasUnknownChange = true
 	}
 	switch {
-	case hidden:
+	case hasUnknownChange:
 		return fmt.Sprintf("The effect on %s is unknown: the results are missing or too imprecise", m)
-	case slight:
+	case hasSlightChange:
 		return fmt.Sprintf("Almost no change in %s", m)
-	case seen["added"] || seen["removed"]:
+	case seen[howAdded] || seen[howRemoved]:
 		return fmt.Sprintf("Services were added or removed, with no change in %s for the others", m)
-	case seen["changed"]:
+	case seen[howChanged]:
 		return fmt.Sprintf("No change in %s", m)
-	case seen["unknown"]:
+	case seen[howUnknown]:
 		return "No change was found, but some results are too imprecise to rule one out"
 	}
 	return "No results change"

@@ -25,26 +25,31 @@ type verdictChanges struct {
 func (d *Diff) verdictChanges() verdictChanges {
 	var v verdictChanges
 	for _, c := range d.Requirements {
-		var list *[]requirementChange
-		switch {
-		case c.How == "removed":
-			list = &v.removed
-		case c.How == "added" && c.After.Status == model.Pass:
-			list = &v.addedMet
-		case c.How == "added":
-			list = &v.addedUnmet
-		case c.How == "breaks" && c.After.Status == model.Fail:
-			list = &v.missed
-		case c.How == "breaks":
-			list = &v.undecided
-		case c.How == "repaired":
-			list = &v.met
-		case c.After.Status == model.Pass:
-			list = &v.stillMet
+		metNow := c.After != nil && c.After.Status == model.Pass
+		switch c.How {
+		case howRemoved:
+			v.removed = append(v.removed, c)
+		case howAdded:
+			if metNow {
+				v.addedMet = append(v.addedMet, c)
+			} else {
+				v.addedUnmet = append(v.addedUnmet, c)
+			}
+		case howBreaks:
+			if c.After.Status == model.Fail {
+				v.missed = append(v.missed, c)
+			} else {
+				v.undecided = append(v.undecided, c)
+			}
+		case howRepaired:
+			v.met = append(v.met, c)
 		default:
-			list = &v.stillUnmet
+			if metNow {
+				v.stillMet = append(v.stillMet, c)
+			} else {
+				v.stillUnmet = append(v.stillUnmet, c)
+			}
 		}
-		*list = append(*list, c)
 	}
 	return v
 }
@@ -69,7 +74,7 @@ func (d *Diff) requirementBlocks(width int) []table {
 		text := plural(n,
 			"1 requirement was not met before and still is not",
 			"%d requirements were not met before and still are not")
-		blocks = append(blocks, table{after: []string{text + " (see --all)."}})
+		blocks = append(blocks, textBlock(text+" (see --all)."))
 	}
 	return blocks
 }
@@ -126,8 +131,7 @@ func (c requirementChange) row() requirementRow {
 	// Results that an earlier version of nines saved have a Remedy instead of a Fix. Their advice is in the details.
 	adviceInDetails := is.Fix == nil && is.Remedy != nil
 	if is.Status == model.Undecided || adviceInDetails {
-		details := is.answer()[1:] // the first line is the value
-		row.Answer = append(row.Answer, details...)
+		row.Answer = append(row.Answer, is.cleanDetails()...)
 	}
 	return row
 }
@@ -163,6 +167,7 @@ func sharedFixes(listed []*requirement, rowForEach bool, width int) []string {
 	previous := "" // the action on the previous line
 	advice := func(r *requirement) string { return r.Fix.label() + r.Fix.Action + r.Fix.condition() }
 	for _, group := range lists.Group(worthAdvising(listed), advice) {
+		// The fixes in a group differ only in their results. Make one fix that lists all of those.
 		shared := *group[0].Fix
 		var results []string
 		for _, r := range group {
@@ -171,10 +176,11 @@ func sharedFixes(listed []*requirement, rowForEach bool, width int) []string {
 			}
 		}
 		shared.Result = model.JoinNames(lists.Unique(results))
-		if shared.Action == previous {
+		action := shared.Action
+		if action == previous {
 			shared.Action = "the same"
 		}
-		previous = group[0].Fix.Action
+		previous = action
 		lines = append(lines, shared.lines(fixScope(group, listed, rowForEach), width)...)
 	}
 	return lines

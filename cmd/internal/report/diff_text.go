@@ -46,8 +46,8 @@ func (d *Diff) names() string {
 	if d.Old.File == "" {
 		return after
 	}
-	// words gives the file, the scenario and the params. The params are shown only for the new version.
-	return strings.Join(Input{File: d.Old.File, Scenario: d.Old.Scenario}.words(), ", ") + " → " + after
+	before := Input{File: d.Old.File, Scenario: d.Old.Scenario} // the params are shown only for the new version
+	return strings.Join(before.words(), ", ") + " → " + after
 }
 
 // failedText returns the line that reports a true condition of --fail-if.
@@ -64,7 +64,7 @@ func (d *Diff) noteBlock() table {
 		Summary:  d.Note,
 		Help:     "Run `nines diff` again to update the result.",
 	}
-	return notesBlock([]model.Diagnostic{note}, 0) // 0: no limit on the number of notes
+	return notesBlock([]model.Diagnostic{note})
 }
 
 // nextStep suggests --fail-if when a requirement is newly missed, or is new and not met. It returns an empty block if
@@ -92,12 +92,13 @@ func (d *Diff) writeChanges(b *strings.Builder, style Style) {
 	}
 	for _, c := range d.Changes {
 		indent := " "
-		if c.How == "changed" {
+		if c.How == howChanged {
 			style.signedLine(b, indent, "~", c.heading())
 			indent = "     "
 		}
 		for _, line := range c.Lines {
-			style.signedLine(b, indent, line[:1], line[2:]) // each line starts with a sign and a space
+			sign, text := line[:1], line[2:] // each line starts with "+ " or "- "
+			style.signedLine(b, indent, sign, text)
 		}
 	}
 }
@@ -157,7 +158,7 @@ func (d *Diff) markdownChanges(b *strings.Builder) {
 	}
 	b.WriteString("\n<details><summary>Changes to the model</summary>\n\n```diff\n")
 	for _, c := range d.Changes {
-		if c.How == "changed" {
+		if c.How == howChanged {
 			fmt.Fprintf(b, "@@ %s @@\n", fenced(c.heading()))
 		}
 		for _, line := range c.Lines {

@@ -54,13 +54,7 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	g.Below = "Share of windows with more than each amount of downtime."
 	g.Source = v.source(simulationNote(v))
 	fillDistribution(g, &w.Downtime)
-	none := 0.0                          // share of windows without downtime, as precisely as the quantiles show it
-	for _, q := range w.Downtime.curve { // a share q.P of the windows has at most q.Value of downtime
-		if q.Value == 0 {
-			none = q.P
-		}
-	}
-	if none > 0 {
+	if none := shareOfZeros(w.Downtime.curve); none > 0 {
 		g.Finding = fmt.Sprintf("About %.3g %% have no downtime.", 100*none)
 	}
 	g.Marks = nil // the error budgets replace the mean and the median
@@ -75,44 +69,66 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	return g
 }
 
+// shareOfZeros returns the share of the values that are 0, as precisely as the quantiles show it. A quantile says that
+// a share P of the values is at most Value. The quantiles must be in ascending order.
+func shareOfZeros(quantiles []model.Quantile) float64 {
+	share := 0.0
+	for _, q := range quantiles {
+		if q.Value == 0 {
+			share = q.P
+		}
+	}
+	return share
+}
+
 // fillDistribution fills a chart with the survival function and the histogram of s, and marks the mean and the median.
 // The survival function is the share of the values that exceed each x.
 func fillDistribution(g *chart.Distribution, s *spread) {
 	curve := drawnQuantiles(s.curve)
-	low := func(q model.Quantile) float64 { return q.Low }
-	high := func(q model.Quantile) float64 { return q.High }
-	value := func(q model.Quantile) float64 { return q.Value }
-
-	// The confidence band comes from the curves through the quantiles' lower and upper bounds. The lower bounds leave
-	// a smaller share above x, so they give its lower edge.
 	for i, q := range curve {
 		nextIsZero := i+1 < len(curve) && curve[i+1].Value == 0
 		if !nextIsZero { // of several zero quantiles, draw only the last
-			above := 1 - q.P
-			g.Above = append(g.Above, chart.Point{
-				X:    q.Value,
-				Y:    above,
-				Low:  min(1-shareAt(curve, low, q.Value), above),
-				High: max(1-shareAt(curve, high, q.Value), above),
-			})
+			g.Above = append(g.Above, survivalPoint(curve, q))
 		}
 		if q.P == 0.5 && q.Value > 0 {
 			g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.ProseDuration(q.Value), At: q.Value})
 		}
 	}
-
-	// The bins have equal widths. Values of exactly zero are in none of them.
-	const bins = 24
-	end := curve[len(curve)-1].Value
-	for i := range bins {
-		from, to := end*float64(i)/bins, end*float64(i+1)/bins
-		if share := shareAt(curve, value, to) - shareAt(curve, value, from); share >= 0 && to > from {
-			g.Bins = append(g.Bins, chart.Bin{From: from, To: to, Share: share})
-		}
-	}
+	g.Bins = append(g.Bins, histogram(curve)...)
 	if mean := orElse(s.Mean.Value, 0); mean > 0 {
 		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.ProseDuration(mean), At: mean})
 	}
+}
+
+// survivalPoint returns the point of the survival function at the quantile q of curve, with its confidence band.
+//
+// Each quantile has a confidence interval. If all quantiles were at their lower bounds, fewer values would exceed
+// q.Value, which gives the lower edge of the band. Their upper bounds give the upper edge.
+func survivalPoint(curve []model.Quantile, q model.Quantile) chart.Point {
+	lowerBound := func(q model.Quantile) float64 { return q.Low }
+	upperBound := func(q model.Quantile) float64 { return q.High }
+	above := 1 - q.P
+	return chart.Point{
+		X:    q.Value,
+		Y:    above,
+		Low:  min(1-shareAt(curve, lowerBound, q.Value), above),
+		High: max(1-shareAt(curve, upperBound, q.Value), above),
+	}
+}
+
+// histogram returns bins of equal width from 0 to the last quantile of curve. Values of exactly 0 are in no bin.
+func histogram(curve []model.Quantile) []chart.Bin {
+	const count = 24
+	value := func(q model.Quantile) float64 { return q.Value }
+	end := curve[len(curve)-1].Value
+	var bins []chart.Bin
+	for i := range count {
+		from, to := end*float64(i)/count, end*float64(i+1)/count
+		if share := shareAt(curve, value, to) - shareAt(curve, value, from); share >= 0 && to > from {
+			bins = append(bins, chart.Bin{From: from, To: to, Share: share})
+		}
+	}
+	return bins
 }
 
 // drawnQuantiles returns the origin, followed by the finite quantiles up to the 99th percentile. If all of those are
@@ -143,6 +159,7 @@ func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float
 			if !quantity.Finite(value(q)) { // there is no point to interpolate toward
 				return before.P
 			}
+			// x lies between the two quantiles, so interpolate between their shares P.
 			return before.P + (q.P-before.P)*(x-value(before))/(value(q)-value(before))
 		}
 		before = q

@@ -179,9 +179,11 @@ func errorBudgetTable(caption string, limits []limit) table {
 	t := table{caption: []string{caption}, head: []string{"SLO", "ERROR BUDGET", "WINDOWS MET", "WINDOWS MISSED"}}
 	for _, l := range limits {
 		slo := quantity.ShortShare(model.ProbOf(l.Availability))
-		if q := l.Requirement; q != "" {
-			operator := max(0, strings.IndexAny(q, "<>"))
-			slo = q[operator:] // "shop.availability >= 99.9%" becomes ">= 99.9%"
+		if text := l.Requirement; text != "" {
+			slo = text
+			if operator := strings.IndexAny(text, "<>"); operator >= 0 {
+				slo = text[operator:] // "shop.availability >= 99.9%" becomes ">= 99.9%"
+			}
 		}
 		t.rows = append(t.rows, []string{
 			chart.Clean(slo), quantity.Duration(l.Downtime), shareEstimate(l.Kept), shareEstimate(l.Exhausted),
@@ -237,25 +239,27 @@ func statisticsTable(caption string, d *distributions) table {
 	for _, name := range statisticNames {
 		t.rows = append(t.rows, []string{name})
 	}
-	add := func(head string, s *spread, write func(model.Estimate) string) {
-		t.head = append(t.head, head)
-		for i, e := range s.statistics() {
-			t.rows[i] = append(t.rows[i], write(e.numbers()))
-		}
+	for _, w := range d.Windows {
+		t.addStatisticsColumn("DOWN IN "+windowLength(w.Length), &w.Downtime, timeEstimate)
 	}
 	for _, w := range d.Windows {
-		add("DOWN IN "+windowLength(w.Length), &w.Downtime, timeEstimate)
-	}
-	for _, w := range d.Windows {
-		add("OUTAGES IN "+windowLength(w.Length), &w.Outages, countEstimate)
+		t.addStatisticsColumn("OUTAGES IN "+windowLength(w.Length), &w.Outages, countEstimate)
 	}
 	if d.Outage != nil {
-		add("OUTAGE LENGTH", d.Outage, timeEstimate)
+		t.addStatisticsColumn("OUTAGE LENGTH", d.Outage, timeEstimate)
 	}
 	if d.FirstFailure != nil {
-		add("TIME TO FAILURE", d.FirstFailure, timeEstimate)
+		t.addStatisticsColumn("TIME TO FAILURE", d.FirstFailure, timeEstimate)
 	}
 	return t
+}
+
+// addStatisticsColumn appends a column with the mean and the percentiles of s. t must have a row for each of them.
+func (t *table) addStatisticsColumn(head string, s *spread, format func(model.Estimate) string) {
+	t.head = append(t.head, head)
+	for i, e := range s.statistics() {
+		t.rows[i] = append(t.rows[i], format(e.numbers()))
+	}
 }
 
 // windowLength formats the length of a window, such as "30 d" or "1 mo".

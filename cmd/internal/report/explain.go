@@ -48,8 +48,8 @@ func (r *Explained) document(int) *document {
 	explainedAs := map[string]string{}  // the first service with each fingerprint
 	for i := range shown.Explanations {
 		v := targetView{Explained: shown, Explanation: &shown.Explanations[i]}
-		// The fingerprint covers the results, causes and fixes. Here the names in them must match exactly.
-		key := fingerprint(v.Explanation, func(name string) string { return name })
+		keepName := func(name string) string { return name }
+		key := fingerprint(v.Explanation, keepName) // covers the results, causes and fixes
 		if first, repeated := explainedAs[key]; repeated {
 			blocks = append(blocks, table{caption: []string{titled(v.Target) + ":", "same results as " + first}})
 			continue
@@ -89,9 +89,9 @@ func (v targetView) marksApproximations() bool {
 // limitedNotes returns a block with at most maxNotes notes, or with all of them if --all is given.
 func (r *Report) limitedNotes(notes []model.Diagnostic) table {
 	if r.Complete {
-		return notesBlock(notes, 0) // 0: no limit
+		return notesBlock(notes)
 	}
-	return notesBlock(notes, maxNotes)
+	return shortNotesBlock(notes)
 }
 
 // shown returns r with only the explanations that the text shows, and the services that it leaves out.
@@ -121,7 +121,7 @@ func (r *Explained) notShown(hidden []model.Target) table {
 		return table{}
 	}
 	text := "Not shown: " + chart.Clean(model.JoinNames(names)) + ". Add --system NAME to explain one."
-	return table{after: []string{text}}
+	return textBlock(text)
 }
 
 // infiniteRRWCode is the code of the note about an infinite risk reduction worth.
@@ -143,7 +143,7 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 				return x.Target.Name == service && x.Budget == nil
 			})
 		}
-		return slices.ContainsFunc(missing, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
+		return containsMeasure(missing, service, m)
 	}
 	notes := report.notesAbout(values, absenceNeedsNote)
 	for i := range notes {
@@ -152,6 +152,11 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 		}
 	}
 	return notes
+}
+
+// containsMeasure reports whether list has an entry for the measure m of the given service.
+func containsMeasure(list []summary.Shown, service string, m model.Measure) bool {
+	return slices.ContainsFunc(list, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
 }
 
 // isRelevant reports whether the diagnostic d belongs in the text of explain, which leaves out the hidden services. In
@@ -185,25 +190,8 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 func (r *Explained) nextStep() string {
 	for i := range r.Explanations {
 		v := targetView{Explained: r, Explanation: &r.Explanations[i]}
-		editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
-		hasYearlyDowntime := !v.inProbabilities() && v.Down > 0 && v.Down < 1
-		// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
-		if !hasYearlyDowntime || !editable {
-			continue
-		}
-		command := "nines improve"
-		purpose := " combines fixes to reach a target."
-		// Name the service if the user did, or if there are several and no missed SLO points to one of them.
-		ambiguous := len(r.Explanations) > 1 && !r.MissesSLO
-		if r.Selected || ambiguous {
-			command += " --system " + shellWord(chart.Clean(v.Target.Name))
-			purpose = " combines fixes."
-		}
-		switch {
-		case r.MissesSLO:
-			return command + " finds the changes that meet the SLO."
-		case v.Down > minGoal:
-			return command + " --to " + nextNine(v.Down) + purpose
+		if suggestion := v.improveSuggestion(); suggestion != "" {
+			return suggestion
 		}
 	}
 	// Importance measures are worth suggesting if some service has them and is neither always up nor always down.
@@ -214,6 +202,31 @@ func (r *Explained) nextStep() string {
 		return "--importance criticality ranks every component."
 	}
 	return "nines eval --all shows every result for this model."
+}
+
+// improveSuggestion returns a sentence that suggests `nines improve` for the service, or "" if that would not help.
+func (v targetView) improveSuggestion() string {
+	// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
+	hasYearlyDowntime := !v.inProbabilities() && v.Down > 0 && v.Down < 1
+	editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
+	if !hasYearlyDowntime || !editable {
+		return ""
+	}
+	command := "nines improve"
+	purpose := " combines fixes to reach a target."
+	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
+	ambiguous := len(v.Explanations) > 1 && !v.MissesSLO
+	if v.Selected || ambiguous {
+		command += " --system " + shellWord(chart.Clean(v.Target.Name))
+		purpose = " combines fixes."
+	}
+	switch {
+	case v.MissesSLO:
+		return command + " finds the changes that meet the SLO."
+	case v.Down > minGoal:
+		return command + " --to " + nextNine(v.Down) + purpose
+	}
+	return ""
 }
 
 // shellWord puts a name in single quotes if it contains a space or a bracket, so that it can be pasted into a shell.
@@ -229,8 +242,9 @@ const minGoal = 1e-9
 
 // nextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
 func nextNine(down float64) string {
-	// -log10(down) is the current number of nines. Adding 1e-9 keeps a rounding error from turning 3 into 2.999...
-	nines := int(math.Floor(1e-9-math.Log10(down))) + 1
+	const roundingMargin = 1e-9 // keeps a rounding error from turning 3 nines into 2.999...
+	current := -math.Log10(down)
+	nines := int(math.Floor(current+roundingMargin)) + 1
 	switch nines {
 	case 1:
 		return "90%"
@@ -295,7 +309,7 @@ func (v targetView) blocks() []table {
 	causes := v.causes()
 	causes.bars = nil // there is no room beside its columns
 	cutSets := v.jointCutSets()
-	if cutSets.rows == nil && cutSets.caption != nil {
+	if onlyCounted := cutSets.rows == nil && cutSets.caption != nil; onlyCounted {
 		text := strings.Join(cutSets.caption, " ")
 		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
 			text += " (--cuts 20 lists some)"
@@ -321,31 +335,42 @@ func (v targetView) describe() summary.Summary {
 		service = summary.Describe(v.System, v.Result)
 		options.UncertainParams = summary.UncertainParams(v.System)
 	}
-	probability := v.probabilityText(v.Down)
-	exact := []summary.Shown{{Service: v.Target.Name, Value: v.total()}} // for the header of a one-line summary
+	probability := v.probabilityText(v.Down) // "" if it is unknown
+	oneLine := func(answer string) summary.Summary {
+		// The total is not printed. It only tells the header how exact the answer is.
+		shown := []summary.Shown{{Service: v.Target.Name, Value: v.total()}}
+		return summary.Summary{Subject: service.Label(), Answer: answer, Shown: shown}
+	}
+	neverDown := v.Down == 0 && v.Spread == nil && !v.isRough() // calculated exactly, not simulated
 	switch {
 	case v.FaultTree && probability != "":
-		return summary.Summary{Subject: service.Label(), Answer: probability + " probability of failure", Shown: exact}
-	case v.Down == 0 && v.Spread == nil && !v.isRough():
-		const answer = "never down, because nothing in the model can cause an outage"
-		return summary.Summary{Subject: service.Label(), Answer: answer, Shown: exact}
+		return oneLine(probability + " probability of failure")
+	case neverDown:
+		return oneLine("never down, because nothing in the model can cause an outage")
 	}
 	s := summary.Of([]summary.Service{service}, options)
-	if v.At > 0 && probability != "" {
+	if mission := v.At; mission > 0 && probability != "" {
 		chance := probability + " chance of being down"
 		if hasPartialFailures(v.Explanation) {
 			chance = probability + " chance that a request fails"
 		}
 		if s.Measure != model.Reliability {
-			answer := chance + " after " + quantity.Period(v.At)
-			return summary.Summary{Subject: service.Label(), Answer: answer, Shown: exact}
+			return oneLine(chance + " after " + quantity.Period(mission))
 		}
-		s.Lines = append(s.Lines, summary.Line{Label: "After " + quantity.Period(v.At), Text: []string{chance}})
+		s.Lines = append(s.Lines, summary.Line{Label: "After " + quantity.Period(mission), Text: []string{chance}})
 	}
+	if v.Complete { // set by --all
+		v.addCompleteOutages(&s)
+	}
+	return s
+}
+
+// addCompleteOutages adds a line to s with the number of times per year that all requests fail, if that differs
+// noticeably from the number of all outages.
+func (v targetView) addCompleteOutages(s *summary.Summary) {
 	outages, _ := v.Find(model.Outages)
 	complete, known := v.Find(model.CompleteOutages)
-	// With --all, show the complete outages if their number differs noticeably from the number of all outages.
-	if v.Complete && known && math.Abs(complete.Value-outages.Value) > minShare*outages.Value {
+	if known && math.Abs(complete.Value-outages.Value) > minShare*outages.Value {
 		s.Lines = append(s.Lines, summary.Line{
 			Label:       "Complete outages",
 			Text:        []string{quantity.InProse(complete) + " per year"},
@@ -353,7 +378,6 @@ func (v targetView) describe() summary.Summary {
 		})
 		s.Shown = append(s.Shown, summary.Shown{Service: v.Target.Name, Value: complete})
 	}
-	return s
 }
 
 // inProbabilities reports whether amounts are probabilities instead of times per year. That is the case in a fault
@@ -363,7 +387,9 @@ func (v targetView) inProbabilities() bool { return v.FaultTree || v.At > 0 }
 // endsDown reports whether the explanation describes a steady state in which the service is down for good, because
 // some components are never repaired. Its amounts say nothing then.
 func (v targetView) endsDown() bool {
-	return v.Unrepaired && !v.inProbabilities() && v.Down >= 1-model.UpTolerance && !v.alwaysDown()
+	steadyStateWithoutRepair := v.Unrepaired && !v.inProbabilities()
+	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors
+	return steadyStateWithoutRepair && certainlyDown && !v.alwaysDown()
 }
 
 // total returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it. The

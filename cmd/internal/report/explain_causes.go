@@ -21,6 +21,9 @@ const (
 	impactLegend = "IMPACT is the share of requests that fail."
 )
 
+// moduleCause is the kind of cause for a whole set of interacting components that was not analyzed one by one.
+const moduleCause = "module"
+
 // causes lists the causes of the downtime and marks the single points of failure. If the downtime cannot be divided
 // among causes, it lists only the single points of failure.
 func (v targetView) causes() table {
@@ -68,10 +71,7 @@ func (v targetView) dividedCauses() table {
 			}
 		}
 		if v.Complete && v.Target.Kind == "service" { // Complete is set by --all
-			origin = "inherited"
-			if c.Own { // the cause belongs to the service itself, and not to a dependency
-				origin = "own"
-			}
+			origin = originOf(c)
 		}
 		interval := ""
 		if v.Complete {
@@ -95,24 +95,30 @@ func (v targetView) dividedCauses() table {
 		t.rows = append(t.rows, []string{label, down, "", v.shareText(rest.Share), "", "", "", ""})
 		t.bars = append(t.bars, rest.Share/largest)
 	}
+	t.after = causeFootnotes(anySingle, anyPartial, v.unlisted(rows))
+	if v.inProbabilities() {
+		return t.inline("Causes of failure")
+	}
+	return t.inline("Causes of downtime")
+}
+
+// causeFootnotes returns the lines below a table of causes. anySingle says that some row is marked as a single point of
+// failure, and anyPartial that the IMPACT column is filled. unlisted names the single points of failure without a row.
+func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
+	var lines []string
+	unlistedLead := "Single points of failure that are not listed: "
 	if anySingle {
 		legend := singleMark + " is a single point of failure."
 		if anyPartial {
 			legend += " " + impactLegend
 		}
-		t.after = append(t.after, legend)
+		lines = append(lines, legend)
+		unlistedLead = "Other single points of failure: "
 	}
-	if labels := v.unlisted(rows); len(labels) > 0 {
-		lead := "Other single points of failure: "
-		if !anySingle {
-			lead = "Single points of failure that are not listed: "
-		}
-		t.after = append(t.after, lead+model.JoinNames(labels)+".")
+	if len(unlisted) > 0 {
+		lines = append(lines, unlistedLead+model.JoinNames(unlisted)+".")
 	}
-	if v.inProbabilities() {
-		return t.inline("Causes of failure")
-	}
-	return t.inline("Causes of downtime")
+	return lines
 }
 
 // outagesOf writes how many outages per year a cause starts. It is "" if the cause only prolongs outages, or if the
@@ -165,17 +171,20 @@ func (v targetView) placeOf(c summary.Cause) string {
 
 // unlisted returns the labels of the service's single points of failure that none of the given rows of causes covers.
 func (v targetView) unlisted(rows []summary.Cause) []string {
-	listed := map[[2]string]bool{} // by name and kind of cause
+	type causeKey struct{ name, kind string }
+	listed := map[causeKey]bool{}
 	for _, c := range rows {
 		for _, entry := range c.Entries {
-			listed[[2]string{entry.Subject(), entry.Cause}] = true
+			listed[causeKey{name: entry.Subject(), kind: entry.Cause}] = true
 		}
 	}
 	var events []model.Event
 	for _, s := range v.Singles {
+		if s.Cause == moduleCause { // singlePointsRemark reports these
+			continue
+		}
 		name := strings.TrimSuffix(s.Name, model.DetectionSuffix) // an undetected failure counts for its component
-		// A "module" is a whole set of interacting components, which singlePoints reports instead.
-		if !listed[[2]string{name, s.Cause}] && s.Cause != "module" {
+		if !listed[causeKey{name: name, kind: s.Cause}] {
 			events = append(events, s.Event)
 		}
 	}
@@ -226,7 +235,7 @@ func (v targetView) singlePoints() string {
 		return "There is no single point of failure."
 	}
 	for _, s := range v.Singles {
-		if s.Cause == "module" {
+		if s.Cause == moduleCause {
 			return "The single points of failure among " + chart.Clean(s.Name) +
 				" were not calculated: these components have too many combinations of states."
 		}
@@ -283,6 +292,12 @@ func (v targetView) failing(name, cause string) (share float64, single bool) {
 	return share, single
 }
 
+// isSinglePoint reports whether the event with the given name and kind of cause is a single point of failure.
+func (v targetView) isSinglePoint(name, cause string) bool {
+	_, single := v.failing(name, cause)
+	return single
+}
+
 // failsAlone reports whether each of the causes that c sums up is a single point of failure. If so, share is the
 // largest share of requests that one of them makes fail. Otherwise it is 0.
 func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
@@ -327,7 +342,8 @@ func (v targetView) losses() table {
 	for _, l := range v.Losses {
 		name := chart.Clean(l.Domain.Name)
 		if len(t.rows) > 0 && sameOutcome(first, l) {
-			t.rows[len(t.rows)-1][0] = chart.Clean(first.Domain.Name) + " to " + name
+			lastRow := t.rows[len(t.rows)-1]
+			lastRow[0] = chart.Clean(first.Domain.Name) + " to " + name // as in "zone[1] to zone[3]"
 			continue
 		}
 		first = l
@@ -375,15 +391,21 @@ func (v targetView) lossOutcome(l model.Loss) string {
 	if len(inside) == 0 {
 		return text
 	}
-	kind := "domain"
-	if array := model.Array(l.Domain.Name); array != l.Domain.Name { // zone[1] is a zone
-		kind = array[strings.LastIndexByte(array, '.')+1:] // region[1].zone becomes zone
-	}
-	verb := " are in this "
+	verb := "are"
 	if len(inside) == 1 {
-		verb = " is in this "
+		verb = "is"
 	}
-	return text + " (" + model.JoinNames(inside) + verb + kind + ")"
+	return fmt.Sprintf("%s (%s %s in this %s)", text, model.JoinNames(inside), verb, domainNoun(l.Domain.Name))
+}
+
+// domainNoun returns the word for the failure domain with the given name. That is the name of its array, such as "zone"
+// for region[1].zone[2], or "domain" if it is not in an array.
+func domainNoun(name string) string {
+	array := model.Array(name) // the name without its last index
+	if array == name {
+		return "domain"
+	}
+	return array[strings.LastIndexByte(array, '.')+1:]
 }
 
 // overloads returns the table "Over capacity". Each row names something that can be overloaded, the share of time that
@@ -392,7 +414,7 @@ func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
 		// Alone lists the failures that are enough on their own. fold merges web[1] and web[2] into web[1..2].
-		labels := fold(eventLabels(o.Alone), func(label *string) (*string, string) { return label, "" })
+		labels := fold(eventLabels(o.Alone), func(label *string) (name *string, rest string) { return label, "" })
 		alone := lists.Join(labels, maxNames)
 		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), alone})
 	}

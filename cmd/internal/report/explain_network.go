@@ -21,12 +21,14 @@ func (r *Explained) calls() table {
 			late = quantity.Share(call.Late)
 			anyTimeout = true
 		}
-		// Through returns the probability P that the call succeeds with its retries. Q is the share of calls that fail.
+		failed := r.System.Through(call).Q // the probability that the call still fails after its retries
+		tries := strconv.FormatFloat(c.Expected, 'g', 5, 64)
+		maxTries := strconv.Itoa(c.Most)
 		t.rows = append(t.rows, []string{
 			chart.Clean(r.System.Route(chains, i)),
-			quantity.Share(model.ProbOf(r.System.Through(call).Q)),
-			strconv.FormatFloat(c.Expected, 'g', 5, 64), // TRIES
-			strconv.Itoa(c.Most),                        // MAX TRIES
+			quantity.Share(model.ProbOf(failed)),
+			tries,
+			maxTries,
 			late,
 		})
 	}
@@ -48,17 +50,18 @@ func (r *Explained) detectors() table {
 	for i := range r.System.Detectors {
 		d := &r.System.Detectors[i]
 		q := &d.Quality
-		// Rate, Lasting and Wrong are the frequency of false positives, their mean duration and their share of the time.
 		mean := quantity.ProseDuration(q.Detection.Mean())
 		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
-		row := []string{chart.Clean(d.Name), mean, longest, "never", "", ""}
+		// Rate, Lasting and Wrong are the frequency of false positives, their mean duration and their share of the time.
+		howOften := "never"
+		var lasts, accuracy string
 		if q.Rate > 0 {
-			row[3] = "every " + quantity.Duration(1/q.Rate)
-			row[4] = quantity.ProseDuration(q.Lasting)
-			row[5] = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong})
+			howOften = "every " + quantity.Duration(1/q.Rate)
+			lasts = quantity.ProseDuration(q.Lasting)
+			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong})
 			t.after = []string{"A false positive is when a healthy component is declared dead."}
 		}
-		t.rows = append(t.rows, row)
+		t.rows = append(t.rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
 	}
 	return t.inline("Detectors")
 }

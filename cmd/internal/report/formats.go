@@ -39,7 +39,7 @@ var formats = []format{
 	styled("text", (*Story).text),
 	plain("text", (*Equivalents).text),
 	plain("text", (*Figures).text),
-	styled("text", func(o documented, style Style) string { return o.document(style.width - 1).text(style) }),
+	styled("text", documentText),
 	plain("json", (*Checks).json),
 	plain("json", (*Explained).json),
 	plain("json", (*Improved).json),
@@ -55,8 +55,14 @@ var formats = []format{
 	plain("gitlab", (*Checks).gitlab),
 	plain("markdown", (*Checks).markdown),
 	plain("markdown", (*Diff).markdown),
-	plain("markdown", func(o documented) string { return o.document(math.MaxInt).markdown() }),
+	plain("markdown", documentMarkdown),
 }
+
+// documentText returns the document of o in the text format. One column is reserved for the space that starts a line.
+func documentText(o documented, style Style) string { return o.document(style.width - 1).text(style) }
+
+// documentMarkdown returns the document of o as Markdown, which has no limit on the width.
+func documentMarkdown(o documented) string { return o.document(math.MaxInt).markdown() }
 
 // styled returns a format that writes outputs of type T with a function that depends on the terminal's style.
 func styled[T any](name string, write func(T, Style) string) format {

@@ -10,59 +10,89 @@ import (
 	"nines/cmd/internal/summary"
 )
 
-// heading returns the header for an output that shows the given values.
-//
-// It returns the header as a list of phrases, about. They name the input, and then say how exact the values are. They
-// mention a mark, such as "≈" or "±", only if it appears in the output. The legend explains the mark of simulated
-// values, and is "" if there are none. Set approximate if the output has an approximate number that is not in shown.
-func (r *Report) heading(shown []summary.Shown, approximate bool) (about []string, legend string) {
-	var exact, bounded bool
-	var simulated []summary.Shown
+// valueForms says which forms of values appear in an output.
+type valueForms struct {
+	exact       bool            // written without a mark
+	approximate bool            // written with "≈" or as a range
+	bounded     bool            // written with "<" or ">"
+	simulated   []summary.Shown // the values that have a confidence interval
+}
+
+// formsOf returns the forms that occur among the given values.
+func formsOf(shown []summary.Shown) valueForms {
+	var forms valueForms
 	for _, v := range shown {
 		switch form := quantity.FormOf(v.Value); {
 		case form == quantity.Simulated:
-			simulated = append(simulated, v)
+			forms.simulated = append(forms.simulated, v)
 		case form.IsApproximate():
-			approximate = true
-		case form.IsBound(): // written with "<" or ">"
-			bounded = true
-		case form == quantity.Plain: // written without a mark
-			exact = true
+			forms.approximate = true
+		case form.IsBound():
+			forms.bounded = true
+		case form == quantity.Plain:
+			forms.exact = true
 		}
 	}
-	s := r.resultSimulation() // nil if all results come from the solver
-	onlySimulated := len(simulated) > 0 && !exact && !approximate && !bounded
-	if s != nil && (r.Command == "simulate" || onlySimulated) {
-		words := fmt.Sprintf("simulated, %s, seed %d", plural(s.Runs, "1 run", "%d runs"), s.Seed)
-		return append(r.words(), words), intervalLegend(s.Confidence) // r.words() names the input
-	}
+	return forms
+}
+
+// marks returns the signs that appear beside the values that are not exact.
+func (f valueForms) marks() []string {
 	var marks []string
-	if approximate {
+	if f.approximate {
 		marks = append(marks, quantity.ApproxSign)
 	}
-	if len(simulated) > 0 {
+	if len(f.simulated) > 0 {
 		marks = append(marks, quantity.SimulatedSign)
-		legend = r.simulationLegend(simulated)
 	}
-	if bounded {
+	if f.bounded {
 		marks = append(marks, "<", ">")
 	}
-	// If some values are exact, the phrase lists the marks of the others. If none is exact, it names the first kind of
-	// value that occurs, in the order of the cases.
-	how := "exact for these inputs"
-	switch {
-	case exact && len(marks) > 0:
-		how += ", except where marked " + joinOr(marks)
-	case approximate:
-		how = "approximate"
-	case bounded:
-		how = "bounds only"
-	case len(simulated) > 0:
-		how = "simulated"
-	case !exact && len(r.Results) > 0: // there are services, but none has a value to show
-		how = "no results"
+	return marks
+}
+
+// exactness returns the phrase of the header that says how exact the values are. If some are exact, the phrase lists
+// the marks of the others. Otherwise it is the first that applies of "approximate", "bounds only" and "simulated".
+// hasServices says that the report has services, so that a lack of values is worth a remark.
+func (f valueForms) exactness(hasServices bool) string {
+	const exact = "exact for these inputs"
+	switch marks := f.marks(); {
+	case f.exact && len(marks) > 0:
+		return exact + ", except where marked " + joinOr(marks)
+	case f.approximate:
+		return "approximate"
+	case f.bounded:
+		return "bounds only"
+	case len(f.simulated) > 0:
+		return "simulated"
+	case !f.exact && hasServices:
+		return "no results"
 	}
-	return append(r.words(), how), legend
+	return exact
+}
+
+// heading returns the header for an output that shows the given values. Set approximate if the output also has an
+// approximate number that is not in shown.
+//
+// The phrases name the input, and then say how exact the values are. They mention a mark, such as "≈" or "±", only if
+// it appears in the output. The legend explains the mark of simulated values, and is "" if there are none.
+func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
+	forms := formsOf(shown)
+	forms.approximate = forms.approximate || approximate
+	anySimulated := len(forms.simulated) > 0
+	anyCalculated := forms.exact || forms.approximate || forms.bounded
+	onlySimulated := anySimulated && !anyCalculated
+
+	s := r.resultSimulation() // nil if all results come from the solver
+	if s != nil && (r.Command == "simulate" || onlySimulated) {
+		how := fmt.Sprintf("simulated, %s, seed %d", plural(s.Runs, "1 run", "%d runs"), s.Seed)
+		return append(r.words(), how), intervalLegend(s.Confidence)
+	}
+	if anySimulated {
+		legend = r.simulationLegend(forms.simulated)
+	}
+	hasServices := len(r.Results) > 0
+	return append(r.words(), forms.exactness(hasServices)), legend
 }
 
 // intervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
@@ -102,7 +132,7 @@ func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64
 // headline returns the header for the complete tables of r, as phrases to join with " · ". They name the input, say
 // how exact the values are, and explain the mark of any simulated values.
 func (r *Report) headline() []string {
-	about, legend := r.heading(r.tabulated(), false) // the tables have no approximations besides their values
+	about, legend := r.heading(r.tabulated(), false /* nothing else is approximate */)
 	if legend != "" {
 		about = append(about, legend)
 	}

@@ -156,10 +156,10 @@ func (v *pageData) fill() {
 	v.add("causes", v.causesTitle(), v.perService(v.causes))
 	v.add("plan", v.planTitle(), v.perService(v.plan))
 	v.add("architecture", "Architecture", v.figures(v.Graphs))
-	// The section on services has the tables of all results, followed by the charts.
-	services := append(tableBlocks(v.Answer.results(pageWidth)...), v.figures(v.Overview)...)
-	v.add("services", v.servicesTitle(), services)
-	v.add("risk", "Risk over time", append(v.figures(v.TimeCharts), v.perService(v.distributions)...))
+	resultTables := tableBlocks(v.Answer.results(pageWidth)...)
+	v.add("services", v.servicesTitle(), append(resultTables, v.figures(v.Overview)...))
+	timeCharts := v.figures(v.TimeCharts)
+	v.add("risk", "Risk over time", append(timeCharts, v.perService(v.distributions)...))
 	v.add("inputs", "Inputs and assumptions", v.inputs())
 	v.add("appendix", "Appendix", v.appendix())
 }

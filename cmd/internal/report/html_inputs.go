@@ -55,20 +55,26 @@ func (v *pageData) statements() table {
 		if slices.Contains(structuralKinds, d.Kind) {
 			continue
 		}
-		// A statement has the form "head { settings }", with one setting on each line.
-		head, body, _ := strings.Cut(cleanLines(d.Text), "{")
-		var settings []string
-		for _, line := range strings.Split(strings.TrimSuffix(body, "}"), "\n") {
-			if words := strings.Fields(line); len(words) > 0 {
-				settings = append(settings, strings.Join(words, " "))
-			}
-		}
-		// d.Alone is the availability without any dependencies, and d.Said is the text of the statement's comments.
+		head, settings := splitStatement(cleanLines(d.Text))
+		ownAvailability := d.Alone
+		comments := chart.Clean(d.Said)
 		t.rows = append(t.rows, []string{
-			strings.TrimSpace(head), strings.Join(settings, "\n"), d.Alone, chart.Clean(d.Said), v.Answer.place(d.Pos),
+			head, strings.Join(settings, "\n"), ownAvailability, comments, v.Answer.place(d.Pos),
 		})
 	}
 	return t.withCaption("Failure data and dependencies")
+}
+
+// splitStatement takes apart a statement of the form "head { settings }", which has one setting on each line. Within a
+// setting, it reduces each run of spaces to one.
+func splitStatement(text string) (head string, settings []string) {
+	head, body, _ := strings.Cut(text, "{")
+	for _, line := range strings.Split(strings.TrimSuffix(body, "}"), "\n") {
+		if words := strings.Fields(line); len(words) > 0 {
+			settings = append(settings, strings.Join(words, " "))
+		}
+	}
+	return strings.TrimSpace(head), settings
 }
 
 // basicEvents lists the first 200 basic events of a fault tree. It is empty for any other model.

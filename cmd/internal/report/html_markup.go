@@ -230,9 +230,8 @@ func (b *markup) requirements(list []requirementRow) {
 	for _, r := range list {
 		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td>`,
 			r.Status, r.Mark, statusWord(model.Status(r.Status)))
-		// Answer holds the measured value, followed by the details.
-		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.Answer[0])
-		for _, detail := range r.Answer[1:] {
+		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.measuredValue())
+		for _, detail := range r.details() {
 			b.put(`<br/><span class="muted">%s</span>`, withCode(detail))
 		}
 		b.put("</td><td>")
@@ -275,29 +274,33 @@ func (b *markup) table(t *htmlTable) {
 // cell writes a cell of a table. isHeading is set for the first cell of a row. A cell of class "group" spans the whole
 // row, and a cell of class "bar" shows a bar.
 func (b *markup) cell(c *cell, isHeading bool) {
-	switch c.Class {
-	case "group":
+	switch {
+	case c.Class == "group":
 		// A colspan of 99 is more than any table has columns.
 		b.put(`<th class="group" colspan="99" scope="rowgroup">%s</th>`, c.Text)
-		return
-	case "bar":
+	case c.Class == "bar":
 		b.put(`<td class="bar"><div><span style="width: %v%%"></span>`, c.Bar)
 		b.putIfSet("<small>%s</small>", c.Text)
 		b.put("</div></td>")
-		return
-	}
-	element := raw("td")
-	if isHeading {
-		element = "th"
+	case isHeading:
 		b.put(`<th scope="row"`)
 		b.putIfSet(` class="%s"`, c.Class)
-	} else {
+		b.put(">")
+		b.cellContent(c)
+		b.put("</th>")
+	default:
 		b.put("<td")
 		b.putIfSet(` class="%s"`, c.Class)
 		// On a phone, the style sheet shows the heading of the column beside the cell.
 		b.putIfSet(` data-head="%s"`, c.Head)
+		b.put(">")
+		b.cellContent(c)
+		b.put("</td>")
 	}
-	b.put(">")
+}
+
+// cellContent appends the text of a cell: as a link if it refers to a line that the page shows, as code, or as it is.
+func (b *markup) cellContent(c *cell) {
 	switch {
 	case c.Line > 0 && c.Line <= b.sourceLines:
 		b.put(`<a href="#L%d">%s</a>`, c.Line, c.Text)
@@ -306,5 +309,4 @@ func (b *markup) cell(c *cell, isHeading bool) {
 	default:
 		b.put("%s", c.Text)
 	}
-	b.put("</%s>", element)
 }

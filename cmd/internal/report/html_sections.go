@@ -35,7 +35,7 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 	for i := range v.explained.Explanations {
 		x := &v.explained.Explanations[i]
 		blocks := blocksOf(targetView{Explained: v.explained, Explanation: x})
-		namedInTitle := i == 0 && (len(v.explained.Explanations) == 1 || v.isOnlyHeadline(x.Target.Name))
+		namedInTitle := i == 0 && (len(v.explained.Explanations) == 1 || v.Answer.isOnlyHeadline(x.Target.Name))
 		switch {
 		case len(blocks) == 0:
 			continue
@@ -50,11 +50,6 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 	return all
 }
 
-// isOnlyHeadline reports whether the summary is about the named service and no other.
-func (v *pageData) isOnlyHeadline(name string) bool {
-	return len(v.Answer.Headline) == 1 && v.Answer.inHeadline(name)
-}
-
 // causesTitle returns "Causes of failure" for a fault tree or a mission, and otherwise "Causes of downtime".
 func (v *pageData) causesTitle() string {
 	list := v.explained.Explanations
@@ -67,7 +62,8 @@ func (v *pageData) causesTitle() string {
 // causes returns the blocks that explain why a service goes down: its causes of downtime, its single points of failure,
 // and the failures that it does not survive.
 func (v *pageData) causes(t targetView) []block {
-	// An explanation has no time to failure. Summarize a copy of it that has the values of the first screen.
+	// The values of an explanation lack the time to failure. To match the top of the page, summarize a copy of the
+	// explanation that has the values from eval instead.
 	complete := *t.Explanation
 	if r := v.Answer.ResultOf(t.Target.Name); r != nil && len(r.Measures) > 0 {
 		result := r.toModel()
@@ -88,11 +84,11 @@ func (v *pageData) causes(t targetView) []block {
 func countSinglePoints(t targetView) string {
 	share := 0.0
 	for _, c := range t.Budget { // the causes of downtime
-		if _, single := t.failing(c.Subject(), c.Cause); single {
+		if t.isSinglePoint(c.Subject(), c.Cause) {
 			share += c.Share
 		}
 	}
-	// singlePoints returns a remark in the special cases, such as a list that could not be calculated.
+	// There is a remark in the special cases, such as a list that could not be calculated. A count would mislead then.
 	if share == 0 || t.singlePoints() != "" {
 		return ""
 	}
@@ -244,42 +240,53 @@ func (v *pageData) solverDetails() []block {
 	return append([]block{{Text: text, Notes: notes}}, tableBlocks(t)...)
 }
 
+// omittedCode is the code of a note about something that the page leaves out.
+const omittedCode = "N237"
+
 // notes returns the warnings and notes of the page in two lists. The first is about the model and about what the page
 // leaves out. The second is about the solver: why values are approximate or missing.
 func (v *pageData) notes() (onModel, onSolver []pageNote) {
-	add := func(list *[]pageNote, d model.Diagnostic) {
-		line := 0
-		if d.Pos.File == v.Answer.File {
-			line = d.Pos.Line
-		}
-		*list = append(*list, newPageNote(d, line))
-	}
 	for _, d := range v.Answer.Diagnostics {
 		if d.Severity < model.Note { // an error or a warning
-			add(&onModel, d)
+			onModel = append(onModel, v.linkedNote(d))
 		}
 	}
-	solverCodes := []string{model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode}
 	everyMeasure := func(model.Measure) bool { return true }
 	for _, d := range v.Answer.notesOn(everyMeasure) {
-		// Most notes on a missing value are about the solver. Two go with the model: that it lacks repair times,
-		// and that a service has no result at all.
-		listedWithModel := d.Code == model.NoRepairTime.Code() || d.Code == model.NoAnswerCode
-		solverGaveNoValue := model.IsAbsenceCode(d.Code) && !listedWithModel
-		if slices.Contains(solverCodes, d.Code) || solverGaveNoValue {
-			add(&onSolver, d)
+		if isAboutSolver(d.Code) {
+			onSolver = append(onSolver, v.linkedNote(d))
 		} else {
-			add(&onModel, d)
+			onModel = append(onModel, v.linkedNote(d))
 		}
 	}
 	for _, text := range v.Omitted {
-		// N237 is the code for something that the page leaves out.
-		add(&onModel, model.Diagnostic{Severity: model.Note, Code: "N237", Summary: text})
+		onModel = append(onModel, v.linkedNote(model.Diagnostic{Severity: model.Note, Code: omittedCode, Summary: text}))
 	}
 	return onModel, onSolver
 }
 
-// newPageNote converts a diagnostic to a note that links to the given line of the model, or to none if line is 0.
-func newPageNote(d model.Diagnostic, line int) pageNote {
-	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: sentenceOf(d), Line: line}
+// isAboutSolver reports whether the note with the given code says why a value is approximate or missing. Two notes on
+// missing values are about the model instead: that it lacks repair times, and that a service has no result at all.
+func isAboutSolver(code string) bool {
+	switch code {
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode:
+		return true
+	case model.NoRepairTime.Code(), model.NoAnswerCode:
+		return false
+	}
+	return model.IsAbsenceCode(code)
+}
+
+// linkedNote converts a diagnostic to a note. The note links to its line if that is in the model file itself.
+func (v *pageData) linkedNote(d model.Diagnostic) pageNote {
+	note := newPageNote(d)
+	if d.Pos.File == v.Answer.File {
+		note.Line = d.Pos.Line
+	}
+	return note
+}
+
+// newPageNote converts a diagnostic to a note without a link.
+func newPageNote(d model.Diagnostic) pageNote {
+	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: sentenceOf(d)}
 }

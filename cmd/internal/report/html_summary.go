@@ -125,7 +125,7 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 	// The field Budget lists the causes of downtime. The field Spread holds the results of a simulation.
 	switch {
 	case explainsMission:
-		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil)
+		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil /* no yearly downtime */)
 	case total.Value > 0 && len(service.Budget) > 0:
 		causes = v.causesPanel("Largest causes of downtime", service.Budget, &total)
 	case total.Value > 0 && x != nil && len(x.Budget) > 0: // only the explanation has the causes
@@ -151,19 +151,21 @@ func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model
 	}
 	rows, _ := summary.Causes(causes, false /* limit the rows */) // the largest first; similar causes may share a row
 	rows = rows[:min(len(rows), maxScreenCauses)]
-	t := &htmlTable{Head: []cell{{Text: heading}, {}, {Text: "Share", Class: "right"}}}
+	t := &htmlTable{}
+	amountHead := "Share"
 	for _, c := range rows {
 		amount := summary.Percent(c.Share)
 		if total != nil {
-			var timed bool
-			amount, timed = downtimeOrShare(c, *total)
-			if timed {
-				t.Head[2].Text = "Per year"
+			var isDowntime bool
+			amount, isDowntime = downtimeOrShare(c, *total)
+			if isDowntime {
+				amountHead = "Per year"
 			}
 		}
 		bar := barCell(c.Share / rows[0].Share)
 		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(c)}, bar, {Text: amount, Class: "right"}})
 	}
+	t.Head = []cell{{Text: heading}, {}, {Text: amountHead, Class: "right"}} // the bars have no heading
 	return t
 }
 
@@ -173,7 +175,7 @@ func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model
 func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
 	t := &htmlTable{Head: []cell{{Text: "Most frequent causes of outages"}, {}, {Text: "Outages", Class: "right"}}}
 	for _, c := range causes[:min(len(causes), maxScreenCauses)] {
-		if c.Begins.Value < 0.001 { // it starts less than 0.1 % of the outages
+		if c.Begins.Value < 0.001 { // Begins is the share of the outages that c starts
 			break
 		}
 		cost := model.Cost{Name: c.Name, Cause: c.Kind, Share: c.Begins.Value}
@@ -190,7 +192,7 @@ func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
 
 // downtimeOrShare formats the downtime of a cause as a time per year, and returns true. If the total downtime is too
 // short or too uncertain for that, it returns the cause's share and false.
-func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed bool) {
+func downtimeOrShare(c summary.Cause, total model.Value) (text string, isDowntime bool) {
 	const shortestTotal = 1 // in seconds per year; below it, a listed cause could be under a millisecond
 	downtime, share := c.Amounts(total)
 	if downtime == "" || total.Value < shortestTotal {
@@ -202,68 +204,55 @@ func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed boo
 // fixesPanel lists the best fixes for the headline service. If it is known, it adds the availability, or the chance of
 // surviving the mission, with all of them applied, and records that value in s.
 func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
-	t := &htmlTable{Head: []cell{{Text: "Best fixes"}, {Text: "Cuts the risk by", Class: "right"}}}
+	t := &htmlTable{Note: strings.Join(adviceAssumptions(v.Fixes.List, noFlagHint), " ")}
+	amountHead := "Cuts the risk by"
 	for _, fix := range v.Fixes.List {
 		// fix.Saved is in seconds per year, and x.Down is the probability of being down without the fix.
 		share := fix.Saved / model.Year / x.Down
 		amount := summary.Percent(share)
 		if x.At == 0 { // the steady state, not a mission
-			var timed bool
-			saved := summary.Cause{Cost: model.Cost{Share: share, Down: share * total.Value}}
-			amount, timed = downtimeOrShare(saved, total)
-			t.Head[1].Text = "Cuts downtime by"
-			if timed {
-				t.Head[1].Text = "Saves per year"
+			var isDowntime bool
+			saved := summary.Cause{Cost: model.Cost{Share: share, Down: share * total.Value}} // formatted like a cause
+			amount, isDowntime = downtimeOrShare(saved, total)
+			amountHead = "Cuts downtime by"
+			if isDowntime {
+				amountHead = "Saves per year"
 			}
 		}
 		t.Rows = append(t.Rows, []cell{{Text: v.fixTitle(fix)}, {Text: amount, Class: "right"}})
 	}
-	t.Note = strings.Join(adviceAssumptions(v.Fixes.List, ""), " ")
-	together := v.Fixes.Together
-	if together == nil {
-		return block{Table: t}
-	}
-	s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
-	// The index is the number of fixes, which is at most MaxFixes.
-	subjects := [...]string{1: "This fix reaches", 2: "Both together reach", 3: "All three together reach"}
-	subject := subjects[len(v.Fixes.List)]
-	t.Conclusion = fmt.Sprintf("%s %s availability.", subject, summary.Plainly(*together))
-	if together.Measure == model.Reliability {
-		t.Conclusion = fmt.Sprintf("%s a %s chance of survival.", subject, summary.Plainly(*together))
+	t.Head = []cell{{Text: "Best fixes"}, {Text: amountHead, Class: "right"}}
+	if together := v.Fixes.Together; together != nil {
+		s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
+		t.Conclusion = combinedEffectText(len(v.Fixes.List), *together)
 	}
 	return block{Table: t}
+}
+
+// combinedEffectText returns a sentence with the availability or reliability that some fixes reach together. count is
+// their number, from 1 to MaxFixes.
+func combinedEffectText(count int, result model.Value) string {
+	subjects := [...]string{1: "This fix reaches", 2: "Both together reach", 3: "All three together reach"}
+	if result.Measure == model.Reliability {
+		return fmt.Sprintf("%s a %s chance of survival.", subjects[count], summary.Plainly(result))
+	}
+	return fmt.Sprintf("%s %s availability.", subjects[count], summary.Plainly(result))
 }
 
 // summarizeComparison fills the first screen for several services: the best and the worst, and a bar chart of nines.
 func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Service, opts summary.Options) {
 	measure := summary.Measure(services...)
 	all := make([]summary.KeyNumbers, len(services))
-	best, worst := -1, -1 // indexes into services; -1 while no service has a result
 	for i := range services {
 		all[i] = summary.KeyNumbersOf(&services[i], measure, opts)
-		nines := all[i].Nines
-		if math.IsNaN(nines) {
-			continue
-		}
-		if best < 0 || nines > all[best].Nines {
-			best = i
-		}
-		if worst < 0 || nines < all[worst].Nines {
-			worst = i
-		}
 	}
-	addTile := func(i int, detail string) {
-		n := all[i].Numbers[0] // the headline measure
-		n.Detail = detail
-		s.shown = append(s.shown, all[i].Shown...)
-		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
-	}
-	switch {
-	case best >= 0 && best == worst:
-		addTile(best, "")
-	case best >= 0:
-		addTile(best, "Highest: "+displayName(services[best].Target))
-		addTile(worst, "Lowest: "+displayName(services[worst].Target))
+	if best, worst, found := bestAndWorst(all); found {
+		if best == worst {
+			s.addMainTile(all[best], "")
+		} else {
+			s.addMainTile(all[best], "Highest: "+displayName(services[best].Target))
+			s.addMainTile(all[worst], "Lowest: "+displayName(services[worst].Target))
+		}
 	}
 
 	listed := min(len(services), maxScreenServices)
@@ -279,10 +268,43 @@ func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Servic
 	}
 }
 
+// bestAndWorst returns the indexes of the first services with the most and the fewest nines. found is false if no
+// service has a result.
+func bestAndWorst(all []summary.KeyNumbers) (best, worst int, found bool) {
+	for i, k := range all {
+		if math.IsNaN(k.Nines) {
+			continue
+		}
+		if !found || k.Nines > all[best].Nines {
+			best = i
+		}
+		if !found || k.Nines < all[worst].Nines {
+			worst = i
+		}
+		found = true
+	}
+	return best, worst, found
+}
+
+// addMainTile adds a tile with the first of a service's key numbers, which is its headline measure. detail is the small
+// print below the number, and may be "".
+func (s *firstScreen) addMainTile(k summary.KeyNumbers, detail string) {
+	number := k.Numbers[0]
+	number.Detail = detail
+	s.shown = append(s.shown, k.Shown...)
+	s.Tiles = append(s.Tiles, tile{KeyNumber: number})
+}
+
 // comparisonChart returns a table with a bar for the nines of each service, followed by its other key numbers.
 // all[i] belongs to services[i]. Columns for the likely range and the cost of downtime follow if any service has them.
 func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measure model.Measure) *htmlTable {
-	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: "Nines"}}}
+	barHead := "Nines"
+	firstColumn := 0                 // the index of the first key number that gets a column
+	if measure == model.Durability { // its first key number is the nines, which the bars already show
+		barHead = "Nines of durability"
+		firstColumn = 1
+	}
+	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: barHead}}}
 	longest := 0.0 // the most nines that are finite
 	for _, k := range all {
 		if quantity.Finite(k.Nines) {
@@ -291,52 +313,57 @@ func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measu
 	}
 	for i, k := range all {
 		bar := barCell(k.Nines / cmp.Or(longest, 1)) // cmp.Or avoids a division by 0
+		// Label the bar with the nines. They are the detail of the first key number or, for durability, its value.
 		bar.Text = k.Numbers[0].Detail
 		if measure == model.Durability {
 			bar.Text = k.Numbers[0].Value
 		}
 		t.Rows = append(t.Rows, []cell{{Text: displayName(services[i].Target)}, bar})
 	}
-	first := 0                       // the first key number that gets a column
-	if measure == model.Durability { // its first key number is the nines, which the bars already show
-		t.Head[1].Text = "Nines of durability"
-		first = 1
+	for column := firstColumn; column < len(all[0].Numbers); column++ {
+		t.addColumn(all[0].Numbers[column].Label, func(row int) string { return all[row].Numbers[column].Value })
 	}
-	// addColumn appends a column with the text for each service, unless all texts are empty.
-	addColumn := func(label string, textOf func(i int) string) {
-		texts := make([]string, len(all))
-		for i := range texts {
-			texts[i] = textOf(i)
-		}
-		if strings.Join(texts, "") == "" {
-			return
-		}
-		t.Head = append(t.Head, cell{Text: upperFirst(label), Class: "right"})
-		for i, text := range texts {
-			t.Rows[i] = append(t.Rows[i], cell{Text: text, Head: label, Class: "right"})
-		}
-	}
-	for column := first; column < len(all[0].Numbers); column++ {
-		addColumn(all[0].Numbers[column].Label, func(i int) string { return all[i].Numbers[column].Value })
-	}
-	addColumn("likely range of downtime", func(i int) string {
-		if !all[i].Sampled { // the service has no likely range
+	t.addColumn("likely range of downtime", func(row int) string {
+		if !all[row].Sampled { // the service has no likely range
 			return ""
 		}
-		down, _ := services[i].Find(model.Downtime)
-		limit := func(seconds float64) string {
-			return summary.Plainly(model.Value{Measure: model.Downtime, Value: seconds, Method: model.Exact})
-		}
-		return quantity.Approx(limit(down.Range.Low) + " to " + limit(down.Range.High))
+		return likelyDowntime(&services[row])
 	})
-	addColumn("lost to downtime per month", func(i int) string {
-		lost, known := services[i].Find(model.DowntimeCost)
-		if !known {
-			return ""
-		}
-		return strings.TrimSpace(summary.Plainly(lost) + " " + chart.Clean(services[i].Currency))
-	})
+	t.addColumn("lost to downtime per month", func(row int) string { return downtimeCost(&services[row]) })
 	return t
+}
+
+// addColumn appends a right-aligned column with the text for each row, unless all those texts are empty.
+func (t *htmlTable) addColumn(label string, textOf func(row int) string) {
+	texts := make([]string, len(t.Rows))
+	for i := range texts {
+		texts[i] = textOf(i)
+	}
+	if strings.Join(texts, "") == "" {
+		return
+	}
+	t.Head = append(t.Head, cell{Text: upperFirst(label), Class: "right"})
+	for i, text := range texts {
+		t.Rows[i] = append(t.Rows[i], cell{Text: text, Head: label, Class: "right"})
+	}
+}
+
+// likelyDowntime formats the likely range of the yearly downtime of a service, which must have such a range.
+func likelyDowntime(service *summary.Service) string {
+	down, _ := service.Find(model.Downtime)
+	format := func(seconds float64) string {
+		return summary.Plainly(model.Value{Measure: model.Downtime, Value: seconds, Method: model.Exact})
+	}
+	return quantity.Approx(format(down.Range.Low) + " to " + format(down.Range.High))
+}
+
+// downtimeCost formats the monthly cost of a service's downtime with its currency, or returns "" if it is unknown.
+func downtimeCost(service *summary.Service) string {
+	lost, known := service.Find(model.DowntimeCost)
+	if !known {
+		return ""
+	}
+	return strings.TrimSpace(summary.Plainly(lost) + " " + chart.Clean(service.Currency))
 }
 
 // sharedFacts returns the lines that all compared services have in common, such as the running cost of the model.
@@ -381,7 +408,7 @@ func (v *pageData) summarizeFaultTree(s *firstScreen) {
 	if len(list) != 1 {
 		return
 	}
-	if causes := v.causesPanel("Most likely causes", list[0].Budget, nil); causes != nil {
+	if causes := v.causesPanel("Most likely causes", list[0].Budget, nil /* no yearly downtime */); causes != nil {
 		s.Panels = []block{{Table: causes}}
 	}
 }
@@ -429,11 +456,10 @@ func (v *pageData) sloOf(name string) *requirement {
 	list := v.Required.Reports[0].Requirements
 	for i := range list {
 		q := &list[i]
-		// A requirement with a Limit is about the downtime in single windows, such as months, not about the average.
-		if q.Name != name || q.Bound == nil || q.Limit != nil {
+		if q.Name != name || !q.limitsAverage() {
 			continue
 		}
-		allowed, isSLO := summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, model.Year)
+		allowed, isSLO := q.allowedDowntime(model.Year)
 		if isSLO && allowed < least {
 			strictest = q
 			least = allowed
@@ -444,7 +470,7 @@ func (v *pageData) sloOf(name string) *requirement {
 
 // describeSLO writes an SLO and its verdict, as in "SLO of 99.9 % met".
 func describeSLO(q *requirement) string {
-	allowed, _ := summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, model.Year)
+	allowed, _ := q.allowedDowntime(model.Year)
 	goal := quantity.ShortShare(model.ProbOf(allowed / model.Year).Not()) // the allowed downtime as an availability
 	switch {
 	case model.Measure(q.Measure) == model.Downtime:

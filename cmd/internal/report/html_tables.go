@@ -54,7 +54,7 @@ func tableBlocks(tables ...table) []block {
 		case t.kind == notesKind:
 			var notes []pageNote
 			for _, d := range t.notes {
-				notes = append(notes, newPageNote(d, 0))
+				notes = append(notes, newPageNote(d))
 			}
 			blocks = append(blocks, block{Notes: notes})
 		case t.kind == verdictsKind:
@@ -84,11 +84,12 @@ func withoutEmpty(texts ...string) []string {
 func factsOfRows(rows [][]string) []fact {
 	var facts []fact
 	for _, row := range rows {
-		text := strings.Join(row[1:], " ")
-		if last := len(facts) - 1; row[0] == "" && last >= 0 {
-			facts[last].Definition = strings.TrimSpace(facts[last].Definition + " " + text)
+		label, text := row[0], strings.Join(row[1:], " ")
+		if label == "" && len(facts) > 0 {
+			above := &facts[len(facts)-1]
+			above.Definition = strings.TrimSpace(above.Definition + " " + text)
 		} else {
-			facts = append(facts, fact{Label: row[0], Text: text})
+			facts = append(facts, fact{Label: label, Text: text})
 		}
 	}
 	return facts
@@ -107,37 +108,20 @@ func newFact(line summary.Line) fact {
 // Bars become a last column, a row with a single cell becomes a subheading, and a cell such as "line 12" becomes a
 // link.
 func newHTMLTable(t table) *htmlTable {
-	align := t.aligned() // a letter for each column: l (left), r (right) or c (code)
+	columns := len(t.aligned())
 	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.after...)}
-	if len(align) > 2 {
+	if columns > 2 { // too wide for a phone, so stack the cells of each row there
 		out.Class = "stacks"
 	}
-	cells := func(texts []string) []cell {
-		list := make([]cell, len(texts))
-		for i, text := range texts {
-			list[i].Text = strings.ReplaceAll(text, "● ", "●\u00a0") // keeps a mark on the line of its name
-			switch align[i] {
-			case 'r':
-				list[i].Class = "right"
-			case 'c':
-				list[i].Class = "code"
-			}
-			list[i].Line = lineOfPlace(text)
-			if i < len(t.head) {
-				list[i].Head = t.head[i]
-			}
-		}
-		return list
-	}
 	if strings.Join(t.head, "") != "" {
-		out.Head = cells(t.head)
+		out.Head = t.htmlCells(t.head)
 		if t.bars != nil {
 			out.Head = append(out.Head, cell{})
 		}
 	}
 	for i, row := range t.rows {
-		list := cells(row)
-		if len(row) == 1 && len(align) > 1 { // a row with a single cell is a subheading
+		list := t.htmlCells(row)
+		if isSubheading := len(row) == 1 && columns > 1; isSubheading {
 			list[0].Class = "group"
 		}
 		if t.bars != nil {
@@ -146,6 +130,27 @@ func newHTMLTable(t table) *htmlTable {
 		out.Rows = append(out.Rows, list)
 	}
 	return out
+}
+
+// htmlCells converts a row of t, or its headings, to cells for the page.
+func (t table) htmlCells(row []string) []cell {
+	align := t.aligned() // a letter for each column: l (left), r (right) or c (code)
+	cells := make([]cell, len(row))
+	for i, text := range row {
+		c := &cells[i]
+		c.Text = strings.ReplaceAll(text, "● ", "●\u00a0") // a no-break space keeps the mark beside its name
+		c.Line = lineOfPlace(text)
+		switch align[i] {
+		case 'r':
+			c.Class = "right"
+		case 'c':
+			c.Class = "code"
+		}
+		if i < len(t.head) {
+			c.Head = t.head[i]
+		}
+	}
+	return cells
 }
 
 // linePrefix starts a cell that refers to a line of the model file.

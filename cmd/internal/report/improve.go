@@ -32,58 +32,82 @@ const requiredMark = "*"
 // document returns a summary and a table of steps for each plan, followed by the notes and a suggested next command.
 func (r *Improved) document(int) *document {
 	var blocks []table
-	var values []summary.Shown
-	var simulated []string
-	var exact, rough int // the numbers of exact plans, and of approximate or simulated plans
 	for i := range r.Plans {
-		p := &r.Plans[i]
-		headline := r.summary(p)
-		if len(summary.Optimistic(r.Diagnostics)) > 0 {
-			headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
-		}
-		steps := r.steps(p)
-		// Move the footnotes of the steps into a block of their own.
-		legend := table{after: steps.after}
-		steps.after = nil
-		blocks = append(blocks, headline, steps, legend)
-		if !isRoughPlan(p) {
-			exact++
-			continue
-		}
-		rough++
-		if p.Method() == model.Simulated {
-			simulated = append(simulated, p.Target.Name)
-			continue
-		}
-		for _, v := range []model.Value{p.Before, p.After} {
-			values = append(values, summary.Shown{Service: p.Target.Name, Value: v})
-		}
-	}
-	notes := r.notesAbout(values, func(string, model.Measure) bool { return false }) // no notes on missing values
-	if simulated != nil {
-		notes = append(notes, model.Diagnostic{
-			Severity: model.Note,
-			Code:     summary.SimulatedCode,
-			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: the solver has no reliable " +
-				"result for it, so the downtimes come from short simulations.",
-			Help: r.confirmationHelp(),
-		})
+		blocks = append(blocks, r.planBlocks(&r.Plans[i])...)
 	}
 	if r.Written != "" {
-		blocks = append(blocks, table{after: []string{r.savedText()}})
+		blocks = append(blocks, textBlock(r.savedText()))
 	}
-	blocks = append(blocks, r.limitedNotes(notes), nextBlock(r.nextStep()))
+	methods := methodsOfPlans(r.Plans)
+	blocks = append(blocks, r.limitedNotes(r.planNotes(methods)), nextBlock(r.nextStep()))
+	return &document{title: r.Model, file: r.File, about: append(r.words(), methods.exactness()), tables: blocks}
+}
 
-	how := "exact for these inputs"
-	switch {
-	case rough > 0 && exact > 0:
-		how += ", except where marked " + quantity.ApproxSign
-	case rough > 0 && len(simulated) == rough:
-		how = "simulated"
-	case rough > 0:
-		how = "approximate"
+// planBlocks returns the summary of a plan, the table of its steps, and a separate block with that table's footnotes.
+func (r *Improved) planBlocks(p *model.Plan) []table {
+	headline := r.summary(p)
+	if len(summary.Optimistic(r.Diagnostics)) > 0 {
+		headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
 	}
-	return &document{title: r.Model, file: r.File, about: append(r.words(), how), tables: blocks}
+	steps := r.steps(p)
+	legend := textBlock(steps.after...)
+	steps.after = nil
+	return []table{headline, steps, legend}
+}
+
+// planMethods says how the results of several plans were obtained.
+type planMethods struct {
+	anyExact    bool
+	approximate []summary.Shown // the unavailability before and after each approximate plan
+	simulated   []string        // the services whose plans were simulated
+}
+
+// methodsOfPlans sorts plans into exact, approximate and simulated ones.
+func methodsOfPlans(plans []model.Plan) planMethods {
+	var m planMethods
+	for i := range plans {
+		switch p := &plans[i]; {
+		case !isRoughPlan(p):
+			m.anyExact = true
+		case p.Method() == model.Simulated:
+			m.simulated = append(m.simulated, p.Target.Name)
+		default:
+			m.approximate = append(m.approximate,
+				summary.Shown{Service: p.Target.Name, Value: p.Before},
+				summary.Shown{Service: p.Target.Name, Value: p.After})
+		}
+	}
+	return m
+}
+
+// exactness returns the phrase of the header that says how exact the plans are.
+func (m planMethods) exactness() string {
+	const exact = "exact for these inputs"
+	switch {
+	case len(m.approximate) == 0 && len(m.simulated) == 0:
+		return exact
+	case m.anyExact:
+		return exact + ", except where marked " + quantity.ApproxSign
+	case len(m.approximate) == 0:
+		return "simulated"
+	}
+	return "approximate"
+}
+
+// planNotes returns the notes of the report, those on the approximate plans, and one that names the simulated plans.
+func (r *Improved) planNotes(m planMethods) []model.Diagnostic {
+	ignoreMissingValues := func(string, model.Measure) bool { return false }
+	notes := r.notesAbout(m.approximate, ignoreMissingValues)
+	if m.simulated == nil {
+		return notes
+	}
+	return append(notes, model.Diagnostic{
+		Severity: model.Note,
+		Code:     summary.SimulatedCode,
+		Summary: "The plan for " + model.JoinNames(m.simulated) + " may miss small savings: the solver has no reliable " +
+			"result for it, so the downtimes come from short simulations.",
+		Help: r.confirmationHelp(),
+	})
 }
 
 // savedText says where the changed model was written, and which values from the command line it contains.
@@ -159,7 +183,7 @@ func yearlyDowntime(p *model.Plan, down float64) string {
 func planDuration(p *model.Plan, seconds float64) string {
 	if isRoughPlan(p) && seconds > 0 {
 		name, unit := quantity.TimeUnit(seconds)
-		if unit == 60 {
+		if isMinutes := unit == 60; isMinutes {
 			name = "min" // as in prose, instead of "m"
 		}
 		return quantity.Approx(quantity.Number(seconds/unit) + " " + name) // three digits, to compare with the budget
@@ -189,46 +213,61 @@ func errorBudgetText(p *model.Plan) string {
 // changes with the error budget. Where it applies, they also give the prices, the requirements that would break, the
 // limits of the search, the remaining causes, and a hint about --soften.
 func (r *Improved) summary(p *model.Plan) table {
-	t := table{caption: []string{titled(p.Target) + ":", r.outcome(p)}}
-	say := func(sentence string) { t.after = append(t.after, sentence) }
-	before := yearlyDowntime(p, p.Before.Most())
-	budget := " per year; the budget is " + errorBudgetText(p) + "."
-	after := yearlyDowntime(p, p.After.Most())
-	switch {
-	case len(p.Steps) == 0:
-		say("Downtime is " + before + budget)
-	case p.Reached:
-		say("Downtime falls from " + before + " to " + after + budget)
-	default:
-		say("With the changes below, downtime would fall from " + before + " to " + after + budget)
-	}
+	sentences := []string{downtimeAgainstBudget(p)}
 	if isRoughPlan(p) && (p.Before.Bounded || p.After.Bounded) {
-		say("To be safe, each downtime is the upper end of its estimate.")
+		sentences = append(sentences, "To be safe, each downtime is the upper end of its estimate.")
 	}
-	if p.Reached {
-		if len(p.Steps) > 0 && p.Priced {
-			t.after = append(t.after, r.prices(p)...)
-		} else if len(p.Steps) > 1 && !p.Proven {
-			say("The search was not exhaustive, so fewer changes may be enough.")
-		}
-	} else if p.Breaks != nil {
-		say("The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + ".")
-	} else if !p.Proven {
-		say("Some changes were not calculated, or only roughly, so a plan may still exist.")
-	}
+	sentences = append(sentences, r.searchRemarks(p)...)
 	if p.Partial {
-		say("The search was stopped early, so these are only the changes found so far.")
+		sentences = append(sentences, "The search was stopped early, so these are only the changes found so far.")
 	}
 	if len(p.Open) > 0 { // changes whose effect is unknown
-		say(leftOutText(p.Open))
+		sentences = append(sentences, leftOutText(p.Open))
 	}
 	if causes := remainingCauses(p); causes != "" {
-		say(causes)
+		sentences = append(sentences, causes)
 	}
 	if hint := softenHint(p); hint != "" && r.Command == "improve" { // the hint names a flag of that command
-		say(hint)
+		sentences = append(sentences, hint)
 	}
-	return t
+	return table{caption: []string{titled(p.Target) + ":", r.outcome(p)}, after: sentences}
+}
+
+// downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
+// the error budget.
+func downtimeAgainstBudget(p *model.Plan) string {
+	before := yearlyDowntime(p, p.Before.Most())
+	after := yearlyDowntime(p, p.After.Most())
+	budget := errorBudgetText(p)
+	switch {
+	case len(p.Steps) == 0:
+		return fmt.Sprintf("Downtime is %s per year; the budget is %s.", before, budget)
+	case p.Reached:
+		return fmt.Sprintf("Downtime falls from %s to %s per year; the budget is %s.", before, after, budget)
+	}
+	const format = "With the changes below, downtime would fall from %s to %s per year; the budget is %s."
+	return fmt.Sprintf(format, before, after, budget)
+}
+
+// searchRemarks returns the sentences, if any, that qualify the result of the search. For a plan that reaches its goal,
+// they give its prices or say that a better plan may exist. For any other plan, they say what stood in the way.
+func (r *Improved) searchRemarks(p *model.Plan) []string {
+	if p.Reached {
+		switch {
+		case len(p.Steps) > 0 && p.Priced:
+			return r.prices(p)
+		case len(p.Steps) > 1 && !p.Proven:
+			return []string{"The search was not exhaustive, so fewer changes may be enough."}
+		}
+		return nil
+	}
+	switch {
+	case p.Breaks != nil:
+		return []string{"The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + "."}
+	case !p.Proven:
+		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
+	}
+	return nil
 }
 
 // softenHint says which dependencies a plan could soften if the user allowed it. To soften a dependency is to make it
@@ -248,18 +287,11 @@ func softenHint(p *model.Plan) string {
 // changes". It includes any change in monthly cost. It calls a goal out of reach only if the search was exhaustive.
 func (r *Improved) outcome(p *model.Plan) string {
 	goal := goalText(p)
-	changes := plural(len(p.Steps), "1 change", "%d changes")
 	switch {
 	case p.Reached && len(p.Steps) == 0:
 		return "already meets " + goal
-	case p.Reached && p.Priced && p.Cost > 0:
-		return "reaching " + goal + " takes " + changes + " and " + r.money(p.Cost) + " more per month"
-	case p.Reached && p.Priced && p.Cost < 0:
-		return "reaching " + goal + " takes " + changes + " and saves " + r.money(-p.Cost) + " per month"
-	case p.Reached && p.Proven && !p.Priced && len(p.Steps) > 1:
-		return "reaching " + goal + " takes at least " + changes
 	case p.Reached:
-		return "reaching " + goal + " takes " + changes
+		return "reaching " + goal + " takes " + r.effortText(p)
 	case p.Breaks != nil:
 		return "no plan was found that reaches " + goal + " without breaking a requirement"
 	case !p.Proven:
@@ -268,6 +300,21 @@ func (r *Improved) outcome(p *model.Plan) string {
 		return "none of the changes tried brings it closer to " + goal
 	}
 	return goal + " is out of reach with the changes tried"
+}
+
+// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
+func (r *Improved) effortText(p *model.Plan) string {
+	changes := plural(len(p.Steps), "1 change", "%d changes")
+	fewestPossible := p.Proven && !p.Priced // an exhaustive search minimized the number of changes
+	switch {
+	case p.Priced && p.Cost > 0:
+		return changes + " and " + r.money(p.Cost) + " more per month"
+	case p.Priced && p.Cost < 0:
+		return changes + " and saves " + r.money(-p.Cost) + " per month"
+	case fewestPossible && len(p.Steps) > 1:
+		return "at least " + changes
+	}
+	return changes
 }
 
 // prices returns the sentences about the cost of a plan that reaches its goal. The first gives the monthly running
@@ -335,16 +382,13 @@ func (r *Improved) steps(p *model.Plan) table {
 	if len(p.Steps) == 0 {
 		return table{}
 	}
-	t := table{
-		align: "lrrrrl",
-		head:  []string{"", "SAVES/YEAR", "DOWNTIME AFTER", cmp.Or(r.currency(), "COST") + "/MONTH", "BREAK-EVEN", ""},
-	}
+	downtimeHead := "DOWNTIME AFTER"
 	if p.Priced {
-		t.head[2] = "AFTER" // to make room for the prices
+		downtimeHead = "AFTER" // to make room for the prices
 	}
-	anyRequired := slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed })
+	costHead := cmp.Or(r.currency(), "COST") + "/MONTH"
+	t := table{align: "lrrrrl", head: []string{"", "SAVES/YEAR", downtimeHead, costHead, "BREAK-EVEN", ""}}
 	anyBreakEven := false
-	var changes []model.Improvement
 	for _, s := range p.Steps {
 		mark := "  "
 		if s.Needed {
@@ -360,29 +404,37 @@ func (r *Improved) steps(p *model.Plan) table {
 			breakEven,
 			r.place(s.Subject.Pos),
 		})
-		changes = append(changes, s.Improvement)
 	}
-	if anyRequired {
+	t.after = r.stepFootnotes(p, anyBreakEven)
+	return t.dropEmptyColumns()
+}
+
+// stepFootnotes returns the lines below the steps of a plan. anyBreakEven says that some step has a BREAK-EVEN price.
+func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
+	var lines []string
+	if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed }) {
 		legend := requiredMark + " Required: without it, no mix of the other changes tried reaches " + goalText(p) + "."
-		t.after = append(t.after, legend)
+		lines = append(lines, legend)
 	}
 	if anyBreakEven {
-		t.after = append(t.after, "A change pays off if an hour of downtime costs you more than its BREAK-EVEN.")
+		lines = append(lines, "A change pays off if an hour of downtime costs you more than its BREAK-EVEN.")
 	}
 	// For a long plan, also say how far its first half gets.
 	if p.Reached && len(p.Steps) > 4 {
 		half := len(p.Steps) / 2
 		reached := planAvailability(p, p.Steps[half-1].Unavailability)
-		t.after = append(t.after, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
+		lines = append(lines, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
 	}
-	if r.Command == "improve" { // other commands show plans too, but these flags are only suggested here
-		assumptions := adviceAssumptions(changes, " (--takeover)") // names the flag that sets the failover time
-		assumptions = append(assumptions, "--keep NAME excludes a component that you cannot change.")
-		t.after = append(t.after, strings.Join(assumptions, " "))
-	} else {
-		t.after = append(t.after, adviceAssumptions(changes, "")...)
+	var changes []model.Improvement
+	for _, s := range p.Steps {
+		changes = append(changes, s.Improvement)
 	}
-	return t.dropEmptyColumns()
+	if r.Command != "improve" { // other commands show plans too, but only improve suggests flags
+		return append(lines, adviceAssumptions(changes, noFlagHint)...)
+	}
+	sentences := adviceAssumptions(changes, " (--takeover)") // names the flag that sets the failover time
+	sentences = append(sentences, "--keep NAME excludes a component that you cannot change.")
+	return append(lines, strings.Join(sentences, " "))
 }
 
 // stepPrice writes the monthly cost of a step, and the cost of an hour of downtime above which the step pays off.
@@ -390,16 +442,18 @@ func (r *Improved) steps(p *model.Plan) table {
 // breakEven is set only for a step that saves downtime and has a price of 0 or more.
 // Both results are "" if the plan does not use prices.
 func stepPrice(p *model.Plan, s *model.Step) (cost, breakEven string) {
+	hasPrice := !math.IsNaN(s.Cost)
 	switch {
 	case !p.Priced:
 		return "", ""
-	case math.IsNaN(s.Cost) && s.Change.Adds():
+	case !hasPrice && s.Change.Adds():
 		return "unknown", ""
-	case math.IsNaN(s.Cost):
+	case !hasPrice:
 		return "effort", ""
 	case s.Cost < 0:
 		return "-" + quantity.Money(-s.Cost), ""
-	case s.Saved > 0:
+	}
+	if s.Saved > 0 {
 		breakEven = quantity.Money(threeDigits(s.PaysFrom())) + "/h"
 		if isRoughPlan(p) {
 			breakEven = quantity.Approx(breakEven)

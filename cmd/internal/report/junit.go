@@ -66,7 +66,6 @@ func (c *Checks) junit() string {
 // junit returns the test suite for one model, with a test case for each requirement. Errors become test cases too, as
 // do warnings with --strict. Other warnings go to the suite's system-err.
 func (c *Check) junit() junitSuite {
-	// c.words() names the file, the scenario and the params. c.headline() adds how exact the values are.
 	s := junitSuite{Name: strings.Join(c.words(), ", "), Out: strings.Join(c.headline(), " · ")}
 	if c.File != "-" { // "-" is the standard input
 		s.File = chart.Clean(c.File)

@@ -28,24 +28,31 @@ func (t table) markdown(b *strings.Builder) {
 	}
 	if len(t.rows) > 0 {
 		align := t.aligned() // a letter for each column, such as l for left or r for right
-		write := func(row []string) {
-			for c := range align {
-				cell := ""
-				if c < len(row) {
-					cell = row[c]
-				}
-				fmt.Fprintf(b, "| %s ", escape(cell))
-			}
-			b.WriteString("|\n")
-		}
 		b.WriteString("\n")
-		write(t.head)
+		markdownRow(b, t.head, len(align))
 		// The line below the headings sets the alignment, so "lr" becomes "|:--|--:|".
 		b.WriteString(strings.NewReplacer("l", "|:--", "r", "|--:").Replace(align) + "|\n")
 		for _, row := range t.rows {
-			write(row)
+			markdownRow(b, row, len(align))
 		}
 	}
+	t.markdownFootnotes(b)
+}
+
+// markdownRow writes one line of a table with the given number of columns to b. Missing cells are left empty.
+func markdownRow(b *strings.Builder, row []string, columns int) {
+	for c := range columns {
+		cell := ""
+		if c < len(row) {
+			cell = row[c]
+		}
+		fmt.Fprintf(b, "| %s ", escape(cell))
+	}
+	b.WriteString("|\n")
+}
+
+// markdownFootnotes writes each footnote of the table to b as a paragraph.
+func (t table) markdownFootnotes(b *strings.Builder) {
 	for _, line := range t.after {
 		fmt.Fprintf(b, "\n%s\n", escape(line))
 	}
@@ -54,17 +61,15 @@ func (t table) markdown(b *strings.Builder) {
 // emoji replaces the symbols of verdicts and changes with emoji, because Markdown has no colors.
 var emoji = strings.NewReplacer("✓", "✅", "✗", "❌", "?", "❔", "+", "➕", "-", "➖")
 
-// markdownRequirements writes a Markdown table of requirements to b, with resultHeading above their results. It writes
-// nothing for an empty list.
-func markdownRequirements(b *strings.Builder, resultHeading string, list []requirementRow) {
+// markdownRequirements writes a Markdown table of requirements to b. It writes nothing for an empty list.
+func markdownRequirements(b *strings.Builder, list []requirementRow) {
 	if len(list) > 0 {
-		fmt.Fprintf(b, "\n|  | Requirement | %s |\n|:-:|:--|:--|\n", resultHeading)
+		b.WriteString("\n|  | Requirement | Result |\n|:-:|:--|:--|\n")
 	}
 	for _, r := range list {
-		// Answer holds the measured value, followed by the details.
-		text := "**" + escape(r.Answer[0]) + "**"
-		for _, more := range r.Answer[1:] {
-			text += "<br>" + escape(more)
+		text := "**" + escape(r.measuredValue()) + "**"
+		for _, detail := range r.details() {
+			text += "<br>" + escape(detail)
 		}
 		fmt.Fprintf(b, "| %s | %s | %s |\n", emoji.Replace(r.Mark), code(r.Text), text)
 	}

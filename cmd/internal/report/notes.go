@@ -11,29 +11,17 @@ import (
 const maxNotes = 3
 
 // notesAbout returns the notes for an output that shows the given values, most important first. They are:
-//   - a note for each measure without a value, if missing returns true for that measure
+//   - a note for each measure of a service that has no value, if absenceNeedsNote returns true for it
 //   - the notes on how the shown values were calculated
 //   - all other notes among the diagnostics, but no warnings or errors
 func (r *Report) notesAbout(
-	shown []summary.Shown, missing func(service string, m model.Measure) bool,
+	shown []summary.Shown, absenceNeedsNote func(service string, m model.Measure) bool,
 ) []model.Diagnostic {
-	// The diagnostics have a note for every measure without a value. Drop those notes, and create them again below for
-	// only the measures that missing selects.
 	var results []model.Result
-	replaced := map[string]bool{} // the codes of the notes to drop
 	for _, res := range r.Results {
 		results = append(results, res.toModel())
-		for _, a := range res.Absent {
-			replaced[a.Reason.Code()] = true
-		}
 	}
-	var notes []model.Diagnostic
-	for _, d := range r.Diagnostics {
-		if d.Severity == model.Note && !replaced[d.Code] {
-			notes = append(notes, d)
-		}
-	}
-	notes = slices.Concat(notes, summary.AbsenceNotes(results, missing), summary.ValueNotes(shown))
+	notes := slices.Concat(r.generalNotes(), summary.AbsenceNotes(results, absenceNeedsNote), summary.ValueNotes(shown))
 	if r.FaultTree { // its basic events normally have only a probability, so missing repair times need no note
 		notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == model.NoRepairTime.Code() })
 	}
@@ -42,6 +30,24 @@ func (r *Report) notesAbout(
 		ranked = append(ranked, summary.WithHint(d))
 	}
 	return ranked
+}
+
+// generalNotes returns the notes among the diagnostics, except those that say why a measure has no value. The
+// diagnostics have such a note for every missing measure, even for those that an output does not show.
+func (r *Report) generalNotes() []model.Diagnostic {
+	isAbsenceCode := map[string]bool{}
+	for _, res := range r.Results {
+		for _, a := range res.Absent {
+			isAbsenceCode[a.Reason.Code()] = true
+		}
+	}
+	var notes []model.Diagnostic
+	for _, d := range r.Diagnostics {
+		if d.Severity == model.Note && !isAbsenceCode[d.Code] {
+			notes = append(notes, d)
+		}
+	}
+	return notes
 }
 
 // notesOn returns the notes for an output that has the same measures for every result. The function shown selects
@@ -58,6 +64,6 @@ func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
 			}
 		}
 	}
-	missing := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || shown(m) }
-	return r.notesAbout(values, missing)
+	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || shown(m) }
+	return r.notesAbout(values, absenceNeedsNote)
 }

@@ -28,16 +28,17 @@ type headlineService struct {
 func (r *Report) SetHeadline(selected []string) {
 	chosen := summary.Choose(r.System, selected)
 	r.Headline = nil
-	for _, t := range r.System.Targets {
-		// A target is anything that has results. A view is a target that shows one aspect of another, such as its reads
-		// or its long outages. If t.Over is set, t counts only the outages that last longer than that many seconds.
-		mayBeView := t.Over > 0 || t.Kind == "store"
-		if mayBeView {
-			if res := r.ResultOf(t.Name); res != nil {
-				res.ViewOf = summary.ViewOf(r.System, t)
-			}
+	for _, t := range r.System.Targets { // the systems, services and stores
+		res := r.ResultOf(t.Name)
+		if res == nil {
+			continue
 		}
-		if !slices.Contains(chosen, t.Name) || r.ResultOf(t.Name) == nil {
+		// A view is a target that shows one aspect of another, such as the reads of a store or its long outages.
+		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
+		if onlyLongOutages || t.Kind == "store" {
+			res.ViewOf = summary.ViewOf(r.System, t)
+		}
+		if !slices.Contains(chosen, t.Name) {
 			continue
 		}
 		f := summary.FactsOf(r.System, t)
@@ -79,6 +80,9 @@ func (r *Report) inHeadline(name string) bool {
 	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
 }
 
+// isOnlyHeadline reports whether the summary is about the named service and no other.
+func (r *Report) isOnlyHeadline(name string) bool { return len(r.Headline) == 1 && r.inHeadline(name) }
+
 // An overview is the default output of eval and simulate while it is being put together. Its blocks are the summary,
 // the requirements, the causes of downtime, the table of services, the notes and the next step.
 type overview struct {
@@ -104,7 +108,7 @@ func (r *Report) overview(width int, terminal bool) *document {
 	blocks = append(blocks, o.serviceTables()...)
 	blocks = append(blocks, r.verified()...)
 	blocks = append(blocks, o.distributions()...)
-	blocks = append(blocks, notesBlock(o.notes(), maxNotes), nextBlock(o.nextStep()))
+	blocks = append(blocks, shortNotesBlock(o.notes()), nextBlock(o.nextStep()))
 
 	// o.summary.Sampled is true if the summary shows a likely range, which is approximate.
 	about, legend := r.heading(o.values, o.summary.Sampled)
@@ -146,12 +150,11 @@ func (o *overview) requirements() table {
 		q := &o.Requirements[i]
 		row := requirementRow{Mark: sign(q.Status), Text: q.required(), Line: q.Line}
 		_, isSLO := o.errorBudget(q)
-		ofSoleHeadline := len(o.Headline) == 1 && o.inHeadline(q.Name)
 		switch {
 		case q.Status == model.Fail:
 			row.Answer = []string{o.outcome(q)}
 			missed = append(missed, row)
-		case isSLO && ofSoleHeadline && slo == nil: // list only the first SLO
+		case isSLO && o.isOnlyHeadline(q.Name) && slo == nil: // list only the first SLO
 			row.Answer = []string{o.outcome(q)}
 			slo = append(slo, row)
 		}
@@ -204,8 +207,7 @@ func countVerdicts(list []requirement) string {
 // errorBudget returns the downtime in seconds per year that a requirement allows. isSLO reports whether the requirement
 // limits the average availability or downtime.
 func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
-	// A requirement with a Limit is about the downtime in single windows, such as months, not about the average.
-	if q.Bound == nil || q.Limit != nil {
+	if !q.limitsAverage() {
 		return 0, false
 	}
 	// The year is shorter if only service hours count. Downtime divided by unavailability recovers its length.
@@ -213,7 +215,7 @@ func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
 	if res := o.ResultOf(q.Name); res != nil && res.Measures[model.Unavailability].Value > 0 {
 		year = res.Measures[model.Downtime].Value / res.Measures[model.Unavailability].Value
 	}
-	return summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, year)
+	return q.allowedDowntime(year)
 }
 
 // outcome returns a short description of a requirement's result, such as how much of the error budget is used. It adds
@@ -231,10 +233,13 @@ func (o *overview) outcome(q *requirement) string {
 		o.values = append(o.values, summary.Shown{Service: q.Name, Value: v})
 	}
 	allowed, isSLO := o.errorBudget(q)
-	if available, known := res.Measures[model.Availability]; isSLO && known && available.Value == 0 {
+	if !isSLO {
+		return chart.Clean(q.Measured)
+	}
+	if available, known := res.Measures[model.Availability]; known && available.Value == 0 {
 		return "0 % available on long-run average"
 	}
-	if down, known := res.Measures.Find(model.Downtime); isSLO && known {
+	if down, known := res.Measures.Find(model.Downtime); known {
 		if text := summary.ErrorBudget(down, allowed); text != "" {
 			return text
 		}
@@ -286,7 +291,7 @@ func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total
 		align:   "lrr",
 	}
 	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
-	add := func(label string, c summary.Cause) {
+	addRow := func(label string, c summary.Cause) {
 		downtime, share := c.Amounts(total)
 		t.rows = append(t.rows, []string{label, downtime, share})
 		t.bars = append(t.bars, c.Share/largest)
@@ -296,10 +301,10 @@ func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total
 		if textWidth(label) > widestLabel {
 			label = causeLabel(c) // without the title
 		}
-		add(label, c)
+		addRow(label, c)
 	}
 	if len(rest.Entries) > 0 {
-		add("other", rest)
+		addRow("other", rest)
 	}
 	return t.dropEmptyColumns()
 }
@@ -316,16 +321,13 @@ func (o *overview) distributions() []table {
 // notes returns the notes on the values that the overview shows, and on those that its summary reports as missing. For
 // a sole headline service, it also explains missing causes of downtime.
 func (o *overview) notes() []model.Diagnostic {
-	// missing reports whether a measure without a value deserves a note.
-	missing := func(service string, m model.Measure) bool {
-		if m == model.CausesOfDowntime && len(o.Headline) == 1 && o.inHeadline(service) {
+	absenceNeedsNote := func(service string, m model.Measure) bool {
+		if m == model.CausesOfDowntime && o.isOnlyHeadline(service) {
 			return true
 		}
-		return slices.ContainsFunc(o.summary.Missing, func(v summary.Shown) bool {
-			return v.Service == service && v.Measure == m
-		})
+		return containsMeasure(o.summary.Missing, service, m)
 	}
-	return o.notesAbout(o.values, missing)
+	return o.notesAbout(o.values, absenceNeedsNote)
 }
 
 // nextStep suggests the command to run next: nines improve if an SLO is missed, --system NAME in a comparison, or

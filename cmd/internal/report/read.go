@@ -33,33 +33,17 @@ func Read(text []byte, rules []Rule) (Output, error) {
 		}
 		return nil, errors.New("it is not a JSON result of nines")
 	}
-	majorText, _, _ := strings.Cut(head.FormatVersion, ".")
-	major, err := strconv.Atoi(majorText)
-	if err != nil || major < 1 {
-		return nil, fmt.Errorf("it has no valid format_version (found %q)", head.FormatVersion)
+	if err := checkFormatVersion(head.FormatVersion); err != nil {
+		return nil, err
 	}
-	if major > 2 {
-		return nil, fmt.Errorf("%w in format %s, and this version reads only formats 1 and 2",
-			ErrNewer, head.FormatVersion)
+	hasSeveralModels := head.Reports != nil
+	out, err := emptyOutput(head.Command, hasSeveralModels, rules)
+	if err != nil {
+		return nil, err
 	}
-	var out readable
-	switch {
-	case head.Command == "check" && head.Reports != nil: // a check of several models
-		out = &Checks{rules: rules}
-	case head.Command == "check":
-		out = &Check{}
-	case head.Command == "diff":
-		out = &Diff{}
-	case head.Command == "eval" || head.Command == "simulate":
-		out = &Report{}
-	case head.Command == "sweep":
-		out = &Sweep{}
-	default:
-		const supported = "only results of eval, simulate, check, diff and sweep can be rendered"
-		return nil, fmt.Errorf("it is a result of %s, and %s", head.Command, supported)
-	}
-	// Unknown members are errors only in a result of exactly this format version.
-	if err := decode(text, out, head.FormatVersion == FormatVersion); err != nil {
+	// Another version may have written members that this one does not know.
+	rejectUnknown := head.FormatVersion == FormatVersion
+	if err := decode(text, out, rejectUnknown); err != nil {
 		return nil, err
 	}
 	if isVersion1(head.FormatVersion) {
@@ -75,6 +59,39 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	return out, nil
 }
 
+// checkFormatVersion returns an error unless the major number of a format version, such as "2.1", is 1 or 2.
+func checkFormatVersion(version string) error {
+	majorText, _, _ := strings.Cut(version, ".")
+	major, err := strconv.Atoi(majorText)
+	if err != nil || major < 1 {
+		return fmt.Errorf("it has no valid format_version (found %q)", version)
+	}
+	if major > 2 {
+		return fmt.Errorf("%w in format %s, and this version reads only formats 1 and 2", ErrNewer, version)
+	}
+	return nil
+}
+
+// emptyOutput returns a new value into which the JSON result of a command can be decoded. It returns an error for a
+// command whose results cannot be read back. hasSeveralModels and rules matter only for check.
+func emptyOutput(command string, hasSeveralModels bool, rules []Rule) (readable, error) {
+	switch command {
+	case "check":
+		if hasSeveralModels {
+			return &Checks{rules: rules}, nil
+		}
+		return &Check{}, nil
+	case "diff":
+		return &Diff{}, nil
+	case "eval", "simulate":
+		return &Report{}, nil
+	case "sweep":
+		return &Sweep{}, nil
+	}
+	const supported = "only results of eval, simulate, check, diff and sweep can be rendered"
+	return nil, fmt.Errorf("it is a result of %s, and %s", command, supported)
+}
+
 // decode unmarshals an output. If strict, unknown members are errors. Errors have a line and a column where possible.
 func decode(text []byte, into any, strict bool) error {
 	d := json.NewDecoder(bytes.NewReader(text))
@@ -85,22 +102,26 @@ func decode(text []byte, into any, strict bool) error {
 	if err == nil {
 		return nil
 	}
-	offset := -1 // of the error in text, if known
-	reason := strings.TrimPrefix(err.Error(), "json: ")
-	name, isUnknown := strings.CutPrefix(reason, "unknown field ")
 	var wrongType *json.UnmarshalTypeError
 	if errors.As(err, &wrongType) {
-		offset = int(wrongType.Offset)
-		reason = fmt.Sprintf("%s cannot be of type %s", wrongType.Field, wrongType.Value)
-	} else if isUnknown && bytes.Count(text, []byte(name)) == 1 { // the name occurs once, so that must be the place
-		offset = bytes.Index(text, []byte(name))
+		reason := fmt.Sprintf("%s cannot be of type %s", wrongType.Field, wrongType.Value)
+		return errorAt(text, int(wrongType.Offset), reason)
 	}
-	if offset < 0 {
-		return errors.New(reason)
+	// Package json gives no position for an unknown member. If its name occurs only once, that must be the place.
+	reason := strings.TrimPrefix(err.Error(), "json: ")
+	name, isUnknown := strings.CutPrefix(reason, "unknown field ")
+	if isUnknown && bytes.Count(text, []byte(name)) == 1 {
+		return errorAt(text, bytes.Index(text, []byte(name)), reason)
 	}
+	return errors.New(reason)
+}
+
+// errorAt returns an error that gives the line and column of a byte offset in text, followed by the reason.
+func errorAt(text []byte, offset int, reason string) error {
 	before := text[:offset]
 	line := 1 + bytes.Count(before, []byte("\n"))
-	column := len(before) - bytes.LastIndexByte(before, '\n') // counts from 1; in the first line the index is -1
+	lineStart := bytes.LastIndexByte(before, '\n') + 1
+	column := 1 + offset - lineStart
 	return fmt.Errorf("line %d, column %d: %s", line, column, reason)
 }
 
@@ -235,8 +256,8 @@ func (d *Diff) validate() error {
 // validateSides returns an error if an entry of a diff lacks a value. Only an added entry may have none before the
 // change, and only a removed entry may have none after it.
 func validateSides(name, how string, hasBefore, hasAfter bool) error {
-	lacksBefore := !hasBefore && how != "added"
-	lacksAfter := !hasAfter && how != "removed"
+	lacksBefore := !hasBefore && how != howAdded
+	lacksAfter := !hasAfter && how != howRemoved
 	if lacksBefore || lacksAfter {
 		return fmt.Errorf("%s lacks its value before or after the change", name)
 	}

@@ -101,39 +101,18 @@ func (r *Replay) document(int) *document {
 	if _, offset := r.From.Zone(); offset != 0 {
 		about = append(about, "times in UTC"+r.From.Format("-07:00"))
 	}
-	blocks := []table{res.totals()}
-	if res.Observed == nil {
-		blocks = append(blocks, r.outages(res.Certain, "1 outage predicted", "%d outages predicted"))
-	} else {
-		explained := r.outages(res.Explained, "1 outage explained", "%d outages explained")
-		if !r.Complete { // keep only their number and their downtime
-			explained = table{caption: explained.caption, align: explained.align}
-		}
-		blocks = append(blocks,
-			explained,
-			r.outages(res.Unexplained, "1 observed but not predicted", "%d observed but not predicted"),
-			r.outages(res.Unobserved, "1 predicted but not observed", "%d predicted but not observed"))
-	}
-	inGroup := func(o ReplayOutage) bool { return o.LeaderUnknown }
-	if slices.ContainsFunc(slices.Concat(res.Unexplained, res.Unobserved), inGroup) {
-		blocks = append(blocks, table{after: []string{"Some mismatches involve a standby or quorum. " +
-			"The log does not say which member was the leader, so the replay may have assumed another one."}})
+	blocks := append([]table{res.totals()}, r.outageBlocks(res)...)
+	involvesLeader := func(o ReplayOutage) bool { return o.LeaderUnknown }
+	if slices.ContainsFunc(slices.Concat(res.Unexplained, res.Unobserved), involvesLeader) {
+		blocks = append(blocks, textBlock("Some mismatches involve a standby or quorum. "+
+			"The log does not say which member was the leader, so the replay may have assumed another one."))
 	}
 	for _, d := range res.Diagnoses {
-		title := map[string]string{
-			"dependency":   "Possible hard dependency",
-			"common_cause": "Possible common cause",
-			"no_fault":     "Cause missing from the log",
-		}[d.Kind]
-		blocks = append(blocks, table{
-			kind:    listKind,
-			caption: []string{title},
-			rows:    [][]string{{"Found", chart.Clean(d.Text)}, {"Fix", chart.Clean(d.Help)}},
-		})
+		blocks = append(blocks, diagnosisBlock(d))
 	}
 	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note } // these go to standard error
 	notes := slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning)
-	blocks = append(blocks, notesBlock(notes, 0)) // 0: no limit on the number of notes
+	blocks = append(blocks, notesBlock(notes))
 	if res.Observed == nil {
 		blocks = append(blocks, nextBlock(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
 			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))
@@ -141,23 +120,58 @@ func (r *Replay) document(int) *document {
 	return &document{title: r.Model, file: r.File, about: about, tables: blocks}
 }
 
+// outageBlocks returns a block with the outages that nearly all runs predict, if there are no observations. Otherwise
+// it returns three blocks: the explained outages, the unexplained ones, and those predicted but not observed.
+func (r *Replay) outageBlocks(res *ReplayResult) []table {
+	if res.Observed == nil {
+		return []table{r.outages(res.Certain, "1 outage predicted", "%d outages predicted")}
+	}
+	explained := r.outages(res.Explained, "1 outage explained", "%d outages explained")
+	if !r.Complete { // keep only the caption, which has their number and their downtime
+		explained = table{caption: explained.caption, align: explained.align}
+	}
+	return []table{
+		explained,
+		r.outages(res.Unexplained, "1 observed but not predicted", "%d observed but not predicted"),
+		r.outages(res.Unobserved, "1 predicted but not observed", "%d predicted but not observed"),
+	}
+}
+
+// diagnosisTitles has the caption for each kind of ReplayDiagnosis.
+var diagnosisTitles = map[string]string{
+	"dependency":   "Possible hard dependency",
+	"common_cause": "Possible common cause",
+	"no_fault":     "Cause missing from the log",
+}
+
+// diagnosisBlock returns a block that says what pattern was found in the log, and how to correct the model.
+func diagnosisBlock(d ReplayDiagnosis) table {
+	return table{
+		kind:    listKind,
+		caption: []string{diagnosisTitles[d.Kind]},
+		rows:    [][]string{{"Found", chart.Clean(d.Text)}, {"Fix", chart.Clean(d.Help)}},
+	}
+}
+
 // totals returns a table of the share of failed requests, the downtime and the outages: one row as predicted, and one
 // as observed if there are observations. The predicted share includes its 90 % range if the runs differ visibly.
 func (res *ReplayResult) totals() table {
 	percent := func(share float64) string { return quantity.Number(100 * share) }
-	row := func(name string, t *ReplayTotals) []string {
+	row := func(name string, t *ReplayTotals, rangeText string) []string {
 		outages := strings.TrimSuffix(fmt.Sprintf("%.1f", t.Outages), ".0")
-		return []string{name, percent(t.Unavailability) + " %", quantity.Duration(t.Downtime), outages}
+		return []string{name, percent(t.Unavailability) + " %" + rangeText, quantity.Duration(t.Downtime), outages}
 	}
 	t := table{head: []string{"", "FAILED REQUESTS", "DOWNTIME", "OUTAGES"}, align: "llrr"}
 	p := &res.Predicted
-	t.rows = append(t.rows, row("predicted", &p.ReplayTotals))
-	if low, high := percent(p.Low), percent(p.High); low != high || low != percent(p.Unavailability) {
-		t.rows[0][1] += fmt.Sprintf(" (%s to %s)", low, high)
+	low, mean, high := percent(p.Low), percent(p.Unavailability), percent(p.High)
+	rangeText := ""
+	if low != mean || high != mean {
+		rangeText = fmt.Sprintf(" (%s to %s)", low, high)
 		t.after = []string{"The prediction is the mean of the runs. 90 % of the runs are within its range."}
 	}
+	t.rows = append(t.rows, row("predicted", &p.ReplayTotals, rangeText))
 	if res.Observed != nil {
-		t.rows = append(t.rows, row("observed", res.Observed))
+		t.rows = append(t.rows, row("observed", res.Observed, "" /* no range */))
 	}
 	return t
 }

@@ -176,23 +176,23 @@ func (r *Report) complete(width int) *document {
 	spreads, moreSpreads := r.spreads()
 	blocks = append(blocks, spreads...)
 	if moreSpreads {
-		blocks = append(blocks, table{after: []string{"--system NAME shows the distributions for one service."}})
+		blocks = append(blocks, textBlock("--system NAME shows the distributions for one service."))
 	}
 	budgets, moreBudgets := r.budgets() // the tables of the causes of downtime
 	blocks = append(blocks, budgets...)
 	if moreBudgets {
-		blocks = append(blocks, table{after: []string{"--system NAME shows the causes of downtime for one service."}})
+		blocks = append(blocks, textBlock("--system NAME shows the causes of downtime for one service."))
 	}
 	if s := r.resultSimulation(); s != nil && len(s.Methods) > 0 {
 		text := fmt.Sprintf("Simulated %s events. Method: %s.",
 			quantity.Number(float64(s.Events)), strings.Join(s.Methods, " and "))
-		blocks = append(blocks, table{after: []string{chart.Clean(text)}})
+		blocks = append(blocks, textBlock(chart.Clean(text)))
 	}
 	// Explain every missing measure, except that a fault tree has only an unavailability and nines.
 	notes := r.notesAbout(r.tabulated(), func(_ string, m model.Measure) bool {
 		return !r.FaultTree || m == model.Unavailability || m == model.Nines
 	})
-	blocks = append(blocks, notesBlock(notes, 0)) // 0: no limit on the number of notes
+	blocks = append(blocks, notesBlock(notes))
 	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
 }
 

@@ -129,7 +129,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 		Fix:      w.fix(),
 	}
 	r.Measured, r.Amount = w.measured()
-	r.Approximate = w.approximate
+	r.Approximate = w.approximate // details, fix and measured have set it if they wrote an approximate number
 	if r.Fix != nil {
 		r.Details = append(r.Details, r.Fix.String())
 	}
@@ -167,8 +167,8 @@ func (r *requirement) setThreshold(v *model.Verdict) {
 		r.Window = q.Window
 		r.Limit = &bound
 		r.Bound = &q.Confidence.P
-		r.Unit = "1" // a share has no unit
-	case q.Measure.Unit() == "s/y": // a downtime, which the model gives per Window
+		r.Unit = noUnit // a share has no unit
+	case q.Measure.Unit() == secondsPerYearUnit: // a downtime, which the model gives per Window
 		bound *= model.Year / q.Window
 		r.Window = q.Window
 		r.Bound = &bound
@@ -229,6 +229,17 @@ func (r *requirement) measure() model.Measure {
 	return model.Measure(r.Measure)
 }
 
+// limitsAverage reports whether the requirement has a threshold for an average. It is false for a `survives`
+// requirement, and for a limit on the downtime in single windows, such as months.
+func (r *requirement) limitsAverage() bool { return r.Bound != nil && r.Limit == nil }
+
+// allowedDowntime converts the threshold, which must be set, to seconds of downtime in a year of the given length.
+// isSLO is false if the requirement is not a limit on availability or downtime.
+func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool) {
+	atLeast := r.Operator == ">="
+	return summary.AllowedDowntime(model.Measure(r.Measure), atLeast, *r.Bound, year)
+}
+
 // shown returns the value that appears beside the requirement, and whether there is one. An answer in words, such as
 // "stays up" or "at least 99 % of months", counts as an exact value. Only an undecided requirement without a value
 // returns false.
@@ -277,23 +288,36 @@ func (r *requirement) required() string { return requirementText(r.Text, r.Name)
 func requirementText(text, target string) string {
 	text = strings.TrimPrefix(text, "require ")
 	target, _, _ = strings.Cut(target, " over ") // drop a suffix such as " over 5m", which the text has already
-	subject, _, survives := strings.Cut(text, " survives ")
-	if !survives {
-		// In a text such as "shop.reliability(30d) >= 99%", the subject is the part before the measure.
-		subject, _, _ = strings.Cut(text, " ")
-		subject, _, _ = strings.Cut(subject, "(")
-		subject = subject[:max(0, strings.LastIndexByte(subject, '.'))]
-	}
-	if subject != "" {
+	if subject := writtenSubject(text); subject != "" {
 		text = target + text[len(subject):]
 	}
 	return chart.Clean(text)
 }
 
-// answer returns the lines to print beside the requirement: its measured value, and then each of r.Details, such as
-// the shortfall and the fix. The lines are safe to display.
+// writtenSubject returns the name of the service with which the text of a requirement starts, or "" if there is none.
+// For example, it returns "shop" for both "shop survives 1 of zone" and "shop.reliability(30d) >= 99%".
+func writtenSubject(text string) string {
+	if subject, _, survives := strings.Cut(text, " survives "); survives {
+		return subject
+	}
+	firstWord, _, _ := strings.Cut(text, " ")
+	subjectAndMeasure, _, _ := strings.Cut(firstWord, "(")
+	dot := strings.LastIndexByte(subjectAndMeasure, '.')
+	if dot < 0 {
+		return ""
+	}
+	return subjectAndMeasure[:dot]
+}
+
+// answer returns the lines to print beside the requirement: its measured value, and then its details. The lines are
+// safe to display.
 func (r *requirement) answer() []string {
-	lines := []string{chart.Clean(r.Measured)}
+	return append([]string{chart.Clean(r.Measured)}, r.cleanDetails()...)
+}
+
+// cleanDetails returns a copy of r.Details, such as the shortfall and the fix, that is safe to display.
+func (r *requirement) cleanDetails() []string {
+	var lines []string
 	for _, detail := range r.Details {
 		lines = append(lines, chart.Clean(detail))
 	}

@@ -305,7 +305,8 @@ func (v value) of(m model.Measure) model.Value {
 	}
 	// out.Estimated says that the bounds are an error estimate, and are not guaranteed. Results before version 2.2
 	// have no note code to tell the two apart, so their approximate values count as estimated.
-	out.Estimated = v.NoteCode == model.EstimateCode || (v.NoteCode == "" && v.Method == model.Approximate)
+	approximateWithoutCode := v.NoteCode == "" && v.Method == model.Approximate
+	out.Estimated = v.NoteCode == model.EstimateCode || approximateWithoutCode
 	out.Simplified = v.NoteCode == model.SimplifiedCode
 	if v.Range != nil {
 		out.Range = &model.Range{Low: v.Range.P5, High: v.Range.P95}

@@ -24,12 +24,11 @@ const (
 func (o *overview) serviceTables() []table {
 	listed := *o.Report
 	listed.Results = o.listedResults()
-	shorten := o.terminal && len(o.Headline) == 1
-	if shorten && len(listed.table([]column{columnOf(model.Availability)}).rows) < 2 {
-		return nil // a table with a single service would only repeat the summary
-	}
 	leftOut := "" // a remark about the services that get no row
-	if shorten {
+	if o.terminal && len(o.Headline) == 1 {
+		if len(listed.availabilityTable().rows) < 2 {
+			return nil // a table with a single service would only repeat the summary
+		}
 		leftOut = o.keepWorst(&listed)
 	}
 	var tables []table
@@ -53,6 +52,9 @@ func (o *overview) serviceTables() []table {
 	}
 	return tables
 }
+
+// availabilityTable returns a table with only the name and the availability of each result that has one.
+func (r *Report) availabilityTable() table { return r.table([]column{columnOf(model.Availability)}) }
 
 // listedResults returns the results that get a row in the overview's tables of services. That is all of them, except
 // that output for a terminal leaves out the reads and writes of stores, unless the summary is about them.
@@ -82,15 +84,17 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 		}
 		return groups
 	}
-	groups := [][]column{steady}
 	together := slices.Concat(steady, mttf)
 	fits := func(columns []column) bool { return lineWidth(listed.table(columns).widths()) <= o.width }
-	// On a terminal, the time to failure needs no table of its own if the summary of a single service shows it.
-	summaryIsEnough := o.terminal && len(o.Headline) <= 1
-	if fits(together) || !fits(steady) {
-		groups[0] = together
-	} else if !summaryIsEnough {
-		groups = append(groups, mttf)
+	summaryShowsMTTF := o.terminal && len(o.Headline) <= 1
+	var groups [][]column
+	switch {
+	case fits(together) || !fits(steady):
+		groups = [][]column{together}
+	case summaryShowsMTTF: // so it needs no table of its own
+		groups = [][]column{steady}
+	default:
+		groups = [][]column{steady, mttf}
 	}
 	if o.summary.Measure == model.Durability {
 		return slices.Insert(groups, 0, data)
@@ -103,7 +107,7 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 // remark with the number and the availabilities of the removed services, or "" if it removed none.
 func (o *overview) keepWorst(listed *Report) string {
 	rows := 0
-	for _, row := range listed.table([]column{columnOf(model.Availability)}).rows {
+	for _, row := range listed.availabilityTable().rows {
 		if len(row) > 1 { // not a subheading
 			rows++
 		}
@@ -132,18 +136,19 @@ func (o *overview) keepWorst(listed *Report) string {
 	listed.Results = slices.Concat(pinned, services[:worstServices], others)
 
 	removed := services[worstServices:]
-	// show formats the availability of res, and records that it appears in the output.
-	show := func(res Result) string {
-		v, _ := res.Measures.Find(model.Availability)
-		o.values = append(o.values, summary.Shown{Service: res.Name, Value: v})
-		return res.Measures.text(model.Availability)
-	}
-	lowest := show(removed[0])
-	highest := show(removed[len(removed)-1])
+	lowest := o.showAvailability(removed[0])
+	highest := o.showAvailability(removed[len(removed)-1])
 	if lowest == highest {
 		return fmt.Sprintf("(%d more services, each at %s)", len(removed), lowest)
 	}
 	return fmt.Sprintf("(%d more services, from %s to %s)", len(removed), lowest, highest)
+}
+
+// showAvailability formats the availability of res, and records in o.values that it appears in the output.
+func (o *overview) showAvailability(res Result) string {
+	v, _ := res.Measures.Find(model.Availability)
+	o.values = append(o.values, summary.Shown{Service: res.Name, Value: v})
+	return res.Measures.text(model.Availability)
 }
 
 // withRemarkAfterFirstKind returns the table with a remark before its first subheading, or at the end if it has none.

@@ -112,8 +112,12 @@ func (r *Story) headline() []string {
 
 // logTime formats the time since the start of a run like a log entry, as in "12 d 03:04:05".
 func logTime(seconds float64) string {
-	rest := int(math.Mod(seconds, 86400)) // seconds since the start of the day
-	return fmt.Sprintf("%.0f d %02d:%02d:%02d", math.Floor(seconds/86400), rest/3600, rest/60%60, rest%60)
+	const day = 86400
+	days := math.Floor(seconds / day)
+	inDay := int(math.Mod(seconds, day)) // seconds since the start of the day
+	hours := inDay / 3600
+	minutes := inDay / 60 % 60
+	return fmt.Sprintf("%.0f d %02d:%02d:%02d", days, hours, minutes, inDay%60)
 }
 
 // happeningText returns a sentence that says what happened to which component, without the effects.
@@ -187,7 +191,7 @@ func (r *Story) totals() (lines []string) {
 // Events that made no requests fail are only counted.
 func (r *Story) text(style Style) string {
 	var b strings.Builder
-	style.heading(&b, r.Model, r.headline(), "")
+	style.heading(&b, r.Model, r.headline(), "" /* no caveat */)
 	b.WriteString("\n")
 	others := 0 // events that made no requests fail
 	for i := range r.Happenings {
@@ -244,7 +248,7 @@ func (r *Story) document(int) *document {
 			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), effectsText(h)})
 		}
 	}
-	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t, {after: r.totals()}}}
+	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t, textBlock(r.totals()...)}}
 }
 
 // csv returns the story as CSV, with a row for every event, including those that caused no outage.

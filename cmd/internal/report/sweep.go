@@ -64,10 +64,10 @@ func (s *Sweep) Choice(point int) []int {
 // results. Add also copies the values of the varied params, in base units, from sys into s.Varied.
 func (s *Sweep) Add(sys *model.System, results []model.Result) {
 	point := Point{Results: newResults(results)}
-	for param, value := range s.Choice(len(s.Points)) {
+	for param, valueIndex := range s.Choice(len(s.Points)) {
 		varied := &s.Varied[param]
 		i := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Name == varied.Name })
-		varied.Values[value] = sys.Params[i].Value
+		varied.Values[valueIndex] = sys.Params[i].Value
 		point.Params = append(point.Params, sys.Params[i])
 	}
 	s.Points = append(s.Points, point)
@@ -130,8 +130,8 @@ func (s *Sweep) table() table {
 	for i, p := range s.Points {
 		for _, r := range p.Results {
 			var row []string
-			for k, at := range s.Choice(i) {
-				row = append(row, chart.Clean(s.Varied[k].Written[at]))
+			for param, valueIndex := range s.Choice(i) {
+				row = append(row, chart.Clean(s.Varied[param].Written[valueIndex]))
 			}
 			if severalTargets {
 				row = append(row, r.Name)
@@ -171,7 +171,7 @@ func (s *Sweep) document(int) *document {
 		title:  s.Model,
 		file:   s.File,
 		about:  about,
-		tables: []table{legendBlock(legend), s.table(), notesBlock(notes, 0)}, // 0 shows all notes
+		tables: []table{legendBlock(legend), s.table(), notesBlock(notes)},
 	}
 }
 
@@ -210,8 +210,8 @@ func (s *Sweep) csv() string {
 	rows := [][]string{head}
 	for i, p := range s.Points {
 		var values []string
-		for k, at := range s.Choice(i) {
-			values = append(values, number(s.Varied[k].Values[at]))
+		for param, valueIndex := range s.Choice(i) {
+			values = append(values, number(s.Varied[param].Values[valueIndex]))
 		}
 		for _, r := range p.Results {
 			for _, v := range s.requestedValues(r) {

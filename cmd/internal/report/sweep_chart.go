@@ -54,47 +54,55 @@ func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 	twoParams := len(s.Varied) > 1
 	// An ordered chart colors its lines along a gradient. A dotted chart marks each point with a dot.
 	g := &chart.Curves{X: s.Varied[0].Axis, Y: axisOf(m), Ordered: twoParams, Dotted: true}
-	var values []model.Value
-	var services []target
-	lines := map[string]int{} // by name: the index in g.Lines
-	for i, p := range s.Points {
-		choice := s.Choice(i) // for each param, the index of its value at this point
-		for _, r := range p.Results {
-			v, ok := r.Measures.Find(m)
-			if !ok || (twoParams && r.Name != serviceName) {
-				continue
-			}
-			name := r.Name
-			if twoParams {
-				name = s.Varied[1].Name + " = " + s.Varied[1].Written[choice[1]]
-			}
-			at, seen := lines[name]
-			if !seen {
-				at = len(g.Lines)
-				lines[name] = at
-				g.Lines = append(g.Lines, chart.Line{Name: name})
-				services = append(services, r.target)
-			}
-			values = append(values, v)
-			q := onAxis(v)
-			// Places holds the position of each value on the axis.
-			point := chart.Point{X: s.Varied[0].Places[choice[0]], Y: q.Value, Low: q.Low, High: q.High}
-			g.Lines[at].Points = append(g.Lines[at].Points, point)
-		}
-	}
+	lines, values, firstService := s.lines(m, serviceName)
 	if len(values) == 0 {
 		return g
 	}
+	g.Lines = lines
 	service := ""
-	if twoParams || len(services) == 1 { // the chart is about a single service
-		service = services[0].label()
-		g.Marks = s.marks(m, services[0].Name)
+	if twoParams || len(lines) == 1 { // the chart is about a single service
+		service = firstService.label()
+		g.Marks = s.marks(m, firstService.Name)
 	}
 	g.Head = chartTitle(service, chartWords[m].name+" by "+strings.Join(s.paramNames(), " and "))
 	g.Below = s.subtitle(values[0])
 	g.Source = s.source(methodOf(values))
 	s.limitLines(g)
 	return g
+}
+
+// lines returns the lines of SweepChart for the measure m, all the values on them, and the service of the first line.
+func (s *Sweep) lines(m model.Measure, serviceName string) (lines []chart.Line, values []model.Value, first target) {
+	twoParams := len(s.Varied) > 1
+	lineOf := map[string]int{} // for each name, the index in lines
+	for i, p := range s.Points {
+		choice := s.Choice(i) // for each param, the index of its value at this point
+		for _, r := range p.Results {
+			v, known := r.Measures.Find(m)
+			isOtherService := twoParams && r.Name != serviceName
+			if !known || isOtherService {
+				continue
+			}
+			if len(lines) == 0 {
+				first = r.target
+			}
+			name := r.Name
+			if twoParams {
+				second := &s.Varied[1]
+				name = second.Name + " = " + second.Written[choice[1]]
+			}
+			if _, seen := lineOf[name]; !seen {
+				lineOf[name] = len(lines)
+				lines = append(lines, chart.Line{Name: name})
+			}
+			x := s.Varied[0].Places[choice[0]] // the position of the first param's value on its axis
+			y := onAxis(v)
+			line := &lines[lineOf[name]]
+			line.Points = append(line.Points, chart.Point{X: x, Y: y.Value, Low: y.Low, High: y.High})
+			values = append(values, v)
+		}
+	}
+	return lines, values, first
 }
 
 // limitLines reduces the sweep's chart g to MaxLines lines, and adds a note if it removes any. It keeps evenly spaced
@@ -132,7 +140,8 @@ func (s *Sweep) subtitle(v model.Value) string {
 // total cost and only one param varies, it adds a line at the lowest cost.
 func (s *Sweep) marks(m model.Measure, service string) []chart.Mark {
 	var marks []chart.Mark
-	if least, known := s.lowestCosts()[service]; known && m == model.TotalCost && len(s.Varied) == 1 {
+	least, known := s.lowestCosts()[service]
+	if known && m == model.TotalCost && len(s.Varied) == 1 {
 		marks = append(marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
 	}
 	for _, q := range s.System.Requirements {
@@ -192,7 +201,7 @@ func axisOf(m model.Measure) chart.Axis {
 		axis.Of = chart.Share
 	case m == model.Downtime || m == model.Planned:
 		axis.Of = chart.Time
-	case m.Unit() == "s":
+	case m.Unit() == secondsUnit:
 		axis.Of = chart.Time
 		axis.Log = true
 	}

@@ -26,11 +26,11 @@ type table struct {
 	kind    blockKind
 	caption []string   // phrases between which lines may break
 	head    []string   // column headings, or nil
-	plain   bool       // the text format omits the head
+	plain   bool       // the text format omits the column headings
 	align   string     // a letter for each column: l (left), r (right) or c (code); see aligned for the default
 	rows    [][]string // a row with a single cell is a subheading
 	bars    []float64  // the relative length of the bar beside each row, or nil
-	after   []string   // footnotes
+	after   []string   // lines of text below the rows
 
 	remark       string // a line among the rows that spans all columns
 	remarkBefore int    // the index of the row that it precedes
@@ -166,20 +166,22 @@ func (r *Report) results(width int) []table {
 	return tables
 }
 
-// cell formats the column's measure in r, or returns "" if it has no value. Data loss is shown as nines of durability,
-// and a negligible share as "0 %".
-func (c column) cell(r Measures) string {
-	v, ok := r.Find(c.measure)
+// cell formats the column's measure, or returns "" if it has no value in measures. Data loss is shown as nines of
+// durability, and a negligible share as "0 %".
+func (c column) cell(measures Measures) string {
+	v, known := measures.Find(c.measure)
 	switch {
-	case ok && negligible(v, r):
+	case !known:
+		return ""
+	case negligible(v, measures):
 		return "0 %"
-	case !ok || c.measure != model.DataLoss:
-		return r.text(c.measure)
+	case c.measure != model.DataLoss:
+		return measures.text(c.measure)
 	case v.Value == 0 && !v.Bounded:
-		return "" // infinitely many nines
+		return "" // data is never lost, which would be infinitely many nines
 	}
-	// The measure is data loss, whose complement is the durability.
-	return quantity.Shown(quantity.InNines(v.Not()))
+	durability := v.Not()
+	return quantity.Shown(quantity.InNines(durability))
 }
 
 // informativeColumns returns the columns in which at least one result of r has a value that does not just repeat

@@ -158,12 +158,18 @@ type requirementRow struct {
 	Line   int // in the model file
 }
 
+// measuredValue returns the text that appears beside the requirement.
+func (r requirementRow) measuredValue() string { return r.Answer[0] }
+
+// details returns the lines that appear below the requirement.
+func (r requirementRow) details() []string { return r.Answer[1:] }
+
 // requirements writes a table of requirements and their measured values to b. Each row starts with margin. Its details
 // follow on separate lines, which start with detailMargin.
 func (s Style) requirements(b *strings.Builder, margin, detailMargin string, list []requirementRow) {
 	t := table{align: "ll"} // two left-aligned columns
 	for _, r := range list {
-		t.rows = append(t.rows, []string{r.Mark + " " + r.Text, r.Answer[0]})
+		t.rows = append(t.rows, []string{r.Mark + " " + r.Text, r.measuredValue()})
 	}
 	t, widths := t.fitted(s.width - len(margin))
 	for i, r := range list {
@@ -173,7 +179,7 @@ func (s Style) requirements(b *strings.Builder, margin, detailMargin string, lis
 			}
 			fmt.Fprintf(b, "%s%s\n", margin, line)
 		}
-		for _, text := range r.Answer[1:] {
+		for _, text := range r.details() {
 			s.paragraph(b, detailMargin, text, s.dim)
 		}
 	}
@@ -288,15 +294,18 @@ func (t table) columns(from, to int) table {
 	return out
 }
 
-// fitted returns the table and its column widths, adjusted to fit into room terminal columns. Only text columns, which
-// are the left-aligned ones, give way. If the last column is text that is too narrow to shrink, fitted drops it, and
-// repeats that while more than two columns remain. If the table is still too wide, it narrows the widest text column.
+// fitted returns the table and its column widths, adjusted to fit into room terminal columns. Only the left-aligned
+// columns, which hold text, give way:
+//
+//  1. While the last column is text that is too narrow to wrap, such as "line 12", it is dropped. Two columns remain.
+//  2. If the table is still too wide, the widest text column is narrowed, so that its cells wrap.
 func (t table) fitted(room int) (table, []int) {
 	t.align = t.aligned()
 	widths := t.widths()
 	for len(widths) > 2 && lineWidth(widths) > room {
 		last := len(widths) - 1
-		if t.align[last] != 'l' || widths[last] >= minTextWidth {
+		isNarrowText := t.align[last] == 'l' && widths[last] < minTextWidth
+		if !isNarrowText {
 			break
 		}
 		widths = widths[:last]
@@ -340,7 +349,7 @@ func (t table) lines(row []string, widths []int) []string {
 	start := 0 // where the current column starts
 	// A row may have fewer cells than there are columns, or more if fitted has dropped columns.
 	for i, width := range widths[:min(len(widths), len(row))] {
-		for k, part := range wrapCell(row[i], width) {
+		for k, part := range wrapCell(row[i], width) { // part goes on line k of the row
 			if k == len(lines) {
 				lines = append(lines, "")
 			}

@@ -13,6 +13,16 @@ import (
 // a confidence level, as in "with 95%", are judged by it. A `survives` requirement has no value. It says that a service
 // must stay up through certain failures.
 
+// The units that model.Measure.Unit returns.
+const (
+	noUnit             = "1" // a probability, a share or a number of nines
+	secondsUnit        = "s"
+	secondsPerYearUnit = "s/y" // downtime
+	eventsPerYearUnit  = "1/y"
+	outagesUnit        = "outages"
+	moneyPerMonthUnit  = "money/mo"
+)
+
 // A verdictWriter puts the values of one verdict into words.
 type verdictWriter struct {
 	*model.Verdict
@@ -49,7 +59,7 @@ func (w *verdictWriter) describe(v model.Value) (text, amount string) {
 		return "infinite", ""
 	case v.Measure == model.Met && v.Method == model.Approximate:
 		amount = w.windowBounds(v)
-	case v.Measure.Unit() == "money/mo":
+	case v.Measure.Unit() == moneyPerMonthUnit:
 		amount = w.withCurrency(w.write(v))
 	default:
 		amount = w.distinctValue(v)
@@ -65,12 +75,11 @@ func withUnit(amount string, m model.Measure, window float64) string {
 		return "met in " + amount + " of " + windowsName(window)
 	case m == model.Nines:
 		return amount + " nines"
-		// The unit "s/y" is seconds per year, as for downtime. The unit "1/y" is events per year.
-	case m.Unit() == "s/y":
+	case m.Unit() == secondsPerYearUnit:
 		return amount + " " + perWindow(window)
-	case m.Unit() == "1/y":
+	case m.Unit() == eventsPerYearUnit:
 		return amount + " per year"
-	case m.Unit() == "money/mo":
+	case m.Unit() == moneyPerMonthUnit:
 		return amount + " per month"
 	}
 	return amount
@@ -134,7 +143,7 @@ func (w *verdictWriter) windowBounds(v model.Value) string {
 
 // inUnitOfBound converts a downtime per year to the period that the requirement uses. Other values stay as they are.
 func (w *verdictWriter) inUnitOfBound(v model.Value) model.Value {
-	if v.Measure.Unit() == "s/y" {
+	if v.Measure.Unit() == secondsPerYearUnit {
 		scale := w.Requirement.Window / model.Year
 		v.Value *= scale
 		v.Low *= scale
@@ -160,7 +169,8 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 	unit := ""
 	// A measure near one is a probability such as availability. Its complement is 1 minus the value, and a complement
 	// of 0 would be infinitely many nines.
-	if x.Measure.NearOne() && x.Complement.Value > 0 && strings.HasSuffix(w.Requirement.Text, " nines") {
+	hasFiniteNines := x.Measure.NearOne() && x.Complement.Value > 0
+	if hasFiniteNines && strings.HasSuffix(w.Requirement.Text, " nines") {
 		x = quantity.InNines(x)
 		bound = quantity.InNines(bound)
 		unit = " nines"
@@ -173,14 +183,23 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 			w.approximate = w.approximate || quantity.FormBetween(x, extra).IsApproximate()
 		}
 	case x.Method == model.Exact && text == valueText(bound):
-		// Add digits until the value looks different from the threshold.
-		for digits := 4; digits < maxVerdictDigits; digits++ {
-			if closer := withDigits(x, bound.Value, digits); closer != withDigits(bound, bound.Value, digits) {
-				return closer + unit
-			}
+		if longer, differs := distinctFrom(x, bound); differs {
+			text = longer
 		}
 	}
 	return text + unit
+}
+
+// distinctFrom writes the exact value x with the fewest digits, beyond the usual three, at which it looks different
+// from the threshold. differs is false if the two look the same at any number of digits below maxVerdictDigits.
+func distinctFrom(x, threshold model.Value) (text string, differs bool) {
+	for digits := 4; digits < maxVerdictDigits; digits++ {
+		text := withDigits(x, threshold.Value, digits)
+		if text != withDigits(threshold, threshold.Value, digits) {
+			return text, true
+		}
+	}
+	return "", false
 }
 
 // maxVerdictDigits limits the digits that set a value apart from its threshold. Beyond it, rounding errors show.
@@ -231,10 +250,10 @@ func withDigits(x model.Value, bound float64, digits int) string {
 		// Calculate the percentage 100 - 100q with 200 bits, because a float64 would lose the last digits of q.
 		p := new(big.Float).SetPrec(200).Sub(big.NewFloat(100), big.NewFloat(100*q))
 		return p.Text('f', quantity.Decimals(100*q, digits)) + " %"
-	case m.Unit() == "s" || m.Unit() == "s/y":
+	case m.Unit() == secondsUnit || m.Unit() == secondsPerYearUnit:
 		name, unit := quantity.TimeUnit(bound) // unit is the length of the named unit in seconds
 		return quantity.Significant(x.Value/unit, digits) + " " + name
-	case m.Unit() == "1" && m != model.Nines && x.Value >= quantity.Small: // a probability that is not tiny
+	case m.Unit() == noUnit && m != model.Nines && x.Value >= quantity.Small: // a probability that is not tiny
 		return quantity.Significant(100*x.Value, digits) + " %"
 	}
 	return quantity.Significant(x.Value, digits)

@@ -38,7 +38,8 @@ func (w *verdictWriter) details() []string {
 		lines = append(lines, text)
 	}
 	// With --sure, the chance decides the verdict, so the distance of the value from the threshold is not given.
-	if w.Status == model.Fail && w.Value != nil && w.Wanted == 0 && quantity.Finite(w.Value.Value) {
+	decidedByValue := w.Wanted == 0 && w.Value != nil
+	if w.Status == model.Fail && decidedByValue && quantity.Finite(w.Value.Value) {
 		lines = append(lines, w.shortfall())
 	}
 	return lines
@@ -73,15 +74,15 @@ func (w *verdictWriter) shortfall() string {
 		return " " + above
 	}
 	switch m.Unit() {
-	case "s/y": // downtime, in seconds per year
+	case secondsPerYearUnit:
 		return w.derived(m, distance) + direction("over the error budget", "less than required")
-	case "s":
+	case secondsUnit:
 		return w.derived(m, distance) + direction("too long", "too short")
-	case "1/y": // events per year
+	case eventsPerYearUnit:
 		return w.derivedNumber(distance) + direction("too many", "too few") + " per year"
-	case "outages":
+	case outagesUnit:
 		return w.derivedNumber(distance) + direction("too many", "too few")
-	case "money/mo":
+	case moneyPerMonthUnit:
 		amount := w.withCurrency(w.derived(m, distance))
 		return amount + " per month" + direction("over the limit", "less than required")
 	}
@@ -111,7 +112,9 @@ func (w *verdictWriter) downtimeShortfall() string {
 	allowed := downtime(bound.Value, bound.Complement.Value)
 	excess := func(x, complement float64) float64 { return downtime(x, complement) - allowed }
 	comparison := " over the error budget"
-	if w.Requirement.AtLeast != m.MoreIsBetter() { // unusually, the requirement asks for a minimum of downtime
+	// This is unusual: "availability <= x" or "unavailability >= x".
+	asksForDowntime := w.Requirement.AtLeast != m.MoreIsBetter()
+	if asksForDowntime {
 		comparison = " less than required"
 	}
 	total := w.derived(model.Downtime, downtime)
@@ -194,21 +197,28 @@ func survivalFailure(v model.Verdict) string {
 	// differ by at most UpTolerance count as equal.
 	best, worst := v.AtBest, v.Answered
 	varies := best > worst+model.UpTolerance
+	allFailInEveryCase := best <= model.UpTolerance
+	allFailInSomeCase := worst <= model.UpTolerance
 	switch {
-	case best <= model.UpTolerance:
+	case allFailInEveryCase:
 		return "down " + when
 	case always && varies:
 		return "some requests fail " + when
-	case worst <= model.UpTolerance:
+	case allFailInSomeCase:
 		return "some or all requests fail " + when
 	}
 	share := summary.Percent(1 - worst)
 	if varies {
 		share = "up to " + share
 	}
-	// Round the percentage down to one decimal. The 1e-9 keeps a rounding error from making it 0.1 too low.
-	accepted := strconv.FormatFloat(math.Floor(1000*worst+1e-9)/10, 'f', -1, 64)
-	return fmt.Sprintf("%s of requests fail %s (`up at %s%%` would allow that)", share, when, accepted)
+	return fmt.Sprintf("%s of requests fail %s (`up at %s%%` would allow that)", share, when, percentRoundedDown(worst))
+}
+
+// percentRoundedDown formats a share as a percentage with at most one decimal, so that 0.6667 becomes "66.6".
+func percentRoundedDown(share float64) string {
+	const roundingMargin = 1e-9 // keeps a rounding error from making the result 0.1 too low
+	perMille := math.Floor(1000*share + roundingMargin)
+	return strconv.FormatFloat(perMille/10, 'f', -1, 64)
 }
 
 // breakingFailures returns a clause that lists the failures that a service does not survive, such as "lb or db fails".

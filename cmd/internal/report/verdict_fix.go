@@ -51,20 +51,25 @@ func (w *verdictWriter) fix() *fix {
 	var actions []string
 	for _, change := range changes {
 		actions = append(actions, chart.Clean(change.String()))
-		f.Failover = max(f.Failover, change.Takeover) // Takeover is the assumed failover time, or 0 for none
-		f.Fallback = f.Fallback || change.Change == model.Fallback
-		if premise := chart.Clean(summary.Premise(change)); premise != "" && !slices.Contains(f.Assumes, premise) {
-			f.Assumes = append(f.Assumes, premise)
-		}
-		// Even a short failover is an outage, so a spare lowers the number of outages only if it takes over instantly.
-		addsSecondReplica := change.Change == model.OneMore && change.Parts == 1
-		addsSpare := change.Change == model.Fallback || addsSecondReplica
-		if addsSpare && change.Takeover == 0 && model.CountsOutages(w.Requirement.Measure) {
-			f.InstantFailover = true
-		}
+		f.addAssumptions(change, w.Requirement.Measure)
 	}
 	f.Action = strings.Join(actions, ", and ")
 	return f
+}
+
+// addAssumptions records in f what the predicted effect of a change on the measure m assumes.
+func (f *fix) addAssumptions(change model.Improvement, m model.Measure) {
+	f.Failover = max(f.Failover, change.Takeover) // Takeover is the assumed failover time, or 0 for none
+	f.Fallback = f.Fallback || change.Change == model.Fallback
+	if premise := chart.Clean(summary.Premise(change)); premise != "" && !slices.Contains(f.Assumes, premise) {
+		f.Assumes = append(f.Assumes, premise)
+	}
+	// Even a short failover is an outage, so a spare lowers the number of outages only if it takes over instantly.
+	addsSecondReplica := change.Change == model.OneMore && change.Parts == 1
+	addsSpare := change.Change == model.Fallback || addsSecondReplica
+	if addsSpare && change.Takeover == 0 && model.CountsOutages(m) {
+		f.InstantFailover = true
+	}
 }
 
 // resultAfterFix formats the value that the required measure has after the plan or, without a plan, after the remedy.
@@ -146,8 +151,11 @@ func (f *fix) outcome() string {
 	return "→ " + f.Result + " (not enough alone)"
 }
 
+// noScope is the scope of a sentence that need not say which requirements or services it is for.
+const noScope = ""
+
 // lines writes the fix as one line, or as two if it is wider than width, so that the result stays in one piece. scope
-// follows the label, as in "fix for both".
+// follows the label, as " for both" does in "fix for both".
 func (f *fix) lines(scope string, width int) []string {
 	change := chart.Clean(f.label() + scope + ": " + f.Action + f.condition())
 	if f.Result == "" {
@@ -157,7 +165,7 @@ func (f *fix) lines(scope string, width int) []string {
 }
 
 // String returns the label, action and result of the fix on one line.
-func (f *fix) String() string { return f.lines("", math.MaxInt)[0] }
+func (f *fix) String() string { return f.lines(noScope, math.MaxInt)[0] }
 
 // fixAssumptions returns a sentence with the assumptions behind the fixes of some requirements: the longest failover
 // time and each distinct premise. Only fixes with a predicted result count. It returns "" if there is nothing to list.

@@ -47,12 +47,12 @@ func (r *Report) Verify(simulated []model.Result, s *Simulation) {
 			if !ok || !agreement.Comparable(v, sim) {
 				continue
 			}
-			sign, _ := quantity.Bound(sim) // not "" if the simulation gives only one bound
+			boundSign, _ := quantity.Bound(sim) // not "" if the simulation gives only one bound
 			res.Verified = append(res.Verified, verified{
 				Measure:   v.Measure,
 				Simulated: newValue(sim),
 				Agrees:    agreement.Agree(v, sim),
-				Seen:      sign == "",
+				Seen:      boundSign == "",
 			})
 		}
 	}
@@ -84,7 +84,7 @@ func (r *Report) verified() (all []table) {
 		}
 		for _, v := range res.Verified {
 			if res.Measures[v.Measure].Method == model.Simulated { // this compares two simulations
-				t.head[1] = "RESULT"
+				t.head = []string{"MEASURE", "RESULT", "SIMULATED", ""}
 			}
 			// Wrap the value in Measures to format it like the calculated one.
 			simulated := Measures{v.Measure: v.Simulated}.text(v.Measure)
@@ -98,7 +98,7 @@ func (r *Report) verified() (all []table) {
 		const format = "The cross-check simulated %d runs (%s events, seed %d). " +
 			"Its intervals all hold together with %g %% confidence."
 		text := fmt.Sprintf(format, v.Runs, quantity.Number(float64(v.Events)), v.Seed, 100*(1-v.Error))
-		all = append(all, table{after: []string{text}})
+		all = append(all, textBlock(text))
 	}
 	return all
 }

@@ -56,26 +56,23 @@ func (m Measures) upgrade() (differs bool) {
 			m[name] = v.withComplement()
 		}
 	}
-	up, hasUp := m[model.Availability]
+	timeUp, hasTimeUp := m[model.Availability]
 	served, hasServed := m[version1Served]
-	if !hasUp {
+	if !hasTimeUp {
 		return false
 	}
 	delete(m, version1Served)
-	// The two agree if they differ by at most sameTolerance relative to the unavailability, plus a rounding error.
-	const rounding = 1e-15
-	if hasServed && math.Abs(served.Value-up.Value) <= sameTolerance*(1-up.Value)+rounding {
-		// Both definitions agree, so the other measures stay valid.
-		if u, ok := m[model.Unavailability]; ok { // it is more precise than 1 - up
-			up.Complement = &u.Value
-			up.ComplementLow, up.ComplementHigh = u.Low, u.High
+	if hasServed && definitionsAgree(timeUp.Value, served.Value) { // the other measures stay valid
+		if u, ok := m[model.Unavailability]; ok { // it is more precise than 1 - timeUp
+			timeUp.Complement = &u.Value
+			timeUp.ComplementLow, timeUp.ComplementHigh = u.Low, u.High
 		}
-		m[model.Availability] = up
-		m[model.TimeUp] = up
+		m[model.Availability] = timeUp
+		m[model.TimeUp] = timeUp
 		return false
 	}
 
-	m[model.TimeUp] = up
+	m[model.TimeUp] = timeUp
 	basedOnTimeUp := []model.Measure{
 		model.Availability, model.Unavailability, model.Nines, model.Downtime,
 		model.PointAvailability, model.IntervalAvailability,
@@ -87,6 +84,13 @@ func (m Measures) upgrade() (differs bool) {
 		m.setAvailability(served)
 	}
 	return true
+}
+
+// definitionsAgree reports whether the share of time up equals the share of requests served. They may differ by
+// sameTolerance relative to the share of time down, plus a rounding error.
+func definitionsAgree(timeUp, served float64) bool {
+	const rounding = 1e-15
+	return math.Abs(served-timeUp) <= sameTolerance*(1-timeUp)+rounding
 }
 
 // setAvailability stores an availability, which must have its complement, along with the unavailability, downtime and

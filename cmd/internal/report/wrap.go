@@ -29,11 +29,11 @@ func belongTogether(words []string, n int) bool {
 	before := words[n-1]
 	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open
 	// "≈" stays with the word after it, and "±" with the words on both sides.
-	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign || words[n] == quantity.SimulatedSign
+	besideMark := before == quantity.ApproxSign || before == quantity.SimulatedSign || words[n] == quantity.SimulatedSign
 	unitOfNumber := endsInDigit(before) && isUnit(words[n])
-	// A duration such as "4 h 25 m" stays in one piece.
-	secondHalf := isUnit(before) && endsInDigit(words[n]) && n+1 < len(words) && isUnit(words[n+1])
-	return insideCode || afterMark || unitOfNumber || secondHalf
+	nextIsUnit := n+1 < len(words) && isUnit(words[n+1])
+	continuesDuration := isUnit(before) && endsInDigit(words[n]) && nextIsUnit // the "25" in "4 h 25 m"
+	return insideCode || besideMark || unitOfNumber || continuesDuration
 }
 
 // units lists the words that stay on the line of the number before them.
