@@ -255,46 +255,57 @@ func IsAbsenceCode(code string) bool {
 // same measures for the same reason share one note, at the position of the first target. Different limits get separate
 // notes.
 func AbsenceDiagnostics(results []Result) []Diagnostic {
-	type key struct {
-		reason          Reason
-		measures, limit string // the names of the absent measures, and the limit that was reached, if any
+	var notes []Diagnostic
+	for _, g := range groupAbsences(results) {
+		reason := g.first.Reason
+		effect := consequence(g.first, distinct(g.targets))
+		cause := reason.Because(distinct(g.subjects)...)
+		notes = append(notes, Diagnostic{
+			Severity: Note,
+			Code:     reason.Code(),
+			Summary:  effect + ": " + cause + ".",
+			Help:     reasons[reason].help,
+			Pos:      g.pos,
+		})
 	}
-	type group struct {
-		first             Absence
-		pos               Pos
-		targets, subjects []string
+	return notes
+}
+
+// An absenceGroup collects the absences that share one note.
+type absenceGroup struct {
+	first    Absence  // the others have the same reason and measures
+	pos      Pos      // the position of the first target
+	targets  []string // the names of the targets that lack the measures
+	subjects []string // the Subjects of all the absences
+}
+
+// groupAbsences groups the absences in results by their reason, their measures and the limit that was reached, if any.
+// The groups are in the order in which they first appear.
+func groupAbsences(results []Result) []*absenceGroup {
+	type groupKey struct {
+		reason   Reason
+		measures string // the list of their names, as text because a slice cannot be part of a map key
+		limit    string
 	}
-	var groups []*group
-	byKey := map[key]*group{}
+	var groups []*absenceGroup
+	byKey := map[groupKey]*absenceGroup{}
 	for _, r := range results {
 		for _, a := range r.Absent {
-			k := key{reason: a.Reason, measures: fmt.Sprint(measureNames(a.Measures))}
+			key := groupKey{reason: a.Reason, measures: fmt.Sprint(measureNames(a.Measures))}
 			if a.Limit {
-				k.limit = fmt.Sprint(a.Subjects)
+				key.limit = fmt.Sprint(a.Subjects)
 			}
-			g := byKey[k]
+			g := byKey[key]
 			if g == nil {
-				g = &group{first: a, pos: r.Target.Pos}
-				byKey[k] = g
+				g = &absenceGroup{first: a, pos: r.Target.Pos}
+				byKey[key] = g
 				groups = append(groups, g)
 			}
 			g.targets = append(g.targets, r.Target.Name)
 			g.subjects = append(g.subjects, a.Subjects...)
 		}
 	}
-	var notes []Diagnostic
-	for _, g := range groups {
-		reason := g.first.Reason
-		summary := consequence(g.first, distinct(g.targets)) + ": " + reason.Because(distinct(g.subjects)...) + "."
-		notes = append(notes, Diagnostic{
-			Severity: Note,
-			Code:     reason.Code(),
-			Summary:  summary,
-			Help:     reasons[reason].help,
-			Pos:      g.pos,
-		})
-	}
-	return notes
+	return groups
 }
 
 // consequence says which measures the targets lack, as in "Time to failure is unknown for shop". If a limit was reached
@@ -317,7 +328,8 @@ func consequence(a Absence, targets []string) string {
 func measureNames(measures []Measure) []string {
 	var names []string
 	for _, m := range measures {
-		if (m == MTBF || m == MeanUp) && slices.Contains(measures, MeanOutage) {
+		isImplied := (m == MTBF || m == MeanUp) && slices.Contains(measures, MeanOutage)
+		if isImplied {
 			continue
 		}
 		switch {
@@ -325,7 +337,7 @@ func measureNames(measures []Measure) []string {
 			names = slices.Insert(names, 0, m.Called()) // Called is the name of m in a sentence
 		case m == CausesOfDowntime:
 			names = append(names, "the breakdown by cause")
-		case m.index() >= 0: // m is in the table of measures
+		case m.isListed():
 			names = append(names, m.Called())
 		}
 	}

@@ -21,29 +21,31 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	}
 	if startChance, failedState := c.startOf(i); startChance != nil && int(s[i]) == failedState {
 		s = slices.Clone(s)
-		c.move(s, i, 0) // it has started after all, and state 0 is up
+		c.move(s, i, upState) // it has started after all
 	}
 	// Collect the possible results in three lists, by what the slot was doing before the part took it.
-	var promoting, busy, idle []Joint
+	var wasPromotingPart, wasFailingOver, wasRunning []Joint
 	for _, role := range c.Ties[i].Roles {
 		m := uint16(role.Member)
 		for _, p := range c.slotsOf[role.Group] {
 			if c.slotNode(p).Kind != Standby || !c.condition(s, p, m).Answers() {
 				continue
 			}
+			before := c.slotState(s, p)
 			next := slices.Clone(s)
 			setHolder(c.slotState(next, p), running, m)
-			switch w := c.slotState(s, p); {
-			case holdsCandidate(w) && w[candidateWord] == m:
-				promoting = append(promoting, next)
-			case w[phaseWord] != running:
-				busy = append(busy, next)
+			switch {
+			case holdsCandidate(before) && before[candidateWord] == m:
+				wasPromotingPart = append(wasPromotingPart, next)
+			case before[phaseWord] != running:
+				wasFailingOver = append(wasFailingOver, next)
 			case !c.wouldFailBack(next, p):
-				idle = append(idle, next)
+				wasRunning = append(wasRunning, next)
 			}
 		}
 	}
-	for _, states := range [][]Joint{promoting, busy, idle} {
+	byPreference := [][]Joint{wasPromotingPart, wasFailingOver, wasRunning}
+	for _, states := range byPreference {
 		if len(states) > 0 {
 			return states[pick(len(states))]
 		}

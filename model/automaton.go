@@ -47,6 +47,12 @@ type Automaton struct {
 	States []State
 }
 
+// The numbers of the states of an Automaton that have a fixed meaning.
+const (
+	upState   = 0 // every part starts in this state, which has one clock for each failure mode
+	downState = 1 // the only other state of a static part, a timer, or a part that represents maintenance
+)
+
 // A State is one state of an Automaton. A state without clocks is never left.
 type State struct {
 	Condition Condition
@@ -92,54 +98,72 @@ func NewAutomaton(modes []Mode) Automaton {
 	return a
 }
 
-// failureStates returns the states that a part passes through after a failure in mode m. They are, in order and as far
-// as m has them: undetected, in repair, waiting for readmission, and stale. Each leads to the next, and the last leads
-// back to state 0. If the failure is never repaired, the last state has no clock.
+// failureStates returns the states that a part passes through after a failure in mode m. Each leads to the next, and
+// the last leads back to upState. If the failure is never repaired, the last state has no clock.
 //
-// index is the position of m among the part's modes. first is the index that the first returned state will have.
-func failureStates(m *Mode, index, first int) []State {
-	var states []State
-	// next appends a state that leads to the following state after a time with the distribution law.
-	next := func(c Condition, law dist.Law) {
-		s := State{Condition: c, Mode: index}
-		if law != nil {
-			s.Clocks = []Clock{{Law: law, To: first + len(states) + 1}}
+// modeIndex is the position of m among the part's modes. first is the index that the first returned state will have.
+func failureStates(m *Mode, modeIndex, first int) []State {
+	stages := m.stages()
+	states := make([]State, len(stages))
+	for i, stage := range stages {
+		states[i] = State{Condition: stage.condition, Mode: modeIndex}
+		if stage.duration == nil {
+			continue
 		}
-		states = append(states, s)
-	}
-	// A hidden failure first has an undetected state, unless it is detected at once.
-	hasUndetectedState := m.Kind.Hidden() && m.Detect.Mean() > 0
-	if hasUndetectedState {
-		next(m.Kind.Info().First, m.Detect)
-	}
-	endsUndetected := m.neverDetected() && hasUndetectedState // a hang that has no Down state
-	if !endsUndetected {
-		repair := m.Repair
-		if repair == nil && m.Starts != nil {
-			// This is a failure to start that has no repair. The standby resets this state, so the clock never runs and
-			// its mean time is arbitrary.
-			repair = dist.Exponential{MeanTime: 1}
+		next := first + i + 1
+		if i == len(stages)-1 {
+			next = upState
 		}
-		next(Down, repair)
-		if repair == nil { // the failure is permanent
-			return states
-		}
+		states[i].Clocks = []Clock{{Law: stage.duration, To: next, Shift: stage.shift}}
 	}
-	states[len(states)-1].Clocks[0].Shift = m.Shift // the working hours apply to the clock of the Down state
+	return states
+}
+
+// A failureStage is one step on the way from a failure to the recovery.
+type failureStage struct {
+	condition Condition
+	duration  dist.Law // nil if the stage never ends
+	shift     *Shift   // the working hours in which it proceeds; nil means at any time
+}
+
+// stages returns the stages of a failure in mode m. They are, in order and as far as m has them: undetected, in repair,
+// waiting for readmission, and stale.
+func (m *Mode) stages() []failureStage {
+	var stages []failureStage
+	undetected := failureStage{condition: m.Kind.Info().First, duration: m.Detect}
+	inRepair := failureStage{condition: Down, duration: m.Repair, shift: m.Shift}
+	if m.Repair == nil && m.Starts != nil {
+		// This is a failure to start that has no repair. The standby resets this state, so the clock never runs and its
+		// mean time is arbitrary.
+		inRepair.duration = dist.Exponential{MeanTime: 1}
+	}
+
+	isUndetectedAtFirst := m.Kind.Hidden() && m.Detect.Mean() > 0
+	switch {
+	case !isUndetectedAtFirst:
+		stages = append(stages, inRepair)
+	case m.neverDetected(): // a hang that ends by itself
+		undetected.shift = m.Shift
+		stages = append(stages, undetected)
+	default:
+		stages = append(stages, undetected, inRepair)
+	}
+	if inRepair.duration == nil { // the failure is permanent
+		return stages
+	}
 	if m.Readmit != nil {
-		next(Down, m.Readmit)
+		stages = append(stages, failureStage{condition: Down, duration: m.Readmit})
 	}
 	if m.Resync != nil {
-		next(Stale, m.Resync)
+		stages = append(stages, failureStage{condition: Stale, duration: m.Resync})
 	}
-	states[len(states)-1].Clocks[0].To = 0 // the last state leads back to up
-	return states
+	return stages
 }
 
 // awaitsReadmission reports whether the part has been repaired in the given state, but its group has not yet taken it
 // back. That is the second Down state of a failure mode.
 func (a *Automaton) awaitsReadmission(state int) bool {
-	if state == 0 {
+	if state == upState {
 		return false
 	}
 	before, now := &a.States[state-1], &a.States[state]
@@ -154,9 +178,11 @@ func StaticAutomaton() Automaton {
 
 // Repairable reports whether the part always recovers from a failure. It is true for a part that never fails.
 func (a *Automaton) Repairable() bool {
+	if neverFails := len(a.States) <= 1; neverFails {
+		return true
+	}
 	for i := range a.States {
-		// A state without clocks is never left. If it is the only state, the part simply stays up.
-		if len(a.States[i].Clocks) == 0 && len(a.States) > 1 {
+		if len(a.States[i].Clocks) == 0 { // the state is never left
 			return false
 		}
 	}
@@ -166,7 +192,7 @@ func (a *Automaton) Repairable() bool {
 // Renews reports whether some state leads back to state 0, so that the part can become new again.
 func (a *Automaton) Renews() bool {
 	return slices.ContainsFunc(a.States, func(s State) bool {
-		return slices.ContainsFunc(s.Clocks, func(c Clock) bool { return c.To == 0 })
+		return slices.ContainsFunc(s.Clocks, func(c Clock) bool { return c.To == upState })
 	})
 }
 
@@ -287,7 +313,13 @@ func (k ModeKind) Hidden() bool { return k.Info().First != Down }
 // NeedsRepairer reports whether a failure in this mode occupies a repairer. A permanent failure, a restart and
 // maintenance at random times do not.
 func (m *Mode) NeedsRepairer() bool {
-	return m.Repair != nil && !m.Kind.Info().Returns && m.Round == nil
+	isPermanent := m.Repair == nil
+	return !isPermanent && !m.Kind.Info().Returns && !m.isMaintenance()
+}
+
+// isMaintenance reports whether the mode is not a failure, but maintenance at random times.
+func (m *Mode) isMaintenance() bool {
+	return m.Round != nil
 }
 
 // A Mode is one failure mode of a part. Each mode has a clock for its time to failure. These clocks all start when the

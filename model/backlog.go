@@ -58,56 +58,83 @@ func (s *System) nonInspections() []int {
 	return work
 }
 
-// backlogs steps through the calendar of some maintenances, and groups the rounds that may wait for each other. work
-// holds their indexes in s.Maintenances. It assumes that every round takes its usual length, and that one round in each
-// backlog also takes its extra time. Longer delays are ignored, and rare is roughly their probability. If repairs is
-// set, rounds also wait for repairs.
+// backlogs groups the rounds of some maintenances that may wait for each other. work holds their indexes in
+// s.Maintenances. It assumes that every round takes its usual length, and that one round in each backlog also takes its
+// extra time. Longer delays are ignored, and rare is roughly their probability. If countRepairs is set, rounds also
+// wait for repairs.
 //
 // If the maintenances have no common period, or need more time than there is, it returns a single backlog in which
 // every maintenance waits for all others and skips rounds.
-func (s *System) backlogs(work []int, rare float64, repairs bool) []backlog {
+func (s *System) backlogs(work []int, rare float64, countRepairs bool) []backlog {
 	if len(work) == 0 {
 		return nil
 	}
-	all := make([]Maintenance, len(work))
-	lengths := make([]roundLength, len(work))
+	maintenances := make([]Maintenance, len(work))
+	jobs := make([]maintenanceJob, len(work))
 	queues := s.crewQueues()
 	rareEach := rare / float64(len(work)) // each maintenance gets an equal share of the probability
-	load := 0.0                           // the share of the time in which a round is under way
+	utilization := 0.0                    // the share of the time in which a round is under way
 	for i, k := range work {
-		all[i] = s.Maintenances[k]
-		lengths[i] = s.roundLength(&all[i], rareEach)
-		if repairs && all[i].waitsForRepairs() {
-			lengths[i] = s.withRepairs(lengths[i], s.awaitedParts(&all[i]), queues, rareEach)
+		m := &s.Maintenances[k]
+		length := s.roundLength(m, rareEach)
+		if countRepairs && m.waitsForRepairs() {
+			length = s.withRepairs(length, s.awaitedParts(m), queues, rareEach)
 		}
-		load += lengths[i].usual / all[i].Every
+		maintenances[i] = *m
+		jobs[i] = maintenanceJob{maintenance: k, every: m.Every, length: length}
+		utilization += length.usual / m.Every
 	}
-	calendar, ok := NewCalendar(all)
-	if !ok || !(load < 1) { // there is no common period, or the work never catches up (or load is NaN)
-		var endless backlog
-		for _, k := range slices.Concat(work, work) { // listed twice, so that each also comes after all others
-			endless = append(endless, queuedRound{maintenance: k, skips: true})
-		}
-		return []backlog{endless}
+	calendar, hasCommonPeriod := NewCalendar(maintenances)
+	catchesUp := utilization < 1 // false for NaN
+	if !hasCommonPeriod || !catchesUp {
+		return []backlog{endlessBacklog(work)}
 	}
-	// The usual lengths fit into one period, so the second period starts with the same backlog as all later ones.
-	const periods = 2
+	return playCalendar(calendar, jobs)
+}
+
+// A maintenanceJob says how often the rounds of one maintenance are due, and how long they take.
+type maintenanceJob struct {
+	maintenance int     // index of System.Maintenances
+	every       float64 // seconds
+	length      roundLength
+}
+
+// endlessBacklog returns a backlog in which each of the given maintenances waits for all others and skips rounds.
+func endlessBacklog(work []int) backlog {
+	var endless backlog
+	for _, k := range slices.Concat(work, work) { // listed twice, so that each also comes after all others
+		endless = append(endless, queuedRound{maintenance: k, skips: true})
+	}
+	return endless
+}
+
+// playCalendar steps through the due times of a calendar, and groups the rounds that may wait for each other. The
+// calendar refers to maintenances by their positions in jobs. Their usual lengths must fit into one period.
+func playCalendar(calendar Calendar, jobs []maintenanceJob) []backlog {
+	const periods = 2 // the second period starts with the same backlog as all later ones
 	var found []backlog
-	var usualEnd, latestEnd float64 // when the rounds so far end, without and with a rare event
+	usualEnd := 0.0  // when the rounds so far end if each takes its usual length
+	latestEnd := 0.0 // when they end if one of them also takes its extra time
 	for period := range periods {
-		for _, due := range calendar.Dues { // the moments within one period at which rounds are due
+		for _, due := range calendar.Dues {
 			at := due.At + float64(period)*calendar.Period
-			for _, i := range due.Rounds { // i indexes work, all and lengths
-				// A round that cannot be delayed begins a new backlog.
-				if found == nil || at >= latestEnd {
-					found = append(found, nil)
+			for _, i := range due.Rounds {
+				job := jobs[i]
+				if startsOnTime := at >= latestEnd; startsOnTime || found == nil {
+					found = append(found, backlog{})
 				}
-				// If the wait can last a whole period of this maintenance, its next round can be skipped.
-				round := queuedRound{maintenance: work[i], due: at, skips: latestEnd-at >= all[i].Every}
-				found[len(found)-1] = append(found[len(found)-1], round)
-				usualEnd = max(usualEnd, at) + lengths[i].usual
-				// The rare event happens either in an earlier round or in this one.
-				latestEnd = max(max(latestEnd, at)+lengths[i].usual, usualEnd+lengths[i].extra)
+				longestWait := latestEnd - at
+				current := &found[len(found)-1]
+				*current = append(*current, queuedRound{
+					maintenance: job.maintenance,
+					due:         at,
+					skips:       longestWait >= job.every,
+				})
+
+				usualEnd = max(usualEnd, at) + job.length.usual
+				endIfEarlierIsSlow := max(latestEnd, at) + job.length.usual
+				endIfThisIsSlow := usualEnd + job.length.extra
+				latestEnd = max(endIfEarlierIsSlow, endIfThisIsSlow)
 			}
 		}
 	}
@@ -117,18 +144,21 @@ func (s *System) backlogs(work []int, rare float64, repairs bool) []backlog {
 // roundLength estimates how long the work in a round of m takes, not counting waits for repairs. The work takes longer
 // than usual + extra with a probability of about rare.
 func (s *System) roundLength(m *Maintenance, rare float64) roundLength {
-	// All parts take equally long. That duration is stored as the repair time of an auxiliary part in m.Slots.
-	work := s.Parts[m.Slots[0]].Modes[0].Repair
-	together := min(max(m.Together, 1), len(m.Takes))             // how many of the parts in Takes are out at once
-	turns := math.Ceil(float64(len(m.Takes)) / float64(together)) // how many batches run one after another
-	// usual adds a margin of some standard deviations to the mean. The deviation of a sum grows with the square root of
-	// the number of terms. The logarithm allows for the slowest of the parts that are out together.
-	deviations := math.Sqrt(turns) + math.Log(float64(together))
-	// SurvivalQuantile(p) is the time that is exceeded with probability p. Any one of the parts can be the slow one.
-	return roundLength{
-		usual: turns*work.Mean() + deviations*math.Sqrt(work.Variance()),
-		extra: math.Sqrt(turns) * max(0, work.SurvivalQuantile(rare/float64(len(m.Takes)))-work.Mean()),
-	}
+	// All parts take equally long. That duration is stored as the repair time of the part that represents the work.
+	duration := s.Parts[m.firstWorkPart()].Modes[onlyMode].Repair
+	partCount := len(m.Takes)
+	batchSize := min(max(m.Together, 1), partCount) // how many parts are out of service at once
+	batches := math.Ceil(float64(partCount) / float64(batchSize))
+
+	// The usual length is the mean plus a margin of some standard deviations. The deviation of a sum grows with the
+	// square root of the number of terms. The logarithm allows for the slowest part of a batch.
+	deviations := math.Sqrt(batches) + math.Log(float64(batchSize))
+	usual := batches*duration.Mean() + deviations*math.Sqrt(duration.Variance())
+
+	// Any one of the parts can be slow, so each gets an equal share of the probability rare.
+	slowDuration := duration.SurvivalQuantile(rare / float64(partCount)) // exceeded with that probability
+	overrun := max(0, slowDuration-duration.Mean())
+	return roundLength{usual: usual, extra: math.Sqrt(batches) * overrun}
 }
 
 // waitsForRepairs reports whether a round of m pauses while another of the parts that it works on is down. Inspections
@@ -161,9 +191,9 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 	// The number of parts that are down is roughly Poisson, so all are up for the share exp(-down) of the time. The
 	// round advances only then, which stretches both the work and a long wait.
 	stretch := math.Exp(down)
+	initialWait := (stretch - 1) * longestMean // the mean wait for the parts that are down when the round begins
 	return roundLength{
-		// The second term is the mean wait at the start, if a part is already down.
-		usual: length.usual*stretch + (stretch-1)*longestMean,
+		usual: length.usual*stretch + initialWait,
 		extra: (length.extra + longest) * stretch,
 	}
 }
@@ -206,12 +236,14 @@ func (s *System) longestRepairWait(parts []int, queues repairsInRow, exposure, r
 			if m.Repair == nil {
 				continue
 			}
-			// Estimate the chance that a round meets this failure, as if all the parts had it.
-			meets := float64(len(parts)) * exposure / m.Every.Mean()
-			if meets > rare {
-				inQueue := (queues.at(p) - 1) * m.Repair.Mean() // the wait for the crew
-				// Given that the round meets the failure, the repair may exceed its bound with probability rare/meets.
-				longest = max(longest, m.Shift.maxElapsed(inQueue+m.Repair.SurvivalQuantile(rare/meets)))
+			// The chance that a round meets this failure is at most the mean number of such failures during the
+			// exposure. Estimate that number as if all the parts had this failure mode.
+			meetChance := float64(len(parts)) * exposure / m.Every.Mean()
+			if meetChance > rare {
+				waitForCrew := (queues.at(p) - 1) * m.Repair.Mean()
+				// P(long wait) = meetChance * P(slow repair). So that is rare if P(slow repair) is rare/meetChance.
+				slowRepair := m.Repair.SurvivalQuantile(rare / meetChance)
+				longest = max(longest, m.Shift.maxElapsed(waitForCrew+slowRepair))
 			}
 		}
 	}
@@ -224,14 +256,18 @@ func sameModes(a, b []Mode) bool { return len(a) > 0 && len(a) == len(b) && &a[0
 // maxElapsed returns an upper bound on the calendar time from a failure to the end of its repair, if the repair takes
 // length seconds of work during the shift. For a nil shift it returns length.
 func (s *Shift) maxElapsed(length float64) float64 {
+	takesFiniteTime := length > 0 && !math.IsInf(length, 1)
+	if s == nil || !takesFiniteTime {
+		return length
+	}
 	longest := length
-	if s != nil && length > 0 && !math.IsInf(length, 1) {
-		// End(t, length) is the time at which a repair ends that is requested at t. Try the two worst times to fail.
-		for _, span := range s.Hours.Spans {
-			atClosing := s.End(span.To, length) - span.To                    // the working hours have just ended
-			halfFits := s.End(span.To-length/2, length) - span.To + length/2 // only half the repair still fits
-			longest = max(longest, atClosing, halfFits)
-		}
+	// End(t, length) is the time at which a repair ends that is requested at t. Try the two worst times to fail: when
+	// the working hours have just ended, and when only half of the repair still fits into them.
+	for _, span := range s.Hours.Spans {
+		closing := span.To
+		failingAtClosing := s.End(closing, length) - closing
+		failingHalfBefore := s.End(closing-length/2, length) - closing + length/2
+		longest = max(longest, failingAtClosing, failingHalfBefore)
 	}
 	return longest
 }
@@ -250,26 +286,29 @@ func (r repairsInRow) at(part int) float64 { return max(1, r[part]) }
 func (s *System) crewQueues() repairsInRow {
 	queues := repairsInRow{}
 	for k, crew := range s.Crews {
-		load := 0.0                        // the utilization of the crew
-		longest := 0.0                     // the longest mean repair time of all its parts
-		queue := s.Queue(k)                // the parts that may have to wait for this crew
-		own := make([]float64, len(queue)) // the longest mean repair time of each part
+		utilization := 0.0
+		longestRepair := 0.0                     // the longest mean repair time of all its parts
+		queue := s.Queue(k)                      // the parts that may have to wait for this crew
+		ownRepair := make([]float64, len(queue)) // the longest mean repair time of each part
 		for n, p := range queue {
 			for i := range s.Parts[p].Modes {
-				if m := &s.Parts[p].Modes[i]; m.NeedsRepairer() {
-					load += m.Shift.maxElapsed(m.Repair.Mean()) / m.Every.Mean() / float64(crew.Size)
-					own[n] = max(own[n], m.Repair.Mean())
+				m := &s.Parts[p].Modes[i]
+				if !m.NeedsRepairer() {
+					continue
 				}
+				repairersBusy := m.Shift.maxElapsed(m.Repair.Mean()) / m.Every.Mean() // on average, for this mode
+				utilization += repairersBusy / float64(crew.Size)
+				ownRepair[n] = max(ownRepair[n], m.Repair.Mean())
 			}
-			longest = max(longest, own[n])
+			longestRepair = max(longestRepair, ownRepair[n])
 		}
-		ahead := float64(len(queue)) / float64(crew.Size) // the number of repairs to wait for
-		if load < 1 {
-			ahead = min(ahead, 1/(1-load)) // the mean length of a non-empty M/M/1 queue
+		repairsAhead := float64(len(queue)) / float64(crew.Size) // at worst, all parts are in the queue
+		if utilization < 1 {
+			repairsAhead = min(repairsAhead, 1/(1-utilization)) // the mean length of a non-empty M/M/1 queue
 		}
 		for n, p := range queue {
-			if own[n] > 0 {
-				queues[p] = 1 + ahead*longest/own[n] // its own repair plus the wait
+			if ownRepair[n] > 0 {
+				queues[p] = 1 + repairsAhead*longestRepair/ownRepair[n] // its own repair plus the wait
 			}
 		}
 	}

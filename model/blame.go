@@ -20,10 +20,13 @@ type Needs struct {
 // dependencies, and the failure domains and common causes of all the parts.
 func (s *System) NeedsOf(node int) *Needs {
 	n := &Needs{}
-	n.Nodes, n.Parts = s.markDependencies(node, func(int) bool { return true })
-	// For Direct, do not look below a node that fails over or elects a leader, which is what Timed reports. Selects
-	// reports the exception: a standby whose members are services that can fail just a share of their requests.
-	_, n.Direct = s.markDependencies(node, func(node int) bool { return !s.Timed(node) || s.Selects(node) })
+	everyNode := func(int) bool { return true }
+	n.Nodes, n.Parts = s.markDependencies(node, everyNode)
+
+	// A node that fails over or elects a leader (Timed) hides its members. The exception is a standby whose members are
+	// services that can fail just a share of their requests (Selects).
+	exposesMembers := func(node int) bool { return !s.Timed(node) || s.Selects(node) }
+	_, n.Direct = s.markDependencies(node, exposesMembers)
 	return n
 }
 
@@ -32,31 +35,34 @@ func (s *System) NeedsOf(node int) *Needs {
 func (s *System) markDependencies(root int, descend func(node int) bool) (nodes, parts []bool) {
 	nodes = make([]bool, len(s.Nodes))
 	parts = make([]bool, len(s.Parts))
-	var markPart func(part int)
-	markPart = func(part int) {
-		if part == None || parts[part] {
-			return
-		}
-		parts[part] = true
-		markPart(s.Parts[part].Place) // its failure domain
-		for _, cause := range s.Parts[part].Causes {
-			markPart(cause)
-		}
-	}
-	for open := []int{root}; len(open) > 0; open = open[1:] { // open is the queue of a breadth-first search
-		node := open[0]
+	queue := []int{root}
+	for len(queue) > 0 {
+		node := queue[0]
+		queue = queue[1:]
 		if nodes[node] {
 			continue
 		}
 		nodes[node] = true
 		if s.Nodes[node].Kind == Leaf {
-			markPart(s.Nodes[node].Part)
+			s.markWithSurroundings(parts, s.Nodes[node].Part)
 		}
 		if descend(node) {
-			open = append(open, s.Dependencies(node)...)
+			queue = append(queue, s.Dependencies(node)...)
 		}
 	}
 	return nodes, parts
+}
+
+// markWithSurroundings sets marked for a part, and for its failure domains and causes, direct or not. part may be None.
+func (s *System) markWithSurroundings(marked []bool, part int) {
+	if part == None || marked[part] {
+		return
+	}
+	marked[part] = true
+	s.markWithSurroundings(marked, s.Parts[part].Place) // its failure domain
+	for _, cause := range s.Parts[part].Causes {
+		s.markWithSurroundings(marked, cause)
+	}
 }
 
 // A Reliance is a Needs restricted to one set of parts that interact over time (a Coupled). A local index is a position
@@ -94,17 +100,18 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 //
 // A crew is listed once for each waiting part. Every other cause is listed once.
 func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
-	blamed, excused, moot := c.blameGroups(s, r)
+	groups := c.blameGroups(s, r)
+	blamed := groups.culprits
 	for i, part := range c.Parts {
 		if !r.Parts[i] {
 			continue
 		}
-		isDown := s[i] != 0 || c.Waits(s, i) // s[i] is the state of the part's automaton, and state 0 is up
+		isDown := s[i] != upState || c.Waits(s, i) // s[i] is the state of the part's automaton
 		if !isDown {
 			continue
 		}
-		isExcused := !r.Direct[i] && slices.Contains(excused, part)
-		if isExcused || slices.Contains(moot, i) {
+		isExcused := !r.Direct[i] && slices.Contains(groups.excusedParts, part)
+		if isExcused || slices.Contains(groups.harmlessTimers, i) {
 			continue
 		}
 		culprit := c.System.CulpritOf(part, int(s[i]))
@@ -120,32 +127,44 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 	return blamed
 }
 
-// blameGroups returns a culprit for each group in r that is failing over in s.
+// A groupBlame says which groups are to blame for the downtime in one state, and which parts are therefore not.
 //
 // A standby may serve only some requests for a while after a failover. An auxiliary part, its timer, is down during
 // this "reduced service".
-//
-// The other two results list parts that must not be blamed. excused has the parts inside the groups that are failing
-// over or at reduced service, with their failure domains. moot has the local indexes of the timers that do no harm,
-// because their standby is down.
-func (c *Coupled) blameGroups(s Joint, r *Reliance) (blamed []Culprit, excused, moot []int) {
+type groupBlame struct {
+	culprits []Culprit // one for each group that is failing over
+
+	// excusedParts has the parts inside the groups that are failing over or at reduced service, with their failure
+	// domains. These are indexes of System.Parts.
+	excusedParts []int
+
+	// harmlessTimers has the local indexes of the timers whose standby is down anyway, so that no request is left for
+	// the reduced service to fail.
+	harmlessTimers []int
+}
+
+// blameGroups finds the groups in r that are to blame for the downtime in s, and the parts that they excuse.
+func (c *Coupled) blameGroups(s Joint, r *Reliance) groupBlame {
+	var blame groupBlame
 	for g, node := range c.Groups {
 		if !r.Groups[g] {
 			continue
 		}
 		timer := c.reducedTimerIn(s, g)
-		if timer != None && c.Outcome(s, g) == NoAnswer { // no request is left for the reduced service to fail
-			moot = append(moot, timer)
-			timer = None
+		atReducedService := timer != None
+		if atReducedService && c.Outcome(s, g) == NoAnswer {
+			blame.harmlessTimers = append(blame.harmlessTimers, timer)
+			atReducedService = false
 		}
-		if c.FailsOver(s, g) {
-			blamed = append(blamed, Culprit{Event: c.System.FailoverEvent(node), Owner: None})
-		} else if timer == None {
-			continue
+		failsOver := c.FailsOver(s, g)
+		if failsOver {
+			blame.culprits = append(blame.culprits, Culprit{Event: c.System.FailoverEvent(node), Owner: None})
 		}
-		for _, inside := range c.System.Inside(node) {
-			excused = append(excused, c.System.WithEnclosing(inside)...)
+		if failsOver || atReducedService {
+			for _, inside := range c.System.Inside(node) {
+				blame.excusedParts = append(blame.excusedParts, c.System.WithEnclosing(inside)...)
+			}
 		}
 	}
-	return blamed, excused, moot
+	return blame
 }

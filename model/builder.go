@@ -83,7 +83,8 @@ func (b *Builder) add(n Node) Element {
 // Component records an error and returns the zero Element.
 func (b *Builder) Component(name string, modes ...Mode) Element {
 	for _, m := range modes {
-		if m.Every == nil || m.Kind.Hidden() && m.Detect == nil {
+		lacksDetect := m.Kind.Hidden() && m.Detect == nil
+		if m.Every == nil || lacksDetect {
 			b.fail("%q: a failure mode must set Every, and also Detect if the failure is hidden", name)
 			return Element{}
 		}
@@ -107,13 +108,13 @@ func (b *Builder) Domain(name string, modes ...Mode) Element {
 // Place puts components or other failure domains into a failure domain, in place of any domain that they were in. It
 // records an error for an element that is a gate or belongs to another Builder.
 func (b *Builder) Place(domain Element, holds ...Element) {
-	valid := b.parts("a domain", []Element{domain})
-	if len(valid) == 0 {
+	outer := b.parts("a domain", []Element{domain})
+	if len(outer) == 0 { // domain is not valid, and the error is recorded
 		return
 	}
-	at := valid[0]
-	for _, part := range b.parts(b.system.Parts[at].Name, holds) {
-		b.system.Parts[part].Place = at
+	domainPart := outer[0]
+	for _, part := range b.parts(b.system.Parts[domainPart].Name, holds) {
+		b.system.Parts[part].Place = domainPart
 	}
 }
 
@@ -167,17 +168,23 @@ func (b *Builder) Gate(rule Node, children ...Element) Element {
 		n.Covers = cmp.Or(n.Covers, Prob{P: 1}) // 100% if it is not set
 	}
 	if n.Kind == Standby {
-		w := Waiting{}
-		if n.Waiting != nil {
-			w = *n.Waiting
-		}
-		// The zero dist.Fixed is a time of 0 seconds.
-		w.Detect = cmp.Or[dist.Law](w.Detect, dist.Fixed{})
-		w.Switch = cmp.Or[dist.Law](w.Switch, dist.Fixed{})
-		w.Succeeds = cmp.Or(w.Succeeds, Prob{P: 1})
-		n.Waiting = &w
+		n.Waiting = withDefaultFailover(n.Waiting)
 	}
 	return b.add(n)
+}
+
+// withDefaultFailover returns a copy of the failover settings of a standby, which may be nil. In the copy, times that
+// are not set are 0, and a failover always succeeds unless the settings say otherwise.
+func withDefaultFailover(settings *Waiting) *Waiting {
+	var w Waiting
+	if settings != nil {
+		w = *settings
+	}
+	var instant dist.Law = dist.Fixed{Time: 0}
+	w.Detect = cmp.Or(w.Detect, instant)
+	w.Switch = cmp.Or(w.Switch, instant)
+	w.Succeeds = cmp.Or(w.Succeeds, Prob{P: 1})
+	return &w
 }
 
 // Needs adds hard dependencies to a service made by Gate. They may form cycles.
@@ -197,11 +204,11 @@ func (b *Builder) Uses(service Element, on ...Element) {
 // resolveDependencies returns the node of a service, and the node indexes of the elements that it is to depend on. If
 // service is not a service of this builder, it records an error and returns nil.
 func (b *Builder) resolveDependencies(service Element, on []Element) (*Node, []int) {
-	valid := b.nodes("a service", []Element{service})
-	if len(valid) == 0 {
+	serviceNodes := b.nodes("a service", []Element{service})
+	if len(serviceNodes) == 0 { // service is not valid, and the error is recorded
 		return nil, nil
 	}
-	n := &b.system.Nodes[valid[0]]
+	n := &b.system.Nodes[serviceNodes[0]]
 	dependencies := b.nodes(n.Name, on)
 	if n.Kind != Service {
 		b.fail("%q: dependencies can only be added to a service", n.Name)

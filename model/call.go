@@ -28,8 +28,7 @@ func (s *System) arrivalChance(c *Call) Prob {
 	if c.Network == None {
 		return Prob{P: 1}
 	}
-	loss := s.Networks[c.Network].Loss
-	return Prob{P: loss.Q, Q: loss.P}
+	return s.Networks[c.Network].Loss.Not()
 }
 
 // Lost returns the probability that one try of a call fails. A try fails if the request or the response is lost, or if
@@ -58,8 +57,9 @@ func (c *Call) valid(s *System) bool {
 	if c == nil {
 		return false
 	}
-	// The call needs a valid network. If it has no network, it needs a timeout or errors.
-	canFail := inRange(len(s.Networks), c.Network) || c.Network == None && (c.Timeout > 0 || c.Errors.P > 0)
+	hasNetwork := inRange(len(s.Networks), c.Network)
+	failsWithoutNetwork := c.Network == None && (c.Timeout > 0 || c.Errors.P > 0)
+	canFail := hasNetwork || failsWithoutNetwork
 	validErrors := c.Errors.P == 0 || c.Errors.valid()
 	validTimeout := c.Timeout == 0 || c.Late.valid()
 	return canFail && validErrors && validTimeout
@@ -81,32 +81,32 @@ func (s *System) TryLosses(node int) []TryLoss {
 	if s.Nodes[callee].Kind == Leaf {
 		pos = s.Parts[s.Nodes[callee].Part].Pos
 	}
-	lost, late := s.Lost(call)
+	failed, timeoutShare := s.Lost(call)
 	arrives := s.arrivalChance(call)
 	errorShare := 0.0
 	if call.Errors.P > 0 {
 		// A try fails by an error if both messages arrive and the response is an error.
-		errorShare = arrives.P * arrives.P * call.Errors.P / lost.P
+		errorShare = arrives.P * arrives.P * call.Errors.P / failed.P
 	}
-	var all []TryLoss
-	add := func(name, cause string, pos Pos, share float64) {
-		all = append(all, TryLoss{Event: Event{Name: name, Cause: cause, Pos: pos}, Share: share})
-	}
-	allTimeouts := !(late < 1) // like late >= 1, but also true for NaN
-	// Leave out a network that loses nothing if errors explain the failed tries. If no try fails, it is listed.
+
+	var losses []TryLoss
+	notOnlyTimeouts := timeoutShare < 1
+	// A network that loses nothing is left out if errors explain the failed tries. If no try fails, it is listed.
 	mayBlameNetwork := errorShare == 0 || arrives.Q > 0
-	if call.Network != None && !allTimeouts && mayBlameNetwork {
-		// Lost messages get the share that timeouts and errors leave.
+	if call.Network != None && notOnlyTimeouts && mayBlameNetwork {
 		net := &s.Networks[call.Network]
-		add(net.Name, "messages", net.Pos, max(0, 1-late-errorShare))
+		event := Event{Name: net.Name, Cause: "messages", Pos: net.Pos}
+		losses = append(losses, TryLoss{Event: event, Share: max(0, 1-timeoutShare-errorShare)})
 	}
 	if errorShare > 0 {
-		add(s.NameOf(callee), "errors", pos, errorShare)
+		event := Event{Name: s.NameOf(callee), Cause: "errors", Pos: pos}
+		losses = append(losses, TryLoss{Event: event, Share: errorShare})
 	}
-	if late > 0 {
-		add(s.NameOf(callee), "timeout", pos, late)
+	if timeoutShare > 0 {
+		event := Event{Name: s.NameOf(callee), Cause: "timeout", Pos: pos}
+		losses = append(losses, TryLoss{Event: event, Share: timeoutShare})
 	}
-	return all
+	return losses
 }
 
 // AnswersIn returns the distribution of a node's latency, or nil if it is unknown. The latency of a pool, or of a
@@ -150,13 +150,13 @@ func (s *System) Through(c *Call) Prob {
 	if lost.P == 0 {
 		return Prob{P: 1}
 	}
-	log := math.Log(lost.P)
-	// Near 1, the complement has the more accurate digits.
-	if lost.P > 0.5 {
-		log = math.Log1p(-lost.Q)
+	logLost := math.Log(lost.P)
+	if lost.P > 0.5 { // near 1, the complement has the more accurate digits
+		logLost = math.Log1p(-lost.Q)
 	}
-	// All tries fail with the probability lost.P to the power of tries.
-	return Prob{P: -math.Expm1(tries * log), Q: math.Exp(tries * log)}
+	// All tries fail with the probability lost.P^tries. Expm1 calculates the complement without losing digits.
+	logAllLost := tries * logLost
+	return Prob{P: -math.Expm1(logAllLost), Q: math.Exp(logAllLost)}
 }
 
 // expectedTries returns the mean number of tries that a call makes while the callee is up.

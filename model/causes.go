@@ -61,9 +61,17 @@ func MaintenanceEvent(name string, pos Pos) Event {
 // MaintenanceIn returns the Mode (failure mode) that has led to the given state of p's state machine, if that mode
 // represents maintenance at random times. Otherwise it returns nil.
 func (p *Part) MaintenanceIn(state int) *Mode {
+	if mode := p.modeOfState(state); mode != nil && mode.isMaintenance() {
+		return mode
+	}
+	return nil
+}
+
+// modeOfState returns the failure mode that leads to the given state of p's state machine. It returns nil for the up
+// state, and for a state whose mode is not listed in p.Modes.
+func (p *Part) modeOfState(state int) *Mode {
 	mode := p.Automaton.States[state].Mode
-	// A state can have a mode that p.Modes does not list. Only maintenance at random times has a Round.
-	if mode == None || mode >= len(p.Modes) || p.Modes[mode].Round == nil {
+	if mode == None || mode >= len(p.Modes) {
 		return nil
 	}
 	return &p.Modes[mode]
@@ -84,12 +92,12 @@ func (s *System) CulpritOf(part, state int) Culprit {
 	if work := p.MaintenanceIn(state); work != nil {
 		return Culprit{Event: MaintenanceEvent(work.Name, work.Pos), Owner: None}
 	}
-	culprit := Culprit{Event: s.PartEvent(part), Owner: p.Owner}
-	at := &p.Automaton.States[state]
-	if k := s.ShockOf(part, at.Mode); k != None {
-		return Culprit{Event: s.Shocks[k].Event(), Owner: None}
+	current := &p.Automaton.States[state]
+	if shock := s.ShockOf(part, current.Mode); shock != None {
+		return Culprit{Event: s.Shocks[shock].Event(), Owner: None}
 	}
-	if at.Condition == Lost && p.Automaton.Repairable() { // Lost means failed but not yet detected
+	culprit := Culprit{Event: s.PartEvent(part), Owner: p.Owner}
+	if current.Condition == Lost && p.Automaton.Repairable() { // Lost means failed but not yet detected
 		culprit.Name += DetectionSuffix
 	}
 	return culprit

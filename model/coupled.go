@@ -18,7 +18,8 @@ import (
 //	i  a part, as a "local index": its position in Parts
 //	g  a group, as its position in Groups
 //	m  a member, as its position among the children of its group
-//	p  a slot (the role of a leader or of one active member), as its position in slots
+//
+// A slot is the role of a leader or of one active member. It is identified by its position in slots.
 type Coupled struct {
 	System       *System
 	Parts        []int // indexes of System.Parts, in ascending order
@@ -34,6 +35,7 @@ type Coupled struct {
 	plannedWork maintenanceIndex
 	startups    startupIndex
 	start       Joint       // the state at time 0
+	wordCount   int         // the length of a Joint
 	behaviour   []Part      // the parts with their real failures: System.Behaviour if set, else System.Parts
 	local       map[int]int // from an index of System.Parts to the local index
 	slots       []slot      // the slots of all groups
@@ -58,7 +60,7 @@ type Coupled struct {
 	triggered [][]bool // for each failure mode: a shock or the calendar triggers it, and not its own clock
 
 	slotsCompete    bool // several slots can want the same member
-	groupsLinked    bool // a change in one group can affect another at the same moment
+	groupsLinked    bool // the end of one slot's phase can cause further changes at the same moment
 	nothingRecovers bool // nothing is ever repaired, so a slot that finds no member never will
 }
 
@@ -116,75 +118,94 @@ const (
 func couplings(s *System, targets []Target, inspections inspectionRule) []*Coupled {
 	r := newRelevance(s, targets) // the parts and nodes that can affect the targets
 	groups := r.groups()
-	u := NewDisjointSets(len(s.Parts))
-	coupled := make([]bool, len(s.Parts))
-	// tie puts parts into one set.
-	tie := func(parts []int) {
-		for _, p := range parts {
-			coupled[p] = true
-			u.Join(parts[0], p)
-		}
-	}
+	ties := newPartTies(len(s.Parts))
 	for k := range s.Crews {
-		tie(s.Queue(k))
+		ties.tie(s.Queue(k))
 	}
 	for i := range s.Shocks {
-		// A shock on a single part acts like one of its own failure modes, if the shock is memoryless.
-		if parts := r.relevant(s.Shocks[i].Parts); len(parts) != 1 || !s.Shocks[i].memoryless() {
-			tie(parts)
+		struck := r.relevant(s.Shocks[i].Parts)
+		actsLikeOwnFailure := len(struck) == 1 && s.Shocks[i].memoryless()
+		if !actsLikeOwnFailure {
+			ties.tie(struck)
 		}
 	}
 	for _, node := range groups {
-		timer := r.relevant(s.withReducedTimer(nil, node)) // the part that times its reduced service, if any
-		tie(append(s.Around(node), timer...))
+		parts := s.Around(node)
+		if timer := s.ReducedTimer(node); timer != None && r.parts[timer] {
+			parts = append(parts, timer) // the part that times the reduced service after a failover
+		}
+		ties.tie(parts)
 	}
 	for _, part := range r.partList {
 		if s.Parts[part].StartNeeds != nil {
-			tie(s.startSet(part))
+			ties.tie(s.startSet(part))
 		}
 	}
-	var planned []int // all maintenance is in one set, because its rounds wait for each other
-	for i := range s.Maintenances {
-		if !r.isRelevantWork(i) {
-			continue
-		}
-		if s.Maintenances[i].Inspects && inspections == inspectionsApart {
-			tie(s.Maintained(i))
-		} else {
-			planned = append(planned, s.Maintained(i)...)
+	ties.tieMaintenance(r, inspections)
+	for part := range s.Parts {
+		if copiesAtRisk := r.relevant(s.Parts[part].Risks); len(copiesAtRisk) > 0 {
+			ties.tie(append(copiesAtRisk, part))
 		}
 	}
-	tie(planned)
-	// Maintenance at random times couples the parts that it works on, if it has more than one.
-	for _, parts := range s.randomRounds() {
-		parts = r.relevant(parts)
-		if len(parts) > 1 {
-			tie(s.withDomainsAndCauses(parts))
-		}
-	}
-	// A part interacts with the parts whose data its failures may destroy.
-	for i := range s.Parts {
-		if risks := r.relevant(s.Parts[i].Risks); len(risks) > 0 {
-			tie(append(risks, i))
-		}
-	}
-	sets := setsOfParts(s, u, coupled)
+	sets := setsOfParts(s, ties)
 	for _, c := range sets {
 		c.index(groups, targets)
 	}
 	return sets
 }
 
-// setsOfParts returns a Coupled for each set in u, with only System and Parts filled in. It leaves out each part p for
-// which coupled[p] is false.
-func setsOfParts(s *System, u DisjointSets, coupled []bool) []*Coupled {
+// partTies records which of the parts numbered 0, 1, ... interact.
+type partTies struct {
+	sets   DisjointSets
+	isTied []bool // by part: it has been passed to tie, if only alone
+}
+
+// newPartTies returns the ties of n parts that do not interact yet.
+func newPartTies(n int) partTies {
+	return partTies{sets: NewDisjointSets(n), isTied: make([]bool, n)}
+}
+
+// tie puts the given parts into one set, and marks them as tied.
+func (t partTies) tie(parts []int) {
+	for _, p := range parts {
+		t.isTied[p] = true
+		t.sets.Join(parts[0], p)
+	}
+}
+
+// tieMaintenance ties the parts that interact through the maintenance that is relevant in r.
+func (t partTies) tieMaintenance(r *relevance, inspections inspectionRule) {
+	var scheduled []int // all scheduled maintenance is in one set, because its rounds wait for each other
+	for i := range r.Maintenances {
+		if !r.isRelevantWork(i) {
+			continue
+		}
+		if r.Maintenances[i].Inspects && inspections == inspectionsApart {
+			t.tie(r.Maintained(i))
+		} else {
+			scheduled = append(scheduled, r.Maintained(i)...)
+		}
+	}
+	t.tie(scheduled)
+
+	// Maintenance at random times couples the parts that it works on, if it has more than one.
+	for _, parts := range r.randomRounds() {
+		parts = r.relevant(parts)
+		if len(parts) > 1 {
+			t.tie(r.withDomainsAndCauses(parts))
+		}
+	}
+}
+
+// setsOfParts returns a Coupled for each set of tied parts, with only System and Parts filled in.
+func setsOfParts(s *System, ties partTies) []*Coupled {
 	byRoot := map[int]*Coupled{}
 	var sets []*Coupled
 	for p := range s.Parts {
-		if !coupled[p] {
+		if !ties.isTied[p] {
 			continue
 		}
-		root := u.Find(p)
+		root := ties.sets.Find(p)
 		if byRoot[root] == nil {
 			byRoot[root] = &Coupled{System: s}
 			sets = append(sets, byRoot[root])
@@ -206,7 +227,7 @@ func Together(s *System, targets []Target) *Coupled {
 // domain. part is an index of s.Parts.
 func Alone(s *System, part int) *Coupled {
 	c := &Coupled{System: s, Parts: []int{part}}
-	c.index(nil, nil)
+	c.index(nil, nil) // it has no groups and no targets
 	return c
 }
 
@@ -229,20 +250,24 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	// A crew with enough repairers has no effect. That may no longer be true if Crew gets a new field, such as a
-	// priority. So also require that fields.Unknown finds no field that is set but unknown to the solver and simulator.
+	// A crew with enough repairers has no effect. That may stop being true if Crew gets a new field, such as a priority.
+	// To be safe, the crew is kept if it sets a field that the solver and the simulator have not been reviewed for.
 	enoughRepairers := len(parts) <= s.Crews[k].Size
-	if enoughRepairers && fields.Unknown(&s.Crews[k]) == "" {
+	if enoughRepairers && !setsUnreviewedField(&s.Crews[k]) {
 		return nil
 	}
 	return parts
 }
 
+// setsUnreviewedField reports whether the crew sets a field that the solver and the simulator do not know.
+func setsUnreviewedField(crew *Crew) bool { return fields.Unknown(crew) != "" }
+
 // Timed reports whether a node has a state of its own: it is a standby or an electing quorum.
 func (s *System) Timed(node int) bool {
 	n := &s.Nodes[node]
-	// Waiting holds the failover settings, and Elect the duration of a leader election.
-	return n.Kind == Standby && n.Waiting != nil || n.Kind == Quorum && n.Elect != nil
+	failsOver := n.Kind == Standby && n.Waiting != nil
+	electsLeader := n.Kind == Quorum && n.Elect != nil
+	return failsOver || electsLeader
 }
 
 // Around lists the parts that can affect a group: those that its members and its failover depend on, those of its
@@ -266,20 +291,20 @@ func (s *System) Inside(node int) []int {
 
 // partsBelow lists the parts that the nodes depend on, without their failure domains. A part may appear more than once.
 func (s *System) partsBelow(nodes []int) []int {
-	var parts []int
-	seen := map[int]bool{}
-	var visit func(nodes []int)
-	visit = func(nodes []int) {
-		for _, node := range nodes {
-			if s.Nodes[node].Kind == Leaf {
-				parts = append(parts, s.Nodes[node].Part)
-			} else if !seen[node] {
-				seen[node] = true
-				visit(s.Dependencies(node))
-			}
+	return s.appendPartsBelow(nil, nodes, map[int]bool{})
+}
+
+// appendPartsBelow appends to parts those that the nodes depend on. It skips the gates in seen, and adds those that it
+// visits.
+func (s *System) appendPartsBelow(parts, nodes []int, seen map[int]bool) []int {
+	for _, node := range nodes {
+		if s.Nodes[node].Kind == Leaf {
+			parts = append(parts, s.Nodes[node].Part)
+		} else if !seen[node] {
+			seen[node] = true
+			parts = s.appendPartsBelow(parts, s.Dependencies(node), seen)
 		}
 	}
-	visit(nodes)
 	return parts
 }
 
@@ -309,6 +334,7 @@ func (c *Coupled) index(groups []int, targets []Target) {
 	c.indexReducedService()
 	c.indexOwnFailures()
 	c.nothingRecovers = c.neverRecovers()
+	c.layOutWords()
 	c.start = c.newStart()
 }
 
@@ -405,7 +431,7 @@ func (c *Coupled) indexMembers(g int) {
 	var members []member
 	var numbers []int
 	startsOnDemand := false
-	for m, child := range c.System.Nodes[c.Groups[g]].Children {
+	for m, child := range c.groupNode(g).Children {
 		numbers = append(numbers, m)
 		if c.System.Nodes[child].Kind != Leaf { // the member is a whole service, called a stack
 			members = append(members, member{part: None, stack: c.newStack(child)})
@@ -429,7 +455,7 @@ func (c *Coupled) indexMembers(g int) {
 // c.slotsCompete and c.groupsLinked where the standby requires them. Call it for the groups in order, after
 // indexMembers.
 func (c *Coupled) indexSlots(g int) {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	var suspicions []suspicion
 	var needs []*stack
 	// Every group has one slot. A standby with K active members gets K-1 more.
@@ -446,8 +472,9 @@ func (c *Coupled) indexSlots(g int) {
 			c.slotsCompete = true
 		}
 		// In these standbys, the end of one step of a failover can start another change at once, so the slots must
-		// react again. n.Waiting.Returns is set if the standby fails back to its first member.
-		if len(needs) > 0 || n.K > 1 || n.Waiting.Returns || c.startsOnDemand[g] {
+		// react again.
+		failsBack := n.Waiting.Returns
+		if len(needs) > 0 || n.K > 1 || failsBack || c.startsOnDemand[g] {
 			c.groupsLinked = true
 		}
 	}

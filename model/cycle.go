@@ -21,9 +21,8 @@ func (e *Evaluation) cycle(component, node int) value {
 }
 
 // openCoin returns a node whose coin (its per-request random variable) is not fixed in e and can affect the dependency
-// cycle e.st.Components[component]. It also reports whether there is such a node. The node is in the cycle or among its
-// dependencies.
-func (e *Evaluation) openCoin(component int) (int, bool) {
+// cycle e.st.Components[component]. The node is in the cycle or among its dependencies.
+func (e *Evaluation) openCoin(component int) (owner int, found bool) {
 	for _, node := range e.st.Components[component] {
 		n := &e.st.System.Nodes[node]
 		_, drawn := e.drawnCoins[node]
@@ -84,19 +83,22 @@ func (st *Structure) Rounds() int {
 
 // step returns the outcome of one node in a dependency cycle, assuming the given outcomes for the cycle's services.
 func (e *Evaluation) step(component, node int, services map[int]Outcome) Outcome {
-	// of returns the outcome of a child. It evaluates inner nodes of the cycle recursively, and stops at services.
-	var of func(int) value
-	of = func(child int) value {
-		if e.st.Component[child] != component {
+	outcome, _ := e.stepValue(component, node, services).Outcome() // all coins are fixed, so there is a single outcome
+	return outcome
+}
+
+// stepValue applies the rule of one node in a dependency cycle, assuming the given outcomes for the cycle's services.
+// Every cycle contains a service, so the recursion through the other nodes ends.
+func (e *Evaluation) stepValue(component, node int, services map[int]Outcome) value {
+	return e.node(node, func(child int) value {
+		if e.st.Component[child] != component { // the child is outside the cycle
 			return e.value(child)
 		}
-		if o, ok := services[child]; ok {
-			return value{Shares: Always(o)}
+		if outcome, isService := services[child]; isService {
+			return value{Shares: Always(outcome)}
 		}
-		return e.node(child, of)
-	}
-	o, _ := e.node(node, of).Outcome() // all coins are fixed, so there is a single outcome
-	return o
+		return e.stepValue(component, child, services)
+	})
 }
 
 // withInnerNodes returns the outcomes of all nodes in a dependency cycle, given the outcomes of its services.
@@ -116,8 +118,9 @@ func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map
 // must be fully working, with no fallback in use, no bad deploy live and no load shed. The error wraps ErrUnsettled if
 // a dependency cycle has no stable state.
 func (e *Evaluation) Full(node int) (bool, error) {
-	d := e.allDelivered() // calls that fail at random do not count as degradation
-	return d.isFull(node), d.err
+	lossless := e.allDelivered() // calls that fail at random do not count as degradation
+	full := lossless.isFull(node)
+	return full, lossless.err
 }
 
 // isFull reports whether a node is neither down nor degraded, and caches the result. The node may be in a dependency
@@ -129,7 +132,7 @@ func (e *Evaluation) isFull(node int) bool {
 	if c := e.st.Component[node]; e.st.Cyclic(c) {
 		e.fullFixedPoint(c)
 	} else {
-		e.full[node] = e.fullOf(node) // applies the rule for this kind of node
+		e.full[node] = e.fullOf(node)
 	}
 	return e.full[node]
 }

@@ -21,8 +21,7 @@ func (c *Coupled) Gone(s Joint, i int) uint16 {
 
 // lossWord returns a pointer to the word of s that records which failures have destroyed the data of part i.
 func (c *Coupled) lossWord(s Joint, i int) *uint16 {
-	// The loss words come after two words for each part and slotWords words for each slot of a group; see Joint.
-	return &s[2*len(c.Parts)+slotWords*len(c.slots)+i]
+	return &s[c.firstLossWord()+i]
 }
 
 // lossBit returns the bit in the loss word of holder that is set when a failure of part has destroyed the holder's
@@ -48,9 +47,10 @@ func (c *Coupled) lossBit(holder, part int) uint16 {
 // Risks also changes next. It clears the bits in the loss words that belong to the parts that have recovered.
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
-	// s[i] is the state of part i, and state 0 is up. holders are the parts whose data it can destroy.
+	// s[i] is the state of part i. holders are the parts whose data it can destroy.
 	for i, holders := range c.risks {
-		wasUp, isUp := s[i] == 0, next[i] == 0
+		wasUp := s[i] == upState
+		isUp := next[i] == upState
 		switch {
 		case isUp && !wasUp:
 			for _, holder := range holders {
@@ -72,7 +72,7 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 	}
 	var hits []Hit
 	for _, holder := range c.risks[i] {
-		hits = append(hits, Hit{Part: holder, Chance: chance, to: int(c.lossBit(holder, i))})
+		hits = append(hits, Hit{Part: holder, Chance: chance, lossBit: c.lossBit(holder, i)})
 	}
 	return hits
 }
@@ -92,6 +92,6 @@ func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint
 // of c.
 func (c *Coupled) lose(s Joint, lost []Hit) {
 	for _, h := range lost {
-		*c.lossWord(s, h.Part) |= uint16(h.to) // RisksOf has stored the result of lossBit in h.to
+		*c.lossWord(s, h.Part) |= h.lossBit
 	}
 }

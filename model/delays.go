@@ -40,16 +40,15 @@ func (r *relevance) addDelayingWork() bool {
 		}
 	}
 	for _, k := range delaying {
-		// Mark the maintenance as relevant; see isRelevantWork.
-		r.addPart(r.Maintenances[k].Slots[0])
+		r.addPart(r.Maintenances[k].firstWorkPart()) // this makes isRelevantWork true
 	}
 	return delaying != nil
 }
 
 // isRelevantWork reports whether the maintenance with the given index is relevant to the targets. A maintenance has
-// auxiliary parts (Slots) that represent its work. It is relevant if the first of them is.
+// auxiliary parts that represent its work. It is relevant if the first of them is.
 func (r *relevance) isRelevantWork(maintenance int) bool {
-	return r.parts[r.Maintenances[maintenance].Slots[0]]
+	return r.parts[r.Maintenances[maintenance].firstWorkPart()]
 }
 
 // isIrrelevantWork reports whether the maintenance with the given index is not relevant to the targets.
@@ -64,86 +63,118 @@ type delays struct {
 	waitsCache  map[int]bool // caches the results of waitsForRelevant
 }
 
-// newDelays collects the facts about r's targets that are needed to judge delayed maintenance rounds. It finds the
-// fewest spare members that cover each part, and the parts that every target needs in series. It also notes whether
-// the time matters, because of weekly loads or traffic, opening or repair hours, or inspections.
+// newDelays collects the facts about r's targets that are needed to judge delayed maintenance rounds.
 func newDelays(r *relevance) *delays {
-	d := &delays{relevance: r, spares: map[int]int{}, essential: map[int]bool{}, waitsCache: map[int]bool{}}
+	d := &delays{
+		relevance:   r,
+		timeMatters: r.dependsOnTime(),
+		spares:      map[int]int{},
+		essential:   r.essentialParts(),
+		waitsCache:  map[int]bool{},
+	}
 	for _, node := range r.nodeList {
-		n := &r.Nodes[node]
-		d.timeMatters = d.timeMatters || n.Weekly() // its load varies over the week
 		for _, child := range r.Dependencies(node) {
 			if leaf := &r.Nodes[child]; leaf.Kind == Leaf {
-				d.spares[leaf.Part] = min(d.sparesOf(leaf.Part), n.spareMembers())
+				d.spares[leaf.Part] = min(d.sparesOf(leaf.Part), r.Nodes[node].spareMembers())
 			}
+		}
+	}
+	return d
+}
+
+// dependsOnTime reports whether it matters to the targets when something happens. That is so with loads or traffic that
+// vary over the week, with service hours or repair hours, and with inspections.
+func (r *relevance) dependsOnTime() bool {
+	for _, node := range r.nodeList {
+		if r.Nodes[node].Weekly() { // its load varies over the week
+			return true
 		}
 	}
 	for _, part := range r.partList {
 		k := r.planned[part] // the maintenance whose work the part represents, or None
 		isInspection := k != None && r.Maintenances[k].Inspects
 		hasRepairHours := r.Parts[part].Weekly()
-		d.timeMatters = d.timeMatters || hasRepairHours || isInspection
-	}
-	users := map[int]int{} // by part: the targets that need it
-	for _, t := range r.targets {
-		// Service hours and a weekly traffic pattern also make the time matter.
-		d.timeMatters = d.timeMatters || t.Hours != nil || t.Traffic != nil
-		for _, part := range r.partsInSeries(t.Node, map[int]bool{}) {
-			users[part]++
-			d.essential[part] = users[part] >= len(r.targets)
+		if hasRepairHours || isInspection {
+			return true
 		}
 	}
-	return d
+	return slices.ContainsFunc(r.targets, func(t Target) bool { return t.Hours != nil || t.Traffic != nil })
+}
+
+// essentialParts reports, by part, whether every target needs the part in series, and so is down without it.
+func (r *relevance) essentialParts() map[int]bool {
+	essential := map[int]bool{}
+	timesNeeded := map[int]int{}
+	for _, t := range r.targets {
+		visited := map[int]bool{}
+		for _, part := range r.partsInSeries(t.Node, visited) {
+			timesNeeded[part]++
+			essential[part] = timesNeeded[part] >= len(r.targets)
+		}
+	}
+	return essential
 }
 
 // changeResults reports whether the irrelevant maintenance rounds in a backlog change the targets' steady-state
 // measures by delaying the relevant rounds. The backlog must be empty or end with a relevant round.
 // They do if a relevant round comes after an irrelevant one, and any of these holds:
 //
-//   - The relevant round can cause a skipped round, or the results depend on the time.
+//   - The delay can make the relevant maintenance skip a round, or the results depend on the time.
 //   - The delay decides whether two rounds cause one outage or two.
 //   - The delay makes the round less likely to coincide with the failure of a redundant part.
 func (d *delays) changeResults(rounds backlog) bool {
-	delayed := false // an irrelevant round has come before the current round
-	// An earlier irrelevant round pauses while relevant parts are down. Later rounds therefore tend to start while
-	// these parts are up, and not at a random moment.
-	startsWhenUp := false
-	lastOutage := None   // the position of the last relevant round that can take a target down
-	interrupted := false // an irrelevant round has come since the round at lastOutage
-	for i, round := range rounds {
+	var earlier earlierRounds
+	for i := range rounds {
+		round := &rounds[i]
 		if d.isIrrelevantWork(round.maintenance) {
-			delayed = true
-			interrupted = true
-			startsWhenUp = startsWhenUp || d.waitsForRelevant(round.maintenance)
+			earlier.anyIrrelevant = true
+			earlier.irrelevantSinceOutage = true
+			earlier.irrelevantWaits = earlier.irrelevantWaits || d.waitsForRelevant(round.maintenance)
 			continue
 		}
-		m := &d.Maintenances[round.maintenance]
-		outage := d.mayCauseOutage(m)
-		if delayed {
-			// The delay can make the maintenance skip a round, or the results depend on when the round happens.
-			if round.skips || d.timeMatters {
-				return true
-			}
-			// Two rounds cause one outage if they run back to back, and otherwise two. The delay can decide which.
-			if outage && lastOutage != None {
-				alwaysBackToBack := !interrupted && rounds[lastOutage].due == round.due
-				if !alwaysBackToBack {
-					return true
-				}
-			}
-			// The delay makes the round less likely to coincide with the failure of a redundant part. That changes
-			// nothing if the round avoids failures anyway, or if the parts that it takes out have no redundancy.
-			avoidsFailures := !outage && m.waitsForRepairs()
-			if startsWhenUp && !avoidsFailures && !d.takesOnlyEssential(m) {
-				return true
-			}
+		if earlier.anyIrrelevant && d.delayMatters(round, earlier) {
+			return true
 		}
-		if outage {
-			lastOutage = i
-			interrupted = false
+		if d.mayCauseOutage(&d.Maintenances[round.maintenance]) {
+			earlier.lastOutage = round
+			earlier.irrelevantSinceOutage = false
 		}
 	}
 	return false
+}
+
+// earlierRounds sums up the rounds that come before some round in a backlog.
+type earlierRounds struct {
+	anyIrrelevant bool // one of them is irrelevant
+
+	// irrelevantWaits is set if an irrelevant round pauses while relevant parts are down. Later rounds then tend to
+	// start while these parts are up, and not at a random moment.
+	irrelevantWaits bool
+
+	lastOutage            *queuedRound // the last relevant round that can take a target down, or nil
+	irrelevantSinceOutage bool         // an irrelevant round comes after lastOutage
+}
+
+// delayMatters reports whether it changes the results that a relevant round has to wait for the earlier rounds.
+func (d *delays) delayMatters(round *queuedRound, earlier earlierRounds) bool {
+	if round.skips || d.timeMatters {
+		return true
+	}
+
+	// Two rounds cause one outage if they run back to back, and otherwise two. The delay can decide which.
+	m := &d.Maintenances[round.maintenance]
+	causesOutage := d.mayCauseOutage(m)
+	if causesOutage && earlier.lastOutage != nil {
+		alwaysBackToBack := !earlier.irrelevantSinceOutage && earlier.lastOutage.due == round.due
+		if !alwaysBackToBack {
+			return true
+		}
+	}
+
+	// A round that tends to start while the parts are up is less likely to coincide with the failure of a redundant
+	// part. That changes nothing if it avoids failures anyway, or if the parts that it takes out have no redundancy.
+	avoidsFailures := !causesOutage && m.waitsForRepairs()
+	return earlier.irrelevantWaits && !avoidsFailures && !d.takesOnlyEssential(m)
 }
 
 // waitsForRelevant reports whether the rounds of a maintenance pause while some relevant part is down.
@@ -169,17 +200,26 @@ func (d *delays) sparesOf(part int) int {
 // failure domain, or on a relevant part with fewer spares than m takes out at once.
 func (d *delays) mayCauseOutage(m *Maintenance) bool {
 	outAtOnce := min(m.Together, len(m.Takes)) // Takes lists the parts to work on, at most Together at a time
-	// A relevant part is a risk if it has fewer spares than are out at once. A failure domain always is a risk, because
-	// it may contain all replicas. An entry of Takes is None if its part was left out of this system.
-	return slices.ContainsFunc(m.Takes, func(p int) bool {
-		return p != None && d.parts[p] && (d.Parts[p].Kind == Domain || d.sparesOf(p) < outAtOnce)
-	})
+	for _, part := range m.Takes {
+		if !d.isRelevantPart(part) {
+			continue
+		}
+		mayContainAllReplicas := d.Parts[part].Kind == Domain
+		if mayContainAllReplicas || d.sparesOf(part) < outAtOnce {
+			return true
+		}
+	}
+	return false
 }
+
+// isRelevantPart reports whether an entry of Maintenance.Takes is relevant to the targets. An entry is None if its part
+// was left out of this system.
+func (d *delays) isRelevantPart(part int) bool { return part != None && d.parts[part] }
 
 // takesOnlyEssential reports whether each relevant part that m takes out is a single point of failure for all targets.
 func (d *delays) takesOnlyEssential(m *Maintenance) bool {
-	for _, p := range m.Takes {
-		if p != None && d.parts[p] && !d.essential[p] {
+	for _, part := range m.Takes {
+		if d.isRelevantPart(part) && !d.essential[part] {
 			return false
 		}
 	}

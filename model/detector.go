@@ -51,9 +51,10 @@ func (n *Network) Bounded() float64 {
 // algorithm NFD-S by Chen, Toueg and Aguilera, with independent losses and delays.
 func (d *Detector) Judge(n *Network) Quality {
 	wait := d.Timeout // the timeout in the steady state
-	if bound := n.Bounded(); n.Timing == Partial && wait < bound && !math.IsInf(bound, 1) {
-		// The 1e-12 keeps a rounding error from adding a doubling.
-		doublings := int(math.Ceil(math.Log2(bound/wait) - 1e-12))
+	bound := n.Bounded()
+	if n.Timing == Partial && wait < bound && !math.IsInf(bound, 1) {
+		const roundingMargin = 1e-12 // keeps a rounding error from adding a doubling
+		doublings := int(math.Ceil(math.Log2(bound/wait) - roundingMargin))
 		wait = math.Ldexp(wait, doublings) // wait * 2^doublings
 	}
 	// A failure happens at a random point of a heartbeat period, and is detected when the next heartbeat times out.
@@ -89,9 +90,10 @@ func (d *Detector) Heard(n *Network) float64 {
 //	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(delta / eta)
 //
 // Then u(x) is the probability that, x seconds after the timeout of a heartbeat, neither it nor a later one has
-// arrived. A false positive begins at a heartbeat with the probability pS = Heard * u(0). So the rate of false
-// positives is pS / eta. Their mean duration is the integral of u over one period, divided by pS. The factor Heard is
-// the result of Detector.Heard.
+// arrived. Let heard be the result of Detector.Heard. Then
+//
+//	rate = heard u(0) / eta
+//	mean duration = (the integral of u from 0 to eta) / (heard u(0))
 func (h heartbeats) setFalsePositives(q *Quality) {
 	d := Detector{Heartbeat: h.eta, Timeout: h.delta}
 	heard := d.Heard(h.Network)

@@ -31,48 +31,41 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 // given lists the shocks, as indexes of System.Shocks, whose times the caller conditions on. The parts that such a
 // shock strikes may then be in different sets.
 func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int, sets []*Coupled) {
-	u, tied := c.directTies(given)
-	inside := map[int][]int{} // by root in u: the parts that are tied together
-	for i := range c.Parts {
-		if tied[i] {
-			inside[u.Find(i)] = append(inside[u.Find(i)], c.Parts[i])
+	ties := c.directTies(given)
+	// The maps are keyed by the representative of each set in ties.
+	inside := map[int][]int{} // the parts that are tied together
+	for i, part := range c.Parts {
+		if ties.isTied[i] {
+			root := ties.sets.Find(i)
+			inside[root] = append(inside[root], part)
 		}
 	}
 	if len(inside) < 2 {
 		return nil, nil
 	}
-	around := map[int][]int{} // by root in u: the parts that can affect its groups
-	for _, node := range c.Groups {
-		// The parts inside a group are tied together, so the first one identifies the set.
-		root := u.Find(c.Local(c.System.Inside(node)[0]))
-		around[root] = append(around[root], c.System.Around(node)...)
-	}
+	around := c.partsAroundSets(ties)
 
-	for i, part := range c.Parts {
-		// StartNeeds lists the nodes that must be up for the part to restart. Their parts (startSet) can be shared
-		// like domains, unless directTies has tied them.
-		if c.System.Parts[part].StartNeeds != nil {
-			root := u.Find(i)
-			around[root] = append(around[root], c.System.startSet(part)...)
-		}
-	}
-
-	// Add the domains and causes to each set.
-	users := map[int]int{} // by added part: the number of sets that it was added to
+	timesAdded := map[int]int{} // by outer part: the number of sets that it was added to
 	for _, root := range slices.Sorted(maps.Keys(inside)) {
-		set := &Coupled{System: c.System, Parts: c.withOuterParts(inside[root], around[root], users)}
-		sets = append(sets, set)
+		outer := c.outerParts(inside[root], around[root])
+		for _, part := range outer {
+			timesAdded[part]++
+		}
+		parts := slices.Concat(inside[root], outer)
+		slices.Sort(parts)
+		sets = append(sets, &Coupled{System: c.System, Parts: parts})
 	}
 
-	// Find the shared domains. Give up if an added part belongs to another set, or a shared domain is not Markovian.
-	for p, n := range users {
-		i := c.Local(p)
-		shared := n > 1
-		if tied[i] || shared && !c.automaton(i).isRepairableMarkov() {
+	for part, times := range timesAdded {
+		i := c.Local(part)
+		if belongsToAnotherSet := ties.isTied[i]; belongsToAnotherSet {
 			return nil, nil
 		}
-		if shared {
-			domains = append(domains, p)
+		if isShared := times > 1; isShared {
+			if !c.automaton(i).isRepairableMarkov() {
+				return nil, nil
+			}
+			domains = append(domains, part)
 		}
 	}
 	slices.Sort(domains)
@@ -82,69 +75,72 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	return domains, sets
 }
 
-// withOuterParts returns, in ascending order, the parts in inside and around, with all their failure domains and
-// causes. It adds only parts that belong to c. For each part p that it adds to inside, it increments users[p].
-func (c *Coupled) withOuterParts(inside, around []int, users map[int]int) []int {
-	all := inside
-	known := map[int]bool{}
-	for _, p := range all {
-		known[p] = true
+// partsAroundSets lists, by the representative of each set in ties, the parts that can affect the groups of the set or
+// the restarts of its parts. They are indexes of System.Parts.
+func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
+	around := map[int][]int{}
+	for _, node := range c.Groups {
+		// The parts inside a group are tied together, so the first one identifies the set.
+		firstPart := c.System.Inside(node)[0]
+		root := ties.sets.Find(c.Local(firstPart))
+		around[root] = append(around[root], c.System.Around(node)...)
 	}
-	add := func(parts ...int) {
-		for _, p := range parts {
-			if p != None && !known[p] && c.Local(p) != None {
-				known[p] = true
-				all = append(all, p)
-				users[p]++
-			}
+	for i, part := range c.Parts {
+		if c.System.Parts[part].StartNeeds != nil { // other nodes must be up for the part to restart
+			root := ties.sets.Find(i)
+			around[root] = append(around[root], c.System.startSet(part)...)
 		}
 	}
-	add(around...)
-	for k := 0; k < len(all); k++ { // all grows in this loop
-		p := &c.System.Parts[all[k]]
-		add(p.Place) // its failure domain
-		add(p.Causes...)
+	return around
+}
+
+// outerParts lists the parts of c that a set needs besides those inside it, each once. These are the parts in around,
+// and the failure domains and causes of the parts in both lists, direct or not.
+func (c *Coupled) outerParts(inside, around []int) []int {
+	known := map[int]bool{}
+	candidates := slices.Clone(around)
+	for _, part := range inside {
+		known[part] = true
+		candidates = append(candidates, c.System.Parts[part].Place) // its failure domain
+		candidates = append(candidates, c.System.Parts[part].Causes...)
 	}
-	slices.Sort(all)
-	return all
+	var outer []int
+	for len(candidates) > 0 {
+		part := candidates[0]
+		candidates = candidates[1:]
+		if part == None || known[part] || c.Local(part) == None {
+			continue
+		}
+		known[part] = true
+		outer = append(outer, part)
+		candidates = append(candidates, c.System.Parts[part].Place)
+		candidates = append(candidates, c.System.Parts[part].Causes...)
+	}
+	return outer
 }
 
 // directTies partitions the local indexes (positions in c.Parts) into sets that interact other than through domains.
 // The shocks in ignoredShocks join no parts.
 //
-// tied is true, by local index, for a part that belongs to a group, crew, shock, maintenance or risk of data loss. It
-// is false for a part that is only a domain around other parts.
-func (c *Coupled) directTies(ignoredShocks []int) (u DisjointSets, tied []bool) {
-	u = NewDisjointSets(len(c.Parts))
-	tied = make([]bool, len(c.Parts))
-	// tie joins the parts that belong to c. Its argument holds indexes of System.Parts.
-	tie := func(parts []int) {
-		first := None
-		for _, p := range parts {
-			if i := c.Local(p); i != None {
-				if first == None {
-					first = i
-				}
-				tied[i] = true
-				u.Join(first, i)
-			}
-		}
-	}
+// A part is marked as tied if it belongs to a group, crew, shock, maintenance or risk of data loss. A part that is only
+// a domain around other parts is not.
+func (c *Coupled) directTies(ignoredShocks []int) partTies {
+	ties := newPartTies(len(c.Parts))
 	for _, node := range c.Groups {
-		tie(c.System.withReducedTimer(c.System.Inside(node), node))
+		members := c.System.withReducedTimer(c.System.Inside(node), node)
+		ties.tie(c.localIndexes(members))
 	}
 	for _, k := range c.Crews {
-		tie(c.System.Queue(k))
+		ties.tie(c.localIndexes(c.System.Queue(k)))
 	}
 	for _, k := range c.Shocks {
-		shock := &c.System.Shocks[k]
-		if slices.Contains(ignoredShocks, k) {
-			// Mark each part as tied, without joining it to the others.
-			for i := range shock.Parts {
-				tie(shock.Parts[i : i+1])
-			}
-		} else {
-			tie(shock.Parts)
+		struck := c.localIndexes(c.System.Shocks[k].Parts)
+		if !slices.Contains(ignoredShocks, k) {
+			ties.tie(struck)
+			continue
+		}
+		for _, i := range struck {
+			ties.isTied[i] = true // without joining it to the others
 		}
 	}
 	// All maintenance forms one set: the parts that it works on (Takes), and those that represent the work (Slots).
@@ -152,32 +148,43 @@ func (c *Coupled) directTies(ignoredShocks []int) (u DisjointSets, tied []bool) 
 	for _, k := range c.Maintenances {
 		maintained = slices.Concat(maintained, c.System.Maintenances[k].Slots, c.System.Maintenances[k].Takes)
 	}
-	tie(maintained)
+	ties.tie(c.localIndexes(maintained))
 	for _, parts := range c.System.randomRounds() { // the parts of each maintenance at random times
-		tie(parts)
+		ties.tie(c.localIndexes(parts))
 	}
-	// Risks are the parts whose data a failure of p may destroy.
-	for _, p := range c.Parts {
-		if risks := c.System.Parts[p].Risks; len(risks) > 0 {
-			tie(append(slices.Clone(risks), p))
+	for _, part := range c.Parts {
+		// Risks are the parts whose data a failure of the part may destroy.
+		if risks := c.System.Parts[part].Risks; len(risks) > 0 {
+			ties.tie(c.localIndexes(append(slices.Clone(risks), part)))
 		}
 	}
-	c.tieStartups(tied, tie)
-	return u, tied
+	c.tieStartups(ties)
+	return ties
 }
 
-// tieStartups joins each part that has start dependencies with the parts that decide when it is up (System.startSet).
-// It does the same for the part that times each cold start, which is a start without these dependencies. It joins only
-// parts that already interact with others, so a plain failure domain can still be shared. The arguments are the slice
-// tied and the function tie of directTies.
-func (c *Coupled) tieStartups(tied []bool, tie func(parts []int)) {
+// localIndexes converts indexes of System.Parts to positions in c.Parts. It drops the parts that are not in c.
+func (c *Coupled) localIndexes(parts []int) []int {
+	var indexes []int
+	for _, part := range parts {
+		if i := c.Local(part); i != None {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// tieStartups ties each part that has start dependencies to the parts that decide when it is up (System.startSet). It
+// does the same for the timer of each cold start, which is a start without these dependencies. It ties them only to
+// parts that are already tied, so a plain failure domain can still be shared. ties holds local indexes.
+func (c *Coupled) tieStartups(ties partTies) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {
-		tied[i] = true
+		ties.isTied[i] = true
 	}
-	isUntied := func(part int) bool { return c.Local(part) == None || !tied[c.Local(part)] }
+	isUntied := func(i int) bool { return !ties.isTied[i] }
 	for _, i := range starting {
-		tie(slices.DeleteFunc(c.System.startSet(c.Parts[i]), isUntied))
+		deciding := c.localIndexes(c.System.startSet(c.Parts[i]))
+		ties.tie(slices.DeleteFunc(deciding, isUntied))
 	}
 }
 

@@ -9,23 +9,22 @@ import "slices"
 // Enclosing lists the domains that a part is in, directly or not. Each appears once. The Place and the domains around
 // it come first, from the inside out.
 func (s *System) Enclosing(part int) []int {
-	var domains []int
-	var visit func(part int)
-	add := func(domain int) {
-		if domain != None && !slices.Contains(domains, domain) {
-			domains = append(domains, domain)
-			visit(domain)
+	return s.appendEnclosing(nil, part)
+}
+
+// appendEnclosing appends to domains those that a part is in, directly or not. It skips those that are already there.
+func (s *System) appendEnclosing(domains []int, part int) []int {
+	p := &s.Parts[part]
+	if p.Place != None && !slices.Contains(domains, p.Place) {
+		domains = append(domains, p.Place)
+		domains = s.appendEnclosing(domains, p.Place)
+	}
+	for _, cause := range p.Causes {
+		if s.Parts[cause].Kind == Domain && !slices.Contains(domains, cause) {
+			domains = append(domains, cause)
+			domains = s.appendEnclosing(domains, cause)
 		}
 	}
-	visit = func(part int) {
-		add(s.Parts[part].Place)
-		for _, cause := range s.Parts[part].Causes {
-			if s.Parts[cause].Kind == Domain {
-				add(cause)
-			}
-		}
-	}
-	visit(part)
 	return domains
 }
 
@@ -88,29 +87,42 @@ func (c *Coupled) anyAround(i int, test func(i int) bool) bool {
 // circularCause returns a part that is directly or indirectly its own domain or cause, or None if there is no such
 // part.
 func (s *System) circularCause() int {
-	open := make([]bool, len(s.Parts)) // the search has entered the part
-	done := make([]bool, len(s.Parts)) // the search has left it without finding a cycle
-	var circular func(part int) bool
-	found := None
-	circular = func(part int) bool {
-		if part == None || done[part] {
-			return false
-		}
-		if open[part] { // entered but not left, so the search has come back to it
-			found = part
-			return true
-		}
-		open[part] = true
-		if circular(s.Parts[part].Place) || slices.ContainsFunc(s.Parts[part].Causes, circular) {
-			return true
-		}
-		done[part] = true
-		return false
-	}
+	visits := make([]visitState, len(s.Parts))
 	for part := range s.Parts {
-		if circular(part) {
-			break
+		if found := s.circularCauseFrom(part, visits); found != None {
+			return found
 		}
 	}
-	return found
+	return None
+}
+
+// A visitState says how far a depth-first search for a cycle has come with one part or node.
+type visitState uint8
+
+const (
+	unvisited visitState = iota
+	onPath               // the search has entered it and not left it, so coming back to it closes a cycle
+	acyclic              // the search has left it without finding a cycle
+)
+
+// circularCauseFrom follows the domains and causes of a part, and returns the first part at which it closes a cycle, or
+// None. part may be None. It records its progress in visits, by part.
+func (s *System) circularCauseFrom(part int, visits []visitState) int {
+	if part == None || visits[part] == acyclic {
+		return None
+	}
+	if visits[part] == onPath {
+		return part
+	}
+	visits[part] = onPath
+	if found := s.circularCauseFrom(s.Parts[part].Place, visits); found != None {
+		return found
+	}
+	for _, cause := range s.Parts[part].Causes {
+		if found := s.circularCauseFrom(cause, visits); found != None {
+			return found
+		}
+	}
+	visits[part] = acyclic
+	return None
 }

@@ -36,23 +36,25 @@ func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
 	}
 	for position, p := range c.slotsOf[g] {
 		w := c.slotState(s, p)
-		assign := func(m uint16, role Role) {
-			if m == noMember {
-				return
-			}
-			duty := Duty{Role: duties[m].Role | role, Slot: position, phase: w[phaseWord]}
-			if !holdsCandidate(w) { // the word holds a position in the queue, and not a member
-				duty.turn = w[candidateWord]
-			}
-			duties[m] = duty
+		duty := Duty{Slot: position, phase: w[phaseWord]}
+		if !holdsCandidate(w) { // candidateWord then holds the slot's position in the queue for spares
+			duty.turn = w[candidateWord]
 		}
-		assign(w[memberWord], Active)
+		assignDuty(duties, w[memberWord], Active, duty)
 		if holdsCandidate(w) {
-			assign(w[candidateWord], Candidate)
+			assignDuty(duties, w[candidateWord], Candidate, duty)
 		}
 		if !holdsMember(w) {
-			assign(w[formerWord], Former)
+			assignDuty(duties, w[formerWord], Former, duty)
 		}
 	}
 	return duties
+}
+
+// assignDuty sets the duty of member m, with role added to the roles that it already has. It does nothing for noMember.
+func assignDuty(duties []Duty, m uint16, role Role, duty Duty) {
+	if m != noMember {
+		duty.Role = duties[m].Role | role
+		duties[m] = duty
+	}
 }

@@ -6,8 +6,8 @@ import "slices"
 // other. The election takes the time Node.Elect, and every voter is equally likely to win.
 // A voter is a member that answers with up-to-date state and can reach the other voters.
 //
-// The role of the leader is a "slot", identified by the index p. Its state w is a few words of the joint state s:
-// w[phaseWord] is its phase, and w[memberWord] is the leader's position among the members. See slot.go.
+// The role of the leader is a "slot". Its state is a few words of the joint state s: the word at phaseWord is its
+// phase, and the word at memberWord is the leader's position among the members. See slot.go.
 
 // The phases of the slot of an electing quorum.
 const (
@@ -56,19 +56,19 @@ func (c *Coupled) reactQuorum(s Joint, p int) {
 	switch {
 	case len(voters) < c.slotNode(p).K: // K is the number of voters that the quorum needs
 		w[phaseWord] = noQuorum
-		w[memberWord] = 0
+		w[memberWord] = unusedWord
 	case w[phaseWord] == noQuorum:
 		w[phaseWord] = electing
 	case w[phaseWord] == led && !slices.Contains(voters, int(w[memberWord])): // the leader is no longer a voter
 		w[phaseWord] = electing
-		w[memberWord] = 0
+		w[memberWord] = unusedWord
 	}
 }
 
 // fireElection ends the leader election of a quorum in state s. p is the quorum's slot, which is the place in s that
 // records its leader. Every voter is equally likely to win. fireElection calls visit once for each voter, with that
 // probability and a copy of s in which the voter leads.
-func (c *Coupled) fireElection(s Joint, p int, visit func(p float64, next Joint)) {
+func (c *Coupled) fireElection(s Joint, p int, visit func(chance float64, next Joint)) {
 	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
 	for _, m := range voters {
 		next := append(Joint(nil), s...) // a copy of s

@@ -54,6 +54,12 @@ type Evaluation struct {
 	err        error
 }
 
+// The values of a coin that has only two. Evaluation.coinProbabilities says what they mean for each kind of node.
+const (
+	coinNo  = 0
+	coinYes = 1
+)
+
 // A value is the outcome distribution of a node, together with the coins that the outcome depends on.
 type value struct {
 	Shares
@@ -87,8 +93,9 @@ func (e *Evaluation) Shares(node int) (Shares, error) {
 // Up reports whether at least the share t.UpAt of the requests to target t succeed, or all of them if t.UpAt is 0.
 // Calls that fail at random never count against it. The error is as for Shares.
 func (e *Evaluation) Up(t Target) (bool, error) {
-	d := e.allDelivered()
-	return d.value(t.Node).Up(t.UpAt), d.err // UpAt is the share of requests that must succeed
+	lossless := e.allDelivered()
+	up := lossless.value(t.Node).Up(t.UpAt)
+	return up, lossless.err
 }
 
 // allDelivered returns an evaluation of the same state in which no call fails at random. It returns e itself if no call
@@ -97,20 +104,22 @@ func (e *Evaluation) allDelivered() *Evaluation {
 	if e.lossless != nil {
 		return e.lossless
 	}
-	const getsThrough = 1 // the value of the coin of a call that does not fail
-	e.lossless = e
+	var randomCalls []int
 	for node := range e.st.System.Nodes {
-		if e.st.System.Nodes[node].Kind != Called || !e.hasCoin(node) {
-			continue
-		}
-		// Fix the coin of the call. The first such call makes a copy of e, and later calls change that copy.
-		if e.lossless == e {
-			e.lossless = e.withCoin(node, getsThrough)
-			e.lossless.full = map[int]bool{}
-		} else {
-			e.lossless.drawnCoins[node] = getsThrough
+		if e.st.System.Nodes[node].Kind == Called && e.hasCoin(node) {
+			randomCalls = append(randomCalls, node)
 		}
 	}
+	if len(randomCalls) == 0 {
+		e.lossless = e
+		return e
+	}
+	// Fix the coin of each call at "the call gets through".
+	e.lossless = e.withCoin(randomCalls[0], coinYes)
+	for _, call := range randomCalls[1:] {
+		e.lossless.drawnCoins[call] = coinYes
+	}
+	e.lossless.full = map[int]bool{}
 	return e.lossless
 }
 
@@ -141,11 +150,11 @@ func (e *Evaluation) conditionOn(node, coin int) value {
 		if p == 0 {
 			continue
 		}
-		g := e.withCoin(coin, drawn)
-		v := g.value(node)
+		conditioned := e.withCoin(coin, drawn)
+		v := conditioned.value(node)
 		total = total.plus(v.scaled(p))
 		coins = union(coins, v.coins)
-		e.err = errors.Join(e.err, g.err)
+		e.err = errors.Join(e.err, conditioned.err)
 	}
 	return value{Shares: total, coins: coins}
 }

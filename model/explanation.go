@@ -137,9 +137,12 @@ func (e Event) NameAndKind() (name, kind string) {
 // name of the part that it takes out.
 func withoutRepeatedOwner(name string) string {
 	last := strings.LastIndex(name, " of ")
-	// name[last:] is the final " of db". Drop it if the text before it ends the same way.
-	if last >= 0 && strings.HasSuffix(name[:last], name[last:]) {
-		return name[:last]
+	if last < 0 {
+		return name
+	}
+	maintenance, ofPart := name[:last], name[last:] // "maintenance of db" and " of db"
+	if strings.HasSuffix(maintenance, ofPart) {
+		return maintenance
 	}
 	return name
 }
@@ -272,11 +275,6 @@ func (i Improvement) WithinNoise() bool {
 // String describes the change as an instruction, as in "add a second pg, in zone[2]".
 func (i Improvement) String() string {
 	name := i.Name()
-	cause := i.Subject.Cause
-	deploys := "bad deploys"
-	if name != "" { // the name is empty if the change applies to the deploys of several services
-		deploys += " of " + name
-	}
 	switch i.Change {
 	case OneMore:
 		text := fmt.Sprintf("add one more %s (%d instead of %d)", name, i.Parts+1, i.Parts)
@@ -306,18 +304,11 @@ func (i Improvement) String() string {
 	case HalfCheck:
 		return "halve the health check interval of " + name
 	case Retry:
-		if cause == Component.Cause() { // name is a pool, or the service that runs it
-			return "add one retry on another replica of " + name
-		}
-		// For timeouts and errors, name is the callee. For lost messages, it is the network.
-		if cause == "timeout" || cause == "errors" {
-			return "add one retry to calls to " + name
-		}
-		return "add one retry to calls over " + name
+		return describeRetry(name, i.Subject.Cause)
 	case Capacity:
 		return "give " + name + " enough capacity for its demand"
 	case HalfBad:
-		return "halve the number of " + deploys
+		return "halve the number of " + badDeploysOf(name)
 	case HalfFailed:
 		return "halve the share of failed failovers of " + name
 	case HalfOften:
@@ -327,43 +318,74 @@ func (i Improvement) String() string {
 	case Singly:
 		return "run " + name + " on one replica at a time"
 	case Perfect:
-		switch cause {
-		case "deploys":
-			return "if there were no " + deploys
-		case "maintenance":
-			return "if " + name + " caused no downtime"
-		case "takeover":
-			return "if " + name + " failed over instantly"
-		case "cold_start", "reduced_service":
-			return "if the " + name + " took no time"
-		case "itself":
-			return "if " + name + " had no failures of its own"
-		case "shock", "common_cause", "partition":
-			return "if " + name + " never happened"
-		}
-		return "if " + name + " never failed"
+		return describePerfect(name, i.Subject.Cause)
 	}
-	// Only HalfRepair and HalfDetect are left.
-	switch {
-	case cause == "maintenance":
+	return describeHalvedTime(i.Change, name, i.Subject.Cause)
+}
+
+// badDeploysOf returns "bad deploys of " and the service's name. The name is "" for the deploys of several services.
+func badDeploysOf(service string) string {
+	if service == "" {
+		return "bad deploys"
+	}
+	return "bad deploys of " + service
+}
+
+// describeRetry describes the change Retry for the subject with the given name and Event.Cause.
+func describeRetry(name, cause string) string {
+	switch cause {
+	case Component.Cause(): // name is a pool, or the service that runs it
+		return "add one retry on another replica of " + name
+	case "timeout", "errors": // name is the callee
+		return "add one retry to calls to " + name
+	}
+	return "add one retry to calls over " + name // name is a network that loses messages
+}
+
+// describePerfect describes the change Perfect for the subject with the given name and Event.Cause.
+func describePerfect(name, cause string) string {
+	switch cause {
+	case "deploys":
+		return "if there were no " + badDeploysOf(name)
+	case "maintenance":
+		return "if " + name + " caused no downtime"
+	case "takeover":
+		return "if " + name + " failed over instantly"
+	case "cold_start", "reduced_service":
+		return "if the " + name + " took no time"
+	case "itself":
+		return "if " + name + " had no failures of its own"
+	case "shock", "common_cause", "partition":
+		return "if " + name + " never happened"
+	}
+	return "if " + name + " never failed"
+}
+
+// describeHalvedTime describes the change HalfDetect or HalfRepair for the subject with the given name and Event.Cause.
+func describeHalvedTime(change Change, name, cause string) string {
+	if cause == "maintenance" { // for either change
 		return "halve the duration of " + name
-	case i.Change == HalfDetect && cause == "deploys":
-		return "halve the time to detect " + deploys
-	case i.Change == HalfDetect:
+	}
+	if change == HalfDetect {
+		if cause == "deploys" {
+			return "halve the time to detect " + badDeploysOf(name)
+		}
 		return "halve the detection time of " + name
-	case cause == "deploys":
+	}
+	switch cause {
+	case "deploys":
 		return "halve the rollback time of " + name
-	case cause == "takeover":
+	case "takeover":
 		return "halve the failover time of " + name
-	case cause == RecoveryCause:
+	case RecoveryCause:
 		return "halve the recovery time after " + name
-	case cause == "itself":
+	case "itself":
 		return "halve the recovery time of " + name
-	case cause == "cold_start":
+	case "cold_start":
 		return "halve the time for a " + name
-	case cause == "reduced_service":
+	case "reduced_service":
 		return "halve the duration of the " + name
-	case cause == "shock":
+	case "shock":
 		return "halve the repair time after " + name
 	}
 	return "halve the repair time of " + name

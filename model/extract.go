@@ -130,7 +130,7 @@ func (x *extraction) renumberNodes() {
 			}
 			n.Loads[k].Fronts = fronts
 		}
-		if n.View != nil {
+		if n.View != nil { // n is a copy of the node View.Of, for the requests of one priority
 			view := *n.View
 			view.Of = x.nodes.orNone(view.Of)
 			n.View = &view
@@ -158,8 +158,8 @@ func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
 	}
 	waiting := *w
 	waiting.Needs = x.nodes.list(w.Needs) // the nodes that a failover depends on
-	// After a failover, a standby may serve only some requests until a timer ends. If the timer, which is a part, is
-	// not extracted, nothing in the subsystem depends on that.
+	// After a failover, a standby may serve only some requests until a timer ends. The timer is a part. If it is not
+	// extracted, then nothing in the subsystem depends on this reduced service, which is therefore dropped.
 	waiting.Reduced = nil
 	if w.Reduced != nil {
 		if timer, found := x.parts[w.Reduced.Timer]; found {
@@ -213,7 +213,7 @@ func (x *extraction) copyCouplings() {
 	}
 	for _, m := range x.from.Maintenances {
 		// Takes lists the parts that m works on. Slots has an extra part for each of them, which represents the work.
-		if x.parts.omits(m.Slots[0]) {
+		if x.parts.omits(m.firstWorkPart()) {
 			continue
 		}
 		m.Slots = x.parts.list(m.Slots)

@@ -25,9 +25,11 @@ func Catch(err *error) {
 		return
 	}
 	fault := &Fault{What: what}
+	// Find the innermost function of nines on the stack.
+	const ownFrames = 2 // runtime.Callers and Catch
 	var callers [64]uintptr
-	// Find the innermost function of nines on the stack. The 2 skips runtime.Callers and Catch.
-	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
+	count := runtime.Callers(ownFrames, callers[:])
+	frames := runtime.CallersFrames(callers[:count])
 	for frame, more := frames.Next(); more; frame, more = frames.Next() {
 		if strings.HasPrefix(frame.Function, "nines/") {
 			folder := filepath.Base(filepath.Dir(frame.File))

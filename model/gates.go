@@ -134,11 +134,9 @@ func (s *System) validateNode(node int) error {
 	if !inRange(len(s.Nodes), n.Children...) || !inRange(len(s.Nodes), n.Uses...) {
 		return errors.New("it depends on a node that does not exist")
 	}
-	// Only a standby of stacks may have members that are not leaves.
-	if (n.Kind.IsGroup() || n.Kind == Connected) && !s.Stacked(node) {
-		if size == 0 || slices.ContainsFunc(n.Children, func(child int) bool { return s.Nodes[child].Kind != Leaf }) {
-			return errors.New("a group needs at least one member, and all members must be components")
-		}
+	needsLeaves := (n.Kind.IsGroup() || n.Kind == Connected) && !s.Stacked(node) // a standby may have whole services
+	if needsLeaves && (size == 0 || s.hasNonLeafChild(n)) {
+		return errors.New("a group needs at least one member, and all members must be components")
 	}
 	if (n.Kind == Connected || n.Over != nil) && !n.Over.valid(s, size) {
 		return errors.New("it must refer to a network, and to one node of that network for each child")
@@ -146,6 +144,18 @@ func (s *System) validateNode(node int) error {
 	if slices.ContainsFunc(n.Loads, func(l Load) bool { return !l.Hours.valid() }) {
 		return errors.New("the hours of a load are not valid time ranges within a week")
 	}
+	return s.validateKind(node)
+}
+
+// hasNonLeafChild reports whether any child of n is a gate, and not a single part.
+func (s *System) hasNonLeafChild(n *Node) bool {
+	return slices.ContainsFunc(n.Children, func(child int) bool { return s.Nodes[child].Kind != Leaf })
+}
+
+// validateKind returns an error if a node lacks the number of children or the settings that its kind requires.
+func (s *System) validateKind(node int) error {
+	n := &s.Nodes[node]
+	size := len(n.Children)
 	switch n.Kind {
 	case Leaf:
 		if !inRange(len(s.Parts), n.Part) || size > 0 {
@@ -171,7 +181,8 @@ func (s *System) validateNode(node int) error {
 			return fmt.Errorf("each of its %d children needs a share, and the shares must add up to 1", size)
 		}
 	case Not, Called:
-		if size != 1 || n.Kind == Called && !n.Call.valid(s) {
+		isInvalidCall := n.Kind == Called && !n.Call.valid(s)
+		if size != 1 || isInvalidCall {
 			return errors.New("it must have one child, and a call also needs a network, a timeout or an error rate")
 		}
 	case Tolerant:
@@ -183,7 +194,8 @@ func (s *System) validateNode(node int) error {
 	case Standby:
 		return s.validateStandby(node)
 	case Service:
-		if n.Deploys != None && (!inRange(len(s.Deploys), n.Deploys) || s.Deploys[n.Deploys].Service != node) {
+		ownsDeploys := inRange(len(s.Deploys), n.Deploys) && s.Deploys[n.Deploys].Service == node
+		if n.Deploys != None && !ownsDeploys {
 			return fmt.Errorf("Deploys is %d, which does not belong to this service (use None for no deploys)",
 				n.Deploys)
 		}
@@ -225,11 +237,11 @@ func validShares(shares []Prob) bool {
 		}
 		sum += p.P
 	}
-	return Prob{P: sum}.valid() // valid checks that P + Q is 1 within rounding, and Q is 0 here
+	return Prob{P: sum, Q: 0}.valid() // true if sum is 1 within rounding
 }
 
-// node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. The function of
-// returns the distribution of a child. The receiver holds one state of the system.
+// node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. valueOf returns the
+// distribution of a child. The receiver holds one state of the system.
 //
 // A value holds the shares of requests with each outcome (OK, Wrong, or None for no answer), and lists the coins that
 // they depend on.
@@ -259,11 +271,7 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 	case Cached:
 		return e.cached(node, of)
 	case Called:
-		v := of(n.Children[0])
-		// through.P is the probability that some try of the call gets through, and through.Q is 1 - through.P. The coin
-		// of the call matters only if the callee answers some requests.
-		through, coins := e.draw(node, e.st.System.Through(n.Call), v.None < 1, v.coins)
-		return value{Shares: inSeries(v.Shares, Shares{OK: through.P, None: through.Q}), coins: coins}
+		return e.callValue(node, of)
 	case Tolerant:
 		if n.HasTail() {
 			return e.prolonged(node, of)
@@ -277,6 +285,15 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 		return e.group(node)
 	}
 	panic(fmt.Sprintf("model: node kind %d has no rule", n.Kind))
+}
+
+// callValue returns the outcome distribution of a Called node: that of the callee, less the calls whose tries all fail.
+func (e *Evaluation) callValue(node int, of func(int) value) value {
+	n := &e.st.System.Nodes[node]
+	callee := of(n.Children[0])
+	calleeAnswers := callee.None < 1 // otherwise it makes no difference whether the call gets through
+	through, coins := e.draw(node, e.st.System.Through(n.Call), calleeAnswers, callee.coins)
+	return value{Shares: inSeries(callee.Shares, Shares{OK: through.P, None: through.Q}), coins: coins}
 }
 
 // standbyOfStacks returns the outcome distribution of a standby whose members are whole services. A request needs all
@@ -320,12 +337,13 @@ func (e *Evaluation) fullOf(node int) bool {
 			e.countFull(n.Uses) == len(n.Uses) &&
 			!e.overloaded(node)
 	}
-	return e.value(node).Up(0) && !e.overloaded(node) // Up(0): all requests succeed
+	const allRequests = 1
+	return e.value(node).Up(allRequests) && !e.overloaded(node)
 }
 
 // coin returns the probability of each value of a node's coin (its per-request random variable), or nil if its kind has
-// no coin. The value is the Outcome for a group, and the position of the child for a Mix. For the other kinds it is 0
-// or 1, and 1 means:
+// no coin. The value is the Outcome for a group, and the position of the child for a Mix. For the other kinds it is
+// coinNo or coinYes, and coinYes means:
 //
 //	Else      the fallback covers the request
 //	Cached    the request is a cache hit
@@ -339,19 +357,16 @@ func (e *Evaluation) coin(node int) []float64 {
 		s := e.shares(node)
 		return []float64{NoAnswer: s.None, WrongAnswer: s.Wrong, OK: s.OK}
 	case Else:
-		return []float64{n.Covers.Q, n.Covers.P}
+		return yesOrNo(n.Covers)
 	case Tolerant:
 		if n.HasTail() {
-			passes := e.passesTail(node)
-			return []float64{passes.Q, passes.P}
+			return yesOrNo(e.passesTail(node))
 		}
-		spared := e.spared(node)
-		return []float64{spared.Q, spared.P}
+		return yesOrNo(e.spared(node))
 	case Cached:
-		return []float64{n.Hit.Q, n.Hit.P}
+		return yesOrNo(n.Hit)
 	case Called:
-		through := e.st.System.Through(n.Call)
-		return []float64{through.Q, through.P}
+		return yesOrNo(e.st.System.Through(n.Call))
 	case Mix:
 		p := make([]float64, len(n.Shares))
 		for i, share := range n.Shares {
@@ -360,10 +375,13 @@ func (e *Evaluation) coin(node int) []float64 {
 		return p
 	case Service:
 		kept := e.shares(node) // for a service, this covers only bad deploys and load shedding
-		return []float64{kept.None, kept.OK}
+		return yesOrNo(Prob{P: kept.OK, Q: kept.None})
 	}
 	return nil
 }
+
+// yesOrNo returns the probability of each value of a coin that is coinYes with the probability p.
+func yesOrNo(p Prob) []float64 { return []float64{coinNo: p.Q, coinYes: p.P} }
 
 // hasCoin reports whether the node's coin (its per-request random variable) can take more than one value in this state.
 func (e *Evaluation) hasCoin(node int) bool {
@@ -371,7 +389,7 @@ func (e *Evaluation) hasCoin(node int) bool {
 }
 
 // series returns the outcome distribution of a node that needs all the given children. For a service it includes bad
-// deploys and load shedding. The function of returns the distribution of a child.
+// deploys and load shedding. valueOf returns the distribution of a child.
 func (e *Evaluation) series(node int, children []int, of func(int) value) value {
 	total := value{Shares: Always(OK)}
 	for _, child := range children {
@@ -408,8 +426,11 @@ func (e *Evaluation) afterDeploysAndShedding(node int, v value) value {
 	if kept.OK == 1 || v.None == 1 {
 		return v
 	}
-	if drawn, ok := e.drawnCoins[node]; ok { // the service's coin is fixed: 1 keeps the request, and 0 drops it
-		kept = Shares{OK: float64(drawn), None: float64(1 - drawn)}
+	if drawn, isFixed := e.drawnCoins[node]; isFixed {
+		kept = Always(NoAnswer)
+		if drawn == coinYes {
+			kept = Always(OK)
+		}
 	} else {
 		v.coins = union(v.coins, []int{node})
 	}
@@ -435,11 +456,13 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 		coins = union(coins, v.coins)
 		// Going downward updates both tables in place, because entry i+1 has already been handled.
 		for i := seen; i >= 0; i-- {
-			r, w := right[i], wrong[i]
-			right[i+1] += r * v.OK
-			wrong[i+1] += r*v.Wrong + w*(v.OK+v.Wrong)
-			right[i] = r * v.None
-			wrong[i] = w * v.None
+			wasRight, wasWrong := right[i], wrong[i]
+			// If the child answers, i+1 children have answered.
+			right[i+1] += wasRight * v.OK
+			wrong[i+1] += wasRight*v.Wrong + wasWrong*(v.OK+v.Wrong)
+			// If it does not, there are still i.
+			right[i] = wasRight * v.None
+			wrong[i] = wasWrong * v.None
 		}
 	}
 	var total Shares
@@ -454,14 +477,17 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	return value{Shares: total, coins: coins}
 }
 
-// draw returns the probability that a node's two-valued coin (its per-request random variable) is 1. That is p, unless
-// this evaluation has fixed the coin at 0 or 1.
+// draw returns the probability that a node's two-valued coin (its per-request random variable) is coinYes. That is p,
+// unless this evaluation has fixed the coin.
 //
 // coins lists the coins that the node's outcome depends on. matters says whether the node's own coin can change the
-// outcome. If it can and is still random, the second result is coins with that coin added. Otherwise it is coins.
-func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (Prob, []int) {
-	if drawn, ok := e.drawnCoins[node]; ok {
-		return Prob{P: float64(drawn), Q: float64(1 - drawn)}, coins
+// outcome. If it can and is still random, allCoins is coins with that coin added. Otherwise it is coins.
+func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (yes Prob, allCoins []int) {
+	if drawn, isFixed := e.drawnCoins[node]; isFixed {
+		if drawn == coinYes {
+			return Prob{P: 1}, coins
+		}
+		return Prob{Q: 1}, coins
 	}
 	if matters && p.uncertain() {
 		coins = union(coins, []int{node})
@@ -481,7 +507,8 @@ func (e *Evaluation) fallback(node int, of func(int) value) value {
 	if coin, shared := firstCommon(first.coins, second.coins); shared {
 		return e.conditionOn(node, coin)
 	}
-	covered, coins := e.draw(node, n.Covers, second.None < 1, union(first.coins, second.coins))
+	fallbackAnswers := second.None < 1 // otherwise it makes no difference whether it covers the request
+	covered, coins := e.draw(node, n.Covers, fallbackAnswers, union(first.coins, second.coins))
 	rest := second.scaled(first.None * covered.P) // the outcomes of the requests that go to the fallback
 	shares := Shares{
 		OK:    first.OK + rest.OK,
@@ -499,8 +526,8 @@ func (e *Evaluation) cached(node int, of func(int) value) value {
 	if coin, shared := firstCommon(cache.coins, behind.coins); shared {
 		return e.conditionOn(node, coin)
 	}
-	// A hit changes the outcome only if the cache can succeed and the backend can fail.
-	hit, coins := e.draw(node, n.Hit, cache.OK > 0 && behind.OK < 1, union(cache.coins, behind.coins))
+	hitCanHelp := cache.OK > 0 && behind.OK < 1 // the cache can succeed, and the backend can fail
+	hit, coins := e.draw(node, n.Hit, hitCanHelp, union(cache.coins, behind.coins))
 	// The backend gets the misses, and the hits that the cache does not answer correctly.
 	rest := behind.scaled(hit.Q + hit.P*(cache.Wrong+cache.None))
 	shares := Shares{OK: rest.OK + hit.P*cache.OK, Wrong: rest.Wrong, None: rest.None}
@@ -567,7 +594,10 @@ func (n *Node) Group(t Tally) Shares {
 	case BFT:
 		return Always(byzantineAgreement(t))
 	case Connected:
-		return Always(kOfN(t.Answering(), 0, len(n.Children)))
+		if t.Answering() < len(n.Children) {
+			return Always(NoAnswer)
+		}
+		return Always(OK)
 	}
 	panic("model: not a group")
 }

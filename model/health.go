@@ -94,15 +94,7 @@ func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, dow
 	back := f.Duration + readmission // when the member receives requests again
 	trialTime := 0.0                 // the requests lost in failed trials, as an equivalent time of undetected failure
 	if h.Eject > 0 {
-		// An ejected member gets one trial request each period, and returns at the first trial that succeeds.
-		period := h.trialPeriod(f)
-		firstTrial := noticed + period
-		if f.Removed > 0 {
-			firstTrial = f.Removed
-		}
-		failedTrials := max(0, math.Ceil((harmful-firstTrial)/period))
-		back = firstTrial + failedTrials*period
-		trialTime = failedTrials * h.trialCost()
+		back, trialTime = h.trials(f, noticed, harmful)
 	}
 	switch {
 	case f.Removed > 0: // the member was still removed, so no request reaches it
@@ -113,26 +105,47 @@ func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, dow
 	return max(0, harmful), 0 // the fault ends before the group notices it
 }
 
+// trials follows a member that is ejected for the fault f. It gets one trial request each period, and returns at the
+// first trial that succeeds. Requests to it fail until the time harmful, and the group notices that at the time noticed.
+// back is the time at which it returns. All these times are in seconds since the failure.
+//
+// trialTime is the harm of the failed trials, as equivalent seconds of undetected failure.
+func (h *Health) trials(f MemberFault, noticed, harmful float64) (back, trialTime float64) {
+	period := h.trialPeriod(f)
+	firstTrial := noticed + period
+	if f.Removed > 0 { // the trials after an earlier fault simply continue
+		firstTrial = f.Removed
+	}
+	failedTrials := max(0, math.Ceil((harmful-firstTrial)/period))
+	return firstTrial + failedTrials*period, failedTrials * h.trialCost()
+}
+
 // detection returns the distribution of the time from the start of a fault until the group removes the member, if the
 // fault lasts that long. It returns nil if the group never notices this kind of fault.
 func (h *Health) detection(f MemberFault) dist.Law {
-	switch {
-	case h.Check.Every > 0 && f.stalls():
-		crash := h.Check.CrashDetection()
-		timeouts := float64(h.Check.Fall) * h.Check.Timeout
-		return dist.Uniform{Low: crash.Low + timeouts, High: crash.High + timeouts}
-	case h.Check.Every > 0 && !h.Standby:
-		return h.Check.CrashDetection()
-	case h.Eject > 0 && f.stalls():
-		return dist.Fixed{Time: h.Gap + h.Timeout}
-	case h.Eject > 0:
-		return dist.Fixed{Time: h.Gap}
-	case f.Hang:
-		return h.Detect
-	case f.Silent:
+	probes := h.Check.Every > 0
+	ejects := h.Eject > 0
+	if f.stalls() {
+		switch {
+		case probes: // as for a crash, but each failed probe must first time out
+			crash := h.Check.CrashDetection()
+			timeouts := float64(h.Check.Fall) * h.Check.Timeout
+			return dist.Uniform{Low: crash.Low + timeouts, High: crash.High + timeouts}
+		case ejects: // the next request times out
+			return dist.Fixed{Time: h.Gap + h.Timeout}
+		case f.Hang:
+			return h.Detect
+		}
 		return nil
 	}
-	return dist.Fixed{} // a crash is noticed at once
+	// The fault is a crash. A standby has its own detection time for it, so its probes play no part.
+	switch {
+	case probes && !h.Standby:
+		return h.Check.CrashDetection()
+	case ejects: // the next request is refused
+		return dist.Fixed{Time: h.Gap}
+	}
+	return dist.Fixed{Time: 0}
 }
 
 // readmission returns the distribution of the time from the recovery of a removed member until a health check takes it
@@ -177,7 +190,7 @@ func (h *Health) Wait() float64 {
 	case h.Timeout > 0 && h.Deadline > 0:
 		return min(h.Timeout, h.Deadline)
 	}
-	return max(h.Timeout, h.Deadline)
+	return max(h.Timeout, h.Deadline) // the one that is set, if any
 }
 
 // Removes reports whether h has a health check or an ejection time.
@@ -191,7 +204,7 @@ func (h *Health) LongestReadmission() float64 {
 	case h.Eject > 0:
 		return h.Eject + h.Timeout
 	}
-	return h.readmission().SurvivalQuantile(0)
+	return h.readmission().SurvivalQuantile(0) // the time that is exceeded with probability 0
 }
 
 // RetriesInTime returns how many of the given retries start before the deadline if every try goes to a member that
@@ -211,7 +224,8 @@ func (h *Health) RetriesInTime(retries int) int {
 // NewHang returns the mode in which a part looks alive, answers nothing, and then recovers by itself. every is the time
 // to the next hang, and lasts is its duration.
 func NewHang(every, lasts dist.Law) Mode {
-	return Mode{Kind: FailHang, Every: every, Detect: lasts, Repair: dist.Fixed{}, Loses: ProbOf(0)}
+	// The hang is Lost until it is "detected", and then needs no repair. So Detect holds its whole duration.
+	return Mode{Kind: FailHang, Every: every, Detect: lasts, Repair: dist.Fixed{Time: 0}, Loses: ProbOf(0)}
 }
 
 // neverDetected reports whether a failure in mode m ends without being detected, so that it has no Down state.

@@ -23,6 +23,7 @@ const mostCachedCourses = 1024
 // A fault of the failure mode m takes one of two courses under the health settings h: it is detected, or it ends first.
 // triggered says whether the mode is started by a shock, an event that fails several components at once.
 func (c *HealthCache) courses(h *Health, m Mode, triggered bool) []faultCourse {
+	// The key lists everything that the result depends on. %#v includes the type and parameters of each distribution.
 	key := fmt.Sprintf("%#v %d %#v %#v %t", *h, m.Kind, m.Detect, m.Repair, triggered)
 	c.mutex.Lock()
 	courses, known := c.entries[key]

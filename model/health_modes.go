@@ -70,13 +70,14 @@ func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 	var modes, extra []Mode // the extra modes go at the end, so that they do not shift the indexes of the others
 	for i, m := range declared {
 		translated, err := h.translate(m, crewed, slices.Contains(triggered, i), c)
-		switch {
-		case err != nil:
+		if err != nil {
 			return &ModeError{Mode: m, Reason: err}
-		case len(translated) > 0:
+		}
+		if len(translated) > 0 {
 			modes = append(modes, translated[0])
 			extra = append(extra, translated[1:]...)
-		case len(triggered) > 0: // the mode does no harm, but the indexes of the later modes must not change
+		} else if len(triggered) > 0 {
+			// The mode does no harm. But shocks refer to modes by index, so keep a placeholder that never happens.
 			m.Every = dist.Exponential{MeanTime: practicallyNever}
 			modes = append(modes, m)
 		}
@@ -96,14 +97,16 @@ func faultOf(m Mode) MemberFault {
 // affects reports whether the settings h change what callers see of a failure in mode m.
 func (h *Health) affects(m Mode) bool {
 	switch {
-	case h == nil || m.Kind == FailByzantine || m.Round != nil || m.Starts != nil:
+	case h == nil:
+		return false
+	case m.Kind == FailByzantine, m.isMaintenance(), m.Starts != nil: // Starts is set for a failure to start
 		return false
 	case m.Kind == FailHang:
 		return h.Removes() || h.Detect != nil || h.Wait() > 0
 	case m.Kind == FailSilent:
 		return h.Removes()
 	}
-	return h.Removes() && !h.Standby
+	return h.Removes() && !h.Standby // a crash, for which a standby has its own detection time
 }
 
 // translate returns the modes that replace the declared mode m. There are none if the failure never affects a request.
@@ -130,6 +133,7 @@ func (h *Health) translate(m Mode, crewed, triggered bool, cache *HealthCache) (
 		if course.share > allFaultsShare {
 			return []Mode{mode}, nil
 		}
+		// This mode gets its share of the failure rate. Such a split is valid only for an exponential time to failure.
 		mode.Every = dist.Exponential{MeanTime: m.Every.Mean() / course.share}
 		modes = append(modes, mode)
 	}
@@ -240,55 +244,58 @@ func ownDetections(m Mode, detection dist.Law) []quadratureNode {
 func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, down float64)) {
 	f := faultOf(m)
 	detection := h.detection(f)
-	if detection == nil {
+	if detection == nil { // the group never notices the fault
 		detection = dist.Fixed{Time: math.MaxFloat64}
 	}
 	phases := newQuadrature(detection)
 	lengths := newQuadrature(duration)
 	readmissions := twoNodes(h.readmission())
-	owns := ownDetections(m, detection)
-	uncut := phases.nodes()
+	uncutPhases := phases.nodes()
+	ownTimes := ownDetections(m, detection)
 	// Integrate over four times, from the outside in: the failure's own detection, the length of the fault, the
 	// group's detection, and the readmission. Each quadrature is cut where the result of respond jumps or bends.
-	for _, own := range owns {
-		offset := 0.0                  // the part of a fault's length that duration excludes
-		var noticings []quadratureNode // the times at which the group notices the fault
-		var faults []quadratureNode    // the lengths of the fault
+	for _, own := range ownTimes {
+		offset := 0.0 // the part of a fault's length that duration excludes
+		phaseNodes := uncutPhases
 		if f.Silent {
-			// The failure is always detected, so the results have no jump where it ends before detection.
 			f.Noticed = own.at
 			offset = own.at
-			noticings = phases.nodes(own.at)
+			phaseNodes = phases.nodes(own.at) // the result bends where the failure's own detection comes first
 		}
-		if h.Eject > 0 {
-			// The result jumps at each trial request to the ejected member. At most resolvedPeriods of these jumps are
-			// followed in total, so each iteration of the outer loop gets a share.
-			const minTrials = 16
-			trials := max(resolvedPeriods/len(owns), minTrials)
+
+		var lengthNodes []quadratureNode
+		switch {
+		case h.Eject > 0: // the result jumps at each trial request after the ejection
 			ejection := min(detection.Mean(), own.at) + h.shortening(f) - offset
-			faults = lengths.periodicNodes(ejection, h.trialPeriod(f), trials)
-		} else if f.Silent {
-			faults = lengths.nodes()
-		} else {
-			faults = lengths.nodes(detectionCuts(phases, h.shortening(f))...)
+			lengthNodes = lengths.periodicNodes(ejection, h.trialPeriod(f), resolvedTrials(len(ownTimes)))
+		case f.Silent: // the fault lasts beyond its detection, so the result has no jump
+			lengthNodes = lengths.nodes()
+		default:
+			lengthNodes = lengths.nodes(detectionCuts(phases, h.shortening(f))...)
 		}
-		for _, fault := range faults {
-			f.Duration = offset + fault.at
-			if !f.Silent {
-				noticings = uncut
-				harmful := f.Duration - h.shortening(f)
-				if phases.surrounds(harmful) { // the phase of the check decides whether the fault is detected
-					noticings = phases.nodes(harmful)
-				}
+
+		for _, length := range lengthNodes {
+			f.Duration = offset + length.at
+			noticings := phaseNodes // the times at which the group notices the fault
+			harmful := f.Duration - h.shortening(f)
+			if !f.Silent && phases.surrounds(harmful) { // the phase of the check decides whether the fault is detected
+				noticings = phases.nodes(harmful)
 			}
 			for _, noticed := range noticings {
 				for _, readmission := range readmissions {
 					lost, down := h.respond(f, noticed.at, readmission.at)
-					visit(own.weight*fault.weight*noticed.weight*readmission.weight, lost, down)
+					visit(own.weight*length.weight*noticed.weight*readmission.weight, lost, down)
 				}
 			}
 		}
 	}
+}
+
+// resolvedTrials returns the number of trials after an ejection that one of several integrals counts one by one. The
+// integrals share the budget resolvedPeriods, which bounds the total work.
+func resolvedTrials(integrals int) int {
+	const minTrials = 16
+	return max(resolvedPeriods/integrals, minTrials)
 }
 
 // resolvedPeriods is the number of trials after an ejection that integrate counts one by one. For longer faults it uses
@@ -306,8 +313,9 @@ func detectionCuts(phases quadrature, shortening float64) []float64 {
 	for _, edge := range phases.edges {
 		cuts = append(cuts, shortening+edge)
 	}
+	pieceLength := phases.edges[0] / pieces // edges[0] is the shortest detection time
 	for i := range pieces {
-		cuts = append(cuts, shortening+phases.edges[0]/pieces*float64(i))
+		cuts = append(cuts, shortening+pieceLength*float64(i))
 	}
 	return cuts
 }

@@ -43,20 +43,26 @@ func (h *histogram) add(weight, duration float64) {
 	if h.octaves == nil {
 		h.octaves = make([]*octave, octaveCount)
 	}
-	// Non-negative floats sort like their bits. key keeps the sign, the exponent and the first bits of the fraction.
-	// The first bits of the fraction select a bin within the octave.
-	key := math.Float64bits(max(0, duration)) >> ignoredBits
-	signAndExponent := key / binsPerOctave
-	exponent := signAndExponent % octaveCount
-	if h.octaves[exponent] == nil {
-		h.octaves[exponent] = new(octave)
-	}
-	b := &h.octaves[exponent][key%binsPerOctave]
+	b := h.binFor(duration)
 	b.weight += weight
 	b.sum += weight * duration
 	h.weight += weight
 	h.sum += weight * duration
 	h.squares += weight * duration * duration
+}
+
+// binFor returns the bin of a duration, and allocates its octave if necessary.
+func (h *histogram) binFor(duration float64) *bin {
+	// A float64 consists of a sign, an exponent and a fraction, and non-negative values sort like their bits. The
+	// exponent selects the octave, and the leading bits of the fraction select the bin within it.
+	leadingBits := math.Float64bits(max(0, duration)) >> ignoredBits
+	position := leadingBits % binsPerOctave
+	signAndExponent := leadingBits / binsPerOctave
+	exponent := signAndExponent % octaveCount
+	if h.octaves[exponent] == nil {
+		h.octaves[exponent] = new(octave)
+	}
+	return &h.octaves[exponent][position]
 }
 
 // law returns a distribution with the mean of the histogram, which must not be empty. source is the distribution from
@@ -75,7 +81,8 @@ func (h *histogram) law(source dist.Law) dist.Law {
 	if deviation <= rounding*mean {
 		return dist.Fixed{Time: mean}
 	}
-	if source != nil && math.Abs(math.Sqrt(source.Variance())-deviation) <= similarSpread*deviation {
+	hasSimilarSpread := source != nil && math.Abs(math.Sqrt(source.Variance())-deviation) <= similarSpread*deviation
+	if hasSimilarSpread {
 		if moved := withMean(source, mean); moved != nil {
 			return moved
 		}
@@ -85,22 +92,22 @@ func (h *histogram) law(source dist.Law) dist.Law {
 
 // empirical divides the histogram into slices of equal weight, and returns the distribution of their means.
 func (h *histogram) empirical() dist.Law {
-	slice := h.weight / empiricalSamples
-	samples := make([]float64, empiricalSamples)
-	i := 0        // the slice that is being filled
-	room := slice // the weight that it still lacks
+	sliceWeight := h.weight / empiricalSamples
+	samples := make([]float64, empiricalSamples) // the weighted mean of each slice
+	i := 0                                       // the slice that is being filled
+	room := sliceWeight                          // the weight that it still lacks
 	for _, b := range h.filledBins() {
 		mean := b.sum / b.weight
-		left := b.weight
+		unplaced := b.weight
 		// Spread the weight of the bin over as many slices as it fills. The last slice takes whatever remains.
-		for left > room && i < empiricalSamples-1 {
-			samples[i] += mean * room / slice
-			left -= room
-			room = slice
+		for unplaced > room && i < empiricalSamples-1 {
+			samples[i] += mean * room / sliceWeight
+			unplaced -= room
+			room = sliceWeight
 			i++
 		}
-		samples[i] += mean * left / slice
-		room -= left
+		samples[i] += mean * unplaced / sliceWeight
+		room -= unplaced
 	}
 	slices.Sort(samples) // rounding can put equal means out of order
 	return dist.Empirical{Samples: samples}
@@ -160,7 +167,7 @@ func stretched(law dist.Law, factor float64) dist.Law {
 		case dist.Duration, dist.Time, dist.Samples:
 			values[i] *= factor
 		case dist.Branches: // pairs of a probability and a duration
-			if i%2 == 1 {
+			if isDuration := i%2 == 1; isDuration {
 				values[i] *= factor
 			}
 		}

@@ -39,14 +39,15 @@ func (c *Coupled) WithHolders(s Joint, g int, members []int) Joint {
 // It returns nil if there is no choice of such members: the group is not a standby, it fails back to its first member,
 // or it needs all of them to fill its slots.
 func (c *Coupled) LastingMembers(g int) []int {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	if n.Kind != Standby || n.Waiting.Returns { // Returns means that it fails back to its first member
 		return nil
 	}
 	var lasting []int
+	anySlot := c.slotsOf[g][0]
 	for m, member := range c.members[g] {
-		// startChance is nil unless the member starts on demand. Any slot of the standby gives the same answer.
-		if !c.isSharedSpare(member) && c.startChance(c.slotsOf[g][0], uint16(m)) == nil {
+		startsOnDemand := c.startChance(anySlot, uint16(m)) != nil
+		if !c.isSharedSpare(member) && !startsOnDemand {
 			lasting = append(lasting, m)
 		}
 	}

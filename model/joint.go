@@ -25,6 +25,23 @@ import (
 // Two states are equal exactly if their words are.
 type Joint []uint16
 
+// firstSlotWord returns the position in a Joint at which the states of the slots begin. They follow the two words that
+// each part has for its state and its position in a queue.
+func (c *Coupled) firstSlotWord() int { return 2 * len(c.Parts) }
+
+// firstLossWord returns the position in a Joint that follows the states of the slots. If c.Risky is set, the words that
+// record the loss of data begin there.
+func (c *Coupled) firstLossWord() int { return c.firstSlotWord() + slotWords*len(c.slots) }
+
+// crewPosition returns the position of part i (a local index) in the queue of its repair crew, or notQueued.
+func (c *Coupled) crewPosition(s Joint, i int) uint16 { return s[len(c.Parts)+i] }
+
+// crewPositions returns the words of s that hold the crewPosition of each part. Changing them changes s.
+func (c *Coupled) crewPositions(s Joint) Joint { return s[len(c.Parts):c.firstSlotWord()] }
+
+// notQueued is the position of something that is not in a queue. The head of a queue has the position 1.
+const notQueued = 0
+
 // Running describes a clock that is running in a joint state. A clock is the timer of one event, such as a repair.
 //
 // A clock keeps its number when the state changes. The clocks of the parts come first, with clocksPerPart numbers for
@@ -50,22 +67,27 @@ func (c *Coupled) StartOn(g, member int) Joint {
 	return s
 }
 
-// newStart builds the state at time 0; see Start. It also records in c where the words of the maintenance and of the
-// start dependencies begin in a Joint.
-func (c *Coupled) newStart() Joint {
-	words := 2*len(c.Parts) + slotWords*len(c.slots)
+// layOutWords records in c where the words of the maintenance and of the start dependencies begin in a Joint, and how
+// many words a Joint has.
+func (c *Coupled) layOutWords() {
+	words := c.firstLossWord()
 	if c.Risky {
 		words += len(c.Parts)
 	}
 	c.plannedWork.firstWord = words
 	if len(c.Maintenances) > 0 {
-		words += turnWords + len(c.Maintenances) // turnWords common words, and then one for each maintenance
+		words += turnWords + len(c.Maintenances) // the common words, and then one for each maintenance
 	}
 	c.startups.firstWord = words
 	if c.HasStartNeeds() {
 		words += len(c.Parts)
 	}
-	s := make(Joint, words)
+	c.wordCount = words
+}
+
+// newStart builds the state at time 0; see Start. Call it after layOutWords.
+func (c *Coupled) newStart() Joint {
+	s := make(Joint, c.wordCount)
 	for p := range c.slots {
 		c.slotState(s, p)[memberWord] = uint16(c.slots[p].number)
 		// If the group is on a network (Over), its first member may be cut off. Then the first voter leads. A voter is
@@ -163,31 +185,30 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	if c.waitsForCrew(s, i) {
 		return dst
 	}
-	isNew := s[i] == 0
+	isUp := s[i] == upState
 	for k, clock := range c.state(s, i).Clocks {
 		number := i*clocksPerPart + k
-		round := c.roundOf(i, clock.To) // nil unless the clock begins maintenance at random times
-		if isNew && round != nil {      // maintenance at random times
+		round := c.roundOf(i, clock.To)
+		if isUp && round != nil { // the clock begins maintenance at random times
 			if c.mayTakeOut(s, i, round) {
 				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
 			}
 			continue
 		}
-		// clock.Starts is set for a failure on demand. The standby, and not a clock, decides when a part fails to start
-		// and when it is tried again.
+		// The standby, and not a clock, decides when a part fails to start and when it is tried again.
 		isStartFailure := clock.Starts != Prob{}
 		if isStartFailure || c.failedToStart(s, i) {
 			continue
 		}
-		// If only an active member can fail in this mode (clock.Running), the clock of a spare is paused.
-		if clock.Running && !c.triggered[i][k] && c.isSpare(s, i) {
+		failsOnlyWhileActive := clock.Running && !c.triggered[i][k]
+		if failsOnlyWhileActive && c.isSpare(s, i) { // the clock is paused
 			dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
 			continue
 		}
-		if isNew && c.triggered[i][k] { // a shock or the calendar triggers this failure
+		if isUp && c.triggered[i][k] { // a shock or the calendar triggers this failure
 			continue
 		}
-		if !isNew && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
+		if !isUp && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
 			continue
 		}
 		dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
@@ -198,7 +219,7 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 // HasInitialClocks reports whether part i (a local index) is certain to have the same clocks (event timers) in state s
 // as at the start. It is much faster than AppendPartClocks, and is true for most parts that are up.
 func (c *Coupled) HasInitialClocks(s Joint, i int) bool {
-	return s[i] == 0 && c.parts.ownFailures[i] && s[len(c.Parts)+i] == 0 // it is up, and in no queue of a crew
+	return s[i] == upState && c.parts.ownFailures[i] && c.crewPosition(s, i) == notQueued
 }
 
 // failuresDependOnOthers reports whether the clocks of part i (a local index) may depend on other parts or on a group
@@ -208,14 +229,16 @@ func (c *Coupled) failuresDependOnOthers(i int) bool {
 		return true
 	}
 	roles := c.Ties[i].Roles
-	for _, clock := range c.parts.states[i][0].Clocks {
+	for _, clock := range c.parts.states[i][upState].Clocks {
 		failsOnlyWhileActive := clock.Running && len(roles) > 0
 		if failsOnlyWhileActive || c.roundOf(i, clock.To) != nil {
 			return true
 		}
 	}
 	for _, r := range roles {
-		if n := &c.System.Nodes[c.Groups[r.Group]]; n.Kind == Standby && n.Waiting.Rate != 1 { // a cold or warm spare
+		n := c.groupNode(r.Group)
+		isColdOrWarm := n.Kind == Standby && n.Waiting.Rate != 1 // its spares age more slowly
+		if isColdOrWarm {
 			return true
 		}
 	}
@@ -245,7 +268,22 @@ func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0
 // slotClockNumber returns the number of the clock (event timer) that ends each phase of slot p, such as a failover or
 // an election. A slot is the role of a quorum's leader, or of one active member of a standby. These numbers follow
 // those of the parts' clocks.
-func (c *Coupled) slotClockNumber(p int) int { return len(c.Parts)*clocksPerPart + p }
+func (c *Coupled) slotClockNumber(p int) int { return c.firstSlotClock() + p }
+
+// firstSlotClock returns the lowest clock number after those that are reserved for the parts.
+func (c *Coupled) firstSlotClock() int { return len(c.Parts) * clocksPerPart }
+
+// firstStrikeClock returns the lowest clock number after those of the slots.
+func (c *Coupled) firstStrikeClock() int { return c.firstSlotClock() + len(c.slots) }
+
+// standbySlotOfClock returns the slot of a standby that a clock belongs to, or None for any other clock.
+func (c *Coupled) standbySlotOfClock(clock int) int {
+	p := clock - c.firstSlotClock()
+	if p < 0 || p >= len(c.slots) || c.slotNode(p).Kind != Standby {
+		return None
+	}
+	return p
+}
 
 // Owner returns the part, group or shock that a clock (event timer) belongs to, as an index of c.Parts, c.Groups or
 // c.Shocks. The other two results are None. All three are None for the clock of the calendar.
@@ -253,18 +291,18 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	if clock == c.calendarClockNumber() {
 		return None, None, None
 	}
-	if k := clock - c.strikeClockNumber(0); k >= 0 {
-		return None, None, c.strikes[k].shock
+	if clock >= c.firstStrikeClock() {
+		return None, None, c.strikes[clock-c.firstStrikeClock()].shock
 	}
-	if p := clock - c.slotClockNumber(0); p >= 0 {
-		return None, c.slots[p].group, None
+	if clock >= c.firstSlotClock() {
+		return None, c.slots[clock-c.firstSlotClock()].group, None
 	}
 	return clock / clocksPerPart, None, None
 }
 
 // strikeClockNumber returns the number of the clock (event timer) that triggers c.strikes[k], which is one stream of
 // events of a shock. These numbers follow those of the clocks of the parts and groups.
-func (c *Coupled) strikeClockNumber(k int) int { return c.slotClockNumber(len(c.slots) + k) }
+func (c *Coupled) strikeClockNumber(k int) int { return c.firstStrikeClock() + k }
 
 // Cause returns the owner of a clock (event timer) that is running in s. Results that do not apply are None.
 //
@@ -279,23 +317,23 @@ func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	case part == None:
 		return None, None, group
 	}
-	here := c.state(s, part)
-	// A clock that leads back to state 0, the up state, ends the current mode. Any other takes the mode of its target.
-	if to := here.Clocks[clock%clocksPerPart].To; to != 0 {
-		return part, c.automaton(part).States[to].Mode, None
+	current := c.state(s, part)
+	to := current.Clocks[clock%clocksPerPart].To
+	if to == upState { // the clock ends the current failure
+		return part, current.Mode, None
 	}
-	return part, here.Mode, None
+	return part, c.automaton(part).States[to].Mode, None
 }
 
 // Rank returns the position of a clock (event timer) among the clocks of its part's state, or among the slots of its
 // group. It is 0 for a shock or the calendar. A slot is the role of a quorum's leader or of one active member of a
 // standby.
 func (c *Coupled) Rank(clock int) int {
-	switch p := clock - c.slotClockNumber(0); {
-	case p < 0: // the clock of a part
+	switch {
+	case clock < c.firstSlotClock(): // the clock of a part
 		return clock % clocksPerPart
-	case p < len(c.slots): // the clock of slot p; the slots of a group are consecutive
-		return p - c.slotsOf[c.slots[p].group][0]
+	case clock < c.firstStrikeClock(): // the clock of a slot
+		return c.slots[clock-c.firstSlotClock()].number
 	}
 	return 0
 }
@@ -307,12 +345,12 @@ func (c *Coupled) Rank(clock int) int {
 func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	switch {
 	case clock == c.calendarClockNumber():
-		// The first word of the maintenance state counts the due times that have passed.
-		return s[c.plannedWork.firstWord] == next[c.plannedWork.firstWord]
-	case clock >= c.strikeClockNumber(0):
+		duesPassed := c.plannedWork.firstWord + duesWord // this word counts the due times that have passed
+		return s[duesPassed] == next[duesPassed]
+	case clock >= c.firstStrikeClock():
 		return true
 	}
-	if p := clock - c.slotClockNumber(0); p >= 0 {
+	if p := clock - c.firstSlotClock(); p >= 0 {
 		return c.slotState(s, p)[phaseWord] == c.slotState(next, p)[phaseWord]
 	}
 	i := clock / clocksPerPart
@@ -321,8 +359,8 @@ func (c *Coupled) Continues(s, next Joint, clock int) bool {
 
 // waitsForCrew reports whether part i (a local index) is queued for a repairer in s. Its repair has then not started.
 func (c *Coupled) waitsForCrew(s Joint, i int) bool {
-	position := s[len(c.Parts)+i] // in the crew's queue, whose first Size parts are being repaired
-	return position != 0 && int(position) > c.System.Crews[c.Ties[i].Crew].Size
+	position := c.crewPosition(s, i) // the first Size parts in the queue are being repaired
+	return position != notQueued && int(position) > c.System.Crews[c.Ties[i].Crew].Size
 }
 
 // speed returns the factor by which the clocks of part i (a local index) are slowed down in s. It is Waiting.Rate for a
@@ -332,12 +370,12 @@ func (c *Coupled) speed(s Joint, i int) float64 {
 	if c.HasStartNeeds() && c.Blocked(s, i) {
 		return 0
 	}
-	if s[i] != 0 || len(c.Ties[i].Roles) == 0 || c.isActive(s, i) {
+	if s[i] != upState || !c.isSpare(s, i) {
 		return 1
 	}
 	speed := 0.0 // a shared spare ages at the highest of its speeds
 	for _, r := range c.Ties[i].Roles {
-		n := &c.System.Nodes[c.Groups[r.Group]]
+		n := c.groupNode(r.Group)
 		if n.Kind == Quorum {
 			return 1
 		}
@@ -359,7 +397,7 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		visit(1, next)
 		return
 	}
-	if clock >= c.strikeClockNumber(0) { // the clock of a shock
+	if clock >= c.firstStrikeClock() { // the clock of a shock
 		// c.Hits lists the parts that the shock may take down. c.Strike wants them in lists of interchangeable parts,
 		// so give each part its own list.
 		var groups [][]Hit
@@ -369,7 +407,7 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		c.Strike(s, groups, visit)
 		return
 	}
-	if p := clock - c.slotClockNumber(0); p >= 0 {
+	if p := clock - c.firstSlotClock(); p >= 0 {
 		c.endPhase(slices.Clone(s), p, func(chance float64, next Joint) {
 			c.reactToSlot(s, next)
 			visit(chance, next)
@@ -385,12 +423,13 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 	next := append(Joint(nil), s...)
 	i := clock / clocksPerPart
 	to := c.state(s, i).Clocks[clock%clocksPerPart].To
-	if s[i] == 0 && c.roundOf(i, to) != nil { // maintenance at random times begins
+	maintenanceBegins := s[i] == upState && c.roundOf(i, to) != nil // at random times
+	if maintenanceBegins {
 		c.takeOut(next, i, to)
 	} else {
 		c.move(next, i, to)
 		c.react(s, next) // standbys and quorums begin their failovers and elections
-		maintenanceEnds := to == 0 && c.roundOf(i, int(s[i])) != nil
+		maintenanceEnds := to == upState && c.roundOf(i, int(s[i])) != nil
 		if maintenanceEnds {
 			c.reinstateFirst(next, i)
 			c.endReducedService(s, next)
@@ -403,12 +442,12 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 // move puts part i (a local index) into state to of its automaton in s. The part leaves the queue of its repair crew,
 // and joins the end of that queue if the new state needs a repairer. The groups do not react.
 func (c *Coupled) move(s Joint, i, to int) {
-	positions := s[len(c.Parts) : 2*len(c.Parts)]
+	positions := c.crewPositions(s)
 	crew := c.Ties[i].Crew
-	if left := positions[i]; left > 0 { // leave the queue, and let the parts behind move up
-		positions[i] = 0
+	if oldPosition := positions[i]; oldPosition != notQueued { // leave the queue, and let the parts behind move up
+		positions[i] = notQueued
 		for j := range positions {
-			if c.Ties[j].Crew == crew && positions[j] > left {
+			if c.Ties[j].Crew == crew && positions[j] > oldPosition {
 				positions[j]--
 			}
 		}
@@ -474,16 +513,16 @@ func (c *Coupled) Role(s Joint, i int) Role {
 // be in the same groups. The method Ordered reports whether such an exchange can change the behavior of a group. i and
 // j are positions in c.Parts, and s is the joint state of all parts.
 func (c *Coupled) Swap(s Joint, i, j int) {
-	n := len(c.Parts)
 	s[i], s[j] = s[j], s[i]
-	s[n+i], s[n+j] = s[n+j], s[n+i]
+	positions := c.crewPositions(s)
+	positions[i], positions[j] = positions[j], positions[i]
 	c.swapWaits(s, i, j)
 	if c.Risky {
 		x, y := c.lossWord(s, i), c.lossWord(s, j)
 		*x, *y = *y, *x
 	}
 	for k, r := range c.Ties[i].Roles {
-		a, b := uint16(r.Member), uint16(c.Ties[j].Roles[k].Member)
+		a, b := uint16(r.Member), uint16(c.Ties[j].Roles[k].Member) // the positions of i and j in this group
 		for _, p := range c.slotsOf[r.Group] {
 			w := c.slotState(s, p)
 			if c.hasActive(w, p) {
@@ -503,7 +542,7 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 // leader or of one active member of a standby. The result is always true for a standby, and true for a quorum while it
 // has a leader.
 func (c *Coupled) hasActive(w Joint, p int) bool {
-	return c.slotNode(p).Kind == Standby || w[phaseWord] == led // led is the phase of a quorum with a leader
+	return c.slotNode(p).Kind == Standby || w[phaseWord] == led
 }
 
 // hasCandidate reports whether slot p belongs to a standby and is promoting a member. A slot is the role of one active

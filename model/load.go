@@ -63,7 +63,7 @@ func (n *Node) Caches() []int {
 }
 
 // Load returns the requests per second that reach n: the sum over n.Loads of the demand that passes all Fronts. It
-// leaves out the loads with a higher priority (see LoadAhead). The function of returns the outcome distribution of a
+// leaves out the loads with a higher priority (see LoadAhead). The argument of gives the outcome distribution of a
 // Front's node.
 func (n *Node) Load(of func(cache int) Shares) float64 {
 	total := 0.0
@@ -75,12 +75,12 @@ func (n *Node) Load(of func(cache int) Shares) float64 {
 	return total
 }
 
-// arriving returns the requests per second of l.Demand that are left after all l.Fronts have answered their share. The
-// function of returns the outcome distribution of a Front's node.
-func (l *Load) arriving(of func(cache int) Shares) float64 {
+// arriving returns the requests per second of l.Demand that are left after all l.Fronts have answered their share.
+// sharesOf returns the outcome distribution of a Front's node.
+func (l *Load) arriving(sharesOf func(cache int) Shares) float64 {
 	demand := l.Demand
 	for _, f := range l.Fronts {
-		demand *= f.Passes(of(f.Cache))
+		demand *= f.Passes(sharesOf(f.Cache))
 	}
 	return demand
 }
@@ -121,12 +121,13 @@ const loadTolerance = 1e-12
 // requests per second. Only answered requests, correct or wrong, use capacity. If they fit, s is returned unchanged.
 // Otherwise OK and Wrong shrink by the same factor until they fit, and the rejected requests are added to None.
 func (s Shares) Shed(capacity, load float64) Shares {
-	answered := s.OK + s.Wrong
-	if load*answered <= capacity*(1+loadTolerance) {
+	answeredLoad := load * (s.OK + s.Wrong)
+	if answeredLoad <= capacity*(1+loadTolerance) {
 		return s
 	}
-	kept := capacity / (load * answered) // the share of the answered requests that fit within the capacity
-	return Shares{OK: s.OK * kept, Wrong: s.Wrong * kept, None: s.None + (load*answered-capacity)/load}
+	kept := capacity / answeredLoad              // as a share of the answered requests
+	rejected := (answeredLoad - capacity) / load // as a share of all requests
+	return Shares{OK: s.OK * kept, Wrong: s.Wrong * kept, None: s.None + rejected}
 }
 
 // shares returns the outcome distribution of a group or service after load shedding. For a service it covers only bad
@@ -140,12 +141,12 @@ func (e *Evaluation) shares(node int) Shares {
 	}
 	// The load is an average over all requests. So it comes from the base evaluation, which has fixed none of the
 	// random choices of a single request.
-	of := func(cache int) Shares { return e.base.value(cache).Shares }
+	frontShares := func(front int) Shares { return e.base.value(front).Shares }
 	capacity := e.st.System.Carries(n, e.seen)
 	if n.CapacityVaries() && e.active != nil { // e.active holds the active members of each standby, if they are known
 		capacity = e.st.System.ActiveCapacity(n, e.active[node])
 	}
-	return s.ShedAfter(capacity, n.LoadAhead(of), n.Load(of))
+	return s.ShedAfter(capacity, n.LoadAhead(frontShares), n.Load(frontShares))
 }
 
 // sharesBeforeShedding returns the outcome distribution of a group or service with unlimited capacity. A standby or

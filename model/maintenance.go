@@ -9,8 +9,8 @@ import (
 )
 
 // This file has the rules by which scheduled maintenance takes parts out of service, and inspections reveal their
-// failures. In the methods of Coupled, a "local index" is a position in Coupled.Parts. The index p is a slot of a
-// group: the role of a leader or of one active member (see slot.go). That is unrelated to Maintenance.Slots.
+// failures. In the methods of Coupled, a "local index" is a position in Coupled.Parts. A "slot" is the role of a
+// leader or of one active member in a group (see slot.go). The parts in Maintenance.Slots are called "work parts".
 //
 // A part is anything that can fail, and its Causes are other parts that take it down. A Coupled is a set of interacting
 // parts. Their state is a Joint, which is a slice of 16-bit words.
@@ -35,6 +35,12 @@ type Maintenance struct {
 	Announced bool // users are told in advance, so its downtime counts only as planned downtime
 	Pos       Pos
 }
+
+// firstWorkPart returns the first of the parts that represent the work of m. A subsystem has either all or none of them.
+func (m *Maintenance) firstWorkPart() int { return m.Slots[0] }
+
+// onlyMode is the index of the single failure mode of a work part or a timer.
+const onlyMode = 0
 
 // An Inspection detects hidden failures at fixed times. A hidden failure is one that has not been detected yet.
 type Inspection struct {
@@ -65,39 +71,57 @@ const MostDues = 1 << 15
 // NewCalendar lists the times at which the given maintenances are due, over their common period. ok is false unless
 // each of their periods is a whole number of milliseconds, and the list has at most MostDues times.
 func NewCalendar(all []Maintenance) (c Calendar, ok bool) {
-	const unit = 1e-3 // seconds
-	units := func(time float64) int64 { return int64(math.Round(time / unit)) }
-	period := int64(1) // the least common multiple of the intervals
+	period, ok := commonPeriod(all)
+	if !ok {
+		return Calendar{}, false
+	}
+	dueAt := map[int64][]int{} // by time in milliseconds: the maintenances that are due
+	for i, m := range all {
+		every := milliseconds(m.Every)
+		if period/every > MostDues {
+			return Calendar{}, false
+		}
+		for at := milliseconds(m.First); at <= period; at += every {
+			dueAt[at] = append(dueAt[at], i)
+		}
+		if len(dueAt) > MostDues {
+			return Calendar{}, false
+		}
+	}
+	for at, rounds := range dueAt {
+		c.Dues = append(c.Dues, Due{At: float64(at) * millisecond, Rounds: rounds})
+	}
+	slices.SortFunc(c.Dues, func(a, b Due) int { return cmp.Compare(a.At, b.At) })
+	c.Period = float64(period) * millisecond
+	return c, true
+}
+
+const millisecond = 1e-3 // in seconds
+
+// milliseconds converts seconds to the nearest whole number of milliseconds.
+func milliseconds(seconds float64) int64 { return int64(math.Round(seconds / millisecond)) }
+
+// commonPeriod returns the least common multiple of the periods of the maintenances, in milliseconds. ok is false if a
+// period is not a whole number of milliseconds, or if the result is too large.
+func commonPeriod(all []Maintenance) (period int64, ok bool) {
+	const (
+		tolerance = 1e-9    // the relative error that rounding to milliseconds may cause
+		maxPeriod = 1 << 52 // a float64 holds all integers up to this size exactly
+	)
+	period = 1
 	for _, m := range all {
-		every := units(m.Every)
-		if every < 1 || math.Abs(float64(every)*unit-m.Every) > 1e-9*m.Every { // not a whole number of units
-			return c, false
+		every := milliseconds(m.Every)
+		roundingError := math.Abs(float64(every)*millisecond - m.Every)
+		if every < 1 || roundingError > tolerance*m.Every {
+			return 0, false
 		}
 		divisor := gcd(period, every)
-		if float64(period/divisor)*float64(every) > 1<<52 { // too large for a float64 to hold exactly
-			return c, false
+		if float64(period/divisor)*float64(every) > maxPeriod { // in floating point, which cannot overflow
+			return 0, false
 		}
 		period *= every / divisor
 	}
-	rounds := map[int64][]int{} // by time
-	for i, m := range all {
-		every := units(m.Every)
-		if period/every > MostDues {
-			return c, false
-		}
-		for at := units(m.First); at <= period; at += every {
-			rounds[at] = append(rounds[at], i)
-		}
-		if len(rounds) > MostDues {
-			return c, false
-		}
-	}
-	for at, which := range rounds {
-		c.Dues = append(c.Dues, Due{At: float64(at) * unit, Rounds: which})
-	}
-	slices.SortFunc(c.Dues, func(a, b Due) int { return cmp.Compare(a.At, b.At) })
-	c.Period = float64(period) * unit
-	return c, true
+	return period, true
 }
 
 // gcd returns the greatest common divisor of two positive numbers.
@@ -119,30 +143,32 @@ type maintenanceIndex struct {
 // The offsets of the words that hold the state of the maintenances.
 const (
 	duesWord  = iota // the number of dues that have passed in this period; 0 only at the start
-	roundWord        // the maintenance whose round is under way, counted from 1; 0 for none
+	roundWord        // 1 plus the index of the maintenance whose round is under way, or noRound
 	takenWord        // the number of parts that this round has taken out so far
 	turnWords        // the number of words above; the queue of waiting rounds follows them (see roundQueue)
 )
+
+// noRound is the value of the word at roundWord while no round is under way.
+const noRound = 0
 
 // indexMaintenances records the maintenances whose PlannedWork parts are in c, and builds their calendar. Except for
 // inspections, it marks the failure mode of these parts as triggered, so that only the calendar can begin the work.
 func (c *Coupled) indexMaintenances() {
 	var all []Maintenance
 	for k, m := range c.System.Maintenances {
-		if c.Local(m.Slots[0]) == None {
+		if c.Local(m.firstWorkPart()) == None {
 			continue
 		}
-		var slots, takes []int
-		for i, slot := range m.Slots {
-			slots = append(slots, c.Local(slot))
+		var workParts, takes []int
+		for i, workPart := range m.Slots {
+			workParts = append(workParts, c.Local(workPart))
 			takes = append(takes, c.Local(m.Takes[i]))
 			if !m.Inspects {
-				// The calendar, and not a clock, triggers failure mode 0 of the PlannedWork part.
-				c.triggered[c.Local(slot)][0] = true
+				c.triggered[c.Local(workPart)][onlyMode] = true
 			}
 		}
 		c.Maintenances = append(c.Maintenances, k)
-		c.plannedWork.slots = append(c.plannedWork.slots, slots)
+		c.plannedWork.slots = append(c.plannedWork.slots, workParts)
 		c.plannedWork.takes = append(c.plannedWork.takes, takes)
 		all = append(all, m)
 	}
@@ -165,16 +191,16 @@ func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	if len(dues) == 0 {
 		return clock, false
 	}
-	n := int(s[c.plannedWork.firstWord+duesWord]) // the number of dues that have passed in this period
-	since := 0.0                                  // the time of the last due
-	if n > 0 {
-		since = dues[n-1].At
+	passed := int(s[c.plannedWork.firstWord+duesWord]) // the number of dues that have passed in this period
+	lastDue := 0.0
+	if passed > 0 {
+		lastDue = dues[passed-1].At
 	}
-	next := dues[n%len(dues)].At
-	if n == len(dues) { // the next due is the first of the following period
-		next += c.plannedWork.Period
+	nextDue := dues[0].At + c.plannedWork.Period // the first of the following period
+	if passed < len(dues) {
+		nextDue = dues[passed].At
 	}
-	return Running{Clock: c.calendarClockNumber(), Law: dist.Fixed{Time: next - since}, Speed: 1}, true
+	return Running{Clock: c.calendarClockNumber(), Law: dist.Fixed{Time: nextDue - lastDue}, Speed: 1}, true
 }
 
 // calendarClockNumber returns the number of the clock (event timer) that fires when scheduled maintenance is next due.
@@ -184,10 +210,10 @@ func (c *Coupled) calendarClockNumber() int { return c.strikeClockNumber(len(c.s
 // fireCalendar advances the state s to the next time at which scheduled maintenance is due. It begins or queues the
 // rounds of maintenance that are due then.
 func (c *Coupled) fireCalendar(s Joint) {
-	word := &s[c.plannedWork.firstWord+duesWord]
-	n := int(*word) % len(c.plannedWork.Dues)
-	*word = uint16(n + 1)
-	c.Begin(s, c.plannedWork.Dues[n].Rounds)
+	passed := &s[c.plannedWork.firstWord+duesWord]
+	due := int(*passed) % len(c.plannedWork.Dues) // after the last due of a period comes the first of the next
+	*passed = uint16(due + 1)
+	c.Begin(s, c.plannedWork.Dues[due].Rounds)
 }
 
 // StartAt returns the state in which everything is up at the given time within the period of the maintenance calendar.
@@ -211,16 +237,17 @@ func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 func (c *Coupled) PutBack(out Joint) Joint {
 	s := slices.Clone(out)
 	for k := range c.Maintenances {
-		for _, slot := range c.plannedWork.slots[k] {
-			if c.maintenance(k).Announced {
-				s[slot] = 0 // state 0 is up
-			}
+		if !c.maintenance(k).Announced {
+			continue
+		}
+		for _, workPart := range c.plannedWork.slots[k] {
+			s[workPart] = upState
 		}
 	}
 	// Also undo announced maintenance that is modeled at random times, which is a state of the part itself.
 	for i := range c.Parts {
 		if round := c.roundOf(i, int(s[i])); round != nil && round.Announced {
-			s[i] = 0
+			s[i] = upState
 		}
 	}
 	if !slices.Equal(s, out) {
@@ -239,13 +266,13 @@ func (c *Coupled) refill(out, s Joint, p int) {
 	if c.slotNode(p).Kind == Quorum {
 		voters, _ := c.voters(s, p) // the members that are up to date and can reach each other; K are needed
 		if w[phaseWord] == noQuorum && len(voters) >= c.slotNode(p).K {
-			w[phaseWord] = led // the quorum has a leader
+			w[phaseWord] = led
 			w[memberWord] = uint16(voters[0])
 		}
 		return
 	}
-	vacant := w[phaseWord] == waiting || w[phaseWord] == pending
-	if !vacant || !c.canSwitch(s, p) { // canSwitch means that the dependencies of the failover are up
+	lacksMember := w[phaseWord] == waiting || w[phaseWord] == pending
+	if !lacksMember || !c.canSwitch(s, p) {
 		return
 	}
 	for m := range uint16(len(c.slotMembers(p))) {
@@ -253,7 +280,8 @@ func (c *Coupled) refill(out, s Joint, p int) {
 		if !c.condition(s, p, m).Answers() || c.isTaken(s, p, m) {
 			continue
 		}
-		if !c.condition(out, p, m).Answers() || !c.canSwitch(out, p) { // the maintenance was in the way
+		blockedByMaintenance := !c.condition(out, p, m).Answers() || !c.canSwitch(out, p)
+		if blockedByMaintenance {
 			setHolder(w, running, m)
 			return
 		}
@@ -261,7 +289,7 @@ func (c *Coupled) refill(out, s Joint, p int) {
 }
 
 // roundQueue returns the words of s that hold the queue of waiting rounds. Word k is the position of maintenance k in
-// the queue, counted from 1. It is 0 if k is not waiting.
+// the queue, counted from 1, or notQueued.
 func (c *Coupled) roundQueue(s Joint) Joint {
 	start := c.plannedWork.firstWord + turnWords
 	return s[start : start+len(c.Maintenances)]
@@ -270,14 +298,14 @@ func (c *Coupled) roundQueue(s Joint) Joint {
 // Begin makes a round of each given maintenance due in s. rounds holds indexes of c.Maintenances. Inspections happen at
 // once, and other rounds join a queue. A maintenance that is already in the queue skips the new round.
 func (c *Coupled) Begin(s Joint, rounds []int) {
-	turns := c.roundQueue(s)
+	positions := c.roundQueue(s)
 	for _, k := range rounds {
 		if c.maintenance(k).Inspects {
 			c.inspect(s, k)
 			continue
 		}
-		if turns[k] == 0 {
-			turns[k] = slices.Max(turns) + 1
+		if positions[k] == notQueued {
+			positions[k] = slices.Max(positions) + 1
 		}
 	}
 	c.advanceRounds(s)
@@ -290,11 +318,16 @@ func (c *Coupled) inspect(s Joint, k int) {
 	schedule := c.maintenance(k).schedule()
 	for _, i := range c.plannedWork.takes[k] {
 		if awaited := c.awaitedInspection(s, i); awaited != nil && *awaited == schedule {
-			// The first clock of a hidden state leads to the state in which the failure is detected.
-			c.move(s, i, c.state(s, i).Clocks[0].To)
+			c.revealFailure(s, i)
 		}
 	}
 	c.react(old, s)
+}
+
+// revealFailure changes s so that the hidden failure of part i (a local index) is detected. The groups do not react.
+func (c *Coupled) revealFailure(s Joint, i int) {
+	detected := c.state(s, i).Clocks[0].To // the only clock of a hidden state is the time to detection
+	c.move(s, i, detected)
 }
 
 // awaitedInspection returns the inspection that will detect the hidden failure that part i (a local index) has in s. It
@@ -317,42 +350,69 @@ func (c *Coupled) advanceRounds(s Joint) {
 	}
 	words := s[c.plannedWork.firstWord:]
 	for {
-		if words[roundWord] == 0 { // start the round at the head of the queue
-			turns := c.roundQueue(s)
-			k := slices.Index(turns, 1)
-			if k < 0 {
+		if words[roundWord] == noRound {
+			k := dequeueRound(c.roundQueue(s))
+			if k == None {
 				return
-			}
-			for i := range turns { // every waiting round moves up, and the head leaves the queue
-				if turns[i] > 0 {
-					turns[i]--
-				}
 			}
 			words[roundWord] = uint16(k + 1)
 			words[takenWord] = 0
 		}
 		k := int(words[roundWord]) - 1
-		m := c.maintenance(k)
-		takes := c.plannedWork.takes[k]
-		next := int(words[takenWord]) // the position in takes of the part whose turn is next
-		out := 0                      // the number of parts that are being worked on
-		for _, slot := range c.plannedWork.slots[k] {
-			out += int(s[slot]) // a PlannedWork part is in state 1 during the work, and otherwise in state 0
-		}
-		isOtherDown := func(i int) bool { return i != takes[next] && c.knownDown(s, i) }
-		switch {
-		case next == len(takes) && out == 0: // the round is over
-			words[roundWord] = 0
+		taken := int(words[takenWord])
+		inProgress := c.workInProgress(s, k)
+		if taken == len(c.plannedWork.takes[k]) { // every part has had its turn
+			if inProgress > 0 {
+				return
+			}
+			words[roundWord] = noRound
 			words[takenWord] = 0
 			continue
-		case next == len(takes), out == m.Together: // wait for the current work
-			return
-		case !m.Anyway && slices.ContainsFunc(takes, isOtherDown): // wait for a repair
+		}
+		if inProgress == c.maintenance(k).Together || c.pausesForRepair(s, k, taken) {
 			return
 		}
 		words[takenWord]++
-		c.takeOut(s, c.plannedWork.slots[k][next], 1) // 1 is its down state
+		c.takeOut(s, c.plannedWork.slots[k][taken], downState)
 	}
+}
+
+// dequeueRound removes the head of a roundQueue, and returns its maintenance. It returns None if the queue is empty.
+func dequeueRound(positions Joint) int {
+	head := slices.Index(positions, 1)
+	if head < 0 {
+		return None
+	}
+	for k := range positions {
+		if positions[k] != notQueued {
+			positions[k]-- // the head goes from 1 to notQueued, and the others move up
+		}
+	}
+	return head
+}
+
+// workInProgress returns the number of parts that maintenance k has out of service in s.
+func (c *Coupled) workInProgress(s Joint, k int) int {
+	count := 0
+	for _, workPart := range c.plannedWork.slots[k] {
+		count += int(s[workPart]) // its state is 1 (downState) during the work, and otherwise 0 (upState)
+	}
+	return count
+}
+
+// pausesForRepair reports whether maintenance k must wait in s before it takes out the part at the position next of its
+// list, because another listed part is known to be down.
+func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
+	if c.maintenance(k).Anyway {
+		return false
+	}
+	listed := c.plannedWork.takes[k]
+	for _, i := range listed {
+		if i != listed[next] && c.knownDown(s, i) {
+			return true
+		}
+	}
+	return false
 }
 
 // knownDown reports whether part i (a local index), one of its domains or one of its causes is known to be down in s.
@@ -389,10 +449,9 @@ func (c *Coupled) takeOut(s Joint, part, to int) {
 // are up. A quorum takes its first voter, provided that it has enough voters. Otherwise the slot keeps its member.
 func (c *Coupled) handOver(old, s Joint, p int) {
 	w := c.slotState(s, p)
-	// In the phase returning, a failback to the candidate is under way.
 	if w[phaseWord] == returning && !c.condition(s, p, w[candidateWord]).Answers() {
 		w[phaseWord] = running
-		w[candidateWord] = 0
+		w[candidateWord] = unusedWord
 	}
 	isServing := w[phaseWord] == running || w[phaseWord] == returning // running also covers a quorum with a leader
 	if !isServing {
@@ -417,7 +476,7 @@ func (c *Coupled) handOver(old, s Joint, p int) {
 		if c.condition(s, p, m).Answers() && !c.isTaken(s, p, m) {
 			w[phaseWord] = running
 			w[memberWord] = m
-			w[candidateWord] = 0
+			w[candidateWord] = unusedWord
 			return
 		}
 	}
@@ -471,11 +530,13 @@ func (s *System) WithoutMaintenances(gone func(*Maintenance) bool) *System {
 			continue
 		}
 		for i, part := range m.Takes {
-			if part != None {
-				// Once the PlannedWork part is no longer a cause, it does not take the part down.
-				p := &rest.Parts[part]
-				p.Causes = slices.DeleteFunc(slices.Clone(p.Causes), func(cause int) bool { return cause == m.Slots[i] })
+			if part == None {
+				continue
 			}
+			// Once the work part is no longer a cause, it does not take the part down.
+			isWorkPart := func(cause int) bool { return cause == m.Slots[i] }
+			p := &rest.Parts[part]
+			p.Causes = slices.DeleteFunc(slices.Clone(p.Causes), isWorkPart)
 		}
 	}
 	return &rest
@@ -486,7 +547,9 @@ func (s *System) Announced(t Target) bool {
 	r := newRelevance(s, nil) // r.parts will mark the parts that can affect t
 	r.ignoreDelays = true     // maintenance that only delays other maintenance does not count
 	r.add(t)
-	return slices.ContainsFunc(s.Maintenances, func(m Maintenance) bool { return m.Announced && r.parts[m.Slots[0]] })
+	return slices.ContainsFunc(s.Maintenances, func(m Maintenance) bool {
+		return m.Announced && r.parts[m.firstWorkPart()]
+	})
 }
 
 // InspectTwice halves the time between the inspections that detect a failure mode of a part, and the time until the

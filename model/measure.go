@@ -194,6 +194,9 @@ func (m Measure) index() int {
 	return -1
 }
 
+// isListed reports whether m is in the table measures.
+func (m Measure) isListed() bool { return m.index() >= 0 }
+
 // has reports whether m has the trait t, a yes-or-no property of measures such as lowerIsBetter.
 func (m Measure) has(t trait) bool {
 	i := m.index()
@@ -338,20 +341,8 @@ type Result struct {
 // of Measures. It removes values in which any number is NaN, and returns their measures. A measure that r already has
 // is not derived again.
 func (r *Result) Conclude() (lost []Measure) {
-	for _, m := range measures {
-		v, known := r.Find(m.basis)
-		_, done := r.Find(m.measure)
-		if m.derive == nil || !known || done {
-			continue
-		}
-		v.Measure = m.measure
-		v.Value = m.derive(&r.Target, v.Value)
-		v.Complement = Estimate{}
-		if v.Bounded {
-			low, high := m.derive(&r.Target, v.Low), m.derive(&r.Target, v.High)
-			v.Low, v.High = min(low, high), max(low, high) // derive may be a decreasing function
-		}
-		r.Values = append(r.Values, v)
+	for i := range measures {
+		r.addDerived(&measures[i])
 	}
 	r.addMoney()
 	slices.SortStableFunc(r.Values, func(a, b Value) int { return a.Measure.index() - b.Measure.index() })
@@ -362,6 +353,23 @@ func (r *Result) Conclude() (lost []Measure) {
 	}
 	r.Values = slices.DeleteFunc(r.Values, Value.hasNaN)
 	return lost
+}
+
+// addDerived adds a value of the measure m to r.Values, if r has none yet and has the value that it is derived from.
+func (r *Result) addDerived(m *measureInfo) {
+	v, hasBasis := r.Find(m.basis)
+	_, hasMeasure := r.Find(m.measure)
+	if m.derive == nil || !hasBasis || hasMeasure {
+		return
+	}
+	v.Measure = m.measure
+	v.Value = m.derive(&r.Target, v.Value)
+	v.Complement = Estimate{}
+	if v.Bounded {
+		low, high := m.derive(&r.Target, v.Low), m.derive(&r.Target, v.High)
+		v.Low, v.High = min(low, high), max(low, high) // derive may be a decreasing function
+	}
+	r.Values = append(r.Values, v)
 }
 
 // hasNaN reports whether the value, its complement or any of their bounds is NaN.

@@ -16,47 +16,54 @@ type Money struct {
 //
 // It keeps values that are already there, and does nothing if r.Target.Money is nil.
 func (r *Result) addMoney() {
-	m := r.Target.Money
-	// rate is the cost of being down for a whole month. Target.DowntimeCosts is per second. Hours.Share is the share of
-	// the week in which the service is meant to be up.
-	rate := r.Target.DowntimeCosts * Month * r.Target.Hours.Share()
-	if m == nil {
+	money := r.Target.Money
+	if money == nil {
 		return
 	}
-	add := func(v Value) {
-		if _, done := r.Find(v.Measure); !done {
-			r.Values = append(r.Values, v)
-		}
+	runningCost := Value{Measure: RunningCost, Value: money.Running * Month, Method: Exact}
+	if len(money.Unknown) > 0 {
+		runningCost.Note = "the cost leaves out " + JoinNames(money.Unknown) + ", for which the model gives no price"
 	}
-	cost := Value{Measure: RunningCost, Value: m.Running * Month, Method: Exact}
-	if len(m.Unknown) > 0 {
-		cost.Note = "the cost leaves out " + JoinNames(m.Unknown) + ", for which the model gives no price"
+	if money.Priced {
+		r.addIfMissing(runningCost)
 	}
-	if m.Priced {
-		add(cost)
-	}
-	u, known := r.Find(Unavailability)
-	if !known || rate == 0 {
+
+	// Target.DowntimeCosts is per second. Hours.Share is the share of the week in which the service is meant to be up.
+	costOfMonthDown := r.Target.DowntimeCosts * Month * r.Target.Hours.Share()
+	unavailability, known := r.Find(Unavailability)
+	if !known || costOfMonthDown == 0 {
 		return
 	}
-	// downtimeCost returns the monthly cost of the downtime plus a fixed amount, as a value of the given measure.
-	downtimeCost := func(measure Measure, plus float64) Value {
-		v := u
-		v.Measure = measure
-		v.Value = plus + u.Value*rate
-		v.Complement = Estimate{}
-		if v.Bounded {
-			v.Low = plus + u.Low*rate
-			v.High = plus + u.High*rate
-		}
-		return v
-	}
-	add(downtimeCost(DowntimeCost, 0))
-	if m.Priced {
-		total := downtimeCost(TotalCost, cost.Value)
+	r.addIfMissing(monthlyCost{perUnavailability: costOfMonthDown}.value(DowntimeCost, unavailability))
+	if money.Priced {
+		cost := monthlyCost{fixed: runningCost.Value, perUnavailability: costOfMonthDown}
+		total := cost.value(TotalCost, unavailability)
 		if total.Note == "" {
-			total.Note = cost.Note
+			total.Note = runningCost.Note
 		}
-		add(total)
+		r.addIfMissing(total)
 	}
+}
+
+// addIfMissing appends v to r.Values, unless r already has a value of its measure.
+func (r *Result) addIfMissing(v Value) {
+	if _, found := r.Find(v.Measure); !found {
+		r.Values = append(r.Values, v)
+	}
+}
+
+// A monthlyCost is the cost fixed + unavailability * perUnavailability.
+type monthlyCost struct{ fixed, perUnavailability float64 }
+
+// value returns the cost at the given unavailability as a value of the measure m, with the same method and note.
+func (c monthlyCost) value(m Measure, unavailability Value) Value {
+	v := unavailability
+	v.Measure = m
+	v.Value = c.fixed + unavailability.Value*c.perUnavailability
+	v.Complement = Estimate{}
+	if v.Bounded {
+		v.Low = c.fixed + unavailability.Low*c.perUnavailability
+		v.High = c.fixed + unavailability.High*c.perUnavailability
+	}
+	return v
 }

@@ -1,6 +1,9 @@
 package model
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Nearest returns the candidate that a misspelled name probably means, for a "did you mean" hint. That is the first
 // candidate with the smallest edit distance, ignoring case. It returns "" if the distance is more than about a third of
@@ -24,31 +27,33 @@ func editDistance(a, b string, bound int) int {
 	if len(a)-len(b) > bound || len(b)-len(a) > bound {
 		return bound + 1
 	}
-	// row[j] is the distance from a[:i+1] to b[:j]. last and before are the two previous rows.
-	var before []int
-	last := make([]int, len(b)+1)
-	for j := range last {
-		last[j] = j
+	// In step i, row[j] is the distance from a[:i] to b[:j]. previous and beforePrevious are the two rows before it.
+	var beforePrevious []int
+	previous := make([]int, len(b)+1)
+	for j := range previous {
+		previous[j] = j
 	}
-	for i := range len(a) {
+	for i := 1; i <= len(a); i++ {
 		row := make([]int, len(b)+1)
-		row[0] = i + 1
-		least := row[0]
-		for j := range len(b) {
-			// The cheapest of a deletion, an insertion and a replacement.
-			row[j+1] = min(last[j+1]+1, row[j]+1, last[j]+1)
-			if a[i] == b[j] {
-				row[j+1] = min(row[j+1], last[j])
+		row[0] = i
+		for j := 1; j <= len(b); j++ {
+			deletion := previous[j] + 1
+			insertion := row[j-1] + 1
+			replacement := previous[j-1]
+			if a[i-1] != b[j-1] {
+				replacement++
 			}
-			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] { // two neighboring letters are exchanged
-				row[j+1] = min(row[j+1], before[j-1]+1)
+			row[j] = min(deletion, insertion, replacement)
+
+			lastTwoExchanged := i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]
+			if lastTwoExchanged {
+				row[j] = min(row[j], beforePrevious[j-2]+1)
 			}
-			least = min(least, row[j+1])
 		}
-		if least > bound { // the distances in later rows cannot be smaller
+		if slices.Min(row) > bound { // the distances in later rows cannot be smaller
 			return bound + 1
 		}
-		before, last = last, row
+		beforePrevious, previous = previous, row
 	}
-	return last[len(b)]
+	return previous[len(b)]
 }

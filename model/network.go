@@ -91,19 +91,20 @@ func (n *Network) Pieces(works func(leaf int) bool) []int {
 func (s *System) connectedMembers(n *Node, condition func(part int) Condition) []int {
 	net := &s.Networks[n.Over.Network]
 	pieces := net.Pieces(func(leaf int) bool { return condition(s.Nodes[leaf].Part).Answers() })
-	most := None // the connected component (piece) with the most members so far
-	members := map[int][]int{}
+	byPiece := map[int][]int{} // the working children in each connected component
+	var largest []int
 	for i, child := range n.Children {
 		piece := pieces[n.Over.At[i]]
 		if piece == None || !n.counts(condition(s.Nodes[child].Part)) {
 			continue
 		}
-		members[piece] = append(members[piece], i)
-		if most == None || len(members[piece]) > len(members[most]) {
-			most = piece
+		members := append(byPiece[piece], i)
+		byPiece[piece] = members
+		if len(members) > len(largest) {
+			largest = members
 		}
 	}
-	return members[most]
+	return largest
 }
 
 // counts reports whether a child in condition c counts as working for n, a node over a network. The child must answer.

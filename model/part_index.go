@@ -59,7 +59,8 @@ func (c *Coupled) indexInfluences() {
 func (c *Coupled) appendAround(list []int, i int) []int {
 	for _, other := range c.parts.influences[i] {
 		if !slices.Contains(list, other.part) {
-			list = c.appendAround(append(list, other.part), other.part)
+			list = append(list, other.part)
+			list = c.appendAround(list, other.part)
 		}
 	}
 	return list
@@ -69,7 +70,7 @@ func (c *Coupled) appendAround(list []int, i int) []int {
 // does not wait for a start dependency. That is the usual case, and is much faster to test than the general rule.
 func (c *Coupled) isUndisturbed(s Joint, i int) bool {
 	for _, other := range c.parts.around[i] {
-		if s[other] != 0 { // state 0 is up
+		if s[other] != upState {
 			return false
 		}
 	}

@@ -41,8 +41,9 @@ type Step struct {
 
 // PaysFrom returns the cost of an hour of downtime above which a step pays off. It is NaN if the step has no price.
 func (s *Step) PaysFrom() float64 {
-	// The cost per year, divided by the hours of downtime that are saved per year. Saved is in seconds per year.
-	return s.Cost * Year / Month / (s.Saved / 3600)
+	costPerYear := s.Cost * Year / Month
+	hoursSavedPerYear := s.Saved / 3600 // Saved is in seconds per year
+	return costPerYear / hoursSavedPerYear
 }
 
 // Edits returns the edits of all steps, each once.

@@ -40,7 +40,7 @@ func (n *Node) ServesFirst(l Load) bool {
 
 // LoadAhead returns the requests per second that reach n with a higher priority than the requests that n represents.
 // They use its capacity first. Requests that another node, such as a cache, answers before they reach n do not count.
-// The function of returns the outcome distribution of such a node.
+// The argument of gives the outcome distribution of such a node.
 func (n *Node) LoadAhead(of func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {

@@ -46,7 +46,7 @@ func newQuadrature(law dist.Law) quadrature {
 	switch {
 	case law.Family().Continuity == dist.Discrete:
 		q.discrete = true
-		q.edges = law.Parameters()
+		q.edges = law.Parameters() // the parameters of a discrete distribution are its equally likely values
 	case law.Variance() == 0:
 		q.discrete = true
 		q.edges = []float64{law.Mean()}
@@ -72,8 +72,9 @@ func withoutWidePanels(edges []float64) []float64 {
 	const mostPerPanel = 16
 	all := slices.Clone(edges)
 	for i := 1; i < len(edges); i++ {
-		at := edges[i] / 2
-		for n := 0; n < mostPerPanel && edges[i-1] > 0 && at > edges[i-1]; n++ {
+		start, end := edges[i-1], edges[i]
+		at := end / 2
+		for n := 0; n < mostPerPanel && start > 0 && at > start; n++ {
 			all = append(all, at)
 			at /= 2
 		}
@@ -113,7 +114,8 @@ func (q quadrature) surrounds(value float64) bool {
 // appendPanel appends to nodes the points and weights of the 5-point Gauss-Legendre rule for q.law between low and
 // high. The weights add up to the probability of that interval. It appends nothing if that probability is 0.
 func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []quadratureNode {
-	// Subtract the smaller pair of probabilities, which keeps the digits in both tails.
+	// The probability of the interval is a difference of either the survival function or the CDF. Use the one with the
+	// smaller values, which keeps the digits in both tails.
 	chance := q.law.Survival(low) - q.law.Survival(high)
 	if below := q.law.CDF(high); below < 0.5 {
 		chance = below - q.law.CDF(low)
@@ -140,9 +142,8 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 // periodicNodes returns the nodes for a function that is smooth below start and a staircase above it. All steps have
 // the width period and the same height.
 //
-// The first steps of the staircase get a panel each, and the argument steps is their number. Beyond them, the staircase
-// is approximated by the straight line through the middles of its steps. To do so, each node is split between the two
-// nearest middles.
+// The argument steps says how many steps get a panel of their own. Beyond them, the staircase is approximated by the
+// straight line through the middles of its steps. To do so, each node is split between the two nearest middles.
 func (q quadrature) periodicNodes(start, period float64, steps int) []quadratureNode {
 	if q.discrete {
 		return q.nodes()

@@ -9,15 +9,15 @@ import "slices"
 // A "local index" is a position in Coupled.Parts. In a joint state s, s[i] is the automaton state of the part with the
 // local index i, and state 0 is up.
 
-// roundOf returns the Round of part i (a local index) if the automaton state numbered to is maintenance at random
+// roundOf returns the Round of part i (a local index) if the given state of its automaton is maintenance at random
 // times. Otherwise it returns nil.
-func (c *Coupled) roundOf(i, to int) *Round {
-	if to == 0 {
+func (c *Coupled) roundOf(i, state int) *Round {
+	if state == upState {
 		return nil
 	}
-	p := &c.behaviour[c.Parts[i]]
-	if mode := p.Automaton.States[to].Mode; mode != None && mode < len(p.Modes) {
-		return p.Modes[mode].Round
+	part := &c.behaviour[c.Parts[i]]
+	if mode := part.Automaton.States[state].Mode; mode != None && mode < len(part.Modes) {
+		return part.Modes[mode].Round
 	}
 	return nil
 }
@@ -46,6 +46,7 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 //
 // A real round ends this way, because it takes the members out in order and each one hands over to the next.
 func (c *Coupled) reinstateFirst(s Joint, i int) {
+	const firstMember = 0
 	for _, r := range c.Ties[i].Roles {
 		if !c.patchedInTurn(r.Group) || !c.endsRound(r) {
 			continue
@@ -53,9 +54,9 @@ func (c *Coupled) reinstateFirst(s Joint, i int) {
 		// A slot is the role of the leader or of an active member, and w is its state.
 		for _, p := range c.slotsOf[r.Group] {
 			w := c.slotState(s, p)
-			// Member 0 is the first member. It must be up, and must not be active in another role.
-			if w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
-				w[memberWord] = 0
+			firstIsFree := c.condition(s, p, firstMember) == Up && !c.isTaken(s, p, firstMember)
+			if w[phaseWord] == running && firstIsFree {
+				w[memberWord] = firstMember
 			}
 		}
 	}
@@ -72,20 +73,18 @@ func (c *Coupled) reinstateFirst(s Joint, i int) {
 // cannot tell which of them was out of service.
 func (c *Coupled) endsRound(r Membership) bool {
 	members := c.members[r.Group]
-	// besideFirst reports whether m is in the same failure domain (Place) as the first member.
-	besideFirst := func(m member) bool {
-		return c.Ties[m.part].Place != None && c.Ties[m.part].Place == c.Ties[members[0].part].Place
+	firstDomain := c.Ties[members[0].part].Place
+	inFirstDomain := func(m member) bool { return firstDomain != None && c.Ties[m.part].Place == firstDomain }
+	if c.groupNode(r.Group).Kind == Quorum && slices.ContainsFunc(members[1:], inFirstDomain) {
+		return inFirstDomain(members[r.Member])
 	}
-	if c.System.Nodes[c.Groups[r.Group]].Kind == Quorum && slices.ContainsFunc(members[1:], besideFirst) {
-		return besideFirst(members[r.Member])
-	}
-	return r.Member < 2
+	return r.Member < 2 // one of the first two members
 }
 
 // patchedInTurn reports whether every member of group g has maintenance at random times, and the group is a standby
 // with one active member or a quorum without a network.
 func (c *Coupled) patchedInTurn(g int) bool {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	hasOneLeader := (n.Kind == Standby && n.K <= 1) || (n.Kind == Quorum && n.Over == nil)
 	if !hasOneLeader {
 		return false
@@ -106,14 +105,15 @@ func (s *System) randomRounds() [][]int {
 	index := map[*Round]int{}
 	for i := range s.Parts {
 		for k := range s.Parts[i].Modes {
-			if round := s.Parts[i].Modes[k].Round; round != nil {
-				n, known := index[round]
-				if !known {
-					n = len(all)
-					index[round] = n
-					all = append(all, nil)
-				}
+			round := s.Parts[i].Modes[k].Round
+			if round == nil {
+				continue
+			}
+			if n, known := index[round]; known {
 				all[n] = append(all[n], i)
+			} else {
+				index[round] = len(all)
+				all = append(all, []int{i})
 			}
 		}
 	}

@@ -17,7 +17,7 @@ func (n *Node) HasTail() bool { return n.Kind == Tolerant && n.Recovers > 0 }
 // the position of the dependency, so all tails of one dependency are the same event.
 func (s *System) RecoveryEvent(node int) Event {
 	n := &s.Nodes[node]
-	for n.Name == "" && len(n.Children) == 1 {
+	for n.Name == "" && len(n.Children) == 1 { // look through unnamed wrappers, such as calls
 		n = &s.Nodes[n.Children[0]]
 	}
 	event := Event{Name: s.NameOf(node), Cause: RecoveryCause, Pos: n.Pos}
@@ -54,12 +54,13 @@ func (e *Evaluation) passesTail(node int) Prob {
 // prolonged returns the outcome distribution of a recovery tail. It is the distribution of the child, except that some
 // answered requests fail because the child has failed recently.
 func (e *Evaluation) prolonged(node int, of func(int) value) value {
-	v := of(e.st.System.Nodes[node].Children[0])
-	// draw returns the probability that a request passes, and adds this random choice to the list of those (coins) that
-	// the outcome depends on. The choice matters only if the child answers some requests.
-	passes, coins := e.draw(node, e.passesTail(node), v.None < 1, v.coins)
+	child := of(e.st.System.Nodes[node].Children[0])
+	// Whether a request passes is a per-request random variable, called a coin. If the child answers some requests,
+	// that coin is added to those that the outcome depends on.
+	childAnswers := child.None < 1
+	passes, coins := e.draw(node, e.passesTail(node), childAnswers, child.coins)
 	if passes.P == 0 {
 		return value{Shares: Always(NoAnswer)}
 	}
-	return value{Shares: inSeries(v.Shares, Shares{OK: passes.P, None: passes.Q}), coins: coins}
+	return value{Shares: inSeries(child.Shares, Shares{OK: passes.P, None: passes.Q}), coins: coins}
 }

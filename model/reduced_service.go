@@ -132,8 +132,9 @@ func (c *Coupled) indexReducedService() {
 			c.reducedTimers = map[int]int{}
 		}
 		c.reducedTimers[g] = timer
-		c.triggered[timer][0] = true // the timer's only mode is started by beginReducedService, and not by a clock
-		c.groupsLinked = true        // makes Coupled.react run after every step of a failover, so it can stop the timer
+		c.triggered[timer][onlyMode] = true // beginReducedService starts the timer, and not a clock
+		// The groups must react after every step of a failover, because that is when the timer is stopped.
+		c.groupsLinked = true
 	}
 }
 
@@ -141,7 +142,7 @@ func (c *Coupled) indexReducedService() {
 // standby is the group of c.slots[p]. It does nothing if the standby has no such period.
 func (c *Coupled) beginReducedService(s Joint, p int) {
 	if timer, has := c.reducedTimers[c.slots[p].group]; has {
-		s[timer] = 1 // state 1 of the timer is down, which means that the period is under way
+		s[timer] = downState
 	}
 }
 
@@ -153,9 +154,9 @@ func (c *Coupled) endReducedService(old, s Joint) {
 		p := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
 		before, now := c.slotState(old, p), c.slotState(s, p)
 		beingReplaced := !holdsMember(now) || now[phaseWord] == splitBrain
-		replaced := old[timer] != 0 && now[memberWord] != before[memberWord]
+		replaced := old[timer] != upState && now[memberWord] != before[memberWord]
 		if beingReplaced || replaced {
-			s[timer] = 0
+			s[timer] = upState
 		}
 	}
 }
@@ -163,7 +164,7 @@ func (c *Coupled) endReducedService(old, s Joint) {
 // reducedTimerIn returns the local index of the timer of group g if its reduced service is under way in s. Otherwise
 // it returns None. The timer is a part that is down while the standby serves only some requests after a failover.
 func (c *Coupled) reducedTimerIn(s Joint, g int) int {
-	if timer, has := c.reducedTimers[g]; has && s[timer] != 0 {
+	if timer, has := c.reducedTimers[g]; has && s[timer] != upState {
 		return timer
 	}
 	return None

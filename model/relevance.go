@@ -54,24 +54,27 @@ func newRelevance(s *System, targets []Target) *relevance {
 		}
 	}
 	for node := range s.Nodes {
-		if !s.Timed(node) { // it is neither a standby nor an electing quorum
-			continue
-		}
-		if timer := s.ReducedTimer(node); timer != None {
-			r.groupsOf[timer] = []int{node}
-		}
-		for _, child := range s.Nodes[node].Children {
-			for _, part := range s.partsBelow([]int{child}) {
-				// If a member is a whole service, the standby affects its parts only by revealing their hidden
-				// failures.
-				if s.Nodes[child].Kind == Leaf || s.Parts[part].hasHiddenMode() {
-					r.groupsOf[part] = append(r.groupsOf[part], node)
-				}
-			}
+		if s.Timed(node) { // a standby or an electing quorum
+			r.indexGroup(node)
 		}
 	}
 	r.add(targets...)
 	return r
+}
+
+// indexGroup adds a standby or electing quorum to r.groupsOf for each part that it affects.
+func (r *relevance) indexGroup(node int) {
+	if timer := r.ReducedTimer(node); timer != None { // the part that times its reduced service after a failover
+		r.groupsOf[timer] = []int{node}
+	}
+	for _, child := range r.Nodes[node].Children {
+		for _, part := range r.partsBelow([]int{child}) {
+			// If a member is a whole service, the standby affects its parts only by revealing their hidden failures.
+			if r.Nodes[child].Kind == Leaf || r.Parts[part].hasHiddenMode() {
+				r.groupsOf[part] = append(r.groupsOf[part], node)
+			}
+		}
+	}
 }
 
 // add appends the given targets to r.targets, and marks everything that can affect them as relevant. Unless
@@ -165,23 +168,26 @@ func (r *relevance) relevant(parts []int) []int {
 func (r *relevance) groups() []int {
 	var groups []int
 	seen := make([]bool, len(r.Nodes))
-	var visit func(node int)
-	visit = func(node int) {
-		if seen[node] {
-			return
-		}
-		seen[node] = true
-		for _, child := range r.Dependencies(node) {
-			visit(child)
-		}
-		if r.Timed(node) {
-			groups = append(groups, node)
-		}
-	}
 	for node := range r.Nodes {
 		if r.nodes[node] && r.Timed(node) {
-			visit(node)
+			groups = r.appendGroupsBelow(groups, node, seen)
 		}
+	}
+	return groups
+}
+
+// appendGroupsBelow appends to groups the standbys and electing quorums at or below a node, from the bottom up. It
+// skips the nodes in seen, and adds those that it visits.
+func (s *System) appendGroupsBelow(groups []int, node int, seen []bool) []int {
+	if seen[node] {
+		return groups
+	}
+	seen[node] = true
+	for _, child := range s.Dependencies(node) {
+		groups = s.appendGroupsBelow(groups, child, seen)
+	}
+	if s.Timed(node) {
+		groups = append(groups, node)
 	}
 	return groups
 }

@@ -69,13 +69,16 @@ func (c *callChains) propagate(node int) {
 			chain.Retrying++
 		}
 		c.worst[node] = chain
-		chain.Expected *= c.arrivalChance(n.Call).P // only the tries that arrive cause further calls
+		// The call records all its tries. The callee gets only those that arrive.
+		chain.Expected *= c.arrivalChance(n.Call).P
 	}
 	for _, child := range c.Dependencies(node) {
-		sameCycle := c.st.Component[child] == c.st.Component[node]
+		if sameCycle := c.st.Component[child] == c.st.Component[node]; sameCycle {
+			continue
+		}
 		hasNoChain := c.worst[child].Service == None
 		isCall := c.Nodes[child].Kind == Called // a call always takes the chain of its caller
-		if !sameCycle && (hasNoChain || isCall || chain.Most > c.worst[child].Most) {
+		if hasNoChain || isCall || chain.Most > c.worst[child].Most {
 			c.worst[child] = chain
 		}
 	}
@@ -85,9 +88,11 @@ func (c *callChains) propagate(node int) {
 // has a copy of its node for each priority of requests. These share one entry, the chain with the most tries.
 func (c *callChains) list() []Chain {
 	var list []Chain
-	at := map[int]int{None: None} // from the node of a call to its index in list
+	at := map[int]int{} // from the node of a call to its index in list
+	at[None] = None     // a chain without a previous call stays without one
 	for node := range c.Nodes {
-		if c.Nodes[node].Kind != Called || c.worst[node].Call != node {
+		hasOwnChain := c.Nodes[node].Kind == Called && c.worst[node].Call == node
+		if !hasOwnChain {
 			continue
 		}
 		// The copies of a call for each priority come after the original, and share its entry.
@@ -119,7 +124,8 @@ func saturatingProduct(a, b int) int {
 func (s *System) Route(list []Chain, i int) string {
 	const most = 12 // the largest number of callers to name
 	// Collect the names backward, starting with the callee.
-	names := []string{s.NameOf(s.Nodes[list[i].Call].Children[0])}
+	lastCall := &s.Nodes[list[i].Call]
+	names := []string{s.NameOf(lastCall.Children[0])}
 	for ; i != None && len(names) <= most; i = list[i].Before {
 		caller := list[i].Service
 		if caller == None {
@@ -127,7 +133,8 @@ func (s *System) Route(list []Chain, i int) string {
 		}
 		// A service's own error rate is modeled as a call to itself, which is not a step of the route.
 		callee := names[len(names)-1]
-		ownErrors := s.Nodes[list[i].Call].Call.Errors.P > 0 && s.NameOf(caller) == callee
+		call := s.Nodes[list[i].Call].Call
+		ownErrors := call.Errors.P > 0 && s.NameOf(caller) == callee
 		if !ownErrors {
 			names = append(names, s.NameOf(caller))
 		}

@@ -16,7 +16,6 @@ func (s *System) Settled() *System {
 	settled := *s
 	settled.Nodes = slices.Clone(s.Nodes)
 	settled.Parts = s.withoutStartNeeds()
-	add := settled.appendGate
 	memberships := map[int]int{} // by node: the number of standbys that it is a member of
 	var standbys []int
 	for node := range s.Nodes {
@@ -27,59 +26,35 @@ func (s *System) Settled() *System {
 			}
 		}
 	}
-	shared := func(child int) bool { return memberships[child] > 1 }
+	isShared := func(member int) bool { return memberships[member] > 1 }
 	for i, node := range standbys {
-		n := &s.Nodes[node]
-		kind := AtLeast
-		if s.Selects(node) {
-			kind = Standby
+		standby := &s.Nodes[node]
+		rule := gateRule{kind: AtLeast, need: standby.activeCount(), children: slices.Clone(standby.Children)}
+		if s.Selects(node) { // a standby of stacks that may answer only some of their requests
+			rule.kind = Standby
 		}
-		active := max(n.K, 1)
-		children := slices.Clone(n.Children)
-		need := active // the number of children that must be up
 
-		// Standbys that are declared earlier get the shared spares first. An earlier standby with K active members, of
-		// whose own members only u are up, takes K-u spares. To express that, raise need by K, and add K gates as
-		// children. Gate k is up while u >= k, so each own member that is up gives one spare back.
-		isOurSpare := func(child int) bool { return shared(child) && slices.Contains(n.Children, child) }
-		for _, earlier := range standbys[:i] {
-			other := &s.Nodes[earlier]
-			if !slices.ContainsFunc(other.Children, isOurSpare) {
-				continue
-			}
-			own := slices.DeleteFunc(slices.Clone(other.Children), shared)
-			for k := 1; k <= max(other.K, 1); k++ {
-				need++
-				if k <= len(own) {
-					children = append(children, add(AtLeast, k, own...))
-				}
+		isOurSpare := func(member int) bool { return isShared(member) && slices.Contains(standby.Children, member) }
+		for _, earlierNode := range standbys[:i] {
+			earlier := &s.Nodes[earlierNode]
+			if slices.ContainsFunc(earlier.Children, isOurSpare) {
+				rule = settled.afterSparesTakenBy(earlier, rule, isShared)
 			}
 		}
-
-		// The standby also works if enough of its unshared members are up.
-		own := slices.DeleteFunc(slices.Clone(n.Children), shared)
-		if need > active && len(own) >= active {
-			children = []int{add(AtLeast, need, children...), add(AtLeast, active, own...)} // either is enough
-			need = 1
+		if rule.need > standby.activeCount() { // it competes for spares
+			rule = settled.orOwnMembers(standby, rule, isShared)
 		}
-
-		// While a failover is impossible, the active member must stay up. It may be any member, so all must be up.
-		if n.Waiting.Needs != nil { // the failover has dependencies
-			canSwitch := add(Series, 0, n.Waiting.Needs...)
-			allUp := add(Series, 0, n.Children...)
-			canSwitchOrAllUp := add(AtLeast, 1, canSwitch, allUp)
-			children = []int{add(kind, need, children...), canSwitchOrAllUp}
-			need = 2
-			kind = AtLeast
+		if standby.Waiting.Needs != nil { // the failover has dependencies
+			rule = settled.withFailoverNeeds(standby, rule)
 		}
 
 		gate := &settled.Nodes[node]
-		gate.Kind = kind
-		gate.K = need
-		gate.Children = children
+		gate.Kind = rule.kind
+		gate.K = rule.need
+		gate.Children = rule.children
 		gate.Waiting = nil
-		if n.CapacityVaries() { // its capacity depends on which members are active
-			settled.settleCapacity(node, n)
+		if standby.CapacityVaries() { // its capacity depends on which members are active
+			settled.settleCapacity(node, standby)
 		}
 	}
 	for i := range s.Nodes {
@@ -88,12 +63,63 @@ func (s *System) Settled() *System {
 	return &settled
 }
 
-// appendGate appends a node to s and returns its index. k is the number of children that it needs, or 0 for a Series.
+// A gateRule describes the gate that replaces a standby. The methods that refine a rule append its new children to s.
+type gateRule struct {
+	kind     NodeKind // AtLeast or Standby
+	need     int      // the number of children that must be up
+	children []int
+}
+
+// afterSparesTakenBy refines the rule of a standby to allow for the shared spares that an earlier standby gets first.
+//
+// Suppose that the earlier standby has K active members, and that only u of its unshared members are up. Then it takes
+// K-u spares. To express that, the rule needs K more children, and gets up to K gates as further children. Gate k is up
+// while u >= k, so each unshared member that is up gives one spare back.
+func (s *System) afterSparesTakenBy(earlier *Node, rule gateRule, isShared func(member int) bool) gateRule {
+	unshared := slices.DeleteFunc(slices.Clone(earlier.Children), isShared)
+	rule.need += earlier.activeCount()
+	for k := 1; k <= min(earlier.activeCount(), len(unshared)); k++ {
+		rule.children = append(rule.children, s.appendGate(AtLeast, k, unshared...))
+	}
+	return rule
+}
+
+// orOwnMembers refines the rule of a standby so that it also works if enough of its unshared members are up.
+func (s *System) orOwnMembers(standby *Node, rule gateRule, isShared func(member int) bool) gateRule {
+	unshared := slices.DeleteFunc(slices.Clone(standby.Children), isShared)
+	if len(unshared) < standby.activeCount() {
+		return rule
+	}
+	withSpares := s.appendGate(AtLeast, rule.need, rule.children...)
+	withoutSpares := s.appendGate(AtLeast, standby.activeCount(), unshared...)
+	return gateRule{kind: rule.kind, need: 1, children: []int{withSpares, withoutSpares}}
+}
+
+// withFailoverNeeds refines the rule of a standby whose failover has dependencies. While a failover is impossible, the
+// active member must stay up. It may be any member, so all must be up.
+func (s *System) withFailoverNeeds(standby *Node, rule gateRule) gateRule {
+	canFailOver := s.appendSeries(standby.Waiting.Needs...)
+	allUp := s.appendSeries(standby.Children...)
+	canFailOverOrAllUp := s.appendGate(AtLeast, 1, canFailOver, allUp)
+	enoughMembers := s.appendGate(rule.kind, rule.need, rule.children...)
+	both := []int{enoughMembers, canFailOverOrAllUp}
+	return gateRule{kind: AtLeast, need: len(both), children: both}
+}
+
+// appendNode appends n to s.Nodes, and returns its index.
+func (s *System) appendNode(n Node) int {
+	s.Nodes = append(s.Nodes, n)
+	return len(s.Nodes) - 1
+}
+
+// appendSeries appends a node to s that needs all the children, and returns its index.
+func (s *System) appendSeries(children ...int) int { return s.appendNode(NewNode(Series, children...)) }
+
+// appendGate appends a node to s that needs k of the children, and returns its index.
 func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
 	n := NewNode(kind, children...)
 	n.K = k
-	s.Nodes = append(s.Nodes, n)
-	return len(s.Nodes) - 1
+	return s.appendNode(n)
 }
 
 // settledStandby returns the outcome distribution of a standby of stacks (whole services) in a Settled system, where

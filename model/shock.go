@@ -59,7 +59,9 @@ type strike struct {
 type Hit struct {
 	Part   int  // a local index
 	Chance Prob // the probability that the effect happens
-	to     int  // for a shock, the state that the part moves to; for data loss, the bit that records the loss
+
+	failedState uint16 // for a shock: the state of its automaton that the part moves to
+	lossBit     uint16 // for data loss: the bit that records the loss; see Coupled.lossBit
 }
 
 // indexShocks records the shocks that affect parts of c, their strikes (streams of events), and the failure modes that
@@ -67,8 +69,8 @@ type Hit struct {
 func (c *Coupled) indexShocks() {
 	c.triggered = make([][]bool, len(c.Parts))
 	for i := range c.Parts {
-		// State 0 of a part is the up state. It has one clock for each failure mode.
-		c.triggered[i] = make([]bool, len(c.automaton(i).States[0].Clocks))
+		modeCount := len(c.automaton(i).States[upState].Clocks) // the up state has one clock for each failure mode
+		c.triggered[i] = make([]bool, modeCount)
 	}
 	for k := range c.System.Shocks {
 		shock := &c.System.Shocks[k]
@@ -86,16 +88,16 @@ func (c *Coupled) indexShocks() {
 // the failure modes of these hits in c.triggered, so that only the shock begins them. shock must be the last one in
 // c.Shocks.
 func (c *Coupled) newStrike(shock *Shock, s Strike) strike {
-	k := strike{shock: len(c.Shocks) - 1, law: s.Every}
+	local := strike{shock: len(c.Shocks) - 1, law: s.Every}
 	for n, part := range shock.Parts {
 		if i := c.Local(part); i != None {
 			mode := s.Modes[n]
 			c.triggered[i][mode] = true
-			// The clock of the mode in the up state says which state the failure leads to.
-			k.hits = append(k.hits, Hit{Part: i, Chance: shock.Each, to: c.automaton(i).States[0].Clocks[mode].To})
+			failedState := c.automaton(i).States[upState].Clocks[mode].To
+			local.hits = append(local.hits, Hit{Part: i, Chance: shock.Each, failedState: uint16(failedState)})
 		}
 	}
-	return k
+	return local
 }
 
 // ShockOf returns the index in c.Shocks of the shock that has taken down part i (a local index) in s, or None.
@@ -143,7 +145,7 @@ func (c *Coupled) Rivals() [][]int {
 	for k := range c.strikes {
 		byCrew := map[int][]int{}
 		for _, h := range c.strikes[k].hits {
-			if crew := c.Ties[h.Part].Crew; crew != None && c.needsCrew(h.Part, h.to) {
+			if crew := c.Ties[h.Part].Crew; crew != None && c.needsCrew(h.Part, int(h.failedState)) {
 				byCrew[crew] = append(byCrew[crew], h.Part)
 			}
 		}
@@ -163,7 +165,7 @@ func (c *Coupled) Rivals() [][]int {
 // so a cold spare is never hit. Hits returns nil for the clock of a part or a group. It must not be given the clock of
 // the maintenance calendar.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
-	k := clock - c.strikeClockNumber(0)
+	k := clock - c.firstStrikeClock()
 	if k < 0 {
 		return nil
 	}
@@ -173,7 +175,7 @@ func (c *Coupled) Hits(s Joint, clock int) []Hit {
 			// Scale the probability P by speed, and add what it loses to the complement Q.
 			h.Chance = Prob{P: h.Chance.P * speed, Q: h.Chance.Q + h.Chance.P*(1-speed)}
 		}
-		if s[h.Part] == 0 && h.Chance.P > 0 { // only a part that is up can be hit
+		if s[h.Part] == upState && h.Chance.P > 0 {
 			list = append(list, h)
 		}
 	}
@@ -191,25 +193,32 @@ func (c *Coupled) Strike(s Joint, groups [][]Hit, visit func(p float64, next Joi
 // visit with that probability and the hits that happen. If n hits of a group happen, these are its first n. The slice
 // taken is valid only during the call. A hit is a part with its chance of being affected.
 func eachOutcome(groups [][]Hit, visit func(p float64, taken []Hit)) {
-	// choose decides how many hits of the first group happen, and recurses on the other groups. p is the probability
-	// of the choices so far, and taken holds their hits.
-	var taken []Hit
-	var choose func(p float64, groups [][]Hit)
-	choose = func(p float64, groups [][]Hit) {
-		if len(groups) == 0 {
-			visit(p, taken)
-			return
-		}
-		before := len(taken)
-		for n, chance := range binomial(len(groups[0]), groups[0][0].Chance) {
-			if chance > 0 {
-				taken = append(taken[:before], groups[0][:n]...)
-				choose(p*chance, groups[1:])
-			}
-		}
-		taken = taken[:before]
+	search := hitSearch{}
+	search.extend(groups, 1, visit)
+}
+
+// A hitSearch enumerates the combinations of hits, depth first.
+type hitSearch struct {
+	taken []Hit // the hits that happen in the groups decided so far
+}
+
+// extend decides in every possible way how many hits of each remaining group happen, and calls visit for each complete
+// combination. p is the probability of the decisions so far.
+func (search *hitSearch) extend(remaining [][]Hit, p float64, visit func(p float64, taken []Hit)) {
+	if len(remaining) == 0 {
+		visit(p, search.taken)
+		return
 	}
-	choose(1, groups)
+	group := remaining[0]
+	chanceOfEach := group[0].Chance // the hits of a group are interchangeable
+	decided := len(search.taken)
+	for count, chance := range binomial(len(group), chanceOfEach) {
+		if chance > 0 {
+			search.taken = append(search.taken, group[:count]...)
+			search.extend(remaining[1:], p*chance, visit)
+			search.taken = search.taken[:decided]
+		}
+	}
 }
 
 // binomial returns the probabilities that exactly 0, 1, ..., n of n independent events happen, if each has the
@@ -236,7 +245,7 @@ func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 		hits = slices.SortedStableFunc(slices.Values(hits), byRank)
 	}
 	for _, h := range hits {
-		c.move(next, h.Part, h.to)
+		c.move(next, h.Part, int(h.failedState))
 	}
 	if len(hits) > 0 {
 		c.react(s, next)
@@ -271,10 +280,10 @@ func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 // destroys no data. happens must return true with the probability that it is given.
 func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (next Joint) {
 	switch {
-	case clock < c.slotClockNumber(0):
+	case clock < c.firstSlotClock(): // the clock of a part
 		return c.firePart(s, clock)
-	case clock < c.strikeClockNumber(0):
-		next = c.drawEndOfPhase(s, clock-c.slotClockNumber(0), happens)
+	case clock < c.firstStrikeClock(): // the clock of a slot
+		next = c.drawEndOfPhase(s, clock-c.firstSlotClock(), happens)
 		c.reactToSlot(s, next)
 		return next
 	case clock == c.calendarClockNumber():
@@ -290,26 +299,26 @@ func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (n
 // happens must return true with the probability that it is given.
 func (c *Coupled) drawEndOfPhase(s Joint, p int, happens func(Prob) bool) Joint {
 	type outcome struct {
-		p    float64
-		next Joint
+		chance float64
+		next   Joint
 	}
-	var chosen outcome // kept apart from the others, so that a single outcome needs no slice
+	var chosen outcome // the first outcome, kept apart from the others so that a single outcome needs no slice
 	var others []outcome
-	c.endPhase(slices.Clone(s), p, func(chance float64, state Joint) {
+	c.endPhase(slices.Clone(s), p, func(chance float64, next Joint) {
 		if chosen.next == nil {
-			chosen = outcome{p: chance, next: state}
+			chosen = outcome{chance: chance, next: next}
 		} else {
-			others = append(others, outcome{p: chance, next: state})
+			others = append(others, outcome{chance: chance, next: next})
 		}
 	})
 	// Accept each outcome in turn with its probability given that the earlier ones were rejected.
 	for i, other := range others {
-		left := 0.0 // the total probability of the outcomes after chosen
-		for _, o := range others[i:] {
-			left += o.p
+		laterChance := 0.0 // the total probability of the outcomes after chosen
+		for _, later := range others[i:] {
+			laterChance += later.chance
 		}
-		total := chosen.p + left
-		if happens(Prob{P: chosen.p / total, Q: left / total}) {
+		total := chosen.chance + laterChance
+		if happens(Prob{P: chosen.chance / total, Q: laterChance / total}) {
 			break
 		}
 		chosen = other

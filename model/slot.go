@@ -12,11 +12,11 @@ import (
 // A standby is a group in which spare members wait to replace the active ones. An electing quorum has a leader.
 // A Coupled is a set of interacting parts, and a Joint is their state, packed into 16-bit words.
 //
-// In the methods, s is the joint state, p is an index of Coupled.slots, g is an index of Coupled.Groups, and w is the
-// state of one slot. A member is a position among the children of its group.
+// In the methods, s is the joint state, slot is an index of Coupled.slots, and g is an index of Coupled.Groups. A member
+// is a position among the children of its group.
 
-// A slot is a role that one member of a group fills at a time: the leader of a quorum, or an active member of a
-// standby.
+// A slotInfo describes a slot. A slot is a role that one member of a group fills at a time: the leader of a quorum, or
+// an active member of a standby.
 type slot struct {
 	group  int // an index of Coupled.Groups
 	number int // its position in the group, and the member that fills it at time 0
@@ -44,10 +44,17 @@ const (
 // noMember marks a word that names no member. Adding 1 wraps around to the first member.
 const noMember = math.MaxUint16
 
+// unusedWord is the value of a word that has no meaning in the current phase. Such words are always reset, because
+// equal states must have equal words.
+const unusedWord = 0
+
+// groupNode returns the node of group g, a standby or electing quorum.
+func (c *Coupled) groupNode(g int) *Node { return &c.System.Nodes[c.Groups[g]] }
+
 // slotState returns the words of s that hold the state of slot p. Changing them changes s. A slot is a role that one
 // member fills at a time: the leader of a quorum, or an active member of a standby.
 func (c *Coupled) slotState(s Joint, p int) Joint {
-	at := 2*len(c.Parts) + slotWords*p // the slots come after two words for each part
+	at := c.firstSlotWord() + slotWords*p
 	return s[at : at+slotWords]
 }
 
@@ -56,8 +63,8 @@ func (c *Coupled) slotState(s Joint, p int) Joint {
 func setHolder(w Joint, phase, member uint16) {
 	w[phaseWord] = phase
 	w[memberWord] = member
-	w[candidateWord] = 0
-	w[formerWord] = 0
+	w[candidateWord] = unusedWord
+	w[formerWord] = unusedWord
 }
 
 // slotNode returns the node of the standby or electing quorum that slot p belongs to. A slot is a role that one member
@@ -93,14 +100,8 @@ func (c *Coupled) isActive(s Joint, i int) bool {
 // gives no answer if any of its slots is vacant. Otherwise it has the worst outcome of its active members, where a
 // split brain in which both members answer counts as a wrong answer.
 func (c *Coupled) Outcome(s Joint, g int) Outcome {
-	p := c.slotsOf[g][0]
-	if c.slotNode(p).Kind == Quorum {
-		if c.slotState(s, p)[phaseWord] != led { // it has no leader
-			return NoAnswer
-		}
-		// The members that can vote, and how many of them answer wrongly.
-		voters, wrong := c.appendVoters(make([]int, 0, usualVoters), s, p)
-		return kOfN(len(voters), wrong, c.slotNode(p).K)
+	if c.groupNode(g).Kind == Quorum {
+		return c.quorumOutcome(s, c.slotsOf[g][0]) // a quorum has one slot, for its leader
 	}
 	outcome := OK
 	if c.Doubled(s, g) { // a split brain in which both members answer
@@ -123,6 +124,15 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 		outcome = min(outcome, answer) // the worst of the active members
 	}
 	return outcome
+}
+
+// quorumOutcome returns the outcome that every request gets in s from the electing quorum of slot p.
+func (c *Coupled) quorumOutcome(s Joint, p int) Outcome {
+	if c.slotState(s, p)[phaseWord] != led {
+		return NoAnswer
+	}
+	voters, wrongVoters := c.appendVoters(make([]int, 0, usualVoters), s, p)
+	return kOfN(len(voters), wrongVoters, c.slotNode(p).K)
 }
 
 // Busy reports whether group g is in any phase but normal operation: failing over, electing, waiting for a member, or
@@ -149,7 +159,8 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
 	case running: // the time until the active member is wrongly declared failed
 		return c.timeToSuspicion(s, p), false
 	case splitBrain: // the time until the old member steps down
-		return c.suspicions[c.slots[p].group][c.slotState(s, p)[memberWord]].lasting, false
+		oldMember := c.slotState(s, p)[memberWord]
+		return c.suspicions[c.slots[p].group][oldMember].lasting, false
 	case detecting:
 		return n.Waiting.Detect, false
 	case switching, returning:
@@ -175,30 +186,29 @@ func (c *Coupled) reactGroups(old, s Joint) {
 			queue = append(queue, p)
 		}
 	}
-	// The order of the slots does not matter if they never want the same member, or if nothing is ever repaired. They
-	// then need no positions in a queue.
-	if !c.slotsCompete || c.nothingRecovers {
-		for _, p := range queue {
-			c.promote(s, p)
-			w := c.slotState(s, p)
-			if c.nothingRecovers && w[phaseWord] != switching {
-				// The slot stays vacant for good. Forget who was active, which saves states.
-				w[phaseWord] = waiting
-				w[memberWord] = noMember
-				w[candidateWord] = 0
-				w[formerWord] = noMember
-			}
-		}
+	// The order of the slots matters only if they can want the same member, and if members can recover.
+	if c.slotsCompete && !c.nothingRecovers {
+		c.promoteInTurn(s, queue)
 		return
 	}
-	c.promoteInTurn(s, queue)
+	for _, p := range queue {
+		c.promote(s, p)
+		w := c.slotState(s, p)
+		if c.nothingRecovers && w[phaseWord] != switching {
+			// The slot stays vacant for good. Forget who was active, which saves states.
+			w[phaseWord] = waiting
+			w[memberWord] = noMember
+			w[candidateWord] = notQueued
+			w[formerWord] = noMember
+		}
+	}
 }
 
 // promoteInTurn lets each slot in queue try to promote a member, in the order in which they began to wait. The slots
 // that find no member get new positions in the queue, from 1. A slot is the role of one active member of a standby.
 func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	oldPosition := func(p int) int {
-		if position := c.slotState(s, p)[candidateWord]; position != 0 {
+		if position := c.slotState(s, p)[candidateWord]; position != notQueued {
 			return int(position)
 		}
 		return math.MaxInt // the slot has just begun to wait, so it comes last
@@ -253,12 +263,12 @@ func (c *Coupled) endPhase(s Joint, p int, visit func(chance float64, next Joint
 			c.beginReducedService(s, p)
 		}
 		w[phaseWord] = running
-		w[candidateWord] = 0
+		w[candidateWord] = unusedWord
 	case returning: // a failback ends
 		if c.probeCandidate(s, p) {
 			c.activate(s, p)
 		} else { // the requests have already moved, and must be switched back
-			c.promoteFrom(s, p, 0) // with the offset 0, the search starts with the member that was active
+			c.promoteFrom(s, p, fromLastActive)
 		}
 	default: // an automatic or manual promotion ends
 		c.firePromotion(s, p, visit)

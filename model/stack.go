@@ -53,17 +53,17 @@ func (c *Coupled) newStack(node int) *stack {
 // x. It returns nil if there are none. A stack is a node with all its dependencies, such as a whole service that is a
 // member of a standby.
 func (c *Coupled) asDetected(s Joint, x *stack) Joint {
-	isHidden := func(i int) bool { return i != None && s[i] != 0 && c.state(s, i).Condition.Hidden() }
+	isHidden := func(i int) bool { return i != None && s[i] != upState && c.state(s, i).Condition.Hidden() }
 	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
 	// one in which both the old and the new member answer.
 	hasSplitBrain := func(g int) bool { return c.Doubled(s, g) }
 	if !slices.ContainsFunc(x.parts, isHidden) && !slices.ContainsFunc(x.timedGroups, hasSplitBrain) {
 		return nil
 	}
-	seems := slices.Clone(s)
+	apparent := slices.Clone(s)
 	for _, i := range x.parts {
 		if isHidden(i) {
-			seems[i] = 0 // state 0 is up
+			apparent[i] = upState
 		}
 	}
 	for _, g := range x.timedGroups {
@@ -71,19 +71,20 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 			continue
 		}
 		for _, p := range c.slotsOf[g] { // a standby has one slot for each active member
-			if w := c.slotState(seems, p); w[phaseWord] == splitBrain {
+			if w := c.slotState(apparent, p); w[phaseWord] == splitBrain {
 				w[phaseWord] = running
 			}
 		}
 	}
-	return seems
+	return apparent
 }
 
 // stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
 // no bad deploy is live. Results are cached. A stack is a node with all its dependencies, such as a whole service that
 // is a member of a standby.
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
-	key := c.appendStackKey(make([]byte, 0, 64), s, x) // most calls find the key, so they should not allocate
+	const usualKeyLength = 64 // a buffer of this size needs no heap allocation
+	key := c.appendStackKey(make([]byte, 0, usualKeyLength), s, x)
 	if shares, ok := x.shares.Load(string(key)); ok {
 		return shares.(Shares)
 	}
@@ -96,20 +97,20 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 // everything that evaluateStack reads, except the parts that are in state 0, so that the key is short. A stack is a
 // node with all its dependencies, such as a whole service that is a member of a standby.
 func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
-	// Parts and members are encoded as their number plus 1, so a zero byte can end each list.
+	const endOfList = 0 // parts and members are encoded as their number plus 1, so that they differ from it
 	for k, i := range x.parts {
-		if i != None && (s[i] != 0 || c.Waits(s, i)) {
+		if i != None && (s[i] != upState || c.Waits(s, i)) {
 			key = binary.AppendUvarint(key, uint64(k)+1)
 			key = append(key, byte(c.ownCondition(s, i)))
 		}
 	}
-	key = append(key, 0)
+	key = append(key, endOfList)
 	for _, g := range x.timedGroups {
 		outcome, active := c.groupInStack(s, g)
 		for _, m := range active {
 			key = binary.AppendUvarint(key, uint64(m)+1)
 		}
-		key = append(key, 0, byte(outcome))
+		key = append(key, endOfList, byte(outcome))
 	}
 	return key
 }
@@ -154,7 +155,7 @@ func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 // whose members are stacks themselves, or whose capacity depends on the active members. A stack is a node with all its
 // dependencies, such as a whole service that is a member of a standby.
 func (c *Coupled) tracksActive(g int) bool {
-	return c.System.Stacked(c.Groups[g]) || c.System.Nodes[c.Groups[g]].CapacityVaries()
+	return c.System.Stacked(c.Groups[g]) || c.groupNode(g).CapacityVaries()
 }
 
 // groupInStack returns what evaluateStack needs to know about group g in s: its outcome and its active members. active
@@ -231,16 +232,7 @@ func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	}
 	seen[node] = true
 	n := &s.Nodes[node]
-	switch {
-	// Each of these nodes can treat two requests differently in the same state. An uncertain probability is one that
-	// is neither 0 nor 1.
-	case n.Loads != nil,
-		n.Kind == Mix,
-		n.Kind == Else && n.Covers.uncertain(),
-		n.Kind == Cached && n.Hit.uncertain(),
-		n.Kind == Called && s.Through(n.Call).uncertain(),
-		n.Kind == Service && n.Deploys != None,
-		n.Kind == Pool && slices.ContainsFunc(n.Children, s.canFailUndetected):
+	if s.canSplitRequests(n) {
 		return false
 	}
 	for _, child := range n.Children {
@@ -249,6 +241,29 @@ func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 		}
 	}
 	return true
+}
+
+// canSplitRequests reports whether the rule of n itself can treat two requests differently in the same state. An
+// uncertain probability is one that is neither 0 nor 1.
+func (s *System) canSplitRequests(n *Node) bool {
+	if n.Loads != nil { // it may shed some requests
+		return true
+	}
+	switch n.Kind {
+	case Mix:
+		return true
+	case Else:
+		return n.Covers.uncertain()
+	case Cached:
+		return n.Hit.uncertain()
+	case Called:
+		return s.Through(n.Call).uncertain()
+	case Service:
+		return n.Deploys != None
+	case Pool:
+		return slices.ContainsFunc(n.Children, s.canFailUndetected)
+	}
+	return false
 }
 
 // canFailUndetected reports whether the part of a leaf, or a domain around it, has a state with an undetected failure.
@@ -266,8 +281,7 @@ func (s *System) canFailUndetected(leaf int) bool {
 // Stacked reports whether a node is a standby with a member that is a stack: a whole service, and not a single part.
 func (s *System) Stacked(node int) bool {
 	n := &s.Nodes[node]
-	isStack := func(child int) bool { return s.Nodes[child].Kind != Leaf }
-	return n.Kind == Standby && slices.ContainsFunc(n.Children, isStack)
+	return n.Kind == Standby && s.hasNonLeafChild(n)
 }
 
 // HasStacks reports whether c has a standby with a member that is a whole service (a stack), and not a single part.
@@ -282,8 +296,9 @@ func (s *System) StandbyOf(t Target) int {
 		if n.Kind == Standby {
 			return node
 		}
-		passesOn := (n.Kind == Series || n.Kind == Called) && len(n.Children) == 1
-		if !passesOn && s.ReducedShare(node) == nil {
+		wrapsOneChild := (n.Kind == Series || n.Kind == Called) && len(n.Children) == 1
+		isWrapper := wrapsOneChild || s.ReducedShare(node) != nil
+		if !isWrapper {
 			break
 		}
 		node = n.Children[0]
@@ -295,18 +310,18 @@ func (s *System) StandbyOf(t Target) int {
 // an election is still needed. A quorum needs K members that answer and are not stale. A standby needs as many
 // answering members as it has slots.
 func (c *Coupled) CouldAnswer(s Joint, g int) bool {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	if n.Kind == Quorum {
 		t := c.System.Tally(n, func(part int) Condition { return c.Condition(s, c.Local(part)) })
 		return t.Up+t.Wrong >= n.K // a quorum cannot tell that a member answers wrongly
 	}
 	answering := 0
-	for m := range n.Children {
-		if c.condition(s, c.slotsOf[g][0], uint16(m)).Answers() {
+	for _, member := range c.members[g] {
+		if c.memberCondition(s, member).Answers() {
 			answering++
 		}
 	}
-	return answering >= max(n.K, 1) // K is the number of active members, and 0 means 1
+	return answering >= n.activeCount()
 }
 
 // Active lists the active members of standby g in s, as ascending positions in its member list. It returns nil while

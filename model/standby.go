@@ -10,13 +10,13 @@ import (
 // the active ones. It detects that an active member has failed, or wrongly believes so, and promotes another member.
 //
 // A standby has one slot for each active member. Slots compete for the waiting members, even across standbys that share
-// a spare. slot.go describes the state of a slot, which the code calls w. The index p is a slot, g is a group, and m is
-// a member's position in its group. A "stack" is a member that is a whole service, and not a single part.
+// a spare. slot.go describes the state of a slot. The index g is a group, and m is a member's position in its group. A
+// "stack" is a member that is a whole service, and not a single part.
 //
 // A member's condition is Lost while it has an undetected failure, and Down once that is detected. A "local index" is a
-// position in Coupled.Parts. In a joint state s, s[i] is the state of the part with the local index i, and 0 means up.
+// position in Coupled.Parts. In a joint state s, s[i] is the state of the part with the local index i.
 
-// The phases of a standby's slot. running must have the same value as led, the phase of a quorum with a leader.
+// The phases of a standby's slot. running must have the same value as hasLeader, the normal phase of a quorum.
 const (
 	running    = iota // a member is active
 	detecting         // the active member is down, and the standby has not reacted yet
@@ -44,7 +44,7 @@ func (c *Coupled) reactStandby(old, s Joint, p int) {
 		switch {
 		case condition.Answers() || stackSeemsRecovered:
 			w[phaseWord] = running
-			w[candidateWord] = 0
+			w[candidateWord] = unusedWord
 		case failoverNotBegun && c.failureDetected(old, s, part):
 			c.promote(s, p)
 		case condition == Down && w[phaseWord] == running:
@@ -70,59 +70,81 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 
 // promote begins a failover of slot p to the next eligible member in cyclic order. If there is none, or a dependency
 // of the failover is down, the slot waits. A slot is the role of one active member of a standby.
-func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) } // 1 starts after the last active member
+func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, afterLastActive) }
+
+// The offsets at which promoteFrom can start its search.
+const (
+	fromLastActive  = 0 // with the member that was last active
+	afterLastActive = 1 // with the next member
+)
 
 // promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
 // positions after the member that was last active. A slot is the role of one active member of a standby.
 //
 // If no member is eligible, or a dependency of the failover is down, no failover begins. The slot is then in the phase
-// pending if its failed member may resume, and otherwise in the phase waiting.
+// awaitingMember if its failed member may resume, and otherwise in the phase vacant.
 func (c *Coupled) promoteFrom(s Joint, p, offset int) {
 	w := c.slotState(s, p)
 	g := c.slots[p].group
-	resumes := c.resumes(g)
+	mayResume := c.resumes(g)
 	former := w[formerWord]
 	if holdsMember(w) {
-		// Remember the failed member only if the standby has one active member (K), and that member may resume or
-		// failovers are counted. Remembering it multiplies the number of states.
+		// Remembering the failed member multiplies the number of states, so do it only if it is needed.
+		formerMatters := c.slotNode(p).activeCount() == 1 && (mayResume || c.countsTakeovers[g])
 		former = noMember
-		if c.slotNode(p).K <= 1 && (resumes || c.countsTakeovers[g]) {
+		if formerMatters {
 			former = w[memberWord]
 		}
 	}
-	if c.canSwitch(s, p) {
-		n := len(c.members[g])
-		for step := range n {
-			m := (w[memberWord] + uint16(offset+step)) % uint16(n)
-			if c.eligible(s, p, m) {
-				w[phaseWord] = switching
-				w[memberWord] = noMember
-				w[candidateWord] = m
-				w[formerWord] = former
-				return
-			}
-		}
-	}
-	// No failover can begin, so the slot waits.
-	switch phase := w[phaseWord]; {
-	case (phase == running || phase == detecting) && resumes:
-		w[phaseWord] = pending
-		w[candidateWord] = 0
-	case phase != pending && phase != waiting: // a slot that already waits stays as it is
-		w[phaseWord] = waiting
-		w[candidateWord] = 0
+	if candidate := c.findCandidate(s, p, offset); candidate != noMember {
+		w[phaseWord] = switching
+		w[memberWord] = noMember
+		w[candidateWord] = candidate
 		w[formerWord] = former
-		if resumes { // the next search starts after the member that failed
-			w[memberWord] = former
+		return
+	}
+
+	// No failover can begin, so the slot waits.
+	phase := w[phaseWord]
+	if alreadyWaits := phase == pending || phase == waiting; alreadyWaits {
+		return
+	}
+	w[candidateWord] = notQueued
+	failoverNotBegun := phase == running || phase == detecting
+	if failoverNotBegun && mayResume {
+		w[phaseWord] = pending
+		return
+	}
+	w[phaseWord] = waiting
+	w[formerWord] = former
+	if mayResume { // the next search starts after the member that failed
+		w[memberWord] = former
+	}
+}
+
+// findCandidate returns the first member in cyclic order that slot p may promote, starting offset positions after the
+// member that was last active. It returns noMember if there is none, or if a dependency of the failover is down.
+func (c *Coupled) findCandidate(s Joint, p, offset int) uint16 {
+	if !c.canSwitch(s, p) {
+		return noMember
+	}
+	lastActive := c.slotState(s, p)[memberWord] // if this is noMember, adding 1 wraps around to the first member
+	count := len(c.slotMembers(p))
+	for step := range count {
+		m := (lastActive + uint16(offset+step)) % uint16(count)
+		if c.eligible(s, p, m) {
+			return m
 		}
 	}
+	return noMember
 }
 
 // resumes reports whether a failed member of standby g becomes active again if it recovers before a failover has begun.
 // It does not in a plain standby, which models a primary with replicas. There a recovered member must be promoted like
-// any other member. A standby is plain if it has none of the features that the code lists.
+// any other member. A standby is plain if it has a single active member, no failback, no shared spares and no starts on
+// demand. Its members must be single parts, and its failover must have no dependencies and never be abandoned.
 func (c *Coupled) resumes(g int) bool {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	return n.K > 1 || // several active members
 		n.Waiting.canFailUnaided() ||
 		c.sharesSpares[g] ||
@@ -150,7 +172,8 @@ func (c *Coupled) afterFailedPromotion(s Joint, p int) {
 		}
 	}
 	setHolder(w, abandoned, w[formerWord])
-	c.reactStandby(s, s, p) // the former member resumes at once if it has already recovered
+	// The former member resumes at once if it has already recovered. No part has changed, so s is also the old state.
+	c.reactStandby(s, s, p)
 }
 
 // failBack begins a planned switch of slot p to a preferred member, if one is eligible. A slot is the role of one
@@ -165,9 +188,10 @@ func (c *Coupled) failBack(s Joint, p int) {
 	w := c.slotState(s, p)
 	members := c.slotMembers(p)
 	original := c.slots[p].number
-	started := c.startChance(p, w[memberWord]) != nil // the active member was started on demand
-	wantsOriginal := !started && c.slotNode(p).Waiting.Returns && int(w[memberWord]) != original
-	wantsChange := started || wantsOriginal || c.isSharedSpare(members[w[memberWord]])
+	active := w[memberWord]
+	startedOnDemand := c.startChance(p, active) != nil
+	wantsOriginal := !startedOnDemand && c.slotNode(p).Waiting.Returns && int(active) != original
+	wantsChange := startedOnDemand || wantsOriginal || c.isSharedSpare(members[active])
 	if !wantsChange || !c.canSwitch(s, p) {
 		return
 	}
@@ -179,7 +203,7 @@ func (c *Coupled) failBack(s Joint, p int) {
 		case c.startChance(p, uint16(m)) != nil:
 			preferred = false // never leave a working member for one that may fail to start
 		case c.isSharedSpare(members[m]):
-			preferred = started && m == original
+			preferred = startedOnDemand && m == original
 		default:
 			preferred = true
 		}
@@ -210,25 +234,24 @@ func (c *Coupled) startChance(p int, m uint16) *Prob {
 func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 	p := &c.behaviour[c.Parts[i]]
 	if mode := p.Start(); mode != None {
-		// State 0 has one clock for each failure mode, which leads to the failed state.
-		return p.Modes[mode].Starts, p.Automaton.States[0].Clocks[mode].To
+		return p.Modes[mode].Starts, p.Automaton.States[upState].Clocks[mode].To
 	}
-	return p.Static, 1 // state 1 of a static part is down
+	return p.Static, downState
 }
 
 // failedToStart reports whether part i has failed to start in s, and that failure has no repair. The part then waits
 // to be tried again. i is a position in c.Parts.
 func (c *Coupled) failedToStart(s Joint, i int) bool {
-	if s[i] == 0 {
+	if s[i] == upState {
 		return false
 	}
 	p := &c.behaviour[c.Parts[i]]
-	if p.Static != nil {
+	if p.Static != nil { // a static part can fail only to start
 		return true
 	}
-	mode := p.Automaton.States[s[i]].Mode
-	// Starts is set only in a mode that is a failure to start.
-	return mode != None && mode < len(p.Modes) && p.Modes[mode].Starts != nil && p.Modes[mode].Repair == nil
+	mode := p.modeOfState(int(s[i]))
+	isStartFailure := mode != nil && mode.Starts != nil
+	return isStartFailure && mode.Repair == nil
 }
 
 // activate completes a failover: the candidate of slot p becomes its active member. If that member did not have to
@@ -236,12 +259,15 @@ func (c *Coupled) failedToStart(s Joint, i int) bool {
 func (c *Coupled) activate(s Joint, p int) {
 	w := c.slotState(s, p)
 	setHolder(w, running, w[candidateWord])
-	if !c.startsOnDemand[c.slots[p].group] || c.startChance(p, w[memberWord]) != nil {
+	if !c.startsOnDemand[c.slots[p].group] {
+		return
+	}
+	if hadToStart := c.startChance(p, w[memberWord]) != nil; hadToStart {
 		return
 	}
 	for m, other := range c.slotMembers(p) {
 		if c.startChance(p, uint16(m)) != nil && c.failedToStart(s, other.part) {
-			s[other.part] = 0
+			s[other.part] = upState
 		}
 	}
 }
@@ -357,12 +383,12 @@ func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 // undetected failures become detected. A slot is the role of one active member of a standby.
 func (c *Coupled) probeCandidate(s Joint, p int) bool {
 	m := c.slotState(s, p)[candidateWord]
-	if c.slotMembers(p)[m].part != None && c.condition(s, p, m).Answers() {
+	isSinglePart := c.slotMembers(p)[m].part != None
+	if isSinglePart && c.condition(s, p, m).Answers() { // it has no failure to reveal, unlike a part within a stack
 		return true
 	}
 	for _, i := range c.hiddenFailures(s, p, m) {
-		// The first clock of a hidden state leads to the state in which the failure is detected.
-		c.move(s, i, c.state(s, i).Clocks[0].To)
+		c.revealFailure(s, i)
 	}
 	return c.condition(s, p, m).Answers()
 }
@@ -383,13 +409,7 @@ func (c *Coupled) firePromotion(s Joint, p int, visit func(chance float64, next 
 	chance := 1.0 // the probability that everything has worked so far
 	failover := c.slotNode(p).Waiting
 	if automatic && failover.Succeeds.Q > 0 {
-		failed := slices.Clone(s)
-		if failover.canFailUnaided() {
-			c.afterFailedPromotion(failed, p)
-		} else {
-			c.slotState(failed, p)[phaseWord] = manual
-		}
-		visit(failover.Succeeds.Q, failed)
+		visit(failover.Succeeds.Q, c.withFailedPromotion(s, p))
 		chance = failover.Succeeds.P
 	}
 
@@ -398,13 +418,7 @@ func (c *Coupled) firePromotion(s Joint, p int, visit func(chance float64, next 
 	// The member that was active before does not have to start.
 	mayFailToStart := start != nil && start.Q > 0 && candidate != w[formerWord]
 	if mayFailToStart && chance > 0 {
-		failed := slices.Clone(s)
-		c.slotState(failed, p)[memberWord] = candidate // the search continues after the candidate
-		part := c.slotMembers(p)[candidate].part
-		_, state := c.startOf(part)
-		c.move(failed, part, state)
-		c.promote(failed, p)
-		visit(chance*start.Q, failed)
+		visit(chance*start.Q, c.withFailedStart(s, p))
 		chance *= start.P
 	}
 
@@ -415,11 +429,37 @@ func (c *Coupled) firePromotion(s Joint, p int, visit func(chance float64, next 
 	}
 }
 
+// withFailedPromotion returns a copy of s in which the automatic promotion in slot p has failed. A person then promotes
+// the same member if the standby provides for that. Otherwise the slot tries the next member.
+func (c *Coupled) withFailedPromotion(s Joint, p int) Joint {
+	next := slices.Clone(s)
+	if c.slotNode(p).Waiting.canFailUnaided() {
+		c.afterFailedPromotion(next, p)
+	} else {
+		c.slotState(next, p)[phaseWord] = manual
+	}
+	return next
+}
+
+// withFailedStart returns a copy of s in which the member that slot p is promoting has failed to start, and the slot
+// has gone on to the next member.
+func (c *Coupled) withFailedStart(s Joint, p int) Joint {
+	next := slices.Clone(s)
+	w := c.slotState(next, p)
+	candidate := w[candidateWord]
+	w[memberWord] = candidate // the search continues after the candidate
+	part := c.slotMembers(p)[candidate].part
+	_, failedState := c.startOf(part)
+	c.move(next, part, failedState)
+	c.promote(next, p)
+	return next
+}
+
 // Ordered reports whether the position of a member in group g matters, even among identical members. In a quorum it
 // matters only over a network. In a standby it matters except in a simple pair: two members, one active, without
 // failback, shared spares, starts on demand, or maintenance at random times on both.
 func (c *Coupled) Ordered(g int) bool {
-	n := &c.System.Nodes[c.Groups[g]]
+	n := c.groupNode(g)
 	if n.Kind == Quorum {
 		return n.Over != nil
 	}
@@ -438,25 +478,30 @@ func (c *Coupled) Ordered(g int) bool {
 // That requires that the standby has no failback and no shared spares, and that no failure destroys data by chance.
 // Every member must also be a single part that cannot fail silently, and that is as good as new whenever it answers.
 func (c *Coupled) AnyTakesOver(g int) bool {
-	n := &c.System.Nodes[c.Groups[g]]
-	// Risky means that failures can destroy data by chance.
-	if n.Kind != Standby || n.K <= 1 || n.Waiting.Returns || c.sharesSpares[g] || c.Risky {
+	n := c.groupNode(g)
+	hasSeveralActive := n.Kind == Standby && n.K > 1
+	// Returns means that it fails back. Risky means that failures can destroy data by chance.
+	if !hasSeveralActive || n.Waiting.Returns || c.sharesSpares[g] || c.Risky {
 		return false
 	}
-	// All eligible members must be as good as new.
 	for _, m := range c.members[g] {
-		if m.part == None || c.canFailSilently(m.part) {
+		if m.part == None || c.canFailSilently(m.part) || c.automaton(m.part).canAnswerWorseThanNew() {
 			return false
-		}
-		for _, state := range c.automaton(m.part).States {
-			ages := slices.ContainsFunc(state.Clocks, func(k Clock) bool { return !dist.Memoryless(k.Law) })
-			// A member that answers could be worse than new: it is stale or wrong, or it has aged.
-			if state.Condition.Answers() && (state.Mode != None || ages) {
-				return false
-			}
 		}
 	}
 	return true
+}
+
+// canAnswerWorseThanNew reports whether the part can answer requests while it is stale or wrong, or after it has aged.
+func (a *Automaton) canAnswerWorseThanNew() bool {
+	for _, state := range a.States {
+		isStaleOrWrong := state.Mode != None
+		ages := slices.ContainsFunc(state.Clocks, func(k Clock) bool { return !dist.Memoryless(k.Law) })
+		if state.Condition.Answers() && (isStaleOrWrong || ages) {
+			return true
+		}
+	}
+	return false
 }
 
 // canFailSilently reports whether part i (a local index), or a domain around it, can stop answering without being
@@ -471,14 +516,15 @@ func (c *Coupled) canFailSilently(i int) bool {
 // swap with the position of the first. A slot is the role of a quorum's leader or of one active member of a standby.
 func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	slots := c.slotsOf[g]
+	// This is an insertion sort, because the caller must be able to repeat each exchange.
 	for i := 1; i < len(slots); i++ {
 		for j := i; j > 0; j-- {
-			a, b := c.slotState(s, slots[j]), c.slotState(s, slots[j-1])
-			if slices.Compare(a, b) >= 0 {
+			left, right := c.slotState(s, slots[j-1]), c.slotState(s, slots[j])
+			if slices.Compare(left, right) <= 0 {
 				break
 			}
-			for k := range a {
-				a[k], b[k] = b[k], a[k]
+			for word := range left {
+				left[word], right[word] = right[word], left[word]
 			}
 			swap(j - 1)
 		}
@@ -490,8 +536,8 @@ func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 // fills the slot again. The result is reliable only for groups that are targets, because other groups may not remember
 // their former member.
 func (c *Coupled) Takeover(s, next Joint, clock int) int {
-	p := clock - c.slotClockNumber(0) // the slot that the clock belongs to, if it is in range
-	if p < 0 || p >= len(c.slots) || c.slotNode(p).Kind != Standby {
+	p := c.standbySlotOfClock(clock)
+	if p == None {
 		return None
 	}
 	before, now := c.slotState(s, p), c.slotState(next, p)

@@ -58,23 +58,27 @@ func (p *Part) mayWait() bool { return p.StartNeeds != nil && p.Kind != ColdStar
 func (s *System) HardBelow(nodes ...int) []int {
 	var all []int
 	seen := map[int]bool{}
-	for open := slices.Clone(nodes); len(open) > 0; open = open[1:] {
-		node := open[0]
+	queue := slices.Clone(nodes)
+	for len(queue) > 0 {
+		node := queue[0]
+		queue = queue[1:]
 		if seen[node] {
 			continue
 		}
 		seen[node] = true
 		all = append(all, node)
-		n := &s.Nodes[node]
 		for _, child := range s.Dependencies(node) {
-			onlySoft := slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child) &&
-				!slices.Contains(n.Caches(), child)
-			if !onlySoft {
-				open = append(open, child)
+			if !s.Nodes[node].isOnlySoftDependency(child) {
+				queue = append(queue, child)
 			}
 		}
 	}
 	return all
+}
+
+// isOnlySoftDependency reports whether child is a soft dependency of n, and neither a hard one nor a cache in front of n.
+func (n *Node) isOnlySoftDependency(child int) bool {
+	return slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child) && !slices.Contains(n.Caches(), child)
 }
 
 // PartsBehind lists the parts that decide whether the given nodes answer, with their failure domains and causes. It
@@ -145,7 +149,8 @@ func (s *System) Deadlocked() []int {
 	}
 	structure := NewStructure(s.duringFailovers())
 	for {
-		e := structure.Evaluate(Snapshot{Conditions: conditions, Live: make([]int, len(s.Deploys))}).allDelivered()
+		noBadDeploys := make([]int, len(s.Deploys))
+		e := structure.Evaluate(Snapshot{Conditions: conditions, Live: noBadDeploys}).allDelivered()
 		isUnavailable := func(node int) bool {
 			shares, _ := e.Shares(node) // a cycle without a stable outcome is reported elsewhere
 			return !shares.isAcceptable(s.Nodes[node].UpAt)
@@ -158,7 +163,8 @@ func (s *System) Deadlocked() []int {
 				conditions[part] = Up
 			}
 		}
-		if blocked == nil || len(blocked) == len(waiting) {
+		noneStarted := len(blocked) == len(waiting)
+		if blocked == nil || noneStarted {
 			return blocked
 		}
 		waiting = blocked
@@ -172,8 +178,7 @@ func (s *System) duringFailovers() *System {
 	for node := range s.Nodes {
 		if w := s.Nodes[node].Waiting; w != nil && w.Needs != nil {
 			// Move the standby to the end, and put a series of its failover's dependencies and itself in its place.
-			moved := len(settled.Nodes)
-			settled.Nodes = append(settled.Nodes, settled.Nodes[node])
+			moved := settled.appendNode(settled.Nodes[node])
 			children := append(slices.Clone(w.Needs), moved)
 			settled.Nodes[node] = NewNode(Series, children...)
 		}
@@ -198,6 +203,7 @@ func (s *System) WaitingEventsBehind(parts []int) []Event {
 	var events []Event
 	dependsOnParts := map[int]bool{} // by node
 	listed := map[Event]bool{}
+	isGiven := func(part int) bool { return slices.Contains(parts, part) }
 	for i := range s.Parts {
 		if !s.Parts[i].mayWait() {
 			continue
@@ -205,7 +211,7 @@ func (s *System) WaitingEventsBehind(parts []int) []Event {
 		for _, node := range s.Parts[i].StartNeeds {
 			depends, known := dependsOnParts[node]
 			if !known {
-				depends = slices.ContainsFunc(s.PartsBehind(node), func(p int) bool { return slices.Contains(parts, p) })
+				depends = slices.ContainsFunc(s.PartsBehind(node), isGiven)
 				dependsOnParts[node] = depends
 			}
 			if event := s.WaitingEvent(i, node); depends && !listed[event] {

@@ -42,7 +42,7 @@ func (c *Coupled) indexStartups() {
 		}
 		if p.Kind == ColdStart {
 			c.startups.timers = append(c.startups.timers, i)
-			c.triggered[i][0] = true // the timer's only mode is started by updateColdStarts, and not by a clock
+			c.triggered[i][onlyMode] = true // updateColdStarts starts the timer, and not a clock
 		} else {
 			c.startups.mayWait = append(c.startups.mayWait, i)
 		}
@@ -92,7 +92,12 @@ func (c *Coupled) ownCondition(s Joint, i int) Condition {
 // missingStartNeed returns the position in Part.StartNeeds of the first start dependency of part i that is unavailable
 // in s, or None. i is a position in c.Parts.
 func (c *Coupled) missingStartNeed(s Joint, i int) int {
-	return slices.IndexFunc(c.startups.needs[i], func(x *stack) bool { return !c.stackShares(s, x).isAcceptable(x.upAt) })
+	for position, dependency := range c.startups.needs[i] {
+		if !c.stackShares(s, dependency).isAcceptable(dependency.upAt) {
+			return position
+		}
+	}
+	return None
 }
 
 // restarts reports whether part i (a position in c.Parts) is down in state s because of a failure that ends with a
@@ -100,10 +105,8 @@ func (c *Coupled) missingStartNeed(s Joint, i int) int {
 func (c *Coupled) restarts(s Joint, i int) bool {
 	p := &c.behaviour[c.Parts[i]]
 	state := &p.Automaton.States[s[i]]
-	if state.Condition != Down || state.Mode == None || len(state.Clocks) == 0 || p.Kind == ColdStart {
-		return false
-	}
-	return p.Modes[state.Mode].Kind == FailRestart
+	willRecover := state.Condition == Down && state.Mode != None && len(state.Clocks) > 0
+	return willRecover && p.Kind != ColdStart && p.Modes[state.Mode].Kind == FailRestart
 }
 
 // Blocked reports whether a start dependency keeps part i down in s: the part waits, or its restart is paused. i is a
@@ -128,7 +131,7 @@ func (c *Coupled) react(old, s Joint) {
 		c.reactGroups(old, s)
 		return
 	}
-	c.holdStarts(old, s, None)
+	c.holdStarts(old, s, None) // every part that comes back waits at first
 	c.finishColdStarts(old, s)
 	c.releaseStarts(s)
 	c.reactGroups(old, s)
@@ -185,8 +188,11 @@ func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 	var blocked []int
 	for _, i := range c.startups.mayWait {
 		isInstance := slices.Contains(c.System.Parts[c.Parts[i]].ColdStarts, c.Parts[timer])
-		// Zero Surroundings mean that no failure domain or cause keeps the part down.
-		if isInstance && c.Blocked(s, i) && c.surroundings(c.parts.states, s, i) == (Surroundings{}) {
+		if !isInstance || !c.Blocked(s, i) {
+			continue
+		}
+		keptDownByOthers := c.surroundings(c.parts.states, s, i) != Surroundings{} // by a failure domain or cause
+		if !keptDownByOthers {
 			blocked = append(blocked, i)
 		}
 	}
@@ -196,7 +202,7 @@ func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 // finishColdStarts starts the blocked instances of each cold start that has ended between old and s.
 func (c *Coupled) finishColdStarts(old, s Joint) {
 	for _, timer := range c.startups.timers {
-		ended := old[timer] != 0 && s[timer] == 0 // the state of a timer is 0 unless its cold start is under way
+		ended := old[timer] != upState && s[timer] == upState
 		if !ended {
 			continue
 		}
@@ -206,7 +212,8 @@ func (c *Coupled) finishColdStarts(old, s Joint) {
 				continue
 			}
 			before := slices.Clone(s)
-			c.move(s, i, c.state(s, i).Clocks[0].To) // the restart ends
+			afterRestart := c.state(s, i).Clocks[0].To // the only clock of the state is the restart
+			c.move(s, i, afterRestart)
 			c.holdStarts(before, s, i)
 		}
 	}
@@ -216,10 +223,10 @@ func (c *Coupled) finishColdStarts(old, s Joint) {
 // Otherwise it resets the timer.
 func (c *Coupled) updateColdStarts(s Joint) {
 	for _, timer := range c.startups.timers {
-		s[timer] = 0
+		s[timer] = upState
 		// The only entry in the StartNeeds of a timer is its service.
 		if c.blockedInstances(s, timer) != nil && c.missingStartNeed(s, timer) != None {
-			s[timer] = 1
+			s[timer] = downState
 		}
 	}
 }
@@ -230,7 +237,7 @@ func (c *Coupled) updateColdStarts(s Joint) {
 func (c *Coupled) blockedCulprit(s Joint, i int) Culprit {
 	p := &c.System.Parts[c.Parts[i]]
 	for _, timer := range p.ColdStarts {
-		if k := c.Local(timer); k != None && s[k] != 0 {
+		if k := c.Local(timer); k != None && s[k] != upState {
 			return c.System.CulpritOf(timer, int(s[k]))
 		}
 	}

@@ -31,8 +31,8 @@ func (s *System) StoresOf(t Target) []*Store {
 	if st := s.StoreOf(t); st != nil {
 		return []*Store{st}
 	}
-	// t.Over is positive for a target that counts only long outages.
-	if t.Kind != "system" || t.Over > 0 || len(s.Stores) == 0 {
+	countsOnlyLongOutages := t.Over > 0
+	if t.Kind != "system" || countsOnlyLongOutages || len(s.Stores) == 0 {
 		return nil
 	}
 	byNode := map[int]*Store{}
@@ -89,19 +89,18 @@ func (s *System) DataViewOf(t Target) *System {
 func (s *System) dataView(t Target, stores []*Store) *System {
 	view := *s
 	view.Nodes = slices.Clip(s.Nodes) // so that appending does not write into the array of s
-	// holders lists the parts that hold data. intact has a node for each store that is up while its data exists.
-	var holders, intact []int
+	var holders []int                 // the parts that hold data
+	var intact []int                  // for each store, a node that is up while its data exists
 	for _, st := range stores {
 		holders = append(holders, st.Parts...)
 		reads := s.Nodes[st.Node].Children[0]
-		// The children of the node for reads are the store's members.
-		enoughCopies := NewNode(AtLeast, s.Nodes[reads].Children...)
-		enoughCopies.K = st.K
-		intact = append(intact, len(view.Nodes))
-		view.Nodes = append(view.Nodes, enoughCopies)
+		members := s.Nodes[reads].Children
+		intact = append(intact, view.appendGate(AtLeast, st.K, members...))
 	}
-	if len(stores) > 1 {
-		view.Nodes = append(view.Nodes, NewNode(Series, intact...))
+	if len(stores) == 1 {
+		t.Node = intact[0]
+	} else {
+		t.Node = view.appendSeries(intact...)
 		slices.Sort(holders)
 		holders = slices.Compact(holders) // stores may share their disks
 	}
@@ -117,7 +116,6 @@ func (s *System) dataView(t Target, stores []*Store) *System {
 		}
 		view.Parts[i] = s.asDataHolder(*p)
 	}
-	t.Node = len(view.Nodes) - 1 // the Series, or the node of the only store
 	view.Targets = []Target{t}
 	view.Requirements = nil
 	view.Stores = nil
@@ -161,7 +159,7 @@ func (s *System) separateLosses(p *Part, index int) (unsplit bool) {
 	p.Modes = slices.Clone(p.Modes)
 	for i := range p.Modes {
 		loses := p.Modes[i].Loses
-		if loses.P == 0 || loses.Q == 0 { // the mode never or always destroys data
+		if alwaysOrNever := loses.P == 0 || loses.Q == 0; alwaysOrNever {
 			continue
 		}
 		every, exponential := p.Modes[i].Every.(dist.Exponential)

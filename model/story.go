@@ -47,28 +47,42 @@ type StorySum struct {
 // failure that nothing can end gets the suffix " permanently". The auxiliary parts that represent maintenance, or
 // reduced service after a failover, only "begin" and "end".
 func (p *Part) Tell(from, to int) string {
-	// Auxiliary and static parts have only two states: 0 is up, and 1 is down.
 	switch {
-	case p.Kind == PlannedWork, p.Kind == ReducedService:
-		return [...]string{"ends", "begins"}[to]
-	case p.Static != nil:
-		return [...]string{"will start the next time it is needed", "fails to start"}[to]
-	}
-	before := &p.Automaton.States[from]
-	s := &p.Automaton.States[to]
-	if to == 0 { // state 0 is up
-		switch {
-		case before.Condition == Stale:
-			return "has caught up"
-		case p.Automaton.awaitsReadmission(from):
-			return "is back in service"
-		case p.Modes[before.Mode].Kind == FailHang:
-			return "answers again"
-		case p.Modes[before.Mode].Kind.Info().Returns: // it comes back without a repairer
-			return "restarts"
+	case p.Kind == PlannedWork, p.Kind == ReducedService: // such a part is down while its period lasts
+		if to == upState {
+			return "ends"
 		}
-		return "is repaired"
+		return "begins"
+	case p.Static != nil:
+		if to == upState {
+			return "will start the next time it is needed"
+		}
+		return "fails to start"
+	case to == upState:
+		return p.describeRecovery(from)
 	}
+	return p.describeFailureStep(from, to)
+}
+
+// describeRecovery describes the transition from a failed state of the part's automaton to the up state.
+func (p *Part) describeRecovery(from int) string {
+	before := &p.Automaton.States[from]
+	switch {
+	case before.Condition == Stale:
+		return "has caught up"
+	case p.Automaton.awaitsReadmission(from):
+		return "is back in service"
+	case p.Modes[before.Mode].Kind == FailHang:
+		return "answers again"
+	case p.Modes[before.Mode].Kind.Info().Returns: // it comes back without a repairer
+		return "restarts"
+	}
+	return "is repaired"
+}
+
+// describeFailureStep describes a transition of the part's automaton to any state but the up state.
+func (p *Part) describeFailureStep(from, to int) string {
+	s := &p.Automaton.States[to]
 	if p.Modes[s.Mode].Starts != nil {
 		return "fails to start"
 	}
@@ -79,7 +93,7 @@ func (p *Part) Tell(from, to int) string {
 		text = "restarts with stale data"
 	case p.Automaton.awaitsReadmission(to):
 		text = "is repaired, and waits for readmission"
-	case s.Condition == Down && from > 0: // it had already failed, without being detected
+	case s.Condition == Down && from != upState: // it had already failed, without being detected
 		text = "is detected as failed"
 	case s.Condition == Down && kind.Hidden(): // a failure that is normally hidden, but is detected at once
 		text = FailStop.Info().Does
@@ -184,7 +198,7 @@ func (c *Coupled) memberName(g int, member uint16) string {
 		return c.System.Parts[c.Parts[m.part]].Name
 	}
 	// The member is a whole service, so use the name of its node.
-	return c.System.Nodes[c.System.Nodes[c.Groups[g]].Children[member]].Name
+	return c.System.Nodes[c.groupNode(g).Children[member]].Name
 }
 
 // TellTurn describes how part i (a position in c.Parts) joins or leaves the queue for a repairer between old and s,

@@ -92,44 +92,64 @@ func (st *Structure) Cycles() [][]int {
 // sets st.Components to the nodes of each component, dependencies first, and st.Component to the component of each
 // node.
 func (st *Structure) findComponents() {
-	n := len(st.System.Nodes)
-	number := make([]int, n)  // by node: the order of discovery, from 1
-	var open []int            // the nodes whose component is not known yet
-	done := make([]int, 0, n) // the backing array of all components
-	seen := 0
-	// visit returns the lowest number of an open node that can be reached from node.
-	var visit func(node int) int
-	visit = func(node int) int {
-		seen++
-		lowest := seen
-		first := len(open)
-		number[node] = seen
-		st.Component[node] = None
-		open = append(open, node)
-		for _, child := range st.System.Dependencies(node) {
-			if number[child] == 0 { // not visited yet
-				lowest = min(lowest, visit(child))
-			} else if st.Component[child] == None { // visited, and still open
-				lowest = min(lowest, number[child])
-			}
-		}
-		if lowest == number[node] { // node reaches no earlier open node, so it forms a component with the later ones
-			start := len(done)
-			for _, member := range slices.Backward(open[first:]) {
-				st.Component[member] = len(st.Components)
-				done = append(done, member)
-			}
-			open = open[:first]
-			st.Components = append(st.Components, slices.Clip(done[start:]))
-		}
-		return lowest
+	nodeCount := len(st.System.Nodes)
+	search := componentSearch{
+		Structure: st,
+		number:    make([]int, nodeCount),
+		closed:    make([]int, 0, nodeCount),
 	}
-	st.Components = make([][]int, 0, n)
-	for node := range n {
-		if number[node] == 0 {
-			visit(node)
+	st.Components = make([][]int, 0, nodeCount)
+	for node := range nodeCount {
+		if !search.hasVisited(node) {
+			search.visit(node)
 		}
 	}
+}
+
+// A componentSearch holds the state of Tarjan's algorithm. A visited node is "open" until its component is known, and
+// its entry in Component is None until then.
+type componentSearch struct {
+	*Structure
+	visited int   // the number of nodes visited so far
+	number  []int // by node: the order in which it was visited, from 1; 0 before that
+	open    []int // the stack of open nodes
+	closed  []int // the other visited nodes; each of Components is a slice of this array
+}
+
+func (search *componentSearch) hasVisited(node int) bool { return search.number[node] != 0 }
+
+// visit searches the graph below an unvisited node, and records the components that it completes. It returns the lowest
+// number of an open node that can be reached from node.
+func (search *componentSearch) visit(node int) (lowest int) {
+	search.visited++
+	search.number[node] = search.visited
+	search.Component[node] = None
+	position := len(search.open)
+	search.open = append(search.open, node)
+
+	lowest = search.number[node]
+	for _, child := range search.System.Dependencies(node) {
+		if !search.hasVisited(child) {
+			lowest = min(lowest, search.visit(child))
+		} else if isOpen := search.Component[child] == None; isOpen {
+			lowest = min(lowest, search.number[child])
+		}
+	}
+	if lowest == search.number[node] { // node reaches no earlier open node, so it forms a component with the later ones
+		search.closeComponent(position)
+	}
+	return lowest
+}
+
+// closeComponent pops the open nodes from the given position of the stack on, and records them as one component.
+func (search *componentSearch) closeComponent(position int) {
+	start := len(search.closed)
+	for _, node := range slices.Backward(search.open[position:]) {
+		search.Component[node] = len(search.Components)
+		search.closed = append(search.closed, node)
+	}
+	search.open = search.open[:position]
+	search.Components = append(search.Components, slices.Clip(search.closed[start:]))
 }
 
 // Needed reports, for each node, whether it is a hard or soft dependency of any node.
@@ -148,15 +168,18 @@ func (s *System) Needed() []bool {
 func (s *System) Below(nodes ...int) []bool {
 	below := make([]bool, len(s.Nodes))
 	hasStartNeeds := s.HasStartNeeds()
-	for open := slices.Clone(nodes); len(open) > 0; {
-		n := open[len(open)-1]
-		open = open[:len(open)-1]
-		if !below[n] {
-			below[n] = true
-			open = slices.Concat(open, s.Nodes[n].Children, s.Nodes[n].Uses)
-			if hasStartNeeds && s.Nodes[n].Kind == Leaf {
-				open = append(open, s.startNeedsAround(s.Nodes[n].Part)...)
-			}
+	toVisit := slices.Clone(nodes)
+	for len(toVisit) > 0 {
+		node := toVisit[len(toVisit)-1]
+		toVisit = toVisit[:len(toVisit)-1]
+		if below[node] {
+			continue
+		}
+		below[node] = true
+		n := &s.Nodes[node]
+		toVisit = slices.Concat(toVisit, n.Children, n.Uses)
+		if hasStartNeeds && n.Kind == Leaf {
+			toVisit = append(toVisit, s.startNeedsAround(n.Part)...)
 		}
 	}
 	return below

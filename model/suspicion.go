@@ -9,7 +9,7 @@ import (
 // A standby is a group in which spare members wait to replace the active ones. If it wrongly declares an active member
 // failed, the old and the new member may both run, which is a "split brain". A "fenced" standby stops the old member.
 //
-// In this file, p is a slot: the role of one active member of a standby (see slot.go). g is an index of Coupled.Groups.
+// A slot is the role of one active member of a standby (see slot.go). g is an index of Coupled.Groups.
 // s is the joint state of all parts. A slot's state is a few words of s, such as its phase and its active member.
 
 // A suspicion describes the false positives of a standby about one member: how often it declares the member failed
@@ -87,13 +87,13 @@ func (c *Coupled) suspectActive(s Joint, p int) {
 		// promote has chosen the candidate and vacated the slot. Put the old member back beside the candidate.
 		w[phaseWord] = splitBrain
 		w[memberWord] = active
-		w[formerWord] = 0
+		w[formerWord] = unusedWord
 	}
 }
 
 // Doubled reports whether group g has a split brain in s in which both the old and the new member answer.
 func (c *Coupled) Doubled(s Joint, g int) bool {
-	if c.System.Nodes[c.Groups[g]].Kind != Standby {
+	if c.groupNode(g).Kind != Standby {
 		return false
 	}
 	for _, p := range c.slotsOf[g] {
@@ -119,9 +119,9 @@ func (c *Coupled) Agreement(s Joint, g int) Outcome {
 // Mistaken reports whether the event timer with the number clock causes a false positive about an active member when it
 // fires. The timer must be running in s.
 func (c *Coupled) Mistaken(s Joint, clock int) bool {
-	p := clock - c.slotClockNumber(0) // the slot that the clock belongs to, if it is in range
+	p := c.standbySlotOfClock(clock)
 	// While a slot is in the phase running, its clock is the time to a false positive.
-	return p >= 0 && p < len(c.slots) && c.slotNode(p).Kind == Standby && c.slotState(s, p)[phaseWord] == running
+	return p != None && c.slotState(s, p)[phaseWord] == running
 }
 
 // Mistakes returns two upper bounds for the false positives in group g. rate is their number per second, if every
@@ -134,7 +134,7 @@ func (c *Coupled) Mistakes(g int) (rate, lasting float64) {
 		}
 		// At worst, the active member of every slot is suspected this often.
 		rate = max(rate, float64(len(c.slotsOf[g]))/d.every.Mean())
-		if !c.slotNode(c.slotsOf[g][0]).Waiting.Fenced {
+		if !c.groupNode(g).Waiting.Fenced {
 			lasting = max(lasting, d.lasting.Mean())
 		}
 	}

@@ -75,7 +75,7 @@ func (s *System) LoadsAt(t float64) *System {
 // is the sum of the Demand of all loads of all nodes, before any caches.
 func (s *System) Busiest() *System {
 	busiest := s
-	most := -1.0
+	most := -1.0 // less than any total load
 	for _, t := range s.Changes() {
 		then := s.LoadsAt(t)
 		sum := 0.0
@@ -96,34 +96,41 @@ func (s *System) Busiest() *System {
 // shift of the system begins or ends.
 func (s *System) Changes() []float64 {
 	times := []float64{0}
-	add := func(h *Hours) {
-		if h != nil {
-			for _, span := range h.Spans {
-				times = append(times, span.From, span.To)
-			}
+	for _, hours := range s.allHours() {
+		if hours == nil { // all times
+			continue
 		}
-	}
-	for _, t := range s.Targets {
-		add(t.Hours)
-		if t.Traffic != nil {
-			add(t.Traffic.Hours)
-		}
-	}
-	for i := range s.Nodes {
-		for _, l := range s.Nodes[i].Loads {
-			add(l.Hours)
-		}
-	}
-	for i := range s.Parts {
-		for _, m := range s.Parts[i].Modes {
-			if m.Shift != nil {
-				add(m.Shift.Hours)
-			}
+		for _, span := range hours.Spans {
+			times = append(times, span.From, span.To)
 		}
 	}
 	slices.Sort(times)
 	// The end of the week is the same moment as time 0.
 	return slices.DeleteFunc(slices.Compact(times), func(t float64) bool { return t == Week })
+}
+
+// allHours lists the Hours of all targets, traffic patterns, loads and repair shifts. Entries may be nil.
+func (s *System) allHours() []*Hours {
+	var all []*Hours
+	for _, t := range s.Targets {
+		all = append(all, t.Hours)
+		if t.Traffic != nil {
+			all = append(all, t.Traffic.Hours)
+		}
+	}
+	for i := range s.Nodes {
+		for _, l := range s.Nodes[i].Loads {
+			all = append(all, l.Hours)
+		}
+	}
+	for i := range s.Parts {
+		for _, m := range s.Parts[i].Modes {
+			if m.Shift != nil {
+				all = append(all, m.Shift.Hours)
+			}
+		}
+	}
+	return all
 }
 
 // Ages reports whether a part fails more or less often as it gets older. It does if the time to failure of any of its
@@ -228,8 +235,8 @@ func (e *Evaluation) spared(node int) Prob {
 // requests without a response succeed because the failure is recent. valueOf returns the distribution of another node.
 func (e *Evaluation) tolerated(node int, valueOf func(int) value) value {
 	child := valueOf(e.st.System.Nodes[node].Children[0])
-	// Whether a failure is hidden is a per-request random variable, called a coin. If the child can fail, draw adds
-	// this coin to those that the outcome depends on.
+	// Whether a failure is hidden is a per-request random variable, called a coin. If the child can fail, that coin is
+	// added to those that the outcome depends on.
 	canFail := child.None > 0
 	hidden, coins := e.draw(node, e.spared(node), canFail, child.coins)
 	shares := Shares{OK: child.OK + child.None*hidden.P, Wrong: child.Wrong, None: child.None * hidden.Q}

@@ -14,6 +14,14 @@ import (
 // The errors of individual parts, nodes, crews and targets are joined. Only if there are none does Validate check the
 // system as a whole, and it then returns the first problem.
 func (s *System) Validate() error {
+	if errs := s.elementErrors(); len(errs) > 0 {
+		return errors.Join(errs...)
+	}
+	return s.validateWhole()
+}
+
+// elementErrors returns an error for each part, node, crew and target that is not valid by itself.
+func (s *System) elementErrors() []error {
 	var errs []error
 	for i := range s.Parts {
 		p := &s.Parts[i]
@@ -46,9 +54,11 @@ func (s *System) Validate() error {
 				"target %q: its hours must be within a week, its traffic above 0, and Over at least 0", t.Name))
 		}
 	}
-	if len(errs) > 0 {
-		return errors.Join(errs...)
-	}
+	return errs
+}
+
+// validateWhole returns the first problem in how the elements of the system fit together. Each must be valid by itself.
+func (s *System) validateWhole() error {
 	if part := s.circularCause(); part != None {
 		return fmt.Errorf("component %d, %q: it is among its own domains and causes", part, s.Parts[part].Name)
 	}
@@ -95,30 +105,33 @@ func (t *Traffic) valid() bool {
 // cycleWithoutService returns the first node that is in, or leads to, a cycle of hard dependencies that contains no
 // service. It returns None if there is no such cycle.
 func (s *System) cycleWithoutService() int {
-	entered := make([]bool, len(s.Nodes))
-	acyclic := make([]bool, len(s.Nodes))
-	var leadsToCycle func(node int) bool
-	leadsToCycle = func(node int) bool {
-		n := &s.Nodes[node]
-		if n.Kind == Service || acyclic[node] {
-			return false
-		}
-		if entered[node] { // it is on the current path, or is already known to lead to a cycle
-			return true
-		}
-		entered[node] = true
-		if slices.ContainsFunc(n.Children, leadsToCycle) {
-			return true
-		}
-		acyclic[node] = true
-		return false
-	}
+	visits := make([]visitState, len(s.Nodes))
 	for node := range s.Nodes {
-		if leadsToCycle(node) {
+		if s.leadsToCycleWithoutService(node, visits) {
 			return node
 		}
 	}
 	return None
+}
+
+// leadsToCycleWithoutService reports whether a path of hard dependencies leads from a node into a cycle, without
+// passing any service. It records its progress in visits, by node.
+func (s *System) leadsToCycleWithoutService(node int, visits []visitState) bool {
+	n := &s.Nodes[node]
+	if n.Kind == Service || visits[node] == acyclic {
+		return false
+	}
+	if visits[node] == onPath {
+		return true
+	}
+	visits[node] = onPath
+	for _, child := range n.Children {
+		if s.leadsToCycleWithoutService(child, visits) {
+			return true
+		}
+	}
+	visits[node] = acyclic
+	return false
 }
 
 // negationInCycle returns a Not node that is in a cycle of hard dependencies, or None.
@@ -211,7 +224,7 @@ func (p *Part) validateAutomaton() error {
 		}
 		matches = len(states) == 2
 	} else {
-		matches = len(states) > 0 && len(states[0].Clocks) == len(p.Modes)
+		matches = len(states) > 0 && len(states[upState].Clocks) == len(p.Modes)
 	}
 	if !matches {
 		return errors.New("its automaton does not match its failure modes (create it with NewPart)")
@@ -224,7 +237,7 @@ func (p *Part) validateAutomaton() error {
 func (p *Part) validateClocks() error {
 	states := p.Automaton.States
 	for i := range states {
-		isTimeToFailure := i == 0 // state 0 is the up state
+		isTimeToFailure := i == upState
 		for _, c := range states[i].Clocks {
 			valid := c.Law != nil && inRange(len(states), c.To)
 			if valid && isTimeToFailure {

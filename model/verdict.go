@@ -54,38 +54,44 @@ func (q *Requirement) DataPeriod() float64 {
 // the threshold lies between the value's bounds, or if the value is an approximation with an unknown error. As an
 // exception, a requirement on the length of outages passes without a value if the target is never down.
 func (q *Requirement) Judge(r *Result) Verdict {
-	v := Verdict{Requirement: q, Status: Undecided, Open: true}
 	found, ok := q.find(r)
-	switch {
-	case !ok && q.Measure == MeanOutage && r.neverDown():
-		v.Status = Pass
-		v.Open = false
-		return v
-	case !ok:
-		v.Reason = "no method can calculate the " + q.Measure.Called()
-		if a := r.AbsenceOf(q.Measure); a != nil {
-			v.Reason = a.Why
-			v.Open = a.Open
-		}
-		return v
+	if !ok {
+		return q.judgeWithoutValue(r)
 	}
-	v.Value = &found
-	// q.Bound.P is the threshold, in the unit of the measure. q.AtLeast is set if it is a minimum.
+	v := Verdict{Requirement: q, Value: &found}
 	low, high, known := found.safeBounds()
+	// q.Bound.P is the threshold, in the unit of the measure. q.AtLeast is set if it is a minimum.
 	switch {
 	case !known:
+		v.Status = Undecided
+		v.Open = true
 		v.Reason = "the value is an approximation whose error is unknown"
 		return v
 	case found.Measure.NearOne(): // a probability that is usually close to 1, such as an availability
 		v.Status = q.judgeShare(found)
 	case q.Measure.Unit() == "s/y": // the value is per year, and the threshold is per window
-		v.Status = compare(q.AtLeast, low, high, q.Bound.P*(Year/q.Window))
+		windowsPerYear := Year / q.Window
+		v.Status = compare(q.AtLeast, low, high, q.Bound.P*windowsPerYear)
 	default:
 		v.Status = compare(q.AtLeast, low, high, q.Bound.P)
 	}
-	v.Open = v.Status == Undecided
-	if v.Open {
+	if v.Status == Undecided {
+		v.Open = true
 		v.Reason = found.undecidedReason()
+	}
+	return v
+}
+
+// judgeWithoutValue returns the verdict for results that have no value to compare with the threshold.
+func (q *Requirement) judgeWithoutValue(r *Result) Verdict {
+	if q.Measure == MeanOutage && r.neverDown() {
+		return Verdict{Requirement: q, Status: Pass}
+	}
+	v := Verdict{Requirement: q, Status: Undecided, Open: true}
+	v.Reason = "no method can calculate the " + q.Measure.Called()
+	if absence := r.AbsenceOf(q.Measure); absence != nil {
+		v.Reason = absence.Why
+		v.Open = absence.Open
 	}
 	return v
 }
@@ -194,14 +200,14 @@ func (q *Requirement) shareOfGoodWindows(r *Result) (Value, bool) {
 	// Apply the two inequalities above. E(D) is the unavailability times W, and E(W - D) is the availability times W.
 	mostMissed := 1.0
 	switch {
-	case limit >= q.Window || mostDown == 0:
+	case limit >= q.Window || mostDown == 0: // no window can exceed the limit
 		mostMissed = 0
-	case limit > 0:
+	case limit > 0: // P(D > b) <= E(D)/b
 		mostMissed = min(1, mostDown*q.Window/limit)
 	}
 	mostMet := 1.0
 	if leastDown*q.Window > limit { // the second inequality helps only if the mean downtime exceeds the limit
-		mostMet = min(1, mostUp*q.Window/(q.Window-limit))
+		mostMet = min(1, mostUp*q.Window/(q.Window-limit)) // P(D <= b) <= E(W - D)/(W - b)
 	}
 	leastMet := 1 - mostMissed
 	leastMissed := 1 - mostMet

@@ -98,15 +98,16 @@ func JointName(names []string) string {
 	if combinations != len(names) {
 		return ""
 	}
-	next := 0 // the position, in low and high, of the next index to replace
-	return indexPattern.ReplaceAllStringFunc(names[0], func(index string) string {
-		from, to := low[next], high[next]
-		next++
-		if from == to {
-			return index
+	// Put the text between the indexes back together, with a range in place of each index that varies.
+	between := indexPattern.Split(names[0], -1)
+	name := between[0]
+	for k, index := range indexPattern.FindAllString(names[0], -1) {
+		if low[k] != high[k] {
+			index = fmt.Sprintf("[%d..%d]", low[k], high[k])
 		}
-		return fmt.Sprintf("[%d..%d]", from, to)
-	})
+		name += index + between[k+1]
+	}
+	return name
 }
 
 // indexRanges returns the lowest and highest value of each index in the names. For a[1].b[4] and a[2].b[3], low is
