@@ -1,8 +1,6 @@
 package longrun
 
 import (
-	"slices"
-
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/result"
@@ -28,16 +26,7 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		repairing = t.Truncation.Share
 	}
 	for _, g := range aging {
-		share := g.Chain.RepairShare()
-		for i, v := range g.Values {
-			// v is the group's value in state i, which is how that state looks from outside. Value 0 looks fully
-			// operational. The value g.Truncated represents the states that the chain leaves out.
-			looksImpaired := v != 0 && v != g.Truncated
-			if looksImpaired && g.Chain.Failed(g.Chain.State(i)) == 0 {
-				share = 1 // the group can be impaired without any repair under way, so the bound does not hold
-			}
-		}
-		repairing += share
+		repairing += impairedShareBound(g)
 	}
 	t.Omit(model.Aging, result.Budget) // Budget is the causes of downtime
 	if repairing > coupled.MostLoad {
@@ -77,5 +66,20 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
 	}
 	t.Down = 0 // the unavailability to divide among causes; a bound cannot be divided
-	t.Omit(model.Aging, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
+	t.Omit(model.Aging, outageMeasuresAnd(model.CompleteOutages)...)
+}
+
+// impairedShareBound bounds the share of time in which group g is not fully operational. That is the share of time
+// under repair. If g can be impaired without any repair under way, the only bound is 1.
+func impairedShareBound(g *structure.Group) float64 {
+	share := g.Chain.RepairShare()
+	for i, v := range g.Values {
+		// v is the group's value in state i, which is how that state looks from outside. Value 0 looks fully
+		// operational. The value g.Truncated represents the states that the chain leaves out.
+		looksImpaired := v != 0 && v != g.Truncated
+		if looksImpaired && g.Chain.Failed(g.Chain.State(i)) == 0 {
+			return 1
+		}
+	}
+	return share
 }

@@ -37,11 +37,7 @@ func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err
 		if len(blocks) < 2 {
 			continue
 		}
-		dates := map[string]bool{}
-		for _, m := range l.maintenancesOf(blocks) {
-			dates[fmt.Sprint(m.Every, m.First)] = true
-		}
-		key := fmt.Sprint(dates) // maps are printed in sorted order
+		key := l.datesKey(blocks)
 		situation := byDates[key]
 		if situation == nil {
 			situation = new(Situation)
@@ -63,6 +59,15 @@ func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err
 		l.addOutagesAtDates(situation)
 	}
 	return all, nil
+}
+
+// datesKey returns a key that is equal for lists of blocks whose maintenance and inspections have the same dates.
+func (l *Solution) datesKey(blocks []*structure.Block) string {
+	dates := map[string]bool{}
+	for _, m := range l.maintenancesOf(blocks) {
+		dates[fmt.Sprint(m.Every, m.First)] = true
+	}
+	return fmt.Sprint(dates) // maps are printed in sorted order
 }
 
 // datedBlocks lists the blocks that follow a calendar of maintenance or inspections, and that any of the given Boolean
@@ -179,28 +184,34 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 			continue
 		}
 		first[kind] = b
-		var states [][]float64
-		if g.Inspected == nil { // use the Markov chain, unless g is an inspected component with an exact solution
-			states, err = l.Cache.InPeriod(l.Ctx, g.Chain, g.PeriodStart, times)
-			if err != nil {
-				return nil, err
-			}
+		if g.Inspected != nil {
+			addInspected(all, b, times)
+			continue
+		}
+		states, err := l.Cache.InPeriod(l.Ctx, g.Chain, g.PeriodStart, times) // the state distribution at each time
+		if err != nil {
+			return nil, err
 		}
 		processOf := g.Processes(nil) // converts state probabilities to the values and moves of the block
 		for k, s := range all {
-			if g.Inspected == nil {
-				s.States[g] = states[k]
-				s.Leaving[g] = states[k]
-				s.Processes[b] = processOf(states[k])
-			} else {
-				// An inspected component has an exact solution. It gives one vector for the probabilities of the
-				// values, and another from which the frequencies of the moves follow.
-				s.States[g], s.Leaving[g] = g.InspectedAt(times[k])
-				s.Processes[b] = renewal.Process{Pi: g.ByValue(s.States[g]), Moves: processOf(s.Leaving[g]).Moves}
-			}
+			s.States[g] = states[k]
+			s.Leaving[g] = states[k]
+			s.Processes[b] = processOf(states[k])
 		}
 	}
 	return all, nil
+}
+
+// addInspected adds the behavior of b at times[k] to scenarios[k], for each k. b must be an inspected component with
+// an exact solution. That solution gives one vector for the probabilities of the values, and another from which the
+// frequencies of the moves follow.
+func addInspected(scenarios []Scenario, b *structure.Block, times []float64) {
+	g := b.Group
+	processOf := g.Processes(nil) // converts state probabilities to the values and moves of the block
+	for k, s := range scenarios {
+		s.States[g], s.Leaving[g] = g.InspectedAt(times[k])
+		s.Processes[b] = renewal.Process{Pi: g.ByValue(s.States[g]), Moves: processOf(s.Leaving[g]).Moves}
+	}
 }
 
 // A Jump is the instant change of one block at a date of the calendar. Blocks that change at the same date jump one
@@ -217,15 +228,14 @@ type Jump struct {
 // the calendar, in seconds.
 func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period float64) ([][]Jump, error) {
 	before, err := l.scenariosAt(blocks, dates)
+	if err != nil {
+		return nil, err
+	}
 	all := make([][]Jump, len(before))
 	for k, now := range before {
 		for _, b := range blocks {
 			g := b.Group
-			// Keep only the shifts (jumps between states) that fall on this date.
-			shifts := slices.DeleteFunc(slices.Clone(g.Chain.Shifts), func(s markov.Shift) bool {
-				// A shift falls on the date if the two differ by a whole number of the chain's periods.
-				return math.Abs(math.Remainder(dates[k]-s.At, g.Chain.Period)) >= process.SameDate
-			})
+			shifts := shiftsAt(g, dates[k])
 			after := slices.Clone(now.States[g])
 			var passed []markov.Passed
 			for _, shift := range shifts {
@@ -244,7 +254,15 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 			now.Processes[b] = renewal.Process{Pi: g.ByValue(after)} // later jumps at this date see the new state
 		}
 	}
-	return all, err
+	return all, nil
+}
+
+// shiftsAt returns the shifts (jumps between states) of g's chain that fall on date. A shift does so if its time and
+// the date differ by a whole number of the chain's periods.
+func shiftsAt(g *structure.Group, date float64) []markov.Shift {
+	return slices.DeleteFunc(slices.Clone(g.Chain.Shifts), func(s markov.Shift) bool {
+		return math.Abs(math.Remainder(date-s.At, g.Chain.Period)) >= process.SameDate
+	})
 }
 
 // jointValues returns the joint distribution of the value of g before shifts (row) and after them (column). before is
@@ -254,12 +272,21 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 	for v := range joint {
 		p := g.Restricted(before, v) // only the states with the value v
 		for _, shift := range shifts {
-			shift.Apply(p, 0, nil)
+			shift.Apply(p, 0, nil) // updates p in place; no frequencies are wanted
 		}
 		joint[v] = g.ByValue(p)
 	}
 	return joint
 }
+
+// crossings holds how often per second the jumps of one date change a Boolean function, each jump taken by itself.
+type crossings struct {
+	down float64 // from true to false
+	up   float64 // from false to true
+}
+
+// cancelable returns how much of c.down may be undone by other jumps of the same date.
+func (c crossings) cancelable() float64 { return min(c.down, c.up) }
 
 // addOutagesAtDates adds the outages that begin at calendar dates to situation.means, the results of each target.
 //
@@ -267,8 +294,7 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 // such a date are evaluated jointly. If that takes too much work, the smaller of the two frequencies is added to the
 // error.
 func (l *Solution) addOutagesAtDates(situation *Situation) {
-	const anyOutage, completeOutage = 0, 1 // the kinds of outage
-	var moves, reversed structure.Moves    // of the current jump
+	var moves, reversed structure.Moves // of the current jump
 	// w gives the probabilities in one scenario, and set switches it to another scenario.
 	w, set := l.scenarioWeights(situation)
 	// exits(f) is how often the current jump turns the function f false. entries(f) uses the reversed moves, so it is
@@ -277,9 +303,9 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 	entries := l.ExitRates(w, &reversed)
 	pairsLeft := structure.MostPairs // the work budget of the joint evaluation, in pairs of functions visited
 	for _, jumps := range situation.Dates {
-		// How often this date takes each target down and brings it up, by kind of outage.
-		down := make([][2]float64, len(situation.Targets))
-		up := make([][2]float64, len(situation.Targets))
+		// By target: the crossings of Up, and of Serving, which is true while some requests succeed.
+		outages := make([]crossings, len(situation.Targets))
+		completeOutages := make([]crossings, len(situation.Targets))
 		joint := map[*structure.Block][][]float64{}
 		for _, j := range jumps {
 			set(&j.Scenario)
@@ -289,31 +315,38 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 			reversed = make(structure.Moves, l.M.Vars())
 			reversed[j.Block.First] = structure.Reversed(moves[j.Block.First])
 			for i, t := range situation.Targets {
-				// Serving is true while some requests succeed, so it turns false in a complete outage.
-				for n, f := range [...]bdd.Ref{anyOutage: t.Up, completeOutage: t.Serving} {
-					down[i][n] += exits(f)
-					up[i][n] += entries(f)
-				}
+				outages[i].down += exits(t.Up)
+				outages[i].up += entries(t.Up)
+				completeOutages[i].down += exits(t.Serving)
+				completeOutages[i].up += entries(t.Serving)
 			}
 		}
 		for i, t := range situation.Targets {
-			for n, f := range [...]bdd.Ref{anyOutage: t.Up, completeOutage: t.Serving} {
-				// If this date can both take the target down and bring it up, evaluate its jumps jointly. ThenNot
-				// returns the exact probability that f is true before them and false after them.
-				if min(down[i][n], up[i][n]) > 0 && pairsLeft > 0 {
-					p := l.ThenNot(f, f, joint, jumps[0].Pi, &pairsLeft)
-					if pairsLeft > 0 { // otherwise p is invalid
-						down[i][n] = p * jumps[0].Weight // Weight is 1/period
-						up[i][n] = 0
-					}
-				}
-			}
+			outage := l.netCrossings(t.Up, outages[i], jumps, joint, &pairsLeft)
+			complete := l.netCrossings(t.Serving, completeOutages[i], jumps, joint, &pairsLeft)
 			x := &situation.means[i]
-			x.Outages += down[i][anyOutage]
-			x.Complete += down[i][completeOutage]
-			x.rateError += max(
-				min(down[i][anyOutage], up[i][anyOutage]),
-				min(down[i][completeOutage], up[i][completeOutage]))
+			x.Outages += outage.down
+			x.Complete += complete.down
+			x.rateError += max(outage.cancelable(), complete.cancelable())
 		}
 	}
+}
+
+// netCrossings returns how often the jumps of one date, taken together, turn f false. separate holds their crossings
+// when each is taken by itself, and joint the distribution of each block's value before and after its jump.
+//
+// It deducts its work from *pairsLeft. It returns separate if no jumps can cancel out, or if that budget runs out.
+func (l *Solution) netCrossings(f bdd.Ref, separate crossings, jumps []Jump, joint map[*structure.Block][][]float64,
+	pairsLeft *int) crossings {
+	mayCancel := separate.cancelable() > 0
+	if !mayCancel || *pairsLeft <= 0 {
+		return separate
+	}
+	before := &jumps[0].Scenario
+	// ThenNot returns the exact probability that f is true before the jumps and false after them.
+	p := l.ThenNot(f, f, joint, before.Pi, pairsLeft)
+	if *pairsLeft <= 0 {
+		return separate
+	}
+	return crossings{down: p * before.Weight} // Weight is 1/period
 }

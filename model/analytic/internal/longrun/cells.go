@@ -7,6 +7,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"nines/model"
 	"nines/model/analytic/internal/environment"
 	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/structure"
@@ -66,17 +67,27 @@ func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
 		state := g.Chain.State(i)
 		struck := make([]int, len(s.domains)) // by index of s.domains: the parts that this strike has taken down
 		for k, strike := range s.strikes {
-			for local, part := range g.Parts {
-				n := slices.Index(strike.parts, part)
-				// The strike holds the part down if the part is in the failure mode that this strike causes.
-				if n >= 0 && g.System.Parts[part].Automaton.States[state[local]].Mode == strike.modes[n] {
-					struck[firstStrike+k]++
-				}
-			}
+			struck[firstStrike+k] = strike.partsHeldDown(g, state)
 		}
 		c.Struck = append(c.Struck, struck)
 	}
 	return c
+}
+
+// partsHeldDown counts the parts of g that are in the failure mode that s causes. state holds the state of each part.
+func (s strike) partsHeldDown(g *structure.Group, state model.Joint) int {
+	count := 0
+	for local, part := range g.Parts {
+		n := slices.Index(s.parts, part)
+		if n < 0 {
+			continue
+		}
+		mode := g.System.Parts[part].Automaton.States[state[local]].Mode
+		if mode == s.modes[n] {
+			count++
+		}
+	}
+	return count
 }
 
 // roundedCount returns the number of cells (submodels) of the kind k, rounded up to a power of 2. So a system with one
@@ -90,6 +101,16 @@ func (k *cellKind) roundedCount() int {
 // large cells with dropRareStates, and returns markov.ErrSize if they are still too large.
 func (l *Solution) findSharedDomains() error {
 	s := &sharedDomains{detail: environment.Coarse, domainBlocks: map[*structure.Block]int{}}
+	l.addDomains(s)
+	l.addStrikes(s)
+	l.addBlocks(s)
+	s.cacheKey += fmt.Sprint(s.domains, l.GroupStates)
+	l.sharedDomains = s
+	return l.dropRareStates()
+}
+
+// addDomains adds the Markov process of each shared failure domain to s, and extends s.cacheKey.
+func (l *Solution) addDomains(s *sharedDomains) {
 	// l.Domains holds the part index of each shared domain.
 	for _, part := range l.Domains {
 		// The automaton is the domain's state machine. Each clock of a state is a transition with a random delay.
@@ -103,8 +124,10 @@ func (l *Solution) findSharedDomains() error {
 		}
 		s.domains = append(s.domains, d)
 	}
+}
 
-	// Each strike of a shared shock counts as a domain with a single state.
+// addStrikes adds the strikes of the shocks that cells share to s. Each also counts as a domain with a single state.
+func (l *Solution) addStrikes(s *sharedDomains) {
 	for k, shock := range l.Sys.Shocks {
 		sharesShock := func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.SharedShocks, k) }
 		if !slices.ContainsFunc(l.Blocks, sharesShock) {
@@ -116,7 +139,11 @@ func (l *Solution) findSharedDomains() error {
 			s.strikes = append(s.strikes, strike{parts: shock.Parts, modes: trigger.Modes})
 		}
 	}
+}
 
+// addBlocks adds the blocks of the shared domains and of the cells to s, and extends s.cacheKey. It sorts the cells
+// into s.kinds, and sets the Kind of each cell's group. s.domains and s.strikes must be complete.
+func (l *Solution) addBlocks(s *sharedDomains) {
 	var keys []string // by kind
 	for _, b := range l.Blocks {
 		if k := slices.Index(l.Domains, b.Part); k >= 0 { // the block of a shared domain
@@ -140,9 +167,6 @@ func (l *Solution) findSharedDomains() error {
 	for k := range s.kinds {
 		s.cacheKey += fmt.Sprint(keys[k], s.kinds[k].roundedCount())
 	}
-	s.cacheKey += fmt.Sprint(s.domains, l.GroupStates)
-	l.sharedDomains = s
-	return l.dropRareStates()
 }
 
 // dropRareStates removes the least likely states from large cells, and records the error in their kind. It returns
@@ -159,17 +183,7 @@ func (l *Solution) dropRareStates() error {
 		kind := &s.kinds[k]
 		standIns := kind.Reduce(targetWork * l.GroupStates / len(s.kinds)) // by state: the state that replaces it
 		if standIns != nil {
-			for i, standIn := range standIns {
-				if standIn == i {
-					continue
-				}
-				kind.droppedProbability += kind.Steady[i]
-				// If the replacement looks different from outside, outages may be missed. Visits is how often per
-				// second the cell enters the dropped state.
-				if kind.Value[i] != kind.Value[standIn] {
-					kind.droppedRate += kind.Visits(i)
-				}
-			}
+			kind.recordDropped(standIns)
 			for _, g := range kind.cells {
 				if err := mergeIntoStandIns(g, standIns); err != nil {
 					return err
@@ -183,6 +197,21 @@ func (l *Solution) dropRareStates() error {
 		return markov.ErrSize
 	}
 	return nil
+}
+
+// recordDropped adds the error from replacing each state i by the state standIns[i] to k.
+func (k *cellKind) recordDropped(standIns []int) {
+	for i, standIn := range standIns {
+		if standIn == i {
+			continue
+		}
+		k.droppedProbability += k.Steady[i]
+		// If the replacement looks different from outside, outages may be missed. Visits is how often per second the
+		// cell enters the dropped state.
+		if k.Value[i] != k.Value[standIn] {
+			k.droppedRate += k.Visits(i)
+		}
+	}
 }
 
 // mergeIntoStandIns shrinks the chain of the cell g by merging each state i into the state standIns[i]. It returns an

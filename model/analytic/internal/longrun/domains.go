@@ -23,6 +23,18 @@ import (
 // Events is how many of the latest events (failures and repairs) of the shared domains the scenarios distinguish.
 const Events = 2
 
+// Limits on what merging two scenarios may add to a probability. Between the two absolute limits, the tolerance is
+// relativeMergeTolerance times the smallest unavailability of a target.
+const (
+	minMergeTolerance      = 1e-15
+	maxMergeTolerance      = 1e-10
+	relativeMergeTolerance = 1e-5
+)
+
+// strongCommonCause is the factor by which the history of the domains must raise a target's unavailability to make
+// finer scenarios necessary.
+const strongCommonCause = 1.02
+
 // overDomainEvents solves all targets if the structure has cells (submodels) that share failure domains. Otherwise it
 // returns nil. The argument open lists the targets that are not solved yet. It returns an error if the cells are too
 // large, or if one of those targets depends on several groups with a maintenance calendar.
@@ -38,14 +50,14 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	if err := l.findSharedDomains(); err != nil {
 		return nil, err
 	}
-	tolerance := 1e-10 // what merging two scenarios may add to a probability
+	tolerance := maxMergeTolerance
 	for _, t := range open {
 		if len(l.datedBlocks(t.Up, t.Right)) > 1 { // they would need scenarios of their own
 			return nil, fmt.Errorf("%w (scheduled dates are combined with groups that share failure domains)", markov.ErrWork)
 		}
 		// Q is the probability that a request fails. Rarer failures need a tighter tolerance.
 		if down := l.Weights.Prob(t.Right).Q; down > 0 {
-			tolerance = max(1e-15, min(tolerance, 1e-5*down))
+			tolerance = max(minMergeTolerance, min(tolerance, relativeMergeTolerance*down))
 		}
 	}
 	rough := l.solveByEvents(Events-1, tolerance)
@@ -60,26 +72,33 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	}
 	situation := l.solveByEvents(Events, tolerance)
 	for i, t := range situation.Targets {
-		x := &situation.means[i]
-		// x.error is the absolute error of Right.Q, the share of requests that fail. x.rateError is the absolute error
-		// of the outage frequency, x.Outages.
-		x.olderEventsError = math.Abs(x.Right.Q - rough.means[i].Right.Q)
-		x.error += x.olderEventsError
-		x.rateError += 2 * math.Abs(x.Outages-rough.means[i].Outages)
-		if x.olderEventsError > 0 {
-			// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
-			x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
-		}
-		// Also count the rare states that were dropped from the cells that t depends on.
-		for _, b := range l.Support(t.Up, t.Right) {
-			if b.IsCell() {
-				kind := &l.sharedDomains.kinds[b.Group.Kind]
-				x.error += kind.droppedProbability
-				x.rateError += kind.droppedRate
-			}
-		}
+		situation.means[i].addOlderEventsError(&rough.means[i])
+		l.addDroppedStatesError(&situation.means[i], t)
 	}
 	return []*Situation{situation}, nil
+}
+
+// addOlderEventsError adds the estimated error from ignoring older domain events to x. The estimate is the difference
+// from rough, which holds the same results with one event less.
+func (x *scenarioMeans) addOlderEventsError(rough *scenarioMeans) {
+	x.olderEventsError = math.Abs(x.Right.Q - rough.Right.Q)
+	x.error += x.olderEventsError
+	x.rateError += 2 * math.Abs(x.Outages-rough.Outages)
+	if x.olderEventsError > 0 {
+		// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
+		x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
+	}
+}
+
+// addDroppedStatesError adds an error to x, the results of t, for the rare states that were dropped from t's cells.
+func (l *Solution) addDroppedStatesError(x *scenarioMeans, t *structure.Target) {
+	for _, b := range l.Support(t.Up, t.Right) {
+		if b.IsCell() {
+			kind := &l.sharedDomains.kinds[b.Group.Kind]
+			x.error += kind.droppedProbability
+			x.rateError += kind.droppedRate
+		}
+	}
 }
 
 // RoughWillDo reports whether following only the latest event of the shared domains (Request.Rough) gives the
@@ -89,6 +108,7 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	if l.sharedDomains == nil {
 		return false
 	}
+	// With shared domains, there is one situation, and it holds all targets.
 	means := &l.Situations[0].means[slices.Index(l.Targets, t)]
 	return means.olderEventsError < minRelativeError/4*t.Down
 }
@@ -105,7 +125,8 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 	withoutHistory, _ := l.ByEvents(0, tolerance)
 	// Unless returns the probability that each function is false.
 	for i, down := range l.Unless(withoutHistory, functions...) {
-		if !(rough.means[i].Right.Q <= 1.02*down) { // the negated form is also true for NaN
+		isWeak := rough.means[i].Right.Q <= strongCommonCause*down // false for NaN
+		if !isWeak {
 			return true
 		}
 	}
@@ -123,57 +144,73 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	situation, mergeError := l.ByEvents(events, tolerance)
 	wantsFrequency := situation.countsOutages()
 	omitted := 1.0 // the weight of the scenarios that are left out
-	// averageOverScenarios calls the outer function once, and the inner function in each scenario. w then gives the
-	// probabilities in that scenario.
 	l.averageOverScenarios(situation, func(w *bdd.Weights) func(*Scenario) {
-		var failures, repairs structure.Moves
-		// ExitRates returns a function that gives how often the moves turn a Boolean function false. It reads the moves
-		// that are assigned for each scenario below. The failures are stored reversed, so their exit rate is how often
-		// a failure brings a target up.
-		downByRepair := l.ExitRates(w, &repairs)
-		upByFailure := l.ExitRates(w, &failures)
-		reversals := l.nonCoherentMoves()
+		correct := l.frequencyCorrector(situation, w)
 		return func(s *Scenario) {
 			omitted -= s.Weight
-			if !wantsFrequency {
-				return
-			}
-			failures, repairs = reversals(s)
-			failing := s.Weight * l.domainFailureRate(s.Domains) // domain failures per second in this scenario
-			for i, t := range situation.Targets {
-				if !t.Counted { // the target's outage frequency is not wanted
-					continue
-				}
-				x := &situation.means[i]
-				// Subtract the cases that are already down when a domain fails. Those that are down right after it are
-				// added below. Complete counts the outages in which all requests fail.
-				x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
-				x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
-				x.rateError += s.Weight * max(
-					downByRepair(t.Up)+upByFailure(t.Up),
-					downByRepair(t.Serving)+upByFailure(t.Serving))
+			if wantsFrequency {
+				correct(s)
 			}
 		}
 	})
-	var functions []bdd.Ref
-	for i, t := range situation.Targets {
+	for i := range situation.means {
 		situation.means[i].error = mergeError + max(0, omitted)
-		functions = append(functions, t.Up, t.Serving)
 	}
 	if wantsFrequency {
-		find := func(e *environment.Environment) []environment.Scenario {
-			return e.AfterMoves(events, l.isDomainFailure)
-		}
-		afterFailures, _ := l.situationFromHistories(fmt.Sprint("after failures ", events), find)
-		// The weights of these scenarios are frequencies. down has two entries per target: for Up, and for Serving
-		// (some requests succeed).
-		down := l.Unless(afterFailures, functions...)
-		for i := range situation.means {
-			situation.means[i].Outages += down[2*i]
-			situation.means[i].Complete += down[2*i+1]
-		}
+		l.addDownAfterDomainFailures(situation, events)
 	}
 	return situation
+}
+
+// frequencyCorrector returns a function that corrects the outage frequencies in situation.means for the moves of the
+// domains in one scenario. w must hold the probabilities of that scenario when the function is called.
+//
+// The function adds the outages that the repair of a domain causes. It subtracts how often a target is already down
+// when a domain fails, because addDownAfterDomainFailures counts those cases too.
+func (l *Solution) frequencyCorrector(situation *Situation, w *bdd.Weights) func(*Scenario) {
+	var failures, repairs structure.Moves
+	// ExitRates returns a function that gives how often the moves turn a Boolean function false. It reads the moves
+	// that are assigned for each scenario below. The failures are stored reversed, so their exit rate is how often a
+	// failure brings a target up.
+	downByRepair := l.ExitRates(w, &repairs)
+	upByFailure := l.ExitRates(w, &failures)
+	movesIn := l.nonCoherentMoves()
+	return func(s *Scenario) {
+		failures, repairs = movesIn(s)
+		failing := s.Weight * l.domainFailureRate(s.Domains) // domain failures per second in this scenario
+		for i, t := range situation.Targets {
+			if !t.Counted { // the target's outage frequency is not wanted
+				continue
+			}
+			x := &situation.means[i]
+			// Complete counts the outages in which all requests fail.
+			x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
+			x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
+			x.rateError += s.Weight * max(
+				downByRepair(t.Up)+upByFailure(t.Up),
+				downByRepair(t.Serving)+upByFailure(t.Serving))
+		}
+	}
+}
+
+// addDownAfterDomainFailures adds how often each target is down right after a domain fails to the outage frequencies
+// in situation.means. events is how many of the latest events of the domains are distinguished.
+func (l *Solution) addDownAfterDomainFailures(situation *Situation, events int) {
+	find := func(e *environment.Environment) []environment.Scenario {
+		return e.AfterMoves(events, l.isDomainFailure)
+	}
+	afterFailures, _ := l.situationFromHistories(fmt.Sprint("after failures ", events), find)
+	var functions []bdd.Ref // two for each target, so that one pass over the scenarios evaluates all
+	for _, t := range situation.Targets {
+		functions = append(functions, t.Up, t.Serving)
+	}
+	// The weights of these scenarios are frequencies, so the results are too.
+	frequencies := l.Unless(afterFailures, functions...)
+	for i := range situation.means {
+		notUp, notServing := frequencies[2*i], frequencies[2*i+1]
+		situation.means[i].Outages += notUp
+		situation.means[i].Complete += notServing
+	}
 }
 
 // nonCoherentMoves returns a function that gives two sets of moves for a scenario. The first set, failures, holds the
@@ -243,7 +280,7 @@ func (l *Solution) causeOfTransition(c *cellKind, i, j int) transitionCause {
 			return causedByRepair
 		}
 	}
-	if c.Shock(i, j) >= 0 {
+	if c.Shock(i, j) >= 0 { // Shock is negative if no shock causes the transition
 		return causedByFailure
 	}
 	return causedByCell

@@ -9,7 +9,6 @@ import (
 	"nines/model/analytic/internal/cells"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
-	"nines/model/analytic/internal/value"
 	"nines/model/bdd"
 )
 
@@ -38,31 +37,37 @@ const (
 // share of failed requests.
 func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	// Right is true when a request succeeds, and Up while the target is up. Q is the probability of the opposite.
-	share, rate := l.imageErrors(t.Right, x.Right.Q)
-	upShare := share
+	ofRequests := l.imageErrors(t.Right, x.Right.Q)
+	ofTime := ofRequests
 	if t.Up != t.Right {
-		upShare, rate = l.imageErrors(t.Up, x.Up.Q)
+		ofTime = l.imageErrors(t.Up, x.Up.Q)
 	}
 	// x.upError is the absolute error of the share of time down, and x.error that of the share of failed requests.
-	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
-	x.error += (minRelativeError + share) * x.Right.Q
-	x.relativeRateError = minRelativeRateError + rate
-	t.Vague = upShare > maxRelativeError
-	return share <= maxRelativeError
+	x.upError = x.error + (minRelativeError+ofTime.share)*x.Up.Q
+	x.error += (minRelativeError + ofRequests.share) * x.Right.Q
+	x.relativeRateError = minRelativeRateError + ofTime.rate
+	t.Vague = ofTime.share > maxRelativeError
+	return ofRequests.share <= maxRelativeError
 }
 
-// imageErrors returns two relative errors that surrogates add. The first applies to the probability that f is false,
-// and the second to the frequency with which f turns false. The argument down is that probability. Both errors are 0 if
-// f is never false.
+// relativeErrors holds the relative errors of the results for one Boolean function.
+type relativeErrors struct {
+	share float64 // of the probability that the function is false
+	rate  float64 // of the frequency with which it turns false
+}
+
+// imageErrors returns the relative errors that surrogates add to the results for f. The argument down is the
+// probability that f is false. Both errors are 0 if f is never false.
 //
 // Each surrogate whose cells f depends on adds its own error, and an error for outages in which several of its cells
 // are down at once. For the probability, the surrogate's own error is weighted by the fraction that its cells cause.
 // The error of the probability also allows for failures during maintenance.
-func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
+func (l *Solution) imageErrors(f bdd.Ref, down float64) relativeErrors {
 	whole := l.Weights.Prob(f).Q // the probability that f is false if the cells are independent
 	if whole == 0 || down == 0 {
-		return 0, 0
+		return relativeErrors{}
 	}
+	var share, rate float64
 	blocks := l.Support(f)
 	for _, image := range l.Division.Images {
 		cellOf, count := numberCells(&image, blocks)
@@ -70,23 +75,24 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 			continue
 		}
 		c := surrogateCells{solution: l, f: f, cellOf: cellOf, count: count}
-		c.withoutCells = c.probabilityFalse(allCells, nil)
-		more, less := c.interaction(structure.LongRun, whole)
-		together := image.Together * max(more, less) / whole // Together is the relative error of joint outages of cells
+		c.withoutCells = c.probabilityFalse(allCells, structure.LongRun)
+		excess, shortfall := c.interaction(structure.LongRun, whole)
+		// Together is the relative error of joint outages of cells.
+		together := image.Together * max(excess, shortfall) / whole
 		// Cells that queue for the same crew have a larger error, Queued, while they wait for a repair. l.untilRepaired
 		// is probabilitiesUntilRepaired with a cache.
 		if image.Queued > 0 && count > 1 {
-			more, _ = c.interaction(l.untilRepaired, c.probabilityFalse(noCells, l.untilRepaired))
-			together = max(image.Together*less/whole, image.Queued*more/down)
+			downWhileWaiting := c.probabilityFalse(noCells, l.untilRepaired)
+			queuedExcess, _ := c.interaction(l.untilRepaired, downWhileWaiting)
+			together = max(image.Together*shortfall/whole, image.Queued*queuedExcess/down)
 		}
 		causedByTheseCells := math.Abs(whole - c.withoutCells)
 		share += image.Error*causedByTheseCells/whole + together
 		rate += image.RateError + together
 	}
-	// The share of the result that is due to failures during maintenance. weightsWithoutOverlap leaves those failures
-	// out.
-	duringWork := min(1, math.Abs(whole-l.weightsWithoutOverlap().Prob(f).Q)/min(whole, down))
-	return share + overlapError*duringWork, rate
+	withoutMaintenanceFailures := l.weightsWithoutOverlap().Prob(f).Q
+	dueToMaintenanceFailures := min(1, math.Abs(whole-withoutMaintenanceFailures)/min(whole, down))
+	return relativeErrors{share: share + overlapError*dueToMaintenanceFailures, rate: rate}
 }
 
 // surrogateCells measures how the cells that share one surrogate affect the function f.
@@ -123,22 +129,23 @@ func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*
 // interaction estimates how far the joint effect of the cells differs from the sum of their single effects. Each block
 // b in the cells has the distribution pi(b). The argument all is the probability that c.f is then false.
 //
-// The first result is the excess from outages that need two cells to be down. The second is the shortfall from outages
-// that merely overlap.
+// excess comes from outages that need two cells to be down. shortfall comes from outages that merely overlap.
 //
 // Trying every pair of cells would take too long. So interaction splits the cells in two halves, once for each bit of
 // their numbers. About half of these splits separate a given pair.
-func (c *surrogateCells) interaction(pi func(*structure.Block) []float64, all float64) (more, less float64) {
+func (c *surrogateCells) interaction(pi func(*structure.Block) []float64, all float64) (excess, shortfall float64) {
 	for bit := range bits.Len(uint(c.count - 1)) {
-		withoutFirst := c.probabilityFalse(func(k int) bool { return k>>bit&1 == 0 }, pi)
-		withoutSecond := c.probabilityFalse(func(k int) bool { return k>>bit&1 == 1 }, pi)
+		inFirstHalf := func(cell int) bool { return cell&(1<<bit) == 0 }
+		inSecondHalf := func(cell int) bool { return !inFirstHalf(cell) }
+		withoutFirst := c.probabilityFalse(inFirstHalf, pi)
+		withoutSecond := c.probabilityFalse(inSecondHalf, pi)
 		// By inclusion and exclusion, the sum is the effect that needs cells from both halves. It is doubled for the
 		// pairs that this split does not separate, unless there are only two cells.
 		both := min(2, float64(c.count-1)) * (all - withoutFirst - withoutSecond + c.withoutCells)
-		more = max(more, both)
-		less = max(less, -both)
+		excess = max(excess, both)
+		shortfall = max(shortfall, -both)
 	}
-	return more, less
+	return excess, shortfall
 }
 
 // probabilitiesUntilRepaired returns the distribution of the values of b if it were down only while it waits for a
@@ -150,13 +157,15 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 	}
 	realParts := len(l.Division.Given.Parts) // the parts from this index on only keep a surrogate crew busy
 	return g.WithoutStates(func(state model.Joint) bool {
-		// State 0 of a part is fully operational.
-		failed := slices.ContainsFunc(g.Parts, func(part int) bool {
-			return state[g.Local(part)] != 0 && g.System.Parts[part].Kind != model.Domain && part < realParts
+		componentFailed := slices.ContainsFunc(g.Parts, func(part int) bool {
+			isRealComponent := part < realParts && g.System.Parts[part].Kind != model.Domain
+			return isRealComponent && state[g.Local(part)] != 0 // state 0 of a part is fully operational
 		})
-		// Leave out a state in which no real component has failed, or in which the only standby or quorum is failing
-		// over.
-		return !failed || (len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0))
+		if !componentFailed {
+			return true
+		}
+		// Also leave out a state in which the only standby or quorum, g.Groups[0], is failing over.
+		return len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0)
 	})
 }
 
@@ -181,17 +190,23 @@ func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*str
 			ofPart[p] = k
 		}
 	}
-	var numbers value.Sums[int] // numbers the cells in the order in which they are met
+	numbers := map[int]int{} // by index in image.Cells
 	cellOf = map[*structure.Block]int{}
 	for _, b := range blocks {
 		for _, p := range b.Parts() {
-			if cell, has := ofPart[p]; has {
-				cellOf[b] = numbers.Add(cell, 0) // Add returns the index of cell, and the total is not used
-				break
+			cell, has := ofPart[p]
+			if !has {
+				continue
 			}
+			if _, numbered := numbers[cell]; !numbered {
+				next := len(numbers)
+				numbers[cell] = next
+			}
+			cellOf[b] = numbers[cell]
+			break
 		}
 	}
-	return cellOf, len(numbers.Keys)
+	return cellOf, len(numbers)
 }
 
 // EstimateFromStart widens the bounds of the measures of t that start from a new system. These are the MTTF, the
@@ -217,6 +232,7 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	if share == 0 { // no surrogate adds an error
 		return
 	}
+	// Maintenance at random times is off by up to one round, which is the share period/at of the horizon.
 	share = share + minRelativeError + period/at
 	rate += minRelativeRateError
 	mttf, known := t.Find(model.MTTF)

@@ -72,6 +72,19 @@ func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 			return nil, err
 		}
 	}
+	l.addTargets()
+	if err := l.solveTargets(); err != nil {
+		return nil, err
+	}
+	if err := l.report(); err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+// addTargets fills l.Targets, and prepares each target for the measures that l.Request asks for.
+func (l *Solution) addTargets() {
+	s, q := l.Structure, l.Request
 	for _, root := range s.Roots {
 		t := s.NewTarget(root)
 		// Outages, transient measures and the causes of downtime (Budget) need the list of blocks that t depends on.
@@ -84,30 +97,44 @@ func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 		}
 		l.Targets = append(l.Targets, t)
 	}
+}
+
+// solveTargets tries the methods in order until every target is solved, and fills l.Situations.
+func (l *Solution) solveTargets() error {
+	isSolved := func(t *structure.Target) bool { return l.SituationOf(t) != nil }
 	open := l.Targets
 	for _, m := range methods {
-		if len(open) == 0 || method.Off(s.Ctx)[m.name] {
+		if len(open) == 0 || method.Off(l.Ctx)[m.name] { // only tests switch methods off
 			continue
 		}
 		solved, err := m.solve(l, open)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		l.Situations = append(l.Situations, solved...)
-		open = slices.DeleteFunc(slices.Clone(open), func(t *structure.Target) bool { return l.SituationOf(t) != nil })
+		open = slices.DeleteFunc(slices.Clone(open), isSolved)
 	}
+	return nil
+}
+
+// report adds the results in l.Situations to the reports of their targets. It returns structure.ErrLarge if the
+// estimated error of a target is too large.
+func (l *Solution) report() error {
 	for _, situation := range l.Situations {
 		for i, t := range situation.Targets {
 			means := &situation.means[i]
-			// Division is set if the system is divided into cells. An image is a simple surrogate for an interaction
-			// that the division has cut, such as a shared repair crew. Images are approximate, so they add errors.
-			if s.Division != nil && !l.addImageErrors(t, means) {
-				return nil, fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
+			// Division is set if the system is divided into cells. Surrogates then approximate the interactions that
+			// the division has cut, such as a shared repair crew, so they add errors.
+			if l.Division != nil {
+				accurateEnough := l.addImageErrors(t, means)
+				if !accurateEnough {
+					return fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
+				}
 			}
 			l.addToReport(t, means)
 		}
 	}
-	return l, nil
+	return nil
 }
 
 // A Scenario is a condition given which the blocks are independent. It is either a recent history of the shared

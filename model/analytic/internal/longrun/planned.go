@@ -36,25 +36,38 @@ func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 // value. A value is a class of states, and value 0 is fully operational. The rate of each move is the probability of
 // that case in scenario s.
 func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.Move {
-	var chances value.Sums[renewal.Move]
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
+	var chances value.Sums[renewal.Move]
 	if g := b.Group; g != nil && slices.ContainsFunc(g.Events(), isWork) {
-		for i, p := range s.StatesOf(g) {
-			// Chain.State(i) is the i-th state of the group's Markov chain, and Values[i] is the block's value in it.
-			// PutBack returns the state with the maintained parts back in service.
-			inService, known := g.ValueIn(g.PutBack(g.Chain.State(i)))
-			if known && inService != g.Values[i] {
-				chances.Add(renewal.Move{From: inService, To: g.Values[i]}, p)
-			}
-		}
-	} else if b.Part != model.None { // a single part, whose maintenance is modeled as a failure mode
-		part := &l.Sys.Parts[b.Part]
-		for i, p := range renewal.LongRun(&part.Automaton).Pi {
-			// The part is out for announced maintenance in state i, and that is visible from outside.
-			if work := coupled.WorkIn(part, i); work != nil && work.Round.Announced && b.ValueOf[i] != 0 {
-				chances.Add(renewal.Move{To: b.ValueOf[i]}, p)
-			}
-		}
+		chances = groupWorkChances(g, s.StatesOf(g))
+	} else if b.Part != model.None {
+		chances = partWorkChances(&l.Sys.Parts[b.Part], b.ValueOf)
 	}
 	return structure.Rated(chances)
+}
+
+// groupWorkChances returns the probability of each change that announced maintenance makes to the value of group g.
+// states holds the probability of each state of the group's Markov chain.
+func groupWorkChances(g *structure.Group, states []float64) (chances value.Sums[renewal.Move]) {
+	for i, p := range states {
+		withPartsInService := g.PutBack(g.Chain.State(i))
+		valueInService, known := g.ValueIn(withPartsInService)
+		if known && valueInService != g.Values[i] {
+			chances.Add(renewal.Move{From: valueInService, To: g.Values[i]}, p)
+		}
+	}
+	return chances
+}
+
+// partWorkChances returns the probability of each change that announced maintenance makes to the value of a single
+// part, whose maintenance is modeled as a failure mode. valueOf holds the value in each state of the part.
+func partWorkChances(part *model.Part, valueOf []int) (chances value.Sums[renewal.Move]) {
+	for state, p := range renewal.LongRun(&part.Automaton).Pi {
+		work := coupled.WorkIn(part, state)
+		inAnnouncedWork := work != nil && work.Round.Announced
+		if inAnnouncedWork && valueOf[state] != 0 {
+			chances.Add(renewal.Move{From: 0, To: valueOf[state]}, p)
+		}
+	}
+	return chances
 }

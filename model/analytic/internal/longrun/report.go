@@ -28,22 +28,11 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if x.Right.Q == 0 {
 		l.FindBlocks(t)
 	}
-	// phases names the approximated distributions. If one is a lifetime, ageing lists the groups that have them.
-	phases, ageing := l.Phases(t)
-	// The note explains why a value has bounds. This one applies if neither submodels nor truncation are the reason.
-	t.Basis = value.Basis{
-		Note:   "too many scheduled events fall on the same date to follow each combination",
-		Phases: phases,
-	}
-	switch {
-	case l.Division != nil:
-		t.Basis.Note = estimateNote
-		t.Basis.Estimated = true
-	case t.Truncation != nil:
-		t.Basis.Note = structure.TruncationNote
-	}
-	if ageing != nil {
-		l.boundByRepairShare(t, ageing)
+	// phases names the approximated distributions. agingGroups lists the groups in which one of them is a lifetime.
+	phases, agingGroups := l.Phases(t)
+	t.Basis = l.basisOf(t, phases)
+	if agingGroups != nil {
+		l.boundByRepairShare(t, agingGroups)
 		return
 	}
 
@@ -63,15 +52,17 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if l.Request.Wants(model.Degraded) {
 		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), kept.Degraded), t.Basis)
 	}
+	// Counted means that outages are wanted. A vital turn is maintenance on a component without which t is down.
 	switch {
 	case t.Vague: // the error of the downtime is too large
 		t.Remove(model.TimeUp)
-		t.Omit(model.TooManyStates, append(slices.Clip(result.OfOutages), model.TimeUp, model.CompleteOutages)...)
-		// Counted means that outages are wanted. A vital turn is maintenance on a component without which t is down.
-	case t.Counted && l.Division != nil && l.Division.CountVitalTurns(t.Target) > 1:
+		t.Omit(model.TooManyStates, outageMeasuresAnd(model.TimeUp, model.CompleteOutages)...)
+	case !t.Counted:
+		// There is nothing to add.
+	case l.Division != nil && l.Division.CountVitalTurns(t.Target) > 1:
 		// Consecutive turns form a single outage. The submodels do not know the dates, and would count each turn.
-		t.Omit(model.DependsOnDates, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
-	case t.Counted:
+		t.Omit(model.DependsOnDates, outageMeasuresAnd(model.CompleteOutages)...)
+	default:
 		t.AddOutages(frequency(x.Outages, kept.Outages), frequency(x.Complete, kept.Complete), up)
 	}
 	if node := l.standbyOf(t.Target); node != model.None && l.Request.Wants(model.Takeovers) {
@@ -79,11 +70,29 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	}
 }
 
+// outageMeasuresAnd returns the measures that follow from the outage frequency, and then the given ones.
+func outageMeasuresAnd(more ...model.Measure) []model.Measure {
+	return slices.Concat(result.OfOutages, more)
+}
+
+// basisOf returns the approximations behind the steady-state measures of t. phases names the distributions that are
+// approximated. The note explains why a value has bounds, and is shown only for such values.
+func (l *Solution) basisOf(t *structure.Target, phases []string) value.Basis {
+	switch {
+	case l.Division != nil:
+		return value.Basis{Note: estimateNote, Phases: phases, Estimated: true}
+	case t.Truncation != nil:
+		return value.Basis{Note: structure.TruncationNote, Phases: phases}
+	}
+	return value.Basis{Note: "too many scheduled events fall on the same date to follow each combination", Phases: phases}
+}
+
 // withError returns the interval from x-err to x+err for a measure of t that cannot be negative. If x is 0, the result
 // is exactly 0, unless x is an estimate from submodels and t can fail.
 func (l *Solution) withError(t *structure.Target, x, err float64) value.Interval {
 	x = max(0, x) // rounding may leave a frequency below 0
-	if x == 0 && (l.Division == nil || t.Right == bdd.True) {
+	mayBePositive := l.Division != nil && t.Right != bdd.True
+	if x == 0 && !mayBePositive {
 		return value.Interval{}
 	}
 	return value.Interval{Low: max(0, x-err), Best: x, High: x + err}
@@ -134,9 +143,9 @@ func relativeError(err, x float64) float64 {
 // standbyOf returns the standby node that t consists of (see model.System.StandbyOf), or model.None if there is none.
 // If that standby was replaced by a smaller one, it returns the replacement.
 func (l *Solution) standbyOf(t model.Target) int {
-	// A standby of whole services may have been replaced by a smaller one.
-	if d := l.Division; d != nil && t.Node < len(d.Given.Nodes) { // Given is the user's own system
-		if node, replaced := d.Standbys[d.Given.StandbyOf(t)]; replaced {
+	if d := l.Division; d != nil && t.Node < len(d.Given.Nodes) { // t is a node of the user's own system, d.Given
+		original := d.Given.StandbyOf(t)
+		if node, replaced := d.Standbys[original]; replaced {
 			return node
 		}
 	}

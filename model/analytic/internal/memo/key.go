@@ -54,11 +54,12 @@ func (e *encoder) encode(v reflect.Value) {
 		}
 	case kind == reflect.Array:
 		e.encodeElements(v)
-	case v.IsZero(): // a nil slice, map, pointer, interface, function or channel
-		e.encodeBool(false)
-	default:
-		e.encodeBool(true)
-		e.encodeReference(v)
+	default: // a slice, map, pointer, interface, function or channel
+		hasContents := !v.IsZero()
+		e.encodeBool(hasContents)
+		if hasContents {
+			e.encodeReference(v)
+		}
 	}
 }
 
@@ -73,17 +74,23 @@ func (e *encoder) encodeReference(v reflect.Value) {
 		e.encodeString(v.Elem().Type().String())
 		e.encode(v.Elem())
 	case reflect.Pointer:
-		// A pointer that leads back to an enclosing value is written as the depth of that value.
-		depth := slices.IndexFunc(e.path, v.Equal)
-		e.text = binary.AppendVarint(e.text, int64(depth))
-		if depth < 0 {
-			e.path = append(e.path, v)
-			e.encode(v.Elem())
-			e.path = e.path[:len(e.path)-1]
-		}
+		e.encodePointer(v)
 	default:
 		e.opaque = true
 	}
+}
+
+// encodePointer appends what the pointer v points to. v must not be nil. A pointer that leads back to an enclosing
+// value is written as the depth of that value, so cycles end. Any other is written as -1, followed by the value.
+func (e *encoder) encodePointer(v reflect.Value) {
+	depth := slices.IndexFunc(e.path, v.Equal)
+	e.text = binary.AppendVarint(e.text, int64(depth))
+	if depth >= 0 {
+		return
+	}
+	e.path = append(e.path, v)
+	e.encode(v.Elem())
+	e.path = e.path[:len(e.path)-1]
 }
 
 // encodeBool appends b.

@@ -67,10 +67,11 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	complete, _ := t.Find(model.CompleteOutages)
 	// Up is false during any outage, and Serving is false during a complete outage.
 	down := l.Unless(l.Situations[0], t.Up, t.Serving) // the probability that each is false
+	inAnyOutage, inCompleteOutage := down[0], down[1]
 	o := &Outages{
 		Lost:     lost.Value,
-		Any:      Spell{Share: down[0], Rate: outages.Value / model.Year},
-		Complete: Spell{Share: down[1], Rate: complete.Value / model.Year},
+		Any:      Spell{Share: inAnyOutage, Rate: outages.Value / model.Year},
+		Complete: Spell{Share: inCompleteOutage, Rate: complete.Value / model.Year},
 		solution: l,
 	}
 	switch {
@@ -81,6 +82,12 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	}
 	return o, cmp.Or(o.separateBlackouts(), s.Err())
 }
+
+// The states of a shared domain that has one failure and one repair.
+const (
+	domainUp   = 0
+	domainDown = 1
+)
 
 // separateBlackouts looks for a shared domain whose failure takes the whole subsystem down. Such a failure is a
 // blackout. If there is such a domain, it sets o.blackout and solves the subsystem without the domain's failures.
@@ -95,28 +102,34 @@ func (o *Outages) separateBlackouts() (err error) {
 		if !hasTwoStates || o.servesWhileDown(k) {
 			continue
 		}
-		d := *l.Division
-		d.System = structure.Clone(d.System)
-		structure.SetModes(&d.Parts[l.Domains[k]]) // removes the domain's failure modes
-		// Behaviour is a second list of the components, set only for durability. It needs the same change.
-		if d.Behaviour != nil {
-			d.Behaviour = slices.Clone(d.Behaviour)
-			structure.SetModes(&d.Behaviour[l.Domains[k]])
-		}
-		o.withoutBlackouts, err = OutagesOf(l.Ctx, &d, l.Roots[0].Node, l.Limits)
-		// State 0 is up, and state 1 is down.
-		o.blackout = Spell{Share: domain.Pi[1], Rate: domain.Pi[0] * domain.Moves[0].Rate}
-		break
+		failure := domain.Moves[0]
+		o.blackout = Spell{Share: domain.Pi[domainDown], Rate: domain.Pi[domainUp] * failure.Rate}
+		d := withPerfectPart(l.Division, l.Domains[k])
+		o.withoutBlackouts, err = OutagesOf(l.Ctx, d, l.Roots[0].Node, l.Limits)
+		return err
 	}
-	return err
+	return nil
+}
+
+// withPerfectPart returns a copy of the divided system in which the given part has no failure modes.
+func withPerfectPart(original *cells.Division, part int) *cells.Division {
+	d := *original
+	d.System = structure.Clone(d.System)
+	structure.SetModes(&d.Parts[part])
+	// Behaviour is a second list of the components, set only for durability. It needs the same change.
+	if d.Behaviour != nil {
+		d.Behaviour = slices.Clone(d.Behaviour)
+		structure.SetModes(&d.Behaviour[part])
+	}
+	return &d
 }
 
 // servesWhileDown reports whether the subsystem can serve some requests while shared domain k is down.
 func (o *Outages) servesWhileDown(k int) bool {
 	l := o.solution
 	// The only target is the subsystem. Its results are a mean over scenarios, each of which fixes the states of the
-	// shared domains. State 0 is up. Keep only the scenarios in which domain k is down.
-	isUp := func(s longrun.Scenario) bool { return s.Domains[k] == 0 }
+	// shared domains. Keep only the scenarios in which domain k is down.
+	isUp := func(s longrun.Scenario) bool { return s.Domains[k] == domainUp }
 	whileDown := *l.Situations[0]
 	whileDown.Scenarios = slices.DeleteFunc(slices.Clone(whileDown.Scenarios), isUp)
 	allRequestsFail := l.Targets[0].Serving.Not()
@@ -135,8 +148,11 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 		return older, rough, err
 	}
 	down := o.Complete.Share
-	older, rough, err = twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, min(down, o.Complete.Rate*span))
-	for k := range older { // remove the cases in which the two times fall in unrelated outages
+	scale := min(down, o.Complete.Rate*span) // much smaller probabilities are neglected
+	older, rough, err = twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, scale)
+	// Remove the cases in which the two times fall in unrelated outages. Solve C = older + (down-older)*down for older,
+	// where C is the two-time function.
+	for k := range older {
 		older[k] = max(0, older[k]-down*down) / (1 - down)
 	}
 	return older, rough, err
@@ -156,9 +172,11 @@ func (o *Outages) addBlackouts(times, older, rough []float64) {
 	unexplained := max(0, o.Complete.Share-scale*others.Share-o.blackout.Share)
 	recovery := unexplained/o.blackout.Rate + 1e-9*repair // the small term keeps the mean positive
 	for k, t := range times {
-		// left is the mean time that remains of a blackout after t. The formula needs recovery != repair.
+		// left is the mean time that remains of a blackout after t: the integral, from t on, of the survival function
+		// of a sum of two exponential times. The formula needs recovery != repair.
 		left := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
 		older[k] = scale*older[k] + o.blackout.Rate*left
+		// The effect of the assumed shape is the difference from a single exponential time with the same mean.
 		leftIfExponential := (repair + recovery) * math.Exp(-t/(repair+recovery))
 		rough[k] = scale*rough[k] + o.blackout.Rate*math.Abs(leftIfExponential-left)
 	}
@@ -192,25 +210,7 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	}
 	// Every outage is older than 0, so older[0] should equal the whole share. The difference is an error.
 	o.Error += math.Abs(older[0]/o.Complete.Share - 1)
-	left := Spell{Share: o.Complete.Share}
-	for k := range times[1:] {
-		// Integrate in small steps, taking the function to fall exponentially from one time to the next.
-		const steps = 9
-		step := (times[k+1] - times[k]) / steps
-		factor := math.Pow(older[k+1]/older[k], 1./steps)
-		from := times[k]
-		now := older[k]
-		for i := 0; i < steps && now > 0; i++ {
-			// ended is the share of time spent in outages whose age is in this step.
-			ended := now - now*factor
-			// That time does not count if the delay is still running.
-			left.Share -= ended * law.Survival(from+step/2)
-			// ended/step is how often an outage reaches this age. It outlasts a delay that ends in this step.
-			left.Rate += ended / step * (law.Survival(from) - law.Survival(from+step))
-			from += step
-			now *= factor
-		}
-	}
+	left := remainingAfterDelay(o.Complete.Share, law, times, older)
 	if left.Rate <= 0 || left.Share <= 0 {
 		return Spell{}, nil
 	}
@@ -218,6 +218,32 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	k, _ := slices.BinarySearch(times[:len(times)-1], law.Mean())
 	o.Error += roughError * rough[k] / times[k] / left.Rate
 	return left, nil
+}
+
+// remainingAfterDelay returns what remains of outages after a random delay drawn from law. The outages take the given
+// share of time in all, and older[k] is the share of time spent in those that are older than times[k].
+//
+// It integrates in small steps, taking that share to fall exponentially from one time to the next.
+func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Spell {
+	const steps = 9 // between two times
+	left := Spell{Share: share}
+	for k := range len(times) - 1 {
+		step := (times[k+1] - times[k]) / steps
+		decayPerStep := math.Pow(older[k+1]/older[k], 1./steps)
+		age := times[k]
+		olderThanAge := older[k]
+		for i := 0; i < steps && olderThanAge > 0; i++ {
+			// inStep is the share of time spent in outages whose age is in this step.
+			inStep := olderThanAge - olderThanAge*decayPerStep
+			// That time does not count if the delay is still running.
+			left.Share -= inStep * law.Survival(age+step/2)
+			// inStep/step is how often an outage reaches this age. It outlasts a delay that ends in this step.
+			left.Rate += inStep / step * (law.Survival(age) - law.Survival(age+step))
+			age += step
+			olderThanAge *= decayPerStep
+		}
+	}
+	return left
 }
 
 // ShortAndLong splits outages into a short and a long kind, each with exponential durations. The argument after is a

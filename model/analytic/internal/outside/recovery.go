@@ -86,25 +86,25 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 	return all, err
 }
 
-// An effect holds three numbers: the probability that some requests fail, the probability that all requests fail, and
-// the share of requests that fail.
-type effect [3]float64
-
-// equals reports whether e and other agree to a relative 1e-12 in all three of their numbers: the probability that
-// some requests fail, the probability that all fail, and the share that fails.
-func (e effect) equals(other effect) bool {
-	const rounding = 1e-12
-	for i := range e {
-		if math.Abs(e[i]-other[i]) > rounding*max(e[i], other[i]) {
-			return false
-		}
-	}
-	return true
+// An effect describes how badly the subsystem is affected.
+type effect struct {
+	someFail float64 // the probability that some requests fail
+	allFail  float64 // the probability that all requests fail
+	lost     float64 // the share of requests that fail
 }
 
-// effects returns the effect on the subsystem of each value of block, while all other blocks are in their steady
-// state. An effect consists of the probability that some requests fail, the probability that all fail, and the share
-// that fails.
+// equals reports whether e and other agree, apart from rounding errors.
+func (e effect) equals(other effect) bool {
+	return !differ(e.someFail, other.someFail) && !differ(e.allFail, other.allFail) && !differ(e.lost, other.lost)
+}
+
+// differ reports whether the probabilities a and b differ by more than a rounding error.
+func differ(a, b float64) bool {
+	const rounding = 1e-12
+	return math.Abs(a-b) > rounding*max(a, b)
+}
+
+// effects returns the effect on the subsystem of each value of block, while all other blocks are in their steady state.
 func (s *Subsystem) effects(block *structure.Block) []effect {
 	all := make([]effect, len(block.Pi))
 	for value := range all {
@@ -116,68 +116,98 @@ func (s *Subsystem) effects(block *structure.Block) []effect {
 			}
 			return b.Pi
 		})
-		all[value] = effect{w.Prob(s.Top.Up).Q, w.Prob(s.Top.Serving).Q, w.Prob(s.Top.Right).Q}
+		// Q is the probability that a function is false.
+		all[value] = effect{
+			someFail: w.Prob(s.Top.Up).Q,
+			allFail:  w.Prob(s.Top.Serving).Q,
+			lost:     w.Prob(s.Top.Right).Q,
+		}
 	}
 	return all
 }
 
-// groupRecovering is the Recovery of a block that is a group of interacting parts. A state of the group's Markov chain
-// is harmful if its effect differs from the effect of value 0.
+// recovered is the state of a group's Markov chain in which nothing has failed. The group's block then has value 0.
+const recovered = 0
+
+// A groupRecovery decides which transitions a group of interacting parts makes while it recovers.
 //
-// No new outage may begin during the recovery. So the group counts as recovered as soon as its state is not harmful,
+// No new outage may begin during the recovery. So the group counts as recovered as soon as its state is harmless,
 // even if some members are still down. A further failure is followed only if it leaves the effect unchanged.
+type groupRecovery struct {
+	group   *structure.Group
+	effects []effect // by value of the group's block
+}
+
+// isHarmlessValue reports whether a value of the group's block has the same effect as value 0.
+func (r *groupRecovery) isHarmlessValue(value int) bool { return r.effects[value].equals(r.effects[0]) }
+
+// isHarmful reports whether the effect of a state of the group's Markov chain differs from the effect of value 0.
+func (r *groupRecovery) isHarmful(state int) bool { return !r.isHarmlessValue(r.group.Values[state]) }
+
+// worsens reports whether the transition between two states is a further failure that changes the effect.
+func (r *groupRecovery) worsens(from, to int) bool {
+	g := r.group
+	if r.effects[g.Values[from]].equals(r.effects[g.Values[to]]) {
+		return false
+	}
+	return g.Chain.Failed(g.Chain.State(to)) > g.Chain.Failed(g.Chain.State(from))
+}
+
+// destination returns the state that the transition between two states leads to during the recovery. It returns from
+// for a transition that is dropped.
+func (r *groupRecovery) destination(from, to int) int {
+	if !r.isHarmful(from) || !r.isHarmful(to) {
+		return recovered
+	}
+	if r.worsens(from, to) {
+		return from
+	}
+	return to
+}
+
+// follows reports whether the transition between two states can happen during the recovery.
+func (r *groupRecovery) follows(from, to int) bool {
+	if !r.isHarmful(from) {
+		return false
+	}
+	dropped := r.isHarmful(to) && r.worsens(from, to)
+	return !dropped
+}
+
+// groupRecovering is the Recovery of a block that is a group of interacting parts; see groupRecovery.
 func (s *Subsystem) groupRecovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
 	g := b.Group
-	effects := s.effects(b)
-	harmful := func(state int) bool { return !effects[g.Values[state]].equals(effects[0]) }
-	failures := func(state int) int { return g.Chain.Failed(g.Chain.State(state)) }
-	worsens := func(from, to int) bool {
-		return !effects[g.Values[from]].equals(effects[g.Values[to]]) && failures(to) > failures(from)
-	}
-	var states []int // the harmful states
-	for i := range g.Steady {
-		if harmful(i) {
-			states = append(states, i)
+	r := &groupRecovery{group: g, effects: s.effects(b)}
+	var harmful []int
+	for state := range g.Steady {
+		if r.isHarmful(state) {
+			harmful = append(harmful, state)
 		}
 	}
-	steady := lists.Pick(g.Steady, states)
-	failed := process.Sum(steady)
-	if failed == 0 {
+	steady := lists.Pick(g.Steady, harmful)
+	harmfulShare := process.Sum(steady)
+	if harmfulShare == 0 {
 		return slices.Repeat([]renewal.Process{{Pi: structure.Perfect(b)}}, len(times)), nil
 	}
 
-	// Build the chain of the harmful states, followed by state 0, which absorbs every recovery.
+	// Build the chain of the harmful states, followed by one state that absorbs every recovery.
 	opts := markov.Options{Context: s.Ctx}
-	space, err := g.Chain.Redirect(append(states, 0), func(from, to int) int {
-		switch {
-		case !harmful(from) || !harmful(to):
-			return 0
-		case worsens(from, to):
-			return from // drops the transition
-		}
-		return to
-	}, opts)
+	space, err := g.Chain.Redirect(append(harmful, recovered), r.destination, opts)
 	if err != nil {
 		return nil, err
 	}
 	var all []renewal.Process
 	// processOf turns state probabilities into a process whose moves are the transitions of the chain above.
-	processOf := g.Processes(func(from, to int) bool {
-		if !harmful(from) {
-			return false
-		}
-		dropped := harmful(to) && worsens(from, to)
-		return !dropped
-	})
+	processOf := g.Processes(r.follows)
 	p := make([]float64, len(g.Steady))
-	initial := append(process.Scaled(steady, 1/failed), 0) // the steady state, given that it is harmful
+	initial := append(process.Scaled(steady, 1/harmfulShare), 0) // the steady state, given that it is harmful
 	err = process.Transient(space.Chain, initial, times, opts, func(now markov.Moment) {
-		for n, i := range states {
-			p[i] = failed * now.Prob[n]
+		for n, state := range harmful {
+			p[state] = harmfulShare * now.Prob[n]
 		}
 		x := processOf(p)
 		for k, move := range x.Moves {
-			if effects[move.To].equals(effects[0]) { // a move to a harmless value is a full recovery
+			if r.isHarmlessValue(move.To) { // this is a full recovery
 				x.Moves[k].To = 0
 			}
 		}
@@ -266,8 +296,10 @@ func prolongationError(times []float64, down, failed []Spell) Spell {
 		newer := failed[last-k-1]                      // Q and -Q' at t-s
 		sum = sum.Plus(ended, Spell{Share: max(0, newer.Share-failed[last].Share), Rate: newer.Rate})
 	}
-	// The outages that are left can also overlap with new ones.
-	sum = sum.Plus(min(failed[0].Rate*times[last], failed[0].Share), down[last])
+	// The outages that are left can also overlap with new ones. The number of new failures is at most their rate times
+	// the time, and the probability that one is under way is at most Q(0).
+	overlapChance := min(failed[0].Rate*times[last], failed[0].Share)
+	sum = sum.Plus(overlapChance, down[last])
 	sum.Rate += down[last].Share * failed[last].Rate
 	return sum
 }
@@ -279,27 +311,37 @@ func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]rene
 	failed := make([]Spell, len(times))
 	byAutomaton := map[*model.State][]renewal.Process{} // replicas of a part share their automaton
 	for _, b := range s.Top.Affecting {
-		var key *model.State // nil if the result cannot be shared
-		// Replicas can share a result only if each state of the automaton has its own value.
-		valuePerState := len(b.Pi) == len(b.ValueOf)
-		if b.Part != model.None && valuePerState {
-			key = &s.Sys.Parts[b.Part].Automaton.States[0] // the address identifies the automaton
-		}
-		if key == nil || byAutomaton[key] == nil {
-			course, err := s.Recovering(b, times)
+		automaton := s.sharedAutomaton(b)
+		course := byAutomaton[automaton]
+		if course == nil {
+			var err error
+			course, err = s.Recovering(b, times)
 			if structure.IsLimitOrEnd(err) {
 				return nil, nil, err
 			}
 			if err != nil {
 				return nil, nil, structure.Refusef("%v", err)
 			}
-			byAutomaton[key] = course
+			if automaton != nil {
+				byAutomaton[automaton] = course
+			}
 		}
-		courses[b] = byAutomaton[key]
-		for k, p := range courses[b] {
+		courses[b] = course
+		for k, p := range course {
 			// Entering(0) is the frequency of moves to value 0.
 			failed[k] = failed[k].Plus(1, Spell{Share: structure.Failed(p.Pi), Rate: p.Entering(0)})
 		}
 	}
 	return courses, failed, nil
+}
+
+// sharedAutomaton identifies the automaton (state machine) of b by the address of its first state, which replicas of a
+// part share. It returns nil if b cannot share results with replicas. That needs b to be a single part, in which each
+// state has its own value.
+func (s *Subsystem) sharedAutomaton(b *structure.Block) *model.State {
+	valuePerState := len(b.Pi) == len(b.ValueOf)
+	if b.Part == model.None || !valuePerState {
+		return nil
+	}
+	return &s.Sys.Parts[b.Part].Automaton.States[0]
 }

@@ -60,64 +60,95 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 		return nil, nil, err
 	}
 
+	everyBlockChanges := func(*structure.Block) bool { return true }
+	c := &twoTimeCalculation{
+		solution:  l,
+		blocks:    blocks,
+		scenarios: scenarios,
+		least:     least,
+		groups:    groups,
+		bothDown:  l.NewTwoTimes(f.Not(), f, everyBlockChanges, nil),
+		singles:   singleJointProbs(l.Sys, blocks, times),
+		pairsLeft: structure.MostPairs * len(times),
+	}
 	down = make([]float64, len(times))
 	rough = make([]float64, len(times))
-	pairs := structure.MostPairs * len(times) // the remaining limit on work, which bothDown.Probability counts down
-	// bothDown gives the probability that f is false now and false later, once each block has been given its matrix.
-	everyBlockChanges := func(*structure.Block) bool { return true }
-	bothDown := l.NewTwoTimes(f.Not(), f, everyBlockChanges, nil)
-	// setDomainsAndCells gives the blocks that depend on the shared domains their distributions for scenario i, time k
-	// and the later states of the domains. It reports false if the chain of a cell has left out those states.
-	setDomainsAndCells := func(i, k int, later []int) bool {
-		for _, b := range blocks {
-			if d := slices.Index(l.Domains, b.Part); d >= 0 {
-				// Both states of the domain are given, so one entry has all the probability.
-				joint := zeroMatrix(len(b.Pi))
-				from, to := b.ValueOf[scenarios[i].Domains[d]], b.ValueOf[later[d]]
-				joint[from][to] = 1
-				bothDown.Set(b, joint)
-			} else if b.IsCell() {
-				around := environment.KeyOfStates(lists.Pick(later, b.Group.Around)) // the cell's own domains
-				joint := groups.cells[b.Group.Kind][i][k][around]
-				if joint == nil {
-					return false
-				}
-				bothDown.Set(b, joint)
-			}
-		}
-		return true
-	}
-	singles := singleJointProbs(l.Sys, blocks, times)
 	for k, t := range times {
-		for _, b := range blocks {
-			if b.Group == nil {
-				bothDown.Set(b, singles[b][k])
-			} else if !b.IsCell() {
-				bothDown.Set(b, groups.others[b][k][noSharedDomain])
-			}
-		}
-		changes := make([]jointMatrix, len(l.Domains)) // by shared domain: its state now and after t
-		for d, part := range l.Domains {
-			changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
-		}
-		for i, s := range scenarios {
-			eachLaterDomainState(changes, s.Domains, nil, s.Weight, least/100, func(later []int, weight float64) {
-				if !setDomainsAndCells(i, k, later) {
-					return
-				}
-				p := weight * bothDown.Probability(&pairs)
-				down[k] += p
-				if !slices.Equal(later, s.Domains[:len(later)]) { // a domain has changed
-					rough[k] += p
-				}
-			})
-		}
-		if pairs <= 0 {
+		down[k], rough[k] = c.at(k, t)
+		if c.pairsLeft <= 0 {
 			return nil, nil, fmt.Errorf("%w (over %d combinations of earlier and later states)",
 				markov.ErrWork, structure.MostPairs)
 		}
 	}
 	return down, rough, l.Ctx.Err()
+}
+
+// A twoTimeCalculation holds what twoTimeFunction needs at each of its times.
+type twoTimeCalculation struct {
+	solution  *longrun.Solution
+	blocks    []*structure.Block // those that the function depends on
+	scenarios []longrun.Scenario
+	least     float64 // the smallest probability that is followed
+
+	groups  *groupSolutions
+	singles map[*structure.Block][]jointMatrix // for the blocks that are not groups, by time
+
+	// bothDown gives the probability that the function is false now and later, once each block has its jointMatrix.
+	bothDown  *structure.TwoTimes
+	pairsLeft int // the remaining limit on work, which bothDown.Probability counts down
+}
+
+// at returns the two results of twoTimeFunction for t, which is the time with the index k.
+func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
+	l := c.solution
+	for _, b := range c.blocks {
+		if b.Group == nil {
+			c.bothDown.Set(b, c.singles[b][k])
+		} else if !b.IsCell() {
+			c.bothDown.Set(b, c.groups.others[b][k][noSharedDomain])
+		}
+	}
+	changes := make([]jointMatrix, len(l.Domains)) // by shared domain: its state now and after t
+	for d, part := range l.Domains {
+		changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
+	}
+	for i, s := range c.scenarios {
+		eachLaterDomainState(changes, s.Domains, nil, s.Weight, c.least/100, func(later []int, weight float64) {
+			if !c.setDomainsAndCells(i, k, later) {
+				return
+			}
+			p := weight * c.bothDown.Probability(&c.pairsLeft)
+			down += p
+			if !slices.Equal(later, s.Domains[:len(later)]) { // a domain has changed
+				rough += p
+			}
+		})
+	}
+	return down, rough
+}
+
+// setDomainsAndCells gives c.bothDown the distributions of the blocks that depend on the shared domains. The arguments
+// are the indexes of the scenario now and of the later time, and the states of the domains at that time. It reports
+// false if the chain of a cell has left out those states.
+func (c *twoTimeCalculation) setDomainsAndCells(scenario, time int, later []int) bool {
+	now := c.scenarios[scenario].Domains
+	for _, b := range c.blocks {
+		if d := slices.Index(c.solution.Domains, b.Part); d >= 0 {
+			// Both states of the domain are given, so one entry has all the probability.
+			joint := zeroMatrix(len(b.Pi))
+			from, to := b.ValueOf[now[d]], b.ValueOf[later[d]]
+			joint[from][to] = 1
+			c.bothDown.Set(b, joint)
+		} else if b.IsCell() {
+			around := environment.KeyOfStates(lists.Pick(later, b.Group.Around)) // the cell's own domains
+			joint := c.groups.cells[b.Group.Kind][scenario][time][around]
+			if joint == nil {
+				return false
+			}
+			c.bothDown.Set(b, joint)
+		}
+	}
+	return true
 }
 
 // onlySteadyState returns a list with a single scenario, in which every block has its steady-state distribution.
@@ -349,7 +380,8 @@ func residualRateFactor(s *model.State, t float64) float64 {
 	// spent/mean is the probability that the residual time is at most t. The result is the solution of
 	// exp(-factor*t/mean) = 1 - spent/mean.
 	spent, _ := dist.Integrate(func(x float64) float64 { return dist.RaceSurvival(laws, x) }, 0, t, dist.Breaks(laws[0]))
-	return -math.Log(max(1-spent/mean, 1e-15)) * mean / t
+	const minSurvival = 1e-15 // keeps the logarithm finite
+	return -math.Log(max(1-spent/mean, minSurvival)) * mean / t
 }
 
 // markovJointProbs returns the joint distribution of the value of p now and t seconds later, treating p as a stationary

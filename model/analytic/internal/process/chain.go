@@ -49,15 +49,8 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	c := &Chain{Chain: chain.Chain, Phased: chain.HasPhases()}
 	c.Phases, c.Ageing = chain.Approximated()
 	for i := range chain.States {
-		// A state of the chain begins with the state of each component, in which 0 means fully operational.
-		failed := 0
-		for _, state := range chain.State(i)[:len(chain.Parts)] {
-			if state != 0 {
-				failed++
-			}
-		}
 		c.Values = append(c.Values, value(i))
-		c.Levels = append(c.Levels, failed)
+		c.Levels = append(c.Levels, impairedComponents(chain, i))
 	}
 	// One state may represent all states with more than MaxFailed failures.
 	if i := chain.Truncated(); i != model.None {
@@ -65,6 +58,18 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	}
 	c.summarize()
 	return c
+}
+
+// impairedComponents counts the components that are not fully operational in state i of chain.
+func impairedComponents(chain *coupled.Chain, i int) int {
+	count := 0
+	// A state of the chain begins with the state of each component, in which 0 means fully operational.
+	for _, state := range chain.State(i)[:len(chain.Parts)] {
+		if state != 0 {
+			count++
+		}
+	}
+	return count
 }
 
 // summarize sets three fields from the transitions of c: Changes to the distinct changes of value, Fastest to the
@@ -127,17 +132,18 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 		}
 		r.Operational = append(r.Operational, i)
 	}
+	isRepair := func(from, to int) bool { return !c.Fails(from, to) }
+	isOperational := func(state int) bool { return operational[state] }
 	for i := range c.Len() {
-		// s has the states that repairs alone can reach from state i.
-		s, err := c.Only([]int{i}, func(from, to int) bool { return !c.Fails(from, to) }, opts)
+		reachable, err := c.Only([]int{i}, isRepair, opts) // the states that repairs alone can reach from state i
 		if err != nil {
 			return nil, err
 		}
-		p, err := s.Passage(nil, s.Where(func(i int) bool { return operational[i] }), opts)
+		passage, err := reachable.Passage(nil, reachable.Where(isOperational), opts)
 		if err != nil {
 			return nil, err
 		}
-		r.Times = append(r.Times, p.Mean)
+		r.Times = append(r.Times, passage.Mean)
 	}
 	r.After = memo.Func(func(t float64) float64 {
 		// FromEach gives, by starting state, the probability of being in an operational state at time t.

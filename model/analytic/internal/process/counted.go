@@ -37,7 +37,10 @@ func NewCounted(
 
 // A headcount holds how many members are in each state of a member's chain. The count of state s is at index s-1. The
 // remaining members are in state 0.
-type headcount [5]int32
+type headcount [maxMemberStates - 1]int32
+
+// maxMemberStates is the most states that the chain of a single member may have.
+const maxMemberStates = 6
 
 // maxHeadcounts limits the states of the Markov chain of a Counted.
 const maxHeadcounts = 200_000
@@ -61,17 +64,19 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	}
 	n := p.members
 	countsSubset := p.thresholds[0].Of < n
-	fitsHeadcount := single.Len() <= len(headcount{})+1
+	fitsHeadcount := single.Len() <= maxMemberStates
 	if countsSubset || !fitsHeadcount || tooManyHeadcounts(n, single.Len()) {
 		return c, nil
 	}
-	s, err := markov.Explore(headcount{}, func(h headcount, emit func(headcount, float64)) {
+	// Each of the members in a state makes each of that state's transitions independently.
+	transitions := func(h headcount, emit func(headcount, float64)) {
 		for from := range single.Len() {
 			for to, rate := range single.From(from) {
 				emit(h.moved(from, to), float64(h.in(from, n))*rate)
 			}
 		}
-	}, markov.Options{Context: ctx})
+	}
+	s, err := markov.Explore(headcount{}, transitions, markov.Options{Context: ctx})
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +163,8 @@ func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.member.Kinks(e
 // from the solution of a single member. It ignores its last argument, which asks for failure frequencies, and leaves
 // Course.Leaving nil.
 func (p *Counted) Course(ctx context.Context, times []float64, _ bool) (*Course, error) {
-	single, err := p.member.Course(ctx, times, false)
+	const rates = false
+	single, err := p.member.Course(ctx, times, rates)
 	if err != nil {
 		return nil, err
 	}

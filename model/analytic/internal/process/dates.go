@@ -27,7 +27,7 @@ const (
 // takes too much work to solve (see TooStiff).
 func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	all := []float64{} // not nil, since nil reports failure
-	highest := 0.0     // a bound on the exit rates of the chains taken together
+	fastest := 0.0     // a bound on the exit rates of the chains taken together
 	for _, p := range processes {
 		c, err := p.Chain(ctx)
 		if err != nil || c == nil || c.Dates == nil {
@@ -38,10 +38,10 @@ func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 		if tooMany || TooStiff(c.Chain, end/4) {
 			return nil
 		}
-		highest += Fastest(c.Chain)
+		fastest += Fastest(c.Chain)
 		all = append(all, c.Dates.Until(end)...)
 	}
-	return WithRecoveries(all, end, highest, renewal.OscillatingRatio)
+	return WithRecoveries(all, end, fastest, renewal.OscillatingRatio)
 }
 
 // Distinct sorts dates in place and returns them without duplicates. Dates closer than SameDate count as duplicates.

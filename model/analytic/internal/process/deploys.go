@@ -36,64 +36,100 @@ func NewDeploys(d *model.Deploys, longRun renewal.Process) *Deploys {
 // liveDeploys is a state of the Markov chain of Deploys: the number of live bad deploys in each stage.
 type liveDeploys struct{ undetected, detected int }
 
+// total returns the number of live bad deploys in both stages.
+func (n liveDeploys) total() int { return n.undetected + n.detected }
+
+// negligibleShare is the relative size below which a term no longer changes a float64 sum.
+const negligibleShare = 1e-17
+
+// A deployStages describes how bad deploys arrive, and pass through detection and rollback independently.
+type deployStages struct {
+	rate     float64 // bad deploys per second
+	detect   float64 // the mean time to detect one, in seconds; 0 if that is instant
+	rollback float64 // the mean time to roll one back, in seconds; 0 if that is instant
+	most     int     // no more bad deploys arrive while this many are live
+}
+
+// transitions calls emit with each state that n leads to, and with the rate of that transition.
+func (s deployStages) transitions(n liveDeploys, emit func(liveDeploys, float64)) {
+	if n.total() != s.most { // there is room for a new bad deploy
+		if s.detect > 0 {
+			emit(liveDeploys{undetected: n.undetected + 1, detected: n.detected}, s.rate)
+		} else {
+			emit(s.addDetected(n), s.rate)
+		}
+	}
+	if n.undetected > 0 {
+		next := s.addDetected(liveDeploys{undetected: n.undetected - 1, detected: n.detected})
+		emit(next, float64(n.undetected)/s.detect)
+	}
+	if n.detected > 0 {
+		emit(liveDeploys{undetected: n.undetected, detected: n.detected - 1}, float64(n.detected)/s.rollback)
+	}
+}
+
+// addDetected returns n with one more detected deploy. If rollback is instant, it returns n unchanged.
+func (s deployStages) addDetected(n liveDeploys) liveDeploys {
+	if s.rollback > 0 {
+		n.detected++
+	}
+	return n
+}
+
+// timeToClear bounds the mean time from state n until no bad deploy is live, if no new one arrives. The bound adds up
+// the remaining times of all live deploys.
+func (s deployStages) timeToClear(n liveDeploys) float64 {
+	return float64(n.undetected)*(s.detect+s.rollback) + float64(n.detected)*s.rollback
+}
+
+// truncationPoint returns how many live bad deploys a chain must follow. Their number is Poisson with the given mean.
+// Higher numbers are negligible compared with the number last, or exceed MostLive.
+func truncationPoint(mean float64, last int) int {
+	most := last
+	weight := 1.0 // P(most) / P(last)
+	for weight > negligibleShare && most < MostLive {
+		most++
+		weight *= mean / float64(most)
+	}
+	return most
+}
+
 // buildChain builds a Markov chain in which each bad deploy passes through detection and rollback independently. It
 // returns nil if the time to detect or to roll back is not exponential, or if the mean number of live bad deploys
 // exceeds MostMean.
 func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	d := p.deploys
-	last := len(p.longRun.Pi) - 1
 	if !dist.Memoryless(d.Detect) || !dist.Memoryless(d.Rollback) || d.MeanLive() > MostMean {
 		return nil, nil
 	}
-	// The number of live bad deploys is Poisson in the steady state. Truncate it where higher numbers have less than
-	// 1e-17 of the probability of the last value.
-	most := last
-	for weight := 1.0; weight > 1e-17 && most < MostLive; most++ {
-		weight *= d.MeanLive() / float64(most+1)
+	lastValue := len(p.longRun.Pi) - 1
+	stages := deployStages{
+		rate:     d.Rate,
+		detect:   d.Detect.Mean(),
+		rollback: d.Rollback.Mean(),
+		most:     truncationPoint(d.MeanLive(), lastValue),
 	}
-	detect, rollback := d.Detect.Mean(), d.Rollback.Mean()
-	addDetected := func(n liveDeploys) liveDeploys { // adds a detected deploy, unless rollback is instant
-		if rollback > 0 {
-			n.detected++
-		}
-		return n
-	}
-	s, err := markov.Explore(liveDeploys{}, func(n liveDeploys, emit func(liveDeploys, float64)) {
-		if n.undetected+n.detected != most { // there is room for a new bad deploy
-			if detect > 0 {
-				emit(liveDeploys{undetected: n.undetected + 1, detected: n.detected}, d.Rate)
-			} else {
-				emit(addDetected(n), d.Rate)
-			}
-		}
-		if n.undetected > 0 {
-			next := addDetected(liveDeploys{undetected: n.undetected - 1, detected: n.detected})
-			emit(next, float64(n.undetected)/detect)
-		}
-		if n.detected > 0 {
-			emit(liveDeploys{undetected: n.undetected, detected: n.detected - 1}, float64(n.detected)/rollback)
-		}
-	}, markov.Options{Context: ctx})
+	s, err := markov.Explore(liveDeploys{}, stages.transitions, markov.Options{Context: ctx})
 	if err != nil {
 		return nil, err
 	}
 	// Chain.repairs bounds the time until no bad deploy is live. These bounds have closed forms here, so they need not
-	// be solved for. Times[i] bounds the mean of that time from state i, if no new bad deploy arrives.
+	// be solved for.
 	c := &Chain{Chain: s.Chain, repairs: &Repairs{Operational: []int{0}, Failing: d.Rate}, repairsKnown: true}
 	for _, n := range s.States {
-		c.Values = append(c.Values, min(n.undetected+n.detected, last))
-		c.Levels = append(c.Levels, n.undetected+n.detected)
-		timeToClear := float64(n.undetected)*(detect+rollback) + float64(n.detected)*rollback
-		c.repairs.Times = append(c.repairs.Times, timeToClear)
+		c.Values = append(c.Values, min(n.total(), lastValue))
+		c.Levels = append(c.Levels, n.total())
+		c.repairs.Times = append(c.repairs.Times, stages.timeToClear(n))
 	}
 	// After(t) is a lower bound on the probability that no bad deploy is live at time t. That needs two things. All
-	// that were live at the start must have ended, and none that arrived since may be live. The second condition is at
-	// least as likely as in the steady state.
+	// that were live at the start must have ended, and none that arrived since may be live.
 	c.repairs.After = func(t float64) float64 {
 		// A deploy that is live after t spent more than t/(detect+rollback) times the mean in one of its two stages.
 		// Adding the probabilities of both cases gives an upper bound.
-		stillLive := 2 * math.Exp(-t/(detect+rollback))
-		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stillLive), float64(most))
+		stillLive := 2 * math.Exp(-t/(stages.detect+stages.rollback))
+		oldOnesEnded := math.Pow(max(0, 1-stillLive), float64(stages.most))
+		noNewOneIsLive := math.Exp(-d.MeanLive()) // its steady-state probability, which is a lower bound
+		return noNewOneIsLive * oldOnesEnded
 	}
 	c.summarize()
 	return c, nil
@@ -157,8 +193,8 @@ func Poisson(mean float64, values int) []float64 {
 // The result tail is P(n >= from) / P(n = from). The result rest is the probability that the request succeeds, given
 // that n >= from.
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
-	weight := 1.0
-	for n := from; weight > 1e-17*tail; n++ {
+	weight := 1.0 // P(n) / P(from)
+	for n := from; weight > negligibleShare*tail; n++ {
 		tail += weight
 		rest.P += weight * spared.P
 		rest.Q += weight * spared.Q

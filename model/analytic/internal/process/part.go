@@ -112,18 +112,8 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 // approximation. It returns nil if it cannot. If rates is set, it also computes Course.Leaving.
 func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	a := &p.part.Automaton
-	lifetimes := a.States[0].Laws() // the distribution of the time to each kind of failure
-	// at returns the state probabilities and each mode's failure intensity at time t. This version is for a component
-	// that is never repaired.
-	at := func(t float64, rates bool) (states, intensities []float64) {
-		if rates {
-			for i := range lifetimes {
-				intensities = append(intensities, dist.RaceDensity(lifetimes, i, t))
-			}
-		}
-		return renewal.Unrepaired(a, t, p.valueOfState), intensities
-	}
-	if a.Renews() { // the component is repaired
+	at := p.unrepairedAt // gives the state probabilities and each mode's failure intensity at a time
+	if a.Renews() {      // the component is repaired
 		solution := p.solve(times[len(times)-1])
 		if solution == nil {
 			return nil
@@ -141,11 +131,25 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	return course
 }
 
+// unrepairedAt returns the state probabilities at time t of a component that is never repaired, or nil states if they
+// cannot be computed. If rates is set, it also returns the failure intensity of each mode.
+func (p *Part) unrepairedAt(t float64, rates bool) (states, intensities []float64) {
+	a := &p.part.Automaton
+	if rates {
+		lifetimes := a.States[0].Laws() // the distribution of the time to each kind of failure
+		for i := range lifetimes {
+			intensities = append(intensities, dist.RaceDensity(lifetimes, i, t))
+		}
+	}
+	return renewal.Unrepaired(a, t, p.valueOfState), intensities
+}
+
 // solve returns the solution of the component's renewal equation up to time end, or nil if there is none. It reuses an
 // earlier solution if that reaches far enough, or if maxRenewalKinds forbids solving again.
 func (p *Part) solve(end float64) *renewal.Solution {
 	// A component that ages is exempt from the limit, because its chain would be too inaccurate.
-	if end > p.solvedUntil && (p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds) {
+	maySolve := p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds
+	if end > p.solvedUntil && maySolve {
 		p.solution = renewal.Solve(&p.part.Automaton, end)
 		p.solvedUntil = end
 		p.kinds.renewalsSolved++

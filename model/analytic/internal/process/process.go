@@ -17,6 +17,7 @@ package process
 
 import (
 	"context"
+
 	"gonum.org/v1/gonum/floats"
 
 	"nines/model/analytic/renewal"
@@ -82,8 +83,8 @@ func Transient(c *markov.Chain, initial, times []float64, opts markov.Options, v
 // TooStiff reports whether solving c up to time at is too much work both by uniformization and by matrix squaring.
 func TooStiff(c *markov.Chain, at float64) bool {
 	n := float64(c.Len())
-	// Squaring a matrix takes n*n*n multiplications, and this allows for ten squarings.
-	return Steps(c, at) > MostDated && 10*n*n*n > MostDated
+	const squarings = 10 // a typical number; each takes n*n*n multiplications
+	return Steps(c, at) > MostDated && squarings*n*n*n > MostDated
 }
 
 // A markovian implements Process by means of a Markov chain, which it builds on first use. Each kind of process embeds

@@ -72,9 +72,9 @@ func (p *onePart) extend(course *Course, values int, states, intensities []float
 	for i, v := range p.valueOfState {
 		pi[v] += states[i]
 	}
+	failures := p.part.Automaton.States[0].Clocks // by mode; To is the state that the failure leads to
 	for mode, rate := range intensities {
-		// v is the value that a failure in this mode leads to.
-		if v := p.valueOfState[p.part.Automaton.States[0].Clocks[mode].To]; v != 0 {
+		if v := p.valueOfState[failures[mode].To]; v != 0 {
 			leaving[v] += rate
 		}
 	}

@@ -35,7 +35,7 @@ func (r *Report) OmitFor(subject string, why value.Reason, measures ...model.Mea
 
 // omit adds measures to the entry of r.absent for the given reason, creating it if needed, and returns that entry.
 func (r *Report) omit(why value.Reason, measures ...model.Measure) *absentMeasures {
-	i := slices.IndexFunc(r.absent, func(g absentMeasures) bool { return g.why == why })
+	i := r.absenceIndex(why)
 	if i < 0 {
 		i = len(r.absent)
 		r.absent = append(r.absent, absentMeasures{why: why})
@@ -45,9 +45,14 @@ func (r *Report) omit(why value.Reason, measures ...model.Measure) *absentMeasur
 	return g
 }
 
+// absenceIndex returns the index of the entry of r.absent for the given reason, or -1 if there is none.
+func (r *Report) absenceIndex(why value.Reason) int {
+	return slices.IndexFunc(r.absent, func(g absentMeasures) bool { return g.why == why })
+}
+
 // Lacks returns the measures that are absent from r for the given reason.
 func (r *Report) Lacks(why value.Reason) []model.Measure {
-	if i := slices.IndexFunc(r.absent, func(g absentMeasures) bool { return g.why == why }); i >= 0 {
+	if i := r.absenceIndex(why); i >= 0 {
 		return r.absent[i].measures
 	}
 	return nil
@@ -82,21 +87,24 @@ func Notes(sys *model.System, reports []*Report) []model.Diagnostic {
 	var results []model.Result
 	for _, r := range reports {
 		for _, g := range r.absent {
-			var subjects []string
-			switch {
-			// These reasons name the components that lack a repair time.
-			case g.why == model.NoRepairTime || g.why == model.SomeNoRepairTime:
-				subjects = sys.WithoutRepairTime(r.Target)
-			case g.subject != "":
-				subjects = []string{g.subject}
-			}
-			absence := g.why.Absence(g.measures, subjects...)
-			if g.remark != "" && g.why == model.SomeNoRepairTime {
-				absence.Why = g.remark // the same reason, with advice for this model
-			}
-			r.Absent = append(r.Absent, absence)
+			r.Absent = append(r.Absent, g.describe(sys, r.Target))
 		}
 		results = append(results, r.Result)
 	}
 	return model.AbsenceDiagnostics(results)
+}
+
+// describe returns g in the form that the user sees. g belongs to the report on t, a target of sys.
+func (g absentMeasures) describe(sys *model.System, t model.Target) model.Absence {
+	var subjects []string // what the message names
+	if g.why == model.NoRepairTime || g.why == model.SomeNoRepairTime {
+		subjects = sys.WithoutRepairTime(t)
+	} else if g.subject != "" {
+		subjects = []string{g.subject}
+	}
+	absence := g.why.Absence(g.measures, subjects...)
+	if g.remark != "" && g.why == model.SomeNoRepairTime {
+		absence.Why = g.remark // the same reason, with advice for this model
+	}
+	return absence
 }

@@ -113,6 +113,9 @@ func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 // isProbability reports whether m is a probability. Every measure without a unit is one, except the nines.
 func isProbability(m model.Measure) bool { return m.Unit() == "1" && m != model.Nines }
 
+// steadyState is the time that a steady-state value refers to.
+const steadyState = 0
+
 // AddChance adds x as the value of measure m, a probability that is usually near 1. x.Up is the probability and x.Down
 // is its complement. The argument at is the time in seconds that x refers to, or 0 for the steady state. Bounds and
 // basis are treated as in Add.
@@ -170,7 +173,7 @@ func markApproximate(v model.Value, basis value.Basis) model.Value {
 // omits the nines if the unavailability may be 0.
 func (r *Report) AddShares(succeeded, up value.Chance, wrong value.Interval) {
 	r.Down = succeeded.Down.Best
-	r.AddChance(model.Availability, 0, succeeded, r.Basis)
+	r.AddChance(model.Availability, steadyState, succeeded, r.Basis)
 	r.Add(model.Unavailability, succeeded.Down, r.Basis)
 	if succeeded.Down.Low > 0 {
 		// The highest unavailability gives the fewest nines.
@@ -180,7 +183,7 @@ func (r *Report) AddShares(succeeded, up value.Chance, wrong value.Interval) {
 	} else {
 		r.Omit(r.whyInfinite(succeeded.Down, model.CannotFail), model.Nines)
 	}
-	r.AddChance(model.TimeUp, 0, up, r.Basis)
+	r.AddChance(model.TimeUp, steadyState, up, r.Basis)
 	if wrong.High > 0 {
 		r.Add(model.WrongShare, wrong, r.Basis)
 	} else {
@@ -195,7 +198,7 @@ func nines(down, up float64) float64 {
 	if up < 0.5 {
 		return -math.Log1p(-up) / math.Ln10
 	}
-	return math.Abs(math.Log10(down))
+	return math.Abs(math.Log10(down)) // unlike a minus sign, Abs does not give -0 if down is 1
 }
 
 // AddOutages adds the outage frequencies, MTBF, mean outage and mean up time. rate counts all outages and complete
@@ -204,10 +207,9 @@ func nines(down, up float64) float64 {
 func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	r.Add(model.Outages, rate.Times(value.Exactly(model.Year)), r.Basis)
 	r.Add(model.CompleteOutages, complete.Times(value.Exactly(model.Year)), r.Basis)
-	meanTimes := OfOutages[1:] // all but model.Outages
+	meanTimes := []model.Measure{model.MTBF, model.MeanOutage, model.MeanUp}
 	switch {
-	// A component that is down from the start has no outage duration.
-	case r.Drawn:
+	case r.Drawn: // a component that is down from the start has no outage duration
 		r.Omit(model.SomeNoRepairTime, meanTimes...)
 	case rate.Low > 0:
 		r.Add(model.MTBF, value.Exactly(1).Over(rate), r.Basis)
@@ -239,10 +241,9 @@ func (r *Report) Remark(clause string, of ...model.Measure) {
 		if !slices.Contains(of, v.Measure) {
 			continue
 		}
-		switch {
-		case v.Note == "":
+		if v.Note == "" {
 			v.Note = clause
-		default:
+		} else {
 			v.Note += ", and " + clause
 		}
 	}

@@ -33,8 +33,9 @@ func Names(names []string, conjunction string) string {
 
 // Rounded rounds x to 30 significant bits, so that equal numbers that were computed in different ways compare as equal.
 func Rounded(x float64) float64 {
+	const scale = 1 << 30
 	fraction, exponent := math.Frexp(x)
-	return math.Ldexp(math.Round(fraction*(1<<30))/(1<<30), exponent)
+	return math.Ldexp(math.Round(fraction*scale)/scale, exponent)
 }
 
 // Descending is a comparison function that sorts numbers from largest to smallest, ignoring rounding errors.

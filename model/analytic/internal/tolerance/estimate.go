@@ -12,7 +12,7 @@ import (
 
 // An equivalent part is a single component that replaces a subsystem whose short outages are tolerated. An
 // outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. An equivalent part has Spells
-// for its complete and partial outages (spells), for their possible underestimate (error), and for the outages that may
+// for its complete and partial outages (outages), for their possible underestimate (error), and for outages that may
 // be counted twice (overlap). A target is a service or system that gets results.
 
 const (
@@ -26,10 +26,12 @@ const (
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {
+		if t.Refused != nil {
+			continue
+		}
 		differs := false
 		for _, x := range t.equivalents {
-			hasError := x.error.Plus(1, x.overlap) != outside.Spell{} // a.Plus(f, b) is a + f*b
-			if t.Refused == nil && hasError {
+			if x.totalError() != (outside.Spell{}) {
 				x.setFailures(sys, errorMargin)
 				differs = true
 			}
@@ -48,62 +50,7 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 // system, if its relative error exceeds maxTransientError. It drops the causes of downtime if only long outages count,
 // or if t depends on a recovery tail (the time that a caller needs to recover after an outage of its dependency).
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
-	// errorOf returns how far measure m differs between r and the worst case.
-	errorOf := func(m model.Measure) (absolute, relative float64) {
-		v, _ := r.Find(m)
-		if other, known := worst.Find(m); known {
-			absolute = math.Abs(magnitude(other) - magnitude(v))
-		}
-		return absolute, absolute / max(magnitude(v), math.SmallestNonzeroFloat64)
-	}
-	var all outside.Spell   // the outages of all equivalent parts
-	var early outside.Spell // the downtime and the number of outages before these parts reach their steady state
-	clustered := 0.0        // the error from clusters of outages, per second
-	for _, x := range t.equivalents {
-		lost := x.spells[0].Plus(1, x.spells[1]).Plus(1, x.error)
-		all = all.Plus(1, lost)
-		early = early.Plus(x.settlingTime, lost)
-		clustered += lost.Rate * x.clusteringError
-	}
-
-	var kept []model.Value
-	for _, v := range r.Values {
-		// by is the absolute error by which the bounds of v are widened.
-		by, _ := errorOf(v.Measure)
-		note := outside.Prolonged
-		section, _ := v.Measure.Column() // the table of the report that shows the measure
-		switch {
-		// Basis is the measure that this one is derived from, or the measure itself.
-		case v.Measure.Basis() != v.Measure || !r.Target.Defines(v.Measure):
-			continue // Conclude recalculates the derived measures
-		case v.Measure == model.MeanOutage:
-			// The mean outage is the downtime divided by the frequency, so their relative errors add up.
-			_, ofTime := errorOf(model.TimeUp)
-			_, ofRate := errorOf(model.Outages)
-			by = v.Value * (ofTime + ofRate)
-		case section == model.FromNew: // a transient measure
-			note = "outages that outlast `tolerates` are assumed to occur at their long-run rate from the start"
-			if t.HasTail() {
-				note = "outages with their recovery tails are assumed to have exponential lengths"
-			}
-			// The time horizon is v.At, or the value itself for the MTTF.
-			missed := 2 * (early.Rate + clustered*cmp.Or(v.At, v.Value)) // the error in the number of outages
-			switch v.Measure {
-			case model.MTTF, model.Reliability:
-				by += missed * v.Value
-			case model.Failures:
-				by += missed + 2*v.Value*all.Share
-			default:
-				// The early downtime is spread over the time horizon.
-				by += 2 * early.Share / v.At
-			}
-			if accurate := by <= maxTransientError*magnitude(v); !accurate { // an error of NaN is not accurate
-				continue
-			}
-		}
-		kept = append(kept, result.Widened(v, by, note))
-	}
-	r.Values = kept
+	r.Values = t.widenedValues(r, worst)
 	if t.HasTail() {
 		r.Budget = nil
 	}
@@ -117,6 +64,91 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 		}
 	}
 	r.Conclude()
+}
+
+// widenedValues returns the values of r, the report on t, widened as AddErrors describes. It leaves out the derived
+// measures, which Report.Conclude recalculates, and the measures that are undefined or too inaccurate.
+func (t *Target) widenedValues(r *result.Report, worst model.Result) []model.Value {
+	totals := t.totalOutages()
+	var kept []model.Value
+	for _, v := range r.Values {
+		isDerived := v.Measure.Basis() != v.Measure
+		if isDerived || !r.Target.Defines(v.Measure) {
+			continue
+		}
+		absError, _ := distanceToWorst(r, worst, v.Measure)
+		note := outside.Prolonged
+		section, _ := v.Measure.Column() // the table of the report that shows the measure
+		if v.Measure == model.MeanOutage {
+			// The mean outage is the downtime divided by the frequency, so their relative errors add up.
+			_, ofTime := distanceToWorst(r, worst, model.TimeUp)
+			_, ofRate := distanceToWorst(r, worst, model.Outages)
+			absError = v.Value * (ofTime + ofRate)
+		} else if section == model.FromNew { // a transient measure
+			absError += totals.transientError(v)
+			note = t.transientNote()
+			accurate := absError <= maxTransientError*magnitude(v) // false for NaN
+			if !accurate {
+				continue
+			}
+		}
+		kept = append(kept, result.Widened(v, absError, note))
+	}
+	return kept
+}
+
+// distanceToWorst returns how far measure m differs between r and the worst case. It is 0 if worst does not have m.
+func distanceToWorst(r *result.Report, worst model.Result, m model.Measure) (absolute, relative float64) {
+	v, _ := r.Find(m)
+	if other, known := worst.Find(m); known {
+		absolute = math.Abs(magnitude(other) - magnitude(v))
+	}
+	return absolute, absolute / max(magnitude(v), math.SmallestNonzeroFloat64)
+}
+
+// transientNote returns the note that explains the error of a transient measure of t.
+func (t *Target) transientNote() string {
+	if t.HasTail() {
+		return "outages with their recovery tails are assumed to have exponential lengths"
+	}
+	return "outages that outlast `tolerates` are assumed to occur at their long-run rate from the start"
+}
+
+// outageTotals holds sums over the equivalent parts of a target. The early outages are those before a part has reached
+// its steady state.
+type outageTotals struct {
+	share           float64 // of time in outages
+	earlyDowntime   float64 // seconds
+	earlyOutages    float64 // their expected number
+	clusteringError float64 // the error from clusters of outages, in outages per second
+}
+
+// totalOutages adds up the outages of the equivalent parts of t, including their errors.
+func (t *Target) totalOutages() (totals outageTotals) {
+	for _, x := range t.equivalents {
+		outages := sum(x.outages.total(), x.error)
+		totals.share += outages.Share
+		totals.earlyDowntime += x.settlingTime * outages.Share
+		totals.earlyOutages += x.settlingTime * outages.Rate
+		totals.clusteringError += outages.Rate * x.clusteringError
+	}
+	return totals
+}
+
+// transientError estimates the absolute error of v, a transient measure. The error arises because the equivalent parts
+// have their steady-state outages from the start, and have them one at a time and not in clusters.
+func (totals outageTotals) transientError(v model.Value) float64 {
+	const safetyFactor = 2
+	horizon := cmp.Or(v.At, v.Value) // the MTTF has no time, and is its own horizon
+	outageCountError := safetyFactor * (totals.earlyOutages + totals.clusteringError*horizon)
+	switch v.Measure {
+	case model.MTTF, model.Reliability:
+		return outageCountError * v.Value
+	case model.Failures:
+		return outageCountError + safetyFactor*v.Value*totals.share
+	}
+	// For an availability, the early downtime is spread over the time horizon.
+	return safetyFactor * totals.earlyDowntime / v.At
 }
 
 // magnitude returns the number that a relative error of v refers to. That is the complement of v for a measure that is

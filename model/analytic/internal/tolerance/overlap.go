@@ -18,26 +18,50 @@ import (
 // An outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. A recovery tail
 // (`recovers in`) keeps a caller down for a fixed time after each outage of its dependency.
 
-// failureSources returns the set of things that can make node or any of the given equivalent parts fail. Its keys are
-// of three types: the index of a part that can fail, a *model.Shock (a common cause) that strikes such a part, and a
-// *model.Deploys (the bad deploys of a service).
-func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]bool {
-	sources := map[any]bool{}
+// A failureSource is one thing that can make a subsystem fail: a part, a shock or the bad deploys of a service.
+type failureSource struct {
+	part    int            // the index of the part, if both other fields are nil
+	shock   *model.Shock   // a common cause that strikes parts
+	deploys *model.Deploys // the bad deploys of a service
+}
+
+// partSource returns the failure source for the part with the given index.
+func partSource(part int) failureSource { return failureSource{part: part} }
+
+// isPart reports whether s is a part.
+func (s failureSource) isPart() bool { return s.shock == nil && s.deploys == nil }
+
+// A sourceSet is a set of failure sources.
+type sourceSet map[failureSource]bool
+
+// intersects reports whether s and other have a source in common.
+func (s sourceSet) intersects(other sourceSet) bool {
+	for source := range other {
+		if s[source] {
+			return true
+		}
+	}
+	return false
+}
+
+// failureSources returns the set of things that can make node or any of the given equivalent parts fail.
+func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) sourceSet {
+	sources := sourceSet{}
 	for _, part := range w.Sys.Relevant([]model.Target{{Node: node}}) {
 		// A part with a single state never fails.
 		if len(w.Sys.Parts[part].Automaton.States) > 1 {
-			sources[part] = true
+			sources[partSource(part)] = true
 		}
 	}
-	isSource := func(part int) bool { return sources[part] }
+	isSource := func(part int) bool { return sources[partSource(part)] }
 	for i := range w.Sys.Shocks {
 		if s := &w.Sys.Shocks[i]; slices.ContainsFunc(s.Parts, isSource) {
-			sources[s] = true
+			sources[failureSource{shock: s}] = true
 		}
 	}
 	for _, n := range lists.Pick(w.Sys.Nodes, w.nodesBelow(node)) {
 		if n.Kind == model.Service && n.Deploys != model.None {
-			sources[&w.Sys.Deploys[n.Deploys]] = true
+			sources[failureSource{deploys: &w.Sys.Deploys[n.Deploys]}] = true
 		}
 	}
 	for _, x := range inner {
@@ -70,16 +94,14 @@ func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalen
 	}
 	sources := w.failureSources(t.Node)
 	for _, x := range all {
-		// x has a second part only if it has partial outages.
-		if sharesMatter && len(x.parts) > 1 {
+		if sharesMatter && x.hasPartialOutages() {
 			return nil, nil, structure.Refusef(
 				"`tolerates` is used on %s, whose outages affect different shares of the requests", x.name)
 		}
-		before := len(sources)
-		maps.Copy(sources, x.failureSources)
-		if len(sources) < before+len(x.failureSources) { // some were in the set already
+		if sources.intersects(x.failureSources) {
 			overlapping = append(overlapping, x)
 		}
+		maps.Copy(sources, x.failureSources)
 	}
 	// The bounds of boundOverlaps do not cover the recovery tails of the shared parts.
 	if i := slices.IndexFunc(all, isTail); i >= 0 && overlapping != nil {
@@ -109,12 +131,13 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 	if t.UpAt > 0 || len(overlapping) > maxOverlapping || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
-	// down returns the downBounds of node in the system of withoutTolerance. It keeps the first error in err.
+	// down bounds the outages of node if nothing is tolerated, and the node perfect never fails. It keeps the first
+	// error in err.
 	down := func(node, perfect int) (low, high outside.Spell) {
-		r, failed := evaluate(w.withoutTolerance(t.Name, node, perfect))
+		r, evalErr := evaluate(w.withoutTolerance(t.Name, node, perfect))
 		low, high, known := downBounds(r)
 		if !known {
-			err = cmp.Or(err, failed, refusal)
+			err = cmp.Or(err, evalErr, refusal)
 		}
 		return low, high
 	}
@@ -122,9 +145,8 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 	for _, x := range overlapping {
 		_, own := down(x.node, model.None) // an upper bound on P(A)
 		_, rest := down(t.Node, x.node)    // an upper bound on P(B)
-		// a.Plus(f, b) is a + f*b. So both is P(A) + P(B) - P(A or B).
-		both := own.Plus(1, rest).Minus(either)
-		all := x.spells[0].Plus(1, x.spells[1])
+		both := sum(own, rest).Minus(either)
+		all := x.outages.total()
 		// The overlap cannot exceed all outages of x. both.Rate is per year, and the other rates are per second.
 		x.overlap.Share = max(x.overlap.Share, min(both.Share, all.Share))
 		x.overlap.Rate = max(x.overlap.Rate, min(both.Rate/model.Year, all.Rate))

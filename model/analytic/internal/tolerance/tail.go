@@ -58,13 +58,14 @@ func (w *Rewriting) replaceTail(node int) {
 		x.refused = structure.Refusef("%s hardly ever stays up for as long as its caller needs to recover", t.Name)
 		return
 	}
-	x.spells[0] = outside.Spell{Share: -math.Expm1(logUp), Rate: rate * math.Exp(logUp)}
-	x.settlingTime = x.spells[0].Share / x.spells[0].Rate // the mean length of an outage
+	outages := outside.Spell{Share: -math.Expm1(logUp), Rate: rate * math.Exp(logUp)}
+	x.outages = outageSplit{complete: outages}
+	x.settlingTime = outages.Share / outages.Rate // the mean length of an outage
 	x.failureSources = w.failureSources(t.Node)
 	part, leaf := structure.AddPart(w.Sys, outside.StandIn(t.Name, n.Pos))
 	x.parts = []int{part}
 	w.Sys.Nodes[node].Children = []int{leaf}
-	x.setFailures(w.Sys, 0) // 0 adds no error margin
+	x.setFailures(w.Sys, bestEstimate)
 }
 
 // seriesParts returns the components and failure domains that t depends on and that can fail. The result simple is true
@@ -123,7 +124,8 @@ func failsAtConstantRate(p *model.Part) bool {
 		}
 	}
 	answers := func(s model.State) bool { return s.Condition.Answers() }
-	return !p.Weekly() && p.Automaton.Repairable() && !slices.ContainsFunc(p.Automaton.States[1:], answers)
+	failedStates := p.Automaton.States[1:]
+	return !p.Weekly() && p.Automaton.Repairable() && !slices.ContainsFunc(failedStates, answers)
 }
 
 // HasTail reports whether the target depends on a recovery tail. Its equivalent part does not tell the outages of the

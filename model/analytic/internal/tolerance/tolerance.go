@@ -70,31 +70,14 @@ func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, l
 		users:            map[int][]int{},
 		recoveryByPart:   map[int]outside.Recovery{},
 	}
-	for i := range whole.Nodes {
-		// A Tolerant node hides the short outages of its only child. It becomes a plain Series, and later gets the
-		// equivalent part as its child.
-		if whole.Nodes[i].Kind == model.Tolerant {
-			w.Sys.Nodes[i].Kind = model.Series
-		}
-		for _, child := range whole.Dependencies(i) {
-			if whole.Nodes[child].Kind == model.Tolerant {
-				w.users[child] = append(w.users[child], i)
-			}
-		}
-	}
+	w.prepareTolerantNodes()
 	seen := make([]bool, len(whole.Nodes))
 	for _, t := range targets {
 		w.replaceBelow(t.Node, seen)
 	}
 	for _, t := range targets {
 		if t.Over > 0 { // only outages longer than this count
-			// Put a new node above the target, so that other users of t.Node still see all its outages.
-			node := structure.AddNode(w.Sys, model.NewNode(model.Series, t.Node))
-			w.replace(node, t, t.Over)
-			t.Node = node
-			t.Over = 0
-			i := slices.IndexFunc(whole.Targets, func(other model.Target) bool { return other.Name == t.Name })
-			w.Sys.Targets[i] = t
+			t = w.replaceTarget(t)
 		}
 		w.Targets = append(w.Targets, &Target{Target: t})
 	}
@@ -110,6 +93,35 @@ func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, l
 		}
 	}
 	return w, nil
+}
+
+// prepareTolerantNodes fills w.users, and turns each Tolerant node of w.Sys into a plain Series. A Tolerant node hides
+// the short outages of its only child. It later gets the equivalent part as its child.
+func (w *Rewriting) prepareTolerantNodes() {
+	nodes := w.original.Nodes
+	for i := range nodes {
+		if nodes[i].Kind == model.Tolerant {
+			w.Sys.Nodes[i].Kind = model.Series
+		}
+		for _, child := range w.original.Dependencies(i) {
+			if nodes[child].Kind == model.Tolerant {
+				w.users[child] = append(w.users[child], i)
+			}
+		}
+	}
+}
+
+// replaceTarget replaces t, which counts only outages longer than t.Over, by a target that counts all outages of an
+// equivalent part. It stores the new target in w.Sys.Targets and returns it.
+func (w *Rewriting) replaceTarget(t model.Target) model.Target {
+	// Put a new node above the target, so that other users of t.Node still see all its outages.
+	node := structure.AddNode(w.Sys, model.NewNode(model.Series, t.Node))
+	w.replace(node, t, t.Over)
+	t.Node = node
+	t.Over = 0
+	i := slices.IndexFunc(w.original.Targets, func(other model.Target) bool { return other.Name == t.Name })
+	w.Sys.Targets[i] = t
+	return t
 }
 
 // replaceBelow gives an equivalent part to each Tolerant node at or below node, innermost first. It skips the nodes
@@ -145,11 +157,14 @@ func (w *Rewriting) dependsOnWeek(t model.Target) bool {
 // It includes the caches that decide the load on these nodes.
 func (w *Rewriting) nodesBelow(root int) []int {
 	below := make([]bool, len(w.Sys.Nodes))
-	for open := []int{root}; len(open) > 0; open = open[1:] {
-		if node := open[0]; !below[node] {
+	queue := []int{root}
+	for len(queue) > 0 {
+		node := queue[0]
+		queue = queue[1:]
+		if !below[node] {
 			below[node] = true
 			n := &w.Sys.Nodes[node]
-			open = append(open, slices.Concat(n.Children, n.Uses, n.Caches())...)
+			queue = append(queue, slices.Concat(n.Children, n.Uses, n.Caches())...)
 		}
 	}
 	var nodes []int
