@@ -101,17 +101,19 @@ func (b *Block) Lump(states renewal.Process) renewal.Process {
 
 // addBlock creates the diagram variables of b and appends b to s.Blocks. It skips a block with only one value.
 func (s *Structure) addBlock(b *Block) {
-	if len(b.Pi) > 1 {
-		b.First = s.M.Vars()
-		b.bits = s.M.Group(len(b.Pi) - 1)                           // n values take n-1 variables
-		s.Coins = append(s.Coins, make([]bdd.Prob, len(b.bits))...) // placeholders, since Coins is indexed by variable
-		s.Blocks = append(s.Blocks, b)
+	if len(b.Pi) <= 1 {
+		return
 	}
+	b.First = s.M.Vars()
+	b.bits = s.M.Group(len(b.Pi) - 1) // n values take n-1 variables
+	// s.Coins is indexed by variable, so it needs a zero for each of the new ones.
+	s.Coins = append(s.Coins, make([]bdd.Prob, len(b.bits))...)
+	s.Blocks = append(s.Blocks, b)
 }
 
 // Encode represents a random choice with the given weights by len(weights)-1 independent bits, and returns their
 // probabilities. Bit i is true if alternative i is chosen, given that no earlier one is. If all bits are false, the
-// last alternative is chosen.
+// last alternative is chosen. For example, the weights 0.5, 0.3 and 0.2 give bits with the probabilities 0.5 and 0.6.
 func Encode(weights []float64) []bdd.Prob {
 	bits := make([]bdd.Prob, len(weights)-1)
 	rest := weights[len(bits)] // the total weight of the alternatives after i
@@ -267,5 +269,8 @@ func (b *Block) IsRepaired() bool {
 func (b *Block) IsDated() bool { return b.Group != nil && len(b.Group.Maintenances) > 0 }
 
 // IsCell reports whether b is a cell: a dependence group that is solved as a separate submodel, although it shares
+// isTruncated reports whether b is a group whose Markov chain leaves out the states with many failures.
+func (b *Block) isTruncated() bool { return b.Group != nil && b.Group.Truncated != model.None }
+
 // failure domains or shocks with other groups.
 func (b *Block) IsCell() bool { return b.Group != nil && b.Group.IsCell }

@@ -1,7 +1,6 @@
 package structure
 
 import (
-	"cmp"
 	"slices"
 
 	"nines/model"
@@ -62,7 +61,7 @@ func (s *Structure) loadCases(n *model.Node) []loadCase {
 			}
 		}
 		if len(all) > maxLoadCases {
-			s.err = cmp.Or(s.err, error(errManyLoads))
+			s.fail(errManyLoads)
 			return nil
 		}
 	}
@@ -104,7 +103,7 @@ func (s *Structure) combineCases(first, second []loadCase, op func(a, b float64)
 				continue
 			}
 			if len(all) == maxLoadCases {
-				s.err = cmp.Or(s.err, error(errManyLoads))
+				s.fail(errManyLoads)
 				return nil
 			}
 			index[load] = len(all)
@@ -131,20 +130,15 @@ func (s *Structure) passingCases(front model.Front) (all []loadCase) {
 // is a pool. The states in which too few of its members answer form a case in which no request gets an answer.
 func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	for _, d := range s.loadCases(n) {
-		// countPoolMembers calls its callback with the shares that the pool serves for each count of working members.
-		// The first pass only collects the distinct shares. Each later pass finds the states with one of them.
-		var found []model.Shares
-		s.countPoolMembers(n, d, func(shares model.Shares, _ bool) answer {
-			if !slices.ContainsFunc(found, func(f model.Shares) bool { return f.OK == shares.OK }) {
-				found = append(found, shares)
+		var distinct []model.Shares // one for each fraction of correct answers
+		for _, shares := range s.possibleShares(n, d) {
+			if !slices.ContainsFunc(distinct, func(other model.Shares) bool { return other.OK == shares.OK }) {
+				distinct = append(distinct, shares)
 			}
-			return answer{}
-		})
+		}
 		none := d.when // the states with this load that no fraction covers yet
-		for _, shares := range found {
-			when := s.countPoolMembers(n, d, func(other model.Shares, _ bool) answer {
-				return answer{ok: Constant(other.OK == shares.OK)}
-			}).ok
+		for _, shares := range distinct {
+			when := s.whenPool(n, d, func(other model.Shares, _ bool) bool { return other.OK == shares.OK })
 			levels = append(levels, servedShare{shares: shares, when: s.M.And(d.when, when)})
 			none = s.M.And(none, when.Not())
 		}
@@ -180,7 +174,7 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 	// A simplified chain omits states, is a submodel (a cell), or has surrogates (Images) for crews or maintenance.
 	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0
 	if g.Truncated != model.None || g.IsCell || hasSurrogates {
-		s.err = cmp.Or(s.err, error(errActiveUnknown))
+		s.fail(errActiveUnknown)
 		return nil
 	}
 	// g.Visible has one state for each class of states that look the same from outside the group.
@@ -241,9 +235,30 @@ func (g *Group) ActiveCapacity(state model.Joint, k int) float64 {
 // unlimited gives the fractions that the node would answer without a capacity limit. The states in which the node is
 // overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
+	levels := s.servedWithinCapacity(node, unlimited)
+	// coin(p) is true for the share p.P of requests, and false for the share p.Q.
+	coin := s.coinsByChance()
+	// SameDraws asks that a request draw the same random number in every state, so that states can be compared. The
+	// request is refused if that number is below the refused share.
+	if s.SameDraws {
+		refused := make([]float64, len(levels))
+		for i, l := range levels {
+			refused[i] = l.shares.None
+		}
+		below := s.newUniformDraw(refused)
+		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }
+	}
+	f := bdd.False
+	for _, l := range levels {
+		f = s.M.Or(f, s.M.And(l.when, coin(bdd.Prob{P: l.shares.OK, Q: l.shares.None})))
+	}
+	return f
+}
+
+// servedWithinCapacity returns the fractions of requests that node answers, for each combination of its load, its
+// capacity and an element of unlimited. It adds the states in which the node is overloaded to s.Shedding[node].
+func (s *Structure) servedWithinCapacity(node int, unlimited []servedShare) (levels []servedShare) {
 	n := &s.Sys.Nodes[node]
-	var levels []servedShare
-	var refused []float64 // by element of levels: the share of requests that get no answer
 	capacities := s.capacityCases(node)
 	for _, d := range s.loadCases(n) {
 		for _, c := range capacities {
@@ -256,26 +271,13 @@ func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 					shares = shares.ShedAfter(c.capacity, d.ahead, d.load)
 				}
 				levels = append(levels, servedShare{shares: shares, when: when})
-				refused = append(refused, shares.None)
 				if shares != l.shares {
 					s.Shedding[node] = s.M.Or(s.Shedding[node], when)
 				}
 			}
 		}
 	}
-	// coin(p) is true for the share p.P of requests, and false for the share p.Q.
-	coin := s.coinsByChance()
-	// SameDraws asks that a request draw the same random number in every state, so that states can be compared. The
-	// request is refused if that number is below the refused share.
-	if s.SameDraws {
-		below := s.newUniformDraw(refused)
-		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }
-	}
-	f := bdd.False
-	for _, l := range levels {
-		f = s.M.Or(f, s.M.And(l.when, coin(bdd.Prob{P: l.shares.OK, Q: l.shares.None})))
-	}
-	return f
+	return levels
 }
 
 // Sheds reports whether any node ever sheds requests.

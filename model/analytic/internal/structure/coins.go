@@ -10,25 +10,35 @@ import (
 // A coin is a variable of the decision diagram s.M that is drawn anew for each request, such as whether it hits a
 // cache. In a bdd.Prob, P is the probability that the coin is true, and Q is 1 - P.
 
-// newCoins creates a coin for each of the probabilities in chances. A probability of 0 or 1 gives a constant instead.
+// newCoin creates a coin that is true with the probability p. A probability of 0 or 1 gives a constant instead.
+func (s *Structure) newCoin(p bdd.Prob) bdd.Ref {
+	if p.P == 0 || p.Q == 0 {
+		return Constant(p.P != 0)
+	}
+	coin := s.M.Var()
+	s.Coins = append(s.Coins, p)
+	return coin
+}
+
+// newCoins calls newCoin for each of chances.
 func (s *Structure) newCoins(chances ...bdd.Prob) []bdd.Ref {
 	coins := make([]bdd.Ref, len(chances))
 	for i, p := range chances {
-		if p.P == 0 || p.Q == 0 {
-			coins[i] = Constant(p.P != 0)
-		} else {
-			coins[i] = s.M.Var()
-			s.Coins = append(s.Coins, p)
-		}
+		coins[i] = s.newCoin(p)
 	}
 	return coins
 }
 
+// coinOf returns the only coin of a fallback, a cache or a call. It is true if the fallback covers the request, the
+// cache has a hit, or the call gets through.
+func (s *Structure) coinOf(node int) bdd.Ref { return s.nodeCoins[node][0] }
+
+// isCoin reports whether a variable of the diagram is a coin. s.Coins is zero for a variable of the system's state.
+func (s *Structure) isCoin(variable int) bool { return s.Coins[variable].P > 0 }
+
 // coinsByChance returns a function that creates one coin per distinct probability and reuses it on later calls. A
 // request meets only one system state, so different states can share a coin.
-func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref {
-	return memo.Func(func(p bdd.Prob) bdd.Ref { return s.newCoins(p)[0] })
-}
+func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref { return memo.Func(s.newCoin) }
 
 // newUniformDraw creates the coins that represent one uniform random number per request. The result below(p) is the
 // Boolean function "the number is less than p", where p must be 0, 1 or an element of probabilities. The slice
@@ -59,9 +69,8 @@ func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float6
 // coinVars lists the variables of the diagram that are coins, that is, drawn anew for each request.
 func (s *Structure) coinVars() []int {
 	var vars []int
-	for v, p := range s.Coins {
-		// s.Coins is zero for a variable of the system's state.
-		if p.P > 0 {
+	for v := range s.Coins {
+		if s.isCoin(v) {
 			vars = append(vars, v)
 		}
 	}
@@ -80,7 +89,7 @@ type LossyCall struct {
 func (s *Structure) addCallVariable(node int) {
 	through := s.Sys.Through(s.Sys.Nodes[node].Call) // the probability that the call gets through
 	s.nodeCoins[node] = s.newCoins(bdd.Prob(through))
-	variable := s.M.Top(s.nodeCoins[node][0])
+	variable := s.M.Top(s.coinOf(node))
 	if variable < 0 { // the coin is constant
 		return
 	}

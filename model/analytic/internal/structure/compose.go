@@ -22,19 +22,7 @@ import (
 // composeFunctions may drop targets once s.M has more than s.EnoughNodes diagram nodes. It returns an error if s.M
 // reaches a limit or a dependency cycle does not settle.
 func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
-	// Keep and Protect save the functions that are still needed from Collect, which frees all others.
-	s.M.Keep()
-	var functions []bdd.Ref
-	if diagram != nil {
-		functions = diagram.Compose(s.M, s.inputFunction)
-	} else {
-		functions, _ = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
-	}
-	s.M.Protect(functions...)
-	s.M.Collect()
-	for i, node := range s.faultTree.nodes {
-		s.answers[node].ok = functions[i]
-	}
+	s.composeFaultTree(diagram)
 	isTarget := map[int]bool{}
 	for _, t := range s.Roots {
 		isTarget[t.Node] = true
@@ -71,14 +59,31 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		default:
 			s.answers[node] = s.applyGate(node, s.answerOf)
 			if s.isPlainFallback(node) {
-				// A fallback tries its first child, and then its second. Record both, so that a conjunction above it
-				// can remove from them the operands that it needs anyway.
-				covered := s.nodeCoins[node][0] // true for the requests that the second child may serve
-				s.right.addFallback(node, n.Children[0], n.Children[1], covered)
+				// Record both sides, so that a conjunction above can remove the operands that it needs anyway.
+				first, second := n.Children[0], n.Children[1]
+				s.right.addFallback(node, first, second, s.coinOf(node))
 			}
 		}
 	}
 	return s.M.Err()
+}
+
+// composeFaultTree sets the answers of the nodes of s.faultTree, and frees the intermediate functions. If the argument
+// diagram is not nil, it already holds their functions.
+func (s *Structure) composeFaultTree(diagram *faulttree.Diagram) {
+	// Keep and Protect save the functions that are still needed from Collect, which frees all others.
+	s.M.Keep()
+	var functions []bdd.Ref
+	if diagram != nil {
+		functions = diagram.Compose(s.M, s.inputFunction)
+	} else {
+		functions, _ = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
+	}
+	s.M.Protect(functions...)
+	s.M.Collect()
+	for i, node := range s.faultTree.nodes {
+		s.answers[node].ok = functions[i]
+	}
 }
 
 // dropTargetsFrom drops the targets in the given strongly connected component of the node graph and in all later ones,
@@ -146,38 +151,52 @@ func (s *Structure) fixedPoint(
 		}
 		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, canBeWrong)
 	}
-	visible := current // the answers that this round reads
-	// answerOf looks up a service on the cycle, evaluates any other node on the cycle, and asks outside for the rest.
-	var answerOf func(child int) answer
-	answerOf = func(child int) answer {
-		if a, isService := visible[child]; isService {
-			return a
-		}
-		if s.nodeGraph.Component[child] == s.nodeGraph.Component[nodes[0]] {
-			return s.applyGate(child, answerOf)
-		}
-		return outside(child)
-	}
+	round := &cycleRound{s: s, component: s.nodeGraph.Component[nodes[0]], services: current, outside: outside}
 	for range s.nodeGraph.Rounds() {
 		if !monotone {
-			// Read only the answers of the previous round.
-			visible = maps.Clone(current)
+			round.services = maps.Clone(current) // read only the answers of the previous round
 		}
 		changed := false
 		for _, node := range nodes {
 			if old, isService := current[node]; isService {
-				current[node] = s.applyGate(node, answerOf)
+				current[node] = round.evaluate(node)
 				changed = changed || current[node] != old
 			}
 		}
 		if !changed {
 			for _, node := range nodes {
-				store(node, s.applyGate(node, answerOf))
+				store(node, round.evaluate(node))
 			}
 			return nil
 		}
 	}
-	// The cycle did not settle. Name its nodes in the error.
+	return s.errUnsettled(nodes)
+}
+
+// A cycleRound evaluates the nodes of a dependency cycle, given the answers of the services on it.
+type cycleRound struct {
+	s         *Structure
+	component int                   // the cycle's index among the strongly connected components of the node graph
+	services  map[int]answer        // by node: the given answer of each service on the cycle
+	outside   func(node int) answer // returns the answer of a node that is not on the cycle
+}
+
+// evaluate returns the answer of a node on the cycle, from the answers of its children.
+func (r *cycleRound) evaluate(node int) answer { return r.s.applyGate(node, r.answerOfChild) }
+
+// answerOfChild looks up a service on the cycle, evaluates any other node on the cycle, and asks r.outside for the rest.
+func (r *cycleRound) answerOfChild(child int) answer {
+	if a, isService := r.services[child]; isService {
+		return a
+	}
+	if r.s.nodeGraph.Component[child] == r.component {
+		return r.evaluate(child)
+	}
+	return r.outside(child)
+}
+
+// errUnsettled returns model.ErrUnsettled with the names of nodes, which form a dependency cycle.
+func (s *Structure) errUnsettled(nodes []int) error {
 	var names []string
 	for _, node := range nodes {
 		if name := s.Sys.Nodes[node].Name; name != "" {

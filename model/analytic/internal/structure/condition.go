@@ -31,31 +31,42 @@ func (s *Structure) addPartVariables(part int) {
 	domain := s.outerDomain(part) // the nearest domain around it that its own Markov chain does not cover
 	spared := s.addDomainVariables(part, domain)
 	lost := s.lostWithDomains(part, domain)
-	// is(c) returns the states in which the component has condition c. It ignores the failure domain and the causes.
-	var is func(model.Condition) bdd.Ref
-	// A component that interacts with others takes its condition from the Markov chain of its group.
-	if g := s.groupOf[part]; g != nil {
-		s.addGroupVariables(g)
-		if s.err != nil {
-			return
-		}
-		is = func(c model.Condition) bdd.Ref {
-			return s.whenState(g, func(j model.Joint) bool {
-				// Seen is its condition in state j. Observe merges the conditions that no gate distinguishes.
-				return s.observableConditions[part].Observe(g.Seen(j, g.Local(part))) == c
-			})
-		}
-	} else {
-		// An independent component gets its own block, a variable with one value for each condition.
-		b := NewBlock(s.Sys, part, s.observableConditions[part])
-		s.addBlock(b)
-		is = func(c model.Condition) bdd.Ref { return s.When(b, func(v int) bool { return b.Conditions[v] == c }) }
+	is := s.addOwnCondition(part)
+	if is == nil {
+		return
 	}
 	s.partConditions[part] = partCondition{
 		up:    s.M.And(spared, is(model.Up)),
 		stale: s.M.And(spared, is(model.Stale)),
 		wrong: s.M.And(spared, is(model.Wrong)),
 		lost:  s.M.Or(lost, s.M.And(spared, is(model.Lost))),
+	}
+}
+
+// addOwnCondition creates the variables that decide the condition of part, apart from its outer domain and its causes.
+// The result is(c) gives the states in which the component has condition c. If the Markov chain of the component's
+// group cannot be solved, addOwnCondition returns nil, and s.err has the reason.
+func (s *Structure) addOwnCondition(part int) (is func(model.Condition) bdd.Ref) {
+	g := s.groupOf[part]
+	if g == nil {
+		// An independent component gets its own block, a variable with one value for each condition.
+		b := NewBlock(s.Sys, part, s.observableConditions[part])
+		s.addBlock(b)
+		return func(c model.Condition) bdd.Ref {
+			return s.When(b, func(v int) bool { return b.Conditions[v] == c })
+		}
+	}
+	// A component that interacts with others takes its condition from the Markov chain of its group.
+	s.addGroupVariables(g)
+	if s.err != nil {
+		return nil
+	}
+	return func(c model.Condition) bdd.Ref {
+		return s.whenState(g, func(state model.Joint) bool {
+			condition := g.Seen(state, g.Local(part))
+			// Observe merges the conditions that no gate distinguishes.
+			return s.observableConditions[part].Observe(condition) == c
+		})
 	}
 }
 

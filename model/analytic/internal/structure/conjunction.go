@@ -43,6 +43,14 @@ const maxFactors = 5000
 // complement of that function's last variable, so that factors sort from the bottom of the diagram up.
 type factor uint64
 
+// newFactor returns the factor for the function f, whose last variable is given.
+func newFactor(f bdd.Ref, lastVariable int) factor {
+	return factor(^uint32(lastVariable))<<32 | factor(f)
+}
+
+// function returns the Boolean function of f, which is in its low 32 bits.
+func (f factor) function() bdd.Ref { return bdd.Ref(f) }
+
 // add records that node is a conjunction. Its operands are the Boolean functions in the slice own, and the functions of
 // the given child nodes.
 func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
@@ -87,14 +95,13 @@ func (c *conjunctions) of(node int) bdd.Ref {
 func (c *conjunctions) conjoin(factors []factor) bdd.Ref {
 	operands := make([]bdd.Ref, len(factors))
 	for i, f := range factors {
-		// The conversion keeps the low 32 bits.
-		operands[i] = bdd.Ref(f)
+		operands[i] = f.function()
 	}
 	// Chain is an AND that is fast for operands in bottom-up order.
 	return c.m.Chain(operands...)
 }
 
-// factor returns a list whose only factor is f, or an empty list if f is bdd.True.
+// factor returns a list whose only factor is f, and records that factor in c.seen. The list is empty if f is bdd.True.
 func (c *conjunctions) factor(f bdd.Ref) []factor {
 	if f == bdd.True {
 		return nil
@@ -104,7 +111,7 @@ func (c *conjunctions) factor(f bdd.Ref) []factor {
 	if s := c.m.Support(f); len(s) > 0 {
 		last = s[len(s)-1]
 	}
-	only := factor(^uint32(last))<<32 | factor(f)
+	only := newFactor(f, last)
 	c.seen[only] = true
 	return []factor{only}
 }

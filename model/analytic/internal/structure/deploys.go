@@ -57,8 +57,7 @@ func (s *Structure) addDeployVariables(node int) {
 	// With only two values (none live, some live), record the coin that decides whether a request is hit.
 	if len(levels) == 2 {
 		for _, v := range s.M.Support(s.Admitted[node]) {
-			// Only a coin has a probability in s.Coins.
-			if s.Coins[v].P > 0 {
+			if s.isCoin(v) {
 				b.Coin = v
 			}
 		}
@@ -99,23 +98,28 @@ func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spa
 	mean, hits := d.MeanLive(), d.Hits
 	// Two values are also enough if a bad deploy hits no request or every request.
 	if lowest == 0 || hits.P == 0 || hits.Q == 0 {
-		return []float64{math.Exp(-mean), -math.Expm1(-mean)}, []model.Prob{{P: 1}, SparedBySome(mean, hits)}, nil
+		none, some := math.Exp(-mean), -math.Expm1(-mean)
+		return []float64{none, some}, []model.Prob{{P: 1}, SparedBySome(mean, hits)}, nil
 	}
 	if mean > process.MostMean {
 		err := fmt.Errorf("%w (%.3g on average, and the limit with `up at` is %g)", ErrDeploys, mean, process.MostMean)
 		return nil, nil, err
 	}
+	const (
+		negligibleShare = 1e-17  // less than the precision of a float64
+		smallestWeight  = 1e-300 // a smaller one is about to underflow
+	)
 	weight := 1.0 // mean^n/n! for the next number n
 	notHit := model.Prob{P: 1}
-	negligible := 0.0 // set once notHit has fallen below lowest
+	negligible := 0.0 // no weight is negligible until notHit has fallen below lowest
 	for len(pi) < process.MostLive {
 		upToMean := float64(len(pi)) <= mean
-		significant := weight > negligible && weight >= 1e-300 // and not about to underflow
+		significant := weight > negligible && weight >= smallestWeight
 		if !upToMean && !significant {
 			break
 		}
 		if negligible == 0 && notHit.P < lowest-model.UpTolerance {
-			negligible = 1e-17 * weight
+			negligible = negligibleShare * weight
 		}
 		pi = append(pi, weight)
 		spared = append(spared, notHit)

@@ -80,7 +80,7 @@ func (g *Group) couplingCauses() []model.Event {
 		}
 	}
 	// Nothing couples the components except what the cell shares with other cells.
-	if len(all)+len(g.Crews) == 0 {
+	if len(all) == 0 && len(g.Crews) == 0 {
 		first := slices.IndexFunc(g.Parts, func(p int) bool { return g.System.Parts[p].Kind != model.Domain })
 		// If all components are domains, first is -1, and the first domain represents the cell.
 		return []model.Event{PartEvent(g.System, g.Parts[max(0, first)])}

@@ -87,12 +87,13 @@ func (s *simplifier) simplify(f factor) []factor {
 	}
 	first := s.simplifyAll(s.withoutNeeded(sides.first))
 	second := s.simplifyAll(s.withoutNeeded(sides.second))
-	s.done[f] = []factor{f}
+	simple := []factor{f}
 	if !slices.Equal(first, sides.first) || !slices.Equal(second, sides.second) {
 		// Rebuild the fallback from its simpler sides: first OR (covered AND second).
-		s.done[f] = s.factor(s.m.Or(s.conjoin(first), s.m.And(sides.covered, s.conjoin(second))))
+		simple = s.factor(s.m.Or(s.conjoin(first), s.m.And(sides.covered, s.conjoin(second))))
 	}
-	return s.done[f]
+	s.done[f] = simple
+	return simple
 }
 
 // withoutNeeded returns a copy of factors without those in s.needed.

@@ -78,23 +78,24 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 //   - a series, a k-out-of-n gate or a `not`.
 func (s *Structure) isBoolean(node int, inside []bool) bool {
 	n := &s.Sys.Nodes[node]
-	counting := s.countingGates[node]
-	switch {
-	case n.Loads != nil: // the node has a limited capacity
+	if n.Loads != nil { // the node has a limited capacity
 		return false
-	case counting != nil:
-		// The gate belongs if the members of its population are its only children.
-		return len(counting.otherChildren) == 0
-	case slices.ContainsFunc(n.Children, func(child int) bool { return !inside[child] }):
-		return false
-	case n.Kind == model.Leaf:
-		return !answersWrongly(&s.Sys.Parts[n.Part])
-	case n.Kind == model.Service:
-		// A service belongs only if it has no soft dependencies and no bad deploys.
-		return len(n.Uses) == 0 && n.Deploys == model.None
-	default:
-		return n.Kind == model.AtLeast || n.Kind == model.Not || n.Kind == model.Series
 	}
+	if counting := s.countingGates[node]; counting != nil {
+		return len(counting.otherChildren) == 0
+	}
+	if slices.ContainsFunc(n.Children, func(child int) bool { return !inside[child] }) {
+		return false
+	}
+	switch n.Kind {
+	case model.Leaf:
+		return !answersWrongly(&s.Sys.Parts[n.Part])
+	case model.Service:
+		return len(n.Uses) == 0 && n.Deploys == model.None
+	case model.AtLeast, model.Not, model.Series:
+		return true
+	}
+	return false
 }
 
 // answersWrongly reports whether component p has a state in which it gives wrong answers.

@@ -43,40 +43,18 @@ func (s *Structure) findPopulations() {
 		return
 	}
 
-	// Group the independent components by the gates that count them and by their behavior.
-	type kind struct {
-		gates    int // index into sets
-		template string
-	}
 	setOf, sets := s.gatesCountingParts()
-	candidates := map[kind][]int{}
-	for p, set := range setOf {
-		part := &s.Sys.Parts[p]
-		onlyCounted := set != noGates && set != singledOut
-		independent := s.groupOf[p] == nil // it does not interact with others in time
-		// Inside[p] lists the parts that go down with p.
-		if !onlyCounted || !independent || part.Kind != model.Component || len(s.nodeGraph.Inside[p]) > 0 {
-			continue
-		}
-		// Replicas of one declaration have the same Template.
-		k := kind{gates: set, template: part.Template}
-		if candidates[k] == nil || behaveAlike(part, &s.Sys.Parts[candidates[k][0]]) {
-			candidates[k] = append(candidates[k], p)
-		}
-	}
-
-	// A gate counts only one population, so try the largest candidates first.
-	// Ties go by the first member, so that the order is reproducible.
-	largestFirst := func(a, b []int) int { return cmp.Or(len(b)-len(a), a[0]-b[0]) }
 	member := make([]bool, len(s.Sys.Parts))
-	for _, parts := range slices.SortedFunc(maps.Values(candidates), largestFirst) {
+	// A gate counts only one population, so the largest candidates go first.
+	for _, parts := range s.populationCandidates(setOf) {
 		if len(parts) < 2 {
 			continue
 		}
 		for _, p := range parts {
 			member[p] = true
 		}
-		if !s.makePopulation(parts, sets.nodes(setOf[parts[0]]), member) {
+		gates := sets.nodes(setOf[parts[0]])
+		if made := s.makePopulation(parts, gates, member); !made {
 			for _, p := range parts {
 				member[p] = false
 			}
@@ -87,6 +65,32 @@ func (s *Structure) findPopulations() {
 			s.Reached[i] = false
 		}
 	}
+}
+
+// populationCandidates groups the independent components that come from one declaration, behave alike and are counted
+// by the same gates. setOf comes from gatesCountingParts. The largest groups come first.
+func (s *Structure) populationCandidates(setOf []int) [][]int {
+	type kind struct {
+		gates    int    // an element of setOf
+		template string // equal for the replicas of one declaration
+	}
+	candidates := map[kind][]int{}
+	for p, set := range setOf {
+		part := &s.Sys.Parts[p]
+		onlyCounted := set != noGates && set != singledOut
+		interacts := s.groupOf[p] != nil
+		takesOthersDown := len(s.nodeGraph.Inside[p]) > 0
+		if !onlyCounted || interacts || takesOthersDown || part.Kind != model.Component {
+			continue
+		}
+		k := kind{gates: set, template: part.Template}
+		if others := candidates[k]; others == nil || behaveAlike(part, &s.Sys.Parts[others[0]]) {
+			candidates[k] = append(others, p)
+		}
+	}
+	// The first member breaks ties, so that the order is reproducible.
+	largestFirst := func(a, b []int) int { return cmp.Or(len(b)-len(a), a[0]-b[0]) }
+	return slices.SortedFunc(maps.Values(candidates), largestFirst)
 }
 
 // behaveAlike reports whether two components fail and are repaired in the same way.
@@ -116,7 +120,7 @@ type gateSet struct {
 // noGates and singledOut.
 func (g gateSets) nodes(set int) []int {
 	var nodes []int
-	for ; set > 0; set = g[set].without {
+	for ; set != noGates && set != singledOut; set = g[set].without {
 		nodes = append(nodes, g[set].last)
 	}
 	slices.Reverse(nodes)
@@ -126,18 +130,14 @@ func (g gateSets) nodes(set int) []int {
 // gatesCountingParts finds the gates that depend on each component only through the number of working children. The
 // gates of component p are sets.nodes(setOf[p]). The index setOf[p] may be noGates or singledOut.
 func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
-	setOf = make([]int, len(s.Sys.Parts))
-	sets = make(gateSets, 1)
-	// singleOut records that something depends individually on the component of each leaf among nodes.
-	singleOut := func(nodes ...int) {
-		for _, node := range nodes {
-			if n := &s.Sys.Nodes[node]; n.Kind == model.Leaf {
-				setOf[n.Part] = singledOut
-			}
-		}
+	u := &partUsage{
+		sys:     s.Sys,
+		setOf:   make([]int, len(s.Sys.Parts)),
+		sets:    gateSets{noGates: {}},
+		indexOf: map[gateSet]int{},
 	}
 	for _, t := range s.Roots {
-		singleOut(t.Node)
+		u.singleOut(t.Node)
 	}
 	isCache := map[int]bool{}
 	for node := range s.Sys.Nodes {
@@ -145,39 +145,63 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 			isCache[cache] = true
 		}
 	}
-	extended := map[[2]int]int{} // by set and node: the set with that node added
 	for node := range s.Sys.Nodes {
 		n := &s.Sys.Nodes[node]
 		if !s.Reached[node] {
 			continue
 		}
-		singleOut(n.Uses...) // the soft dependencies
+		u.singleOut(n.Uses...) // the soft dependencies
 		// The members of n communicate over a network, in which each node and link matters individually.
 		if n.Over != nil {
-			singleOut(s.Sys.Networks[n.Over.Network].Leaves()...)
+			u.singleOut(s.Sys.Networks[n.Over.Network].Leaves()...)
 		}
 		if isCache[node] || !dependsOnlyOnCount(n) {
-			singleOut(n.Children...)
+			u.singleOut(n.Children...)
 		}
-		// Add node to the set of gates of each leaf child. Components with the same gates share one set.
 		for _, child := range n.Children {
-			c := &s.Sys.Nodes[child]
-			if c.Kind != model.Leaf || setOf[c.Part] == singledOut {
-				continue
+			if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf {
+				u.addGate(c.Part, node)
 			}
-			before := setOf[c.Part]
-			next, known := extended[[2]int{before, node}]
-			if before != noGates && sets[before].last == node {
-				next = singledOut // the component is a child of this gate twice
-			} else if !known {
-				next = len(sets)
-				sets = append(sets, gateSet{without: before, last: node})
-				extended[[2]int{before, node}] = next
-			}
-			setOf[c.Part] = next
 		}
 	}
-	return setOf, sets
+	return u.setOf, u.sets
+}
+
+// A partUsage records which gates count each component. Components with the same gates share one set.
+type partUsage struct {
+	sys     *model.System
+	setOf   []int // by component: an index into sets, or singledOut
+	sets    gateSets
+	indexOf map[gateSet]int // the position of each set in sets
+}
+
+// singleOut records that something depends individually on the component of each leaf among nodes.
+func (u *partUsage) singleOut(nodes ...int) {
+	for _, node := range nodes {
+		if n := &u.sys.Nodes[node]; n.Kind == model.Leaf {
+			u.setOf[n.Part] = singledOut
+		}
+	}
+}
+
+// addGate records that the node gate counts the component part. All calls for one gate must be consecutive.
+func (u *partUsage) addGate(part, gate int) {
+	before := u.setOf[part]
+	if before == singledOut {
+		return
+	}
+	if before != noGates && u.sets[before].last == gate { // the component is a child of this gate twice
+		u.setOf[part] = singledOut
+		return
+	}
+	set := gateSet{without: before, last: gate}
+	index, known := u.indexOf[set]
+	if !known {
+		index = len(u.sets)
+		u.sets = append(u.sets, set)
+		u.indexOf[set] = index
+	}
+	u.setOf[part] = index
 }
 
 // dependsOnlyOnCount reports whether n depends only on how many of its children answer, and not on which. That is so
@@ -303,17 +327,9 @@ func (s *Structure) onlyUpOrDown(p *Population) bool {
 // hardest first. It returns false if there are none or too many, or if they cannot be ordered so that each implies the
 // next.
 func (p *Population) findThresholds(gates []*countingGate) bool {
-	spared := []int{0} // the numbers of members that the failure domains may leave up
-	// Each section is up or down as a whole, so these are the sums of all subsets of the section sizes.
-	for _, section := range p.Sections {
-		for i := range len(spared) {
-			spared = append(spared, spared[i]+len(section.Parts))
-		}
-		slices.Sort(spared)
-		spared = slices.Compact(spared)
-		if len(spared)*len(p.Sections) > maxSectionCounts {
-			return false
-		}
+	spared, ok := p.sparedCounts()
+	if !ok {
+		return false
 	}
 	tested := map[process.Threshold]bool{}
 	for _, gate := range gates {
@@ -333,4 +349,22 @@ func (p *Population) findThresholds(gates []*countingGate) bool {
 	mostNeededFirst := func(a, b process.Threshold) int { return b.Least - a.Least }
 	p.Thresholds = slices.SortedFunc(maps.Keys(tested), hardestFirst)
 	return len(tested) > 0 && slices.IsSortedFunc(p.Thresholds, mostNeededFirst)
+}
+
+// sparedCounts returns the numbers of members that the failure domains may leave up, in ascending order. Each section
+// is up or down as a whole, so these are the sums of all subsets of the section sizes. For example, sections of 2 and 3
+// members give 0, 2, 3 and 5. It returns false if there are too many; see maxSectionCounts.
+func (p *Population) sparedCounts() ([]int, bool) {
+	spared := []int{0}
+	for _, section := range p.Sections {
+		for i := range len(spared) {
+			spared = append(spared, spared[i]+len(section.Parts))
+		}
+		slices.Sort(spared)
+		spared = slices.Compact(spared)
+		if len(spared)*len(p.Sections) > maxSectionCounts {
+			return nil, false
+		}
+	}
+	return spared, true
 }

@@ -49,7 +49,6 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 		return s.onlyIf(s.Admitted[node], s.quorumAnswer(answersOf(counting.otherChildren, of), enough))
 	}
 	children := answersOf(n.Children, of)
-	coins := s.nodeCoins[node]
 	// A group of components, such as a pool or quorum, got its answer when its variables were created.
 	// The switch below leaves that answer as it is.
 	a := s.answers[node]
@@ -61,20 +60,23 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	case model.AtLeast:
 		a = s.atLeast(n.K, children)
 	case model.Else:
-		// The fallback gets the requests that the first side does not answer, if it covers them (coins[0]).
-		a = s.ifThenElse(s.answered(children[0]), children[0], s.onlyIf(coins[0], children[1]))
+		// The second side gets the requests that the first side does not answer, if it covers them.
+		first, second, covered := children[0], children[1], s.coinOf(node)
+		a = s.ifThenElse(s.answered(first), first, s.onlyIf(covered, second))
 	case model.Mix:
 		// The first coin that is true selects its child. If none is, the last child answers.
+		coins := s.nodeCoins[node]
 		a = children[len(coins)]
 		for i, coin := range slices.Backward(coins) {
 			a = s.ifThenElse(coin, children[i], a)
 		}
 	case model.Cached:
-		// A cache hit (coins[0]) on a working cache succeeds. Any other request goes to children[1].
-		a = s.ifThenElse(s.M.And(coins[0], children[0].ok), answer{ok: bdd.True}, children[1])
+		// A hit on a working cache succeeds. Any other request goes to the origin.
+		cache, origin, hit := children[0], children[1], s.coinOf(node)
+		a = s.ifThenElse(s.M.And(hit, cache.ok), answer{ok: bdd.True}, origin)
 	case model.Called:
-		// coins[0] is true if the call gets through.
-		a = s.onlyIf(coins[0], children[0])
+		getsThrough := s.coinOf(node)
+		a = s.onlyIf(getsThrough, children[0])
 	case model.Not:
 		a = answer{ok: s.answered(children[0]).Not(), wrong: children[0].wrong}
 	case model.Standby:
@@ -132,7 +134,7 @@ func (s *Structure) fullRule(node int) bdd.Ref {
 		)
 	}
 	// Any other node is full while it serves all requests and is not overloaded.
-	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
+	return s.M.And(s.Up(node, allRequests), s.Shedding[node].Not())
 }
 
 // memberGroupAnswer returns the answer of a pool, quorum, vote or Byzantine agreement, from the conditions of its

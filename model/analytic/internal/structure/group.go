@@ -203,7 +203,10 @@ func (s *Structure) outerDomain(part int) int {
 // outer domain may not be enough to tell the condition of part. It is false for a component without a group.
 func (s *Structure) hasMixedSurroundings(part int) bool {
 	g := s.groupOf[part]
-	for at := part; g != nil && at != model.None && s.groupOf[at] == g; at = s.Sys.Parts[at].Place {
+	if g == nil {
+		return false
+	}
+	for at := part; at != model.None && s.groupOf[at] == g; at = s.Sys.Parts[at].Place {
 		for _, cause := range s.Sys.Parts[at].Causes {
 			// A cause that is a domain is a further domain around the component.
 			if s.Sys.Parts[cause].Kind == model.Domain || s.groupOf[cause] != g {

@@ -1,7 +1,6 @@
 package structure
 
 import (
-	"cmp"
 	"fmt"
 
 	"nines/model"
@@ -36,7 +35,9 @@ func (s *Structure) addGroupVariables(g *Group) {
 	// The chains were built under a context with only a share of the work limit. Later calculations get the full
 	// context.
 	g.Chain.Within(s.Ctx)
-	cmp.Or(g.phaseTypeChain, g.Chain).Within(s.Ctx)
+	if g.phaseTypeChain != nil {
+		g.phaseTypeChain.Within(s.Ctx)
+	}
 	// SeenParts are the components whose own condition matters outside the group. Record which of their conditions the
 	// rest of the system tells apart.
 	for _, i := range g.SeenParts {
@@ -105,34 +106,15 @@ func (g *Group) classifyStates(domains []int) {
 // solveGroup builds the Markov chain of g and computes its steady-state distribution, setting g.Chain and g.Steady. It
 // may spend a third of the remaining work, and returns an error that names the group if it fails. A group that is too
 // large is recorded in s.Refused, and is not tried again.
-func (s *Structure) solveGroup(g *Group) (err error) {
+func (s *Structure) solveGroup(g *Group) error {
 	const workShare = 1. / 3 // of the work that is left, so that a hard group leaves enough for the easy ones
 	// Attach puts the cache of chains into the context.
 	opts := markov.Options{MaxStates: s.maxStatesOf(g), Context: s.Cache.Chains.Attach(effort.Part(s.Ctx, workShare))}
-	// The key identifies the group and the options that affect the size of its chain.
-	key := fmt.Appendf(nil, "%d %t %p", opts.MaxStates, s.SmallChains, s.Division)
-	for _, p := range g.Parts {
-		key = fmt.Append(key, s.Sys.Parts[p].Name, s.partReferences[p])
-	}
-	if err := s.Refused[string(key)]; err != nil {
+	key := s.refusalKey(g, opts.MaxStates)
+	if err := s.Refused[key]; err != nil {
 		return err
 	}
-	steady := func(c *coupled.Chain) ([]float64, error) { return s.Cache.Steady(c.Chain, opts) }
-	switch {
-	case len(g.Maintenances) > 0:
-		err = s.solvePeriodic(g, opts)
-	case g.IsCell:
-		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
-	default:
-		// Truncation omits the states with many failures. A standby of stacks is never truncated, because the active
-		// stack would be unknown afterward. Tests can switch truncation off too.
-		mayTruncate := !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]
-		// Lump merges the states that differ only in the order of interchangeable components.
-		g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, mayTruncate)
-		if err == nil {
-			g.Steady, err = steady(g.Chain)
-		}
-	}
+	err := s.solveChain(g, opts)
 	if opts.Context.Err() != nil && s.Ctx.Err() == nil {
 		err = markov.ErrWork // the group used up its share
 	}
@@ -141,8 +123,40 @@ func (s *Structure) solveGroup(g *Group) (err error) {
 	}
 	err = fmt.Errorf("%s: %w", g.name(), err)
 	if s.Refused != nil && IsLargeChain(err) {
-		s.Refused[string(key)] = err
+		s.Refused[key] = err
 	}
+	return err
+}
+
+// refusalKey returns the key of g in s.Refused. It identifies the group and the options that affect the size of its
+// chain.
+func (s *Structure) refusalKey(g *Group, maxStates int) string {
+	key := fmt.Appendf(nil, "%d %t %p", maxStates, s.SmallChains, s.Division)
+	for _, p := range g.Parts {
+		key = fmt.Append(key, s.Sys.Parts[p].Name, s.partReferences[p])
+	}
+	return string(key)
+}
+
+// solveChain sets g.Chain and g.Steady by the method that suits g.
+func (s *Structure) solveChain(g *Group, opts markov.Options) (err error) {
+	if len(g.Maintenances) > 0 {
+		return s.solvePeriodic(g, opts)
+	}
+	steady := func(c *coupled.Chain) ([]float64, error) { return s.Cache.Steady(c.Chain, opts) }
+	if g.IsCell {
+		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
+		return err
+	}
+	// Truncation omits the states with many failures. A standby of stacks is never truncated, because the active stack
+	// would be unknown afterward. Tests can switch truncation off too.
+	mayTruncate := !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]
+	// Lump merges the states that differ only in the order of interchangeable components.
+	g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, mayTruncate)
+	if err != nil {
+		return err
+	}
+	g.Steady, err = steady(g.Chain)
 	return err
 }
 

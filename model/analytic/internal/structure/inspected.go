@@ -28,6 +28,9 @@ const (
 	inspectedInRepair
 )
 
+// perInspectedState holds a number for each of inspectedUp, inspectedUndetected and inspectedInRepair.
+type perInspectedState = [3]float64
+
 // isInspectedNonMarkov reports whether p needs the renewal equations. Such a component has a single failure mode, which
 // is found by inspections and then repaired. Its time to failure (Every) or its repair time is not exponential.
 func isInspectedNonMarkov(p *model.Part) bool {
@@ -59,25 +62,31 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 		return err
 	}
 	g.Steady = g.spreadOverStates(g.Inspected.Mean)
-	// Shifts[0] is the jump at the inspection. Applied once per period, it gives the frequencies of its moves.
+	// Applied once per period, the jump at the inspection gives the frequencies of its moves.
+	inspection := g.Chain.Shifts[0]
 	before, _ := g.InspectedAt(mode.Inspection.First)
-	g.Shifted = g.Chain.Shifts[0].Apply(before, 1/g.Chain.Period, nil)
+	g.Shifted = inspection.Apply(before, 1/g.Chain.Period, nil)
 	// A repair that ends at an inspection began before it, so its jump goes first.
 	g.Chain.Shifts = append(g.repairEndJumps(mode.Inspection.First), g.Chain.Shifts...)
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
 	fixed, isFixed := mode.Repair.(dist.Fixed)
 	repairedWithinPeriod := isFixed && fixed.Time <= g.Chain.Period
 	if repairedWithinPeriod && dist.Memoryless(mode.Every) {
-		// All repairs end at dates, so the chain is exact without its transitions for them. That exact chain replaces
-		// the approximation by phases.
-		inRepair := g.spreadOverStates([3]float64{inspectedInRepair: 1})
-		notRepair := func(from, _ int) bool { return inRepair[from] == 0 }
-		exact, err := g.Chain.Only(lists.Range(g.Chain.Len()), notRepair, opts)
-		if err != nil {
-			return err
-		}
-		g.phaseTypeChain = g.Chain.On(exact)
+		return g.useFixedRepairChain(opts)
 	}
+	return nil
+}
+
+// useFixedRepairChain replaces g.phaseTypeChain by an exact chain. It is for a component with an exponential time to
+// failure, all of whose repairs end at dates. The exact chain is g.Chain without its transitions for repairs.
+func (g *Group) useFixedRepairChain(opts markov.Options) error {
+	inRepair := g.spreadOverStates(perInspectedState{inspectedInRepair: 1})
+	notRepair := func(from, _ int) bool { return inRepair[from] == 0 }
+	exact, err := g.Chain.Only(lists.Range(g.Chain.Len()), notRepair, opts)
+	if err != nil {
+		return err
+	}
+	g.phaseTypeChain = g.Chain.On(exact)
 	return nil
 }
 
@@ -93,7 +102,7 @@ func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 			shift.At -= g.Chain.Period
 		}
 		// A state in repair jumps to state 0 with the probability end.Share. All other states stay as they are.
-		for i, share := range g.spreadOverStates([3]float64{inspectedInRepair: end.Share}) {
+		for i, share := range g.spreadOverStates(perInspectedState{inspectedInRepair: end.Share}) {
 			row := markov.Row{To: []int32{int32(i)}, Prob: []float64{1 - share}}
 			if share > 0 {
 				row.To = append(row.To, 0)
@@ -122,8 +131,8 @@ func withExponentialTimes(sys *model.System) *model.System {
 }
 
 // spreadOverStates returns, for each state of the chain, the element of byPartState for the state of the group's only
-// component. byPartState is indexed by inspectedUp, inspectedUndetected and inspectedInRepair.
-func (g *Group) spreadOverStates(byPartState [3]float64) []float64 {
+// component.
+func (g *Group) spreadOverStates(byPartState perInspectedState) []float64 {
 	part := g.Local(g.OnlyPart())
 	byState := make([]float64, g.Chain.Len())
 	for i := range byState {
@@ -144,6 +153,9 @@ func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 	}
 	probs, fails, recovers := g.Inspected.At(sinceInspection)
 	// A rate of the chain is 1/mean, so the weight is the true frequency times the mean.
-	weights := [3]float64{inspectedUp: fails * mode.Every.Mean(), inspectedInRepair: recovers * mode.Repair.Mean()}
+	weights := perInspectedState{
+		inspectedUp:       fails * mode.Every.Mean(),
+		inspectedInRepair: recovers * mode.Repair.Mean(),
+	}
 	return g.spreadOverStates(probs), g.spreadOverStates(weights)
 }

@@ -41,21 +41,7 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		return err
 	}
 	s.Modules = conditional.New(s.M, limits)
-	// rightByModules combines the node's own module with the success functions of its children.
-	s.rightByModules = memo.Func(func(node int) bdd.Ref {
-		n := &s.Sys.Nodes[node]
-		module := s.Modules.Module(own[node])
-		switch n.Kind {
-		case model.Else:
-			first := s.rightByModules(n.Children[0])
-			return s.Modules.Or(first, s.Modules.And(module, s.rightByModules(n.Children[1])))
-		case model.AtLeast:
-			return s.Modules.And(module, s.Modules.AtLeast(n.K, functionsOf(n.Children, s.rightByModules)))
-		case model.Series, model.Service:
-			return s.Modules.And(append(functionsOf(n.Children, s.rightByModules), module)...)
-		}
-		return module
-	})
+	s.rightByModules = memo.Func(func(node int) bdd.Ref { return s.combineModules(node, own[node]) })
 	// Build the functions of all targets now, so that all modules exist.
 	for _, t := range slices.Backward(s.Roots) {
 		s.rightByModules(t.Node)
@@ -68,6 +54,24 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		return ErrDependent
 	}
 	return s.Modules.Err()
+}
+
+// combineModules returns the success function of node in s.Modules. It combines own, the function in s.M of the node's
+// own module, with the success functions of its children.
+func (s *Structure) combineModules(node int, own bdd.Ref) bdd.Ref {
+	n := &s.Sys.Nodes[node]
+	module := s.Modules.Module(own)
+	switch n.Kind {
+	case model.Else: // the module is "the fallback covers the request"
+		first := s.rightByModules(n.Children[0])
+		second := s.rightByModules(n.Children[1])
+		return s.Modules.Or(first, s.Modules.And(module, second))
+	case model.AtLeast:
+		return s.Modules.And(module, s.Modules.AtLeast(n.K, functionsOf(n.Children, s.rightByModules)))
+	case model.Series, model.Service:
+		return s.Modules.And(append(functionsOf(n.Children, s.rightByModules), module)...)
+	}
+	return module
 }
 
 // findModules returns, by node, the function in s.M of the node's own module. For a leaf or a group of components, the
@@ -97,7 +101,9 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			s.right.add(node, []bdd.Ref{forAllRequests(own[node])}, n.Children)
 			// A leaf or group that nothing else depends on joins the module of this node.
 			for _, child := range n.Children {
-				if kind := s.Sys.Nodes[child].Kind; users[child] == 1 && (kind == model.Leaf || kind.IsGroup()) {
+				kind := s.Sys.Nodes[child].Kind
+				isLeafOrGroup := kind == model.Leaf || kind.IsGroup()
+				if isLeafOrGroup && users[child] == 1 {
 					own[node] = s.M.And(own[node], own[child])
 					own[child] = bdd.True
 				}
@@ -105,7 +111,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		case n.Kind == model.AtLeast:
 			s.answers[node].ok = s.M.And(forAllRequests(own[node]), s.M.AtLeast(n.K, functionsOf(n.Children, s.OK)))
 		case n.Kind == model.Else && own[node] == bdd.True:
-			own[node] = s.nodeCoins[node][0] // the fallback covers the request
+			own[node] = s.coinOf(node) // the fallback covers the request
 			first := s.OK(n.Children[0])
 			s.answers[node].ok = s.M.Or(first, s.M.And(forAllRequests(own[node]), s.OK(n.Children[1])))
 			// If the fallback adds no state in which all requests are served, the node's function equals that of the

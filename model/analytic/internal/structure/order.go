@@ -75,15 +75,18 @@ func (s *Structure) cellsInSeries() bool {
 		for _, node := range nodes {
 			aboveCell[node] = true
 			n := &s.Sys.Nodes[node]
-			// A node with a capacity limit (Loads) is more than an AND of its children.
-			conjunction := n.Loads == nil &&
-				(n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called)
-			if n.Kind != model.Leaf && !s.answeredByChainAlone(node) && !conjunction {
+			answersByItself := n.Kind == model.Leaf || s.answeredByChainAlone(node)
+			if !answersByItself && !isPlainAnd(n) {
 				return false
 			}
 		}
 	}
 	return true
+}
+
+// isPlainAnd reports whether n is a series, a service or a call, and has no capacity limit (Loads).
+func isPlainAnd(n *model.Node) bool {
+	return n.Loads == nil && (n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called)
 }
 
 // addVariablesBelow creates the variables of each of nodes and of everything below it. It skips the nodes that no
@@ -184,7 +187,7 @@ func (s *Structure) addOwnVariables(node int) {
 	case model.Called:
 		s.addCallVariable(node)
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Connected:
-		if n.Over != nil {
+		if n.Over != nil { // the members communicate over a network
 			s.answers[node] = s.networkAnswer(n)
 		} else {
 			s.answers[node] = s.memberGroupAnswer(node)

@@ -16,15 +16,15 @@ import (
 //
 // It sets s.err if there are more than maxLoadCases different shares, and returns no cases if s.err is already set.
 func (s *Structure) overflowCases(first int) (all []loadCase) {
-	early := earlyAnswers{Structure: s, known: map[int]answer{}}
 	if s.err != nil {
 		return nil
 	}
+	early := earlyAnswers{Structure: s, known: map[int]answer{}}
 	unanswered := s.answered(early.of(first)).Not()
 	// Each level is a set of states with the same probability P that a request gets no answer.
 	levels, found := s.M.Levels(unanswered, s.Coins, maxLoadCases)
 	if !found {
-		s.err = cmp.Or(s.err, s.M.Err(), error(errManyLoads))
+		s.fail(cmp.Or(s.M.Err(), error(errManyLoads)))
 	}
 	for _, level := range levels {
 		all = append(all, loadCase{load: level.P, when: level.States})
@@ -57,7 +57,9 @@ func (e earlyAnswers) of(node int) answer {
 		}
 		store := func(node int, a answer) { e.known[node] = a }
 		err := e.fixedPoint(e.nodeGraph.Components[c], e.of, canBeWrong, store)
-		e.err = cmp.Or(e.err, err)
+		if err != nil {
+			e.fail(err)
+		}
 	default:
 		e.known[node] = e.applyGate(node, e.of)
 	}
@@ -67,11 +69,13 @@ func (e earlyAnswers) of(node int) answer {
 // causesOverflow reports whether the requests that node fails may add to the load of a fallback.
 func (s *Structure) causesOverflow(node int) bool {
 	for i := range s.Sys.Nodes {
-		if n := &s.Sys.Nodes[i]; s.Reached[i] && n.TakesOverflow() {
-			for _, front := range n.Caches() { // includes the first sides of fallbacks
-				if slices.Contains(Below(s.Sys, front, nil), node) {
-					return true
-				}
+		n := &s.Sys.Nodes[i]
+		if !s.Reached[i] || !n.TakesOverflow() {
+			continue
+		}
+		for _, front := range n.Caches() { // includes the first sides of fallbacks
+			if slices.Contains(Below(s.Sys, front, nil), node) {
+				return true
 			}
 		}
 	}

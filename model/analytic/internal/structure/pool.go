@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic/internal/memo"
 	"nines/model/bdd"
 )
 
@@ -30,12 +29,10 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	if s.SameDraws { // a request must draw the same random number in every state
 		draw = s.commonDraw(n, loads)
 	}
-	// whenShedding uses the field ok to mean "the pool is overloaded". countPoolMembers then finds these states.
-	whenShedding := func(_ model.Shares, shed bool) answer { return answer{ok: Constant(shed)} }
 	for _, c := range loads {
 		a = s.ifThenElse(c.when, s.countPoolMembers(n, c, draw), a)
 		if n.Loads != nil {
-			sheds := s.countPoolMembers(n, c, whenShedding).ok
+			sheds := s.whenPool(n, c, func(_ model.Shares, shed bool) bool { return shed })
 			s.Shedding[node] = s.M.Or(s.Shedding[node], s.M.And(c.when, sheds))
 		}
 	}
@@ -67,11 +64,10 @@ func (s *Structure) independentDraws() poolOutcome {
 func (s *Structure) commonDraw(n *model.Node, loads []loadCase) poolOutcome {
 	var thresholds []float64
 	for _, c := range loads {
-		s.countPoolMembers(n, c, func(shares model.Shares, _ bool) answer {
+		for _, shares := range s.possibleShares(n, c) {
 			// The lowest numbers give no answer, the next ones a wrong answer, and the rest succeed.
 			thresholds = append(thresholds, shares.None, shares.None+shares.Wrong)
-			return answer{}
-		})
+		}
 	}
 	below := s.newUniformDraw(thresholds)
 	return func(shares model.Shares, _ bool) answer {
@@ -80,55 +76,102 @@ func (s *Structure) commonDraw(n *model.Node, loads []loadCase) poolOutcome {
 	}
 }
 
+// possibleShares lists the shares of requests that pool n can serve under load, while enough of its members answer.
+// The list may have duplicates.
+func (s *Structure) possibleShares(n *model.Node, load loadCase) (all []model.Shares) {
+	s.countPoolMembers(n, load, func(shares model.Shares, _ bool) answer {
+		all = append(all, shares)
+		return answer{}
+	})
+	return all
+}
+
+// whenPool returns the states in which enough members of pool n answer, and what the pool then does under load meets
+// the condition. The arguments of condition are those of a poolOutcome.
+func (s *Structure) whenPool(n *model.Node, load loadCase, condition func(shares model.Shares, shed bool) bool) bdd.Ref {
+	okIfMet := func(shares model.Shares, shed bool) answer { return answer{ok: Constant(condition(shares, shed))} }
+	return s.countPoolMembers(n, load, okIfMet).ok
+}
+
 // countPoolMembers returns the answer of pool n under load. It goes through all the ways to count the members by
 // condition, such as two up and one down. For a count with enough answering members, it calls outcome with the shares
 // that the pool then serves, and uses that answer in the states with that count. All other counts give no answer.
 func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolOutcome) answer {
-	type count struct {
-		model.Tally
-		capacity float64 // the total capacity of the members that answer
-	}
-	// answerAfter returns the answer as a function of the remaining members, given the count of the earlier members.
-	var answerAfter func(c count) answer
-	answerAfter = memo.Func(func(c count) (a answer) {
-		counted := c.Members()
-		mostAnswering := c.Answering() + len(n.Children) - counted // if all the remaining members answer
-		switch {
-		case mostAnswering < max(n.K, 1) || s.M.Err() != nil:
-			return answer{}
-		case counted == len(n.Children):
-			unlimited := n.Group(c.Tally) // the shares that the pool would serve without a capacity limit
-			if n.Loads == nil {
-				return outcome(unlimited, false)
-			}
-			// The load of higher priorities (ahead) gets capacity first. Requests that do not fit in the rest are shed.
-			shares := unlimited.ShedAfter(c.capacity, load.ahead, load.load)
-			return outcome(shares, shares != unlimited)
-		}
-		// Branch on the condition of the next member. Each branch overrides the earlier ones.
-		part := s.Sys.Nodes[n.Children[counted]].Part
-		branches := [...]struct {
-			condition model.Condition
-			when      bdd.Ref
-		}{
-			{model.Down, bdd.True},
-			{model.Lost, s.partConditions[part].lost}, // failed but not yet detected
-			{model.Wrong, s.partConditions[part].wrong},
-			{model.Up, s.works(part)},
-		}
-		for _, branch := range branches {
-			if branch.when == bdd.False {
-				continue
-			}
-			next := c
-			next.Add(branch.condition, 1)
-			if n.Loads != nil && branch.condition.Answers() {
-				// Carries is the capacity of the member.
-				next.capacity += s.Sys.Parts[part].Carries()
-			}
-			a = s.ifThenElse(branch.when, answerAfter(next), a)
-		}
+	p := &poolCounter{s: s, pool: n, load: load, outcome: outcome, known: map[memberCount]answer{}}
+	return p.answerAfter(memberCount{})
+}
+
+// A memberCount counts the first members of a pool by condition.
+type memberCount struct {
+	model.Tally
+	capacity float64 // the total capacity of the members that answer
+}
+
+// A poolCounter holds the arguments and the intermediate results of one call of countPoolMembers.
+type poolCounter struct {
+	s       *Structure
+	pool    *model.Node
+	load    loadCase
+	outcome poolOutcome
+	known   map[memberCount]answer // the results of answerAfter
+}
+
+// answerAfter returns the pool's answer as a function of the remaining members, given the count of the earlier members.
+func (p *poolCounter) answerAfter(c memberCount) answer {
+	a, known := p.known[c]
+	if known {
 		return a
-	})
-	return answerAfter(count{})
+	}
+	members := len(p.pool.Children)
+	mostAnswering := c.Answering() + members - c.Members() // if all the remaining members answer
+	switch {
+	case mostAnswering < max(p.pool.K, 1) || p.s.M.Err() != nil:
+		a = answer{}
+	case c.Members() == members:
+		a = p.answerOfAll(c)
+	default:
+		a = p.branchOnNextMember(c)
+	}
+	p.known[c] = a
+	return a
+}
+
+// answerOfAll returns the pool's answer in the states in which all its members have the count c.
+func (p *poolCounter) answerOfAll(c memberCount) answer {
+	unlimited := p.pool.Group(c.Tally) // the shares that the pool would serve without a capacity limit
+	if p.pool.Loads == nil {
+		const shed = false
+		return p.outcome(unlimited, shed)
+	}
+	// The load of higher priorities (ahead) gets capacity first. Requests that do not fit in the rest are shed.
+	shares := unlimited.ShedAfter(c.capacity, p.load.ahead, p.load.load)
+	return p.outcome(shares, shares != unlimited)
+}
+
+// branchOnNextMember returns answerAfter(c) by distinguishing the conditions of the first member that c does not count.
+func (p *poolCounter) branchOnNextMember(c memberCount) (a answer) {
+	s := p.s
+	part := s.Sys.Nodes[p.pool.Children[c.Members()]].Part
+	// Each branch overrides the earlier ones.
+	branches := [...]struct {
+		condition model.Condition
+		when      bdd.Ref
+	}{
+		{model.Down, bdd.True},
+		{model.Lost, s.partConditions[part].lost}, // failed but not yet detected
+		{model.Wrong, s.partConditions[part].wrong},
+		{model.Up, s.works(part)},
+	}
+	for _, branch := range branches {
+		if branch.when == bdd.False {
+			continue
+		}
+		next := c
+		next.Add(branch.condition, 1)
+		if p.pool.Loads != nil && branch.condition.Answers() {
+			next.capacity += s.Sys.Parts[part].Carries() // the capacity of the member
+		}
+		a = s.ifThenElse(branch.when, p.answerAfter(next), a)
+	}
+	return a
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
@@ -43,7 +42,8 @@ type countingGate struct {
 // is not a population, it returns its argument unchanged.
 func (b *Block) FromMember(member []float64) []float64 {
 	if b.Population != nil {
-		return b.Population.ValuesGiven(0, 0, member)
+		const known, working = 0, 0 // the state of no member is given
+		return b.Population.ValuesGiven(known, working, member)
 	}
 	return member
 }
@@ -57,8 +57,8 @@ func (p *Population) ValuesGiven(known, working int, member []float64) []float64
 	values := make([]float64, len(p.Thresholds)+1)
 	harder := bdd.Prob{Q: 1} // the probability that the previous threshold is met
 	for v, t := range p.Thresholds {
-		// Of the t.Of-known remaining members, at least t.Least-working must be up. Value 0 of a member is up.
-		below, at, above := binomial(t.Of-known, bdd.Prob{P: member[0], Q: Failed(member)}, t.Least-working)
+		// Of the t.Of-known remaining members, at least t.Least-working must be up.
+		below, at, above := binomial(t.Of-known, chanceOfUp(member), t.Least-working)
 		met := bdd.Prob{P: at + above, Q: below}
 		// Value v means that this threshold is met and the previous, harder one is not.
 		if met.P+harder.P <= met.Q+harder.Q { // subtract the smaller pair, which loses fewer digits
@@ -72,6 +72,9 @@ func (p *Population) ValuesGiven(known, working int, member []float64) []float64
 	return values
 }
 
+// chanceOfUp returns the probability that a member is up, given the distribution of its values. Value 0 is up.
+func chanceOfUp(member []float64) bdd.Prob { return bdd.Prob{P: member[0], Q: Failed(member)} }
+
 // FailuresFor returns the least number of members that must fail for the block to reach value, while no failure domain
 // is down. The value must be at least 1.
 func (p *Population) FailuresFor(value int) int {
@@ -84,7 +87,7 @@ func (p *Population) criticalProbs(member []float64) []float64 {
 	probs := make([]float64, len(p.Thresholds))
 	for i, t := range p.Thresholds {
 		// A member is critical if exactly t.Least-1 of the other members are up.
-		_, probs[i], _ = binomial(t.Of-1, bdd.Prob{P: member[0], Q: Failed(member)}, t.Least-1)
+		_, probs[i], _ = binomial(t.Of-1, chanceOfUp(member), t.Least-1)
 	}
 	return probs
 }
@@ -116,7 +119,7 @@ func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, member []float64
 // probability p. Each term follows from its neighbor, from the mode outward, and all are divided by their sum. Nothing
 // is subtracted, so each result keeps its relative precision however small it is.
 func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
-	const negligible = 0x1p-60
+	const negligible = 0x1p-60 // a share of a sum that is well below the precision of a float64
 	// Handle the cases in which the outcome is certain.
 	switch {
 	case k < 0, p.Q == 0 && k < n:
@@ -124,36 +127,45 @@ func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
 	case k > n, p.P == 0 && k > 0:
 		return 1, 0, 0
 	}
-	// add adds the term for i successes to its sum.
-	add := func(i int, term float64) {
-		switch {
-		case i < k:
-			below += term
-		case i == k:
-			at += term
-		default:
-			above += term
-		}
-	}
+	sums := binomialSums{k: k}
 	mode := min(int(float64(n+1)*p.P), n)
-	add(mode, 1)
-	// Add the terms above the mode, and then those below it. Each loop stops once the rest of its tail is negligible.
-	for i, w := mode, 1.0; i < n && w > 0; i++ {
-		if i > k && w*float64(n-i) < negligible*above {
+	sums.add(mode, 1)
+	// Add the terms above the mode, and then those below it. term is P(i successes) / P(mode successes). The terms
+	// fall, so term times their number bounds the rest of a tail. Each loop stops once that is negligible.
+	for i, term := mode, 1.0; i < n && term > 0; i++ {
+		if i > k && term*float64(n-i) < negligible*sums.above {
 			break
 		}
-		w *= float64(n-i) * p.P / (float64(i+1) * p.Q)
-		add(i+1, w)
+		term *= float64(n-i) * p.P / (float64(i+1) * p.Q)
+		sums.add(i+1, term)
 	}
-	for i, w := mode, 1.0; i > 0 && w > 0; i-- {
-		if i < k && w*float64(i) < negligible*below {
+	for i, term := mode, 1.0; i > 0 && term > 0; i-- {
+		if i < k && term*float64(i) < negligible*sums.below {
 			break
 		}
-		w *= float64(i) * p.Q / (float64(n-i+1) * p.P)
-		add(i-1, w)
+		term *= float64(i) * p.Q / (float64(n-i+1) * p.P)
+		sums.add(i-1, term)
 	}
-	all := below + at + above
-	return below / all, at / all, above / all
+	all := sums.below + sums.at + sums.above
+	return sums.below / all, sums.at / all, sums.above / all
+}
+
+// binomialSums holds the sums of the terms for fewer than k, exactly k and more than k successes.
+type binomialSums struct {
+	k                int
+	below, at, above float64
+}
+
+// add adds the term for the given number of successes to its sum.
+func (s *binomialSums) add(successes int, term float64) {
+	switch {
+	case successes < s.k:
+		s.below += term
+	case successes == s.k:
+		s.at += term
+	default:
+		s.above += term
+	}
 }
 
 // addPopulationVariables creates the block of a population and its variables, after the variables of the failure
@@ -163,59 +175,93 @@ func (s *Structure) addPopulationVariables(p *Population) {
 		return
 	}
 	for i, section := range p.Sections {
-		p.Sections[i].Spared = s.addDomainVariables(section.Parts[0], s.Sys.Parts[section.Parts[0]].Place)
+		member := section.Parts[0] // all members of a section have the same domain and causes
+		p.Sections[i].Spared = s.addDomainVariables(member, s.Sys.Parts[member].Place)
 	}
 	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: p.One.Pi}}
 	if len(p.One.Pi) > 1 { // otherwise the members never fail
 		b.Pi = b.FromMember(p.One.Pi)
-		// These are the frequencies with which one member leaves and enters value 0, in which it is up.
-		failures, repairs := p.One.Leaving(0), p.One.Entering(0)
-		// A threshold is crossed when a critical member fails or is repaired.
-		for v, critical := range p.criticalProbs(p.One.Pi) {
-			// This is the mean number of critical members.
-			members := critical * float64(p.Thresholds[v].Of)
-			if failures+repairs > 0 {
-				b.Moves = append(b.Moves,
-					renewal.Move{From: v, To: v + 1, Rate: members * failures},
-					renewal.Move{From: v + 1, To: v, Rate: members * repairs},
-				)
-			}
-		}
+		b.Moves = p.thresholdCrossings()
 	}
 	p.block = b
 	s.addBlock(b)
 }
 
+// thresholdCrossings returns the steady-state moves between the values of the population's block. A threshold is
+// crossed when a critical member fails or is repaired.
+func (p *Population) thresholdCrossings() (moves []renewal.Move) {
+	// These are the frequencies with which one member leaves and enters value 0, in which it is up.
+	failures, repairs := p.One.Leaving(0), p.One.Entering(0)
+	for v, critical := range p.criticalProbs(p.One.Pi) {
+		criticalMembers := critical * float64(p.Thresholds[v].Of) // their mean number
+		if failures+repairs > 0 {
+			moves = append(moves,
+				renewal.Move{From: v, To: v + 1, Rate: criticalMembers * failures},
+				renewal.Move{From: v + 1, To: v, Rate: criticalMembers * repairs},
+			)
+		}
+	}
+	return moves
+}
+
 // enoughChildrenUp returns the Boolean function "at least gate.k children of gate are up". The slice others has the
 // function of each of gate.otherChildren.
 func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.Ref {
-	// Branch on each of others, then on whether each section is spared, and finally test a threshold.
-	type state struct {
-		step    int // the number of others and sections passed
-		members int // the number of members in the sections spared so far
-		needed  int // the number of children still needed
+	b := &gateBuilder{s: s, gate: gate, others: others, known: map[gateProgress]bdd.Ref{}}
+	return b.from(gateProgress{needed: gate.k})
+}
+
+// A gateBuilder builds the function of a countingGate. It branches on each of the other children, then on whether each
+// section is spared, and finally tests a threshold.
+type gateBuilder struct {
+	s      *Structure
+	gate   *countingGate
+	others []bdd.Ref                // the function of each of gate.otherChildren
+	known  map[gateProgress]bdd.Ref // the results of from
+}
+
+// A gateProgress sums up the branches that a gateBuilder has taken so far.
+type gateProgress struct {
+	others   int // the number of other children passed
+	sections int // the number of sections passed
+	members  int // the number of members in the sections spared so far
+	needed   int // the number of children still needed
+}
+
+// from returns the Boolean function "enough children are up", given the branches taken so far.
+func (b *gateBuilder) from(at gateProgress) bdd.Ref {
+	f, known := b.known[at]
+	if !known {
+		f = b.branch(at)
+		b.known[at] = f
 	}
-	var from func(state) bdd.Ref
-	from = memo.Func(func(at state) bdd.Ref {
-		section := at.step - len(others)
-		ifUp, ifDown := at, at
-		ifUp.step++
-		ifDown.step++
-		switch {
-		case at.needed <= 0:
-			return bdd.True
-		case section < 0: // at.step is still among others
-			ifUp.needed--
-			return s.M.Ite(others[at.step], from(ifUp), from(ifDown))
-		case section < len(gate.Sections):
-			ifUp.members += len(gate.Sections[section].Parts)
-			return s.M.Ite(gate.Sections[section].Spared, from(ifUp), from(ifDown))
-		case at.members < at.needed:
-			return bdd.False
-		}
-		threshold := slices.Index(gate.Thresholds, process.Threshold{Of: at.members, Least: at.needed})
-		// The threshold is met as long as the block's value does not exceed its index.
-		return s.When(gate.block, func(v int) bool { return v <= threshold })
-	})
-	return from(state{needed: gate.k})
+	return f
+}
+
+// branch computes from(at).
+func (b *gateBuilder) branch(at gateProgress) bdd.Ref {
+	if at.needed <= 0 {
+		return bdd.True
+	}
+	if at.others < len(b.others) {
+		ifDown := at
+		ifDown.others++
+		ifUp := ifDown
+		ifUp.needed--
+		return b.s.M.Ite(b.others[at.others], b.from(ifUp), b.from(ifDown))
+	}
+	if at.sections < len(b.gate.Sections) {
+		section := b.gate.Sections[at.sections]
+		ifDown := at
+		ifDown.sections++
+		ifSpared := ifDown
+		ifSpared.members += len(section.Parts)
+		return b.s.M.Ite(section.Spared, b.from(ifSpared), b.from(ifDown))
+	}
+	if at.members < at.needed {
+		return bdd.False
+	}
+	threshold := slices.Index(b.gate.Thresholds, process.Threshold{Of: at.members, Least: at.needed})
+	// The threshold is met as long as the block's value does not exceed its index.
+	return b.s.When(b.gate.block, func(v int) bool { return v <= threshold })
 }

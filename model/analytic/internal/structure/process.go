@@ -96,27 +96,43 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 	if !oneActive || n.CapacityVaries() || len(n.Children) != len(g.Parts) {
 		return nil, 0
 	}
-	// Waiting describes the failover. Succeeds.Q is the probability that it fails, and Rate the speed of aging.
-	w := n.Waiting
-	if w.Detect.Mean()+w.Switch.Mean() > 0 || w.Succeeds.Q > 0 {
-		return nil, 0 // a failover takes time or can fail
+	failover := n.Waiting
+	takesTime := failover.Detect.Mean()+failover.Switch.Mean() > 0
+	canFail := failover.Succeeds.Q > 0
+	if takesTime || canFail {
+		return nil, 0
 	}
-	// notFinal is true for a failed state that is not simply "down for good". Clocks are the transitions out of it.
-	notFinal := func(s model.State) bool { return s.Condition != model.Down || len(s.Clocks) > 0 }
 	for _, child := range n.Children {
-		if g.System.Nodes[child].Kind != model.Leaf {
+		member := &g.System.Nodes[child]
+		if member.Kind != model.Leaf {
 			return nil, 0
 		}
-		p := &g.System.Parts[g.System.Nodes[child].Part]
-		// onlyRunning is true if the member has a failure mode that is declared `while running`.
-		onlyRunning := slices.ContainsFunc(p.Automaton.States[0].Clocks, func(k model.Clock) bool { return k.Running })
-		// A Static member has only a failure probability, and no lifetime.
-		if p.Static != nil || onlyRunning || slices.ContainsFunc(p.Automaton.States[1:], notFinal) {
+		p := &g.System.Parts[member.Part]
+		if !isPlainSpare(p) {
 			return nil, 0
 		}
 		lives = append(lives, p.Automaton.States[0].Laws())
 	}
-	return lives, w.Rate
+	return lives, n.Waiting.Rate
+}
+
+// isPlainSpare reports whether component p has a lifetime, after which it is down for good, and has no failure mode
+// that is declared `while running`.
+func isPlainSpare(p *model.Part) bool {
+	if p.Static != nil { // it has only a failure probability
+		return false
+	}
+	// Clocks are the transitions out of a state.
+	up, failed := p.Automaton.States[0], p.Automaton.States[1:]
+	if slices.ContainsFunc(up.Clocks, func(c model.Clock) bool { return c.Running }) {
+		return false
+	}
+	for _, state := range failed {
+		if state.Condition != model.Down || len(state.Clocks) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // SinglePart returns the index of the component that b represents, if b is a single component, with or without

@@ -234,7 +234,7 @@ func (s *Structure) setLongRunWeights() {
 	s.callChance = s.Weights.Chance(calls)
 	s.BlockOf = make([]*Block, s.M.Vars())
 	for _, b := range s.Blocks {
-		// A block takes up b.bits consecutive variables.
+		// A block takes up len(b.bits) consecutive variables.
 		for i := range b.bits {
 			s.BlockOf[b.First+i] = b
 		}
@@ -243,6 +243,16 @@ func (s *Structure) setLongRunWeights() {
 
 // Err returns the error of the diagram if it has reached a limit, or else the error of the context, if any.
 func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
+
+// fail records err in s.err, unless an earlier error is already there.
+func (s *Structure) fail(err error) {
+	if s.err == nil {
+		s.err = err
+	}
+}
+
+// hasGroups reports whether the targets depend on any dependence group.
+func (s *Structure) hasGroups() bool { return s.partReferences != nil }
 
 // trackLowestUpAt lowers s.lowestUpAt to share, if that is smaller and strictly between 0 and 1. The argument is an
 // `up at` threshold: the share of requests that must succeed for a node to count as up.
@@ -253,9 +263,8 @@ func (s *Structure) trackLowestUpAt(share float64) {
 	}
 }
 
-// markReached sets s.Reached for node and the nodes below it. It also records which conditions of components can be
-// observed: a quorum distinguishes stale members from others, and a pool distinguishes members with an undetected
-// failure from those that are known to be down.
+// markReached sets s.Reached for node and the nodes below it. For each of them, it also updates s.lowestUpAt and
+// s.observableConditions.
 func (s *Structure) markReached(node int) {
 	if s.Reached[node] {
 		return
@@ -270,21 +279,27 @@ func (s *Structure) markReached(node int) {
 	}
 	if !s.answeredByChainAlone(node) {
 		below = slices.Concat(below, n.Children, n.Uses)
-		for _, child := range n.Children {
-			part := s.Sys.Nodes[child].Part
-			switch n.Kind {
-			case model.Quorum:
-				s.observableConditions[part] |= ObservesStale
-			case model.Pool:
-				// A member also appears to have an undetected failure if a failure domain around it has one.
-				for _, p := range s.Sys.WithEnclosing(part) {
-					s.observableConditions[p] |= ObservesLost
-				}
-			}
-		}
+		s.markObservableConditions(n)
 	}
 	for _, child := range below {
 		s.markReached(child)
+	}
+}
+
+// markObservableConditions records which conditions of its members n can observe. A quorum distinguishes stale members
+// from others, and a pool distinguishes members with an undetected failure from those that are known to be down.
+func (s *Structure) markObservableConditions(n *model.Node) {
+	for _, child := range n.Children {
+		part := s.Sys.Nodes[child].Part
+		switch n.Kind {
+		case model.Quorum:
+			s.observableConditions[part] |= ObservesStale
+		case model.Pool:
+			// A member also appears to have an undetected failure if a failure domain around it has one.
+			for _, p := range s.Sys.WithEnclosing(part) {
+				s.observableConditions[p] |= ObservesLost
+			}
+		}
 	}
 }
 
@@ -310,8 +325,10 @@ func (s *Structure) HasNot() bool {
 // stop returns true. stop may be nil.
 func Below(sys *model.System, root int, stop func(node int) bool) []int {
 	seen := map[int]bool{}
-	for queue := []int{root}; len(queue) > 0; queue = queue[1:] {
+	queue := []int{root}
+	for len(queue) > 0 {
 		node := queue[0]
+		queue = queue[1:]
 		if seen[node] {
 			continue
 		}

@@ -120,24 +120,25 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 // The second result is nil unless one of these distributions is a time to failure. It then lists all groups with an
 // approximation, because their results are unusable (see package longrun).
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
-	if s.partReferences == nil { // the structure has no dependence groups
+	if !s.hasGroups() {
 		return nil, nil
 	}
-	lifetimes := false
+	var approximated []*Group
+	approximatesLifetime := false
 	for _, b := range s.Support(t.Functions()...) {
 		if b.Group == nil || b.IsCertain() {
 			continue
 		}
 		if names, ages := b.Group.Chain.Approximated(); len(names) > 0 {
 			laws = append(laws, names...)
-			ageing = append(ageing, b.Group)
-			lifetimes = lifetimes || ages
+			approximated = append(approximated, b.Group)
+			approximatesLifetime = approximatesLifetime || ages
 		}
 	}
-	if !lifetimes {
-		ageing = nil
+	if approximatesLifetime {
+		return laws, approximated
 	}
-	return laws, ageing
+	return laws, nil
 }
 
 // Neglected returns a note for the report if scheduled maintenance on t may be delayed by other maintenance, and ""
@@ -174,11 +175,8 @@ func BuildExact(
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, b := range s.Blocks {
-		// A chain that omits states is not exact.
-		if b.Group != nil && b.Group.Truncated != model.None {
-			return nil, nil, markov.ErrSize
-		}
+	if slices.ContainsFunc(s.Blocks, (*Block).isTruncated) { // a chain that omits states is not exact
+		return nil, nil, markov.ErrSize
 	}
 	t := s.NewTarget(root)
 	s.FindBlocks(t)

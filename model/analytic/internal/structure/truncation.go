@@ -31,9 +31,7 @@ type Truncation struct {
 // system and not from the diagram, since a target can depend on a group even if none of the group's kept states
 // affects it.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
-	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
-	hasGroups := s.partReferences != nil
-	if !hasGroups || !slices.ContainsFunc(s.Blocks, isTruncated) {
+	if !s.hasGroups() || !slices.ContainsFunc(s.Blocks, (*Block).isTruncated) {
 		return nil
 	}
 	relevant := s.Sys.Relevant([]model.Target{root})
@@ -47,7 +45,7 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 			blocks = append(blocks, b)
 		}
 	}
-	if !slices.ContainsFunc(blocks, isTruncated) {
+	if !slices.ContainsFunc(blocks, (*Block).isTruncated) {
 		return nil
 	}
 	t := &Truncation{Followed: bdd.True}
@@ -56,7 +54,7 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 		for _, m := range b.Moves {
 			moveRate += m.Rate
 		}
-		if !isTruncated(b) {
+		if !b.isTruncated() {
 			continue
 		}
 		g := b.Group

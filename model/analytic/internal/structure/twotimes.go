@@ -15,7 +15,7 @@ type TwoTimes struct {
 
 	rank         []int // by variable: 1 + its position among the variables of the two functions, or 0
 	lastChanging int   // the rank of the last variable whose block may change
-	pairs        map[[2]bdd.Ref]*functionPair
+	pairs        map[pairKey]*functionPair
 	root         *functionPair
 	never        functionPair // represents all pairs with probability 0
 	always       functionPair // the pair of true and false
@@ -28,6 +28,9 @@ type TwoTimes struct {
 	since   []int // by rank: the first round after the latest Set of a block with that rank or a higher one
 	lastSet int   // the highest rank of any block that was passed to Set since the last round
 }
+
+// A pairKey holds the function that must be true now and the function that must be false later.
+type pairKey struct{ now, then bdd.Ref }
 
 // A functionPair holds what remains of the two functions once the values of some leading blocks are fixed.
 type functionPair struct {
@@ -51,7 +54,7 @@ func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi
 		changes: changes,
 		pi:      pi,
 		rank:    make([]int, s.M.Vars()),
-		pairs:   map[[2]bdd.Ref]*functionPair{},
+		pairs:   map[pairKey]*functionPair{},
 		always:  functionPair{probability: 1},
 		joint:   make([][][]float64, s.M.Vars()),
 		since:   make([]int, len(support)+1),
@@ -94,11 +97,13 @@ func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
 	if now == bdd.False || then == bdd.True {
 		return &t.never
 	}
-	if p, known := t.pairs[[2]bdd.Ref{now, then}]; known {
+	key := pairKey{now: now, then: then}
+	if p, known := t.pairs[key]; known {
 		return p
 	}
 	top := t.earlier(t.s.M.Top(now), t.s.M.Top(then)) // the variable to branch on
-	if top < 0 {                                      // both functions are constant
+	bothConstant := top < 0
+	if bothConstant {
 		return &t.always
 	}
 	// Equal functions stay equal if none of their remaining blocks can change.
@@ -112,7 +117,7 @@ func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
 		combinations *= len(p.ifThen)
 	}
 	p.next = make([]*functionPair, combinations)
-	t.pairs[[2]bdd.Ref{now, then}] = p
+	t.pairs[key] = p
 	return p
 }
 
@@ -138,28 +143,30 @@ func (t *TwoTimes) probabilityOf(p *functionPair, left *int) float64 {
 		return p.probability
 	}
 	*left--
-	// given returns the probability if the block has the value i now and j later. k is the index into p.next.
-	given := func(k, i, j int) float64 {
-		if p.next[k] == nil {
-			p.next[k] = t.pairOf(p.ifNow[i], p.ifThen[j])
-		}
-		return t.probabilityOf(p.next[k], left)
-	}
 	sum := 0.0
-	joint := t.joint[p.block.First]
-	if joint == nil { // the block keeps its value
-		for i, q := range t.pi(p.block) {
-			sum += q * given(i, i, i)
+	if joint := t.joint[p.block.First]; joint == nil { // the block keeps its value
+		for value, q := range t.pi(p.block) {
+			sum += q * t.probabilityOf(t.successor(p, value, value, value), left)
 		}
-	}
-	for i, row := range joint {
-		for j, q := range row {
-			if q > 0 {
-				sum += q * given(i*len(row)+j, i, j)
+	} else {
+		for now, row := range joint {
+			for then, q := range row {
+				if q > 0 {
+					slot := now*len(row) + then
+					sum += q * t.probabilityOf(t.successor(p, slot, now, then), left)
+				}
 			}
 		}
 	}
 	p.probability = sum
 	p.round = t.round
 	return sum
+}
+
+// successor returns what remains of p if its block has the given values now and later. It caches that in p.next[slot].
+func (t *TwoTimes) successor(p *functionPair, slot, valueNow, valueThen int) *functionPair {
+	if p.next[slot] == nil {
+		p.next[slot] = t.pairOf(p.ifNow[valueNow], p.ifThen[valueThen])
+	}
+	return p.next[slot]
 }

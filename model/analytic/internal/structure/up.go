@@ -22,6 +22,9 @@ func (s *Structure) Delivered(node int) bdd.Ref {
 	return s.callChance.Possible(s.M.And(s.OK(node), s.noCallLost))
 }
 
+// allRequests is the `up at` threshold of a node that is up only while all requests succeed.
+const allRequests = 0
+
 // An upKey holds the arguments of Structure.Up.
 type upKey struct {
 	node      int
@@ -40,7 +43,7 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 func (s *Structure) findUp(key upKey) bdd.Ref {
 	f := s.Delivered(key.node)
 	switch {
-	case key.threshold == 0 || key.threshold == 1:
+	case key.threshold == allRequests || key.threshold == 1:
 		someFail := s.Chance.Possible(f.Not()) // the states in which some requests fail
 		return someFail.Not()
 	case key.threshold <= model.UpTolerance:
@@ -75,10 +78,7 @@ func (s *Structure) FindFull() error {
 			n := &s.Sys.Nodes[node]
 			var own []bdd.Ref // what the node needs to be full, besides full dependencies
 			if n.Kind == model.Service {
-				// A request is admitted unless a bad deploy or an overload of this service fails it.
-				rejectsSome := s.Chance.Possible(s.Admitted[node].Not()) // the states in which some requests are not admitted
-				// A full service admits every request. Even then, it is degraded while a bad deploy is live or it sheds load.
-				own = []bdd.Ref{rejectsSome.Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
+				own = s.ownConditionsForFull(node)
 			}
 			// Record the AND of these and of the hard (Children) and soft (Uses) dependencies. It is built on demand.
 			s.full.add(node, own, slices.Concat(n.Children, n.Uses))
@@ -98,4 +98,12 @@ func (s *Structure) FindFull() error {
 		}
 	}
 	return s.M.Err()
+}
+
+// ownConditionsForFull returns what the service at node needs to be full, besides full dependencies. It must admit
+// every request, have no live bad deploy, and shed no load.
+func (s *Structure) ownConditionsForFull(node int) []bdd.Ref {
+	// A request is admitted unless a bad deploy or an overload of this service fails it.
+	rejectsSome := s.Chance.Possible(s.Admitted[node].Not())
+	return []bdd.Ref{rejectsSome.Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
 }

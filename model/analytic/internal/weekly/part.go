@@ -29,6 +29,14 @@ const (
 	withoutFailures = true
 )
 
+// waiting returns the index in the chain of the waiting copy of a state of the automaton.
+func (p *partRepairedInShifts) waiting(state int) int { return state + len(p.States) }
+
+// shiftOf returns the hours of the crew that ends a state of the automaton, or nil if the state can end at any time.
+func (p *partRepairedInShifts) shiftOf(state int) *model.Shift {
+	return p.States[state].Clocks[0].Shift
+}
+
 // generator returns the chain's generator matrix at time t of the week, in seconds. Outside its hours, a crew that is
 // not on call makes no progress, and a new failure with an on-call crew enters the waiting copy of its state. Waiting
 // states have no transitions here. If onlyRecovers is set, failures from the up state are left out.
@@ -47,8 +55,9 @@ func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dens
 			to := c.To
 			rate := 1 / c.Law.Mean()
 			// Outside the hours of an on-call repair, the part enters the waiting copy of the state.
-			if shift := p.States[to].Clocks[0].Shift; shift != nil && shift.OnCall && !shift.Hours.Open(t) {
-				to += n
+			// Outside the hours of an on-call repair, the part enters the waiting copy of the state.
+			if shift := p.shiftOf(to); shift != nil && shift.OnCall && !shift.Hours.Open(t) {
+				to = p.waiting(to)
 			}
 			q.Set(i, to, q.At(i, to)+rate)
 			q.Set(i, i, q.At(i, i)-rate)
@@ -66,9 +75,10 @@ func (p *partRepairedInShifts) transitions(t, length float64, onlyRecovers bool)
 	q.Scale(length, p.generator(t, onlyRecovers))
 	after.Exp(&q)
 	after.Apply(func(_, _ int, x float64) float64 { return max(0, x) }, &after) // removes negative rounding errors
-	for i, s := range p.States {
-		if shift := s.Clocks[0].Shift; shift == nil || shift.Hours.Open(t) { // a waiting part stops waiting at t
-			after.SetRow(len(p.States)+i, after.RawRowView(i))
+	for i := range p.States {
+		// If the crew is on duty, a waiting part stops waiting at t, and then behaves like a part in state i.
+		if shift := p.shiftOf(i); shift == nil || shift.Hours.Open(t) {
+			after.SetRow(p.waiting(i), after.RawRowView(i))
 		}
 	}
 	return &after

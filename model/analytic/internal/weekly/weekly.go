@@ -36,6 +36,7 @@ type week struct {
 	hourBoundaries  []float64            // the times at which hours begin or end, from 0 to the end of the week
 	fastestRate     float64              // upper bound on the rate at which any of parts leaves a state
 	subsystemByLoad []*outside.Subsystem // the decision diagram of the target under each of the different loads
+	closedFor       float64              // for how many seconds the target has been closed; 0 within its hours
 
 	// parts is keyed by the first state of a part's automaton (its state machine), so that replicas share one entry.
 	parts map[*model.State]*partRepairedInShifts
@@ -167,47 +168,72 @@ func (w *week) partOf(part int) *partRepairedInShifts {
 	return w.parts[&w.sys.Parts[part].Automaton.States[0]]
 }
 
+// A span is a stretch of the week in which no hours begin or end. Its times are in seconds.
+type span struct {
+	from, length float64
+	open         bool // the span lies within the target's opening hours
+}
+
+// spans divides the week into spans, in order.
+func (w *week) spans() []span {
+	var all []span
+	for k := range len(w.hourBoundaries) - 1 {
+		from, to := w.hourBoundaries[k], w.hourBoundaries[k+1]
+		all = append(all, span{from: from, length: to - from, open: w.target.Hours.Open(from)})
+	}
+	return all
+}
+
 // integrate accumulates the measures over the target's opening hours in w.Sums, including the outages that are in
-// progress at an opening. It passes through the week twice. The first pass only finds the state in which the previous
-// week ends.
+// progress at an opening.
 func (w *week) integrate() error {
-	closedFor := 0.0 // how long the target has been closed; 0 within its hours
-	for pass := range 2 {
-		accumulates := pass == 1
-		for k, from := range w.hourBoundaries[:len(w.hourBoundaries)-1] {
-			length := w.hourBoundaries[k+1] - from
-			open := w.target.Hours.Open(from)
-			if open && accumulates {
-				s, err := w.underLoads(w.sys.LoadsAt(from))
-				if err != nil {
-					return err
-				}
-				if closedFor > 0 {
-					w.addOpening(s, from, closedFor)
-				}
-				w.addSpan(s, from, length)
-				if err := s.Err(); err != nil {
-					return err
-				}
-			}
-			for _, p := range w.parts {
-				// The target was open until now. In case it closes now, restart the distribution without new failures.
-				if closedFor == 0 {
-					p.sinceClosing = p.distribution
-				}
-				p.distribution = p.advance(p.distribution, from, length, withFailures)
-				if !open {
-					p.sinceClosing = p.advance(p.sinceClosing, from, length, withoutFailures)
-				}
-			}
-			if open {
-				closedFor = 0
-			} else {
-				closedFor += length
+	spans := w.spans()
+	// Pass through the week once, only to find the state in which the previous week ends.
+	for _, s := range spans {
+		w.advanceThrough(s)
+	}
+	for _, s := range spans {
+		if s.open {
+			if err := w.accumulate(s); err != nil {
+				return err
 			}
 		}
+		w.advanceThrough(s)
 	}
 	return nil
+}
+
+// accumulate adds the measures of the open span s to the totals in w. If the target opens at the start of s, that
+// includes the outages that are then in progress.
+func (w *week) accumulate(s span) error {
+	subsystem, err := w.underLoads(w.sys.LoadsAt(s.from))
+	if err != nil {
+		return err
+	}
+	if w.closedFor > 0 {
+		w.addOpening(subsystem, s.from, w.closedFor)
+	}
+	w.addSpan(subsystem, s.from, s.length)
+	return subsystem.Err()
+}
+
+// advanceThrough moves w.parts and w.closedFor from the start of s to its end.
+func (w *week) advanceThrough(s span) {
+	for _, p := range w.parts {
+		// The target was open until now. In case it closes now, restart the distribution without new failures.
+		if w.closedFor == 0 {
+			p.sinceClosing = p.distribution
+		}
+		p.distribution = p.advance(p.distribution, s.from, s.length, withFailures)
+		if !s.open {
+			p.sinceClosing = p.advance(p.sinceClosing, s.from, s.length, withoutFailures)
+		}
+	}
+	if s.open {
+		w.closedFor = 0
+	} else {
+		w.closedFor += s.length
+	}
 }
 
 // underLoads returns the target's subsystem under the loads of sys, which must differ from w.sys only in its loads.
@@ -352,18 +378,22 @@ func (w *week) report() *result.Report {
 		r.Basis = value.Basis{Note: outside.Prolonged, Estimated: true}
 		r.AddOutages(rate(w.Outages), rate(w.Complete), up)
 		// The rates are per unit of open time, but the target is open for only a share of each year.
-		openShare := w.target.Hours.Share()
-		for i := range r.Values {
-			if v := &r.Values[i]; v.Measure.Unit() == "1/y" {
-				v.Value *= openShare
-				v.Low *= openShare
-				v.High *= openShare
-			}
-		}
+		scaleYearlyValues(r.Values, w.target.Hours.Share())
 	}
 	r.Conclude()
 	if w.tally != nil {
 		w.tally.Report(r, r.Down*w.target.Year())
 	}
 	return r
+}
+
+// scaleYearlyValues multiplies each of values that is a number per year by factor, together with its bounds.
+func scaleYearlyValues(values []model.Value, factor float64) {
+	for i := range values {
+		if v := &values[i]; v.Measure.Unit() == "1/y" {
+			v.Value *= factor
+			v.Low *= factor
+			v.High *= factor
+		}
+	}
 }
