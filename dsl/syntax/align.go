@@ -17,21 +17,26 @@ const (
 // align replaces the tabs with spaces, so that the cells and trailing comments of similar neighboring lines form
 // columns.
 //
-// The field kind of a line is its sort of statement, such as "param", or "{" for any statement with a body. Lines of
-// the same kind align their first cells. The field inner is the sort of clause on the line, such as "fails". Lines that
-// agree in both fields align all their cells. An empty field matches nothing.
+// For example, these lines agree in statementKind and clauseKind, so all their cells are aligned:
+//
+//	component db    { fails every 90d repair 1h }
+//	component cache { fails every 7d  repair 5m }
+//
+// Lines that agree only in statementKind align only their first cells. A line with an empty kind is not aligned.
 func align(lines []line) []byte {
 	rows := make([][]string, len(lines))
 	for i, l := range lines {
 		rows[i] = l.cells()
 	}
 
-	sameKind := func(a, b line) bool { return a.kind != "" && a.kind == b.kind }
+	sameKind := func(a, b line) bool { return a.statementKind != "" && a.statementKind == b.statementKind }
 	forEachBlock(lines, sameKind, func(start, end int) {
 		padColumn(rows[start:end], 0, maxHeadWidth)
 	})
 
-	sameColumns := func(a, b line) bool { return a.inner != "" && a.kind == b.kind && a.inner == b.inner }
+	sameColumns := func(a, b line) bool {
+		return a.clauseKind != "" && a.statementKind == b.statementKind && a.clauseKind == b.clauseKind
+	}
 	forEachBlock(lines, sameColumns, func(start, end int) {
 		column := 1
 		for padColumn(rows[start:end], column, maxCellWidth) {
@@ -51,10 +56,11 @@ func align(lines []line) []byte {
 
 	var out bytes.Buffer
 	for i, l := range lines {
-		if l.blank { // a blank line comes before l
+		if l.blankBefore {
 			out.WriteString("\n")
 		}
-		out.WriteString(strings.Repeat(tab, l.indent) + rows[i][0])
+		code := rows[i][0]
+		out.WriteString(strings.Repeat(indentUnit, l.indent) + code)
 		if commented(l) {
 			out.WriteString("  ")
 		}
@@ -63,19 +69,17 @@ func align(lines []line) []byte {
 	return out.Bytes()
 }
 
-// cells splits the text of the line at the tabs that take part in alignment: all tabs if l.inner is set, only the first
-// tab if just l.kind is set, and none otherwise. The other tabs become spaces.
+// cells splits the text of the line into the pieces that are aligned. A tab that does not separate two such pieces
+// becomes a space.
 func (l line) cells() []string {
-	limit := 1 // the largest number of cells
-	if l.inner != "" {
-		limit = -1 // split at every tab
-	} else if l.kind != "" {
-		limit = 2 // only the first cell is aligned
+	if l.clauseKind != "" { // every piece is aligned
+		return strings.Split(l.text, "\t")
 	}
-	cells := strings.SplitN(l.text, "\t", limit)
-	last := len(cells) - 1
-	cells[last] = strings.ReplaceAll(cells[last], "\t", " ")
-	return cells
+	head, rest, hasTab := strings.Cut(l.text, "\t")
+	if l.statementKind != "" && hasTab { // only the first piece is aligned
+		return []string{head, strings.ReplaceAll(rest, "\t", " ")}
+	}
+	return []string{strings.ReplaceAll(l.text, "\t", " ")}
 }
 
 // forEachBlock divides the lines into blocks, and calls f for each block lines[start:end]. The lines of a block have
@@ -85,7 +89,7 @@ func forEachBlock(lines []line, alike func(a, b line) bool, f func(start, end in
 		end := start + 1
 		for end < len(lines) {
 			next := lines[end]
-			if next.blank || next.indent != lines[start].indent || !alike(lines[end-1], next) {
+			if next.blankBefore || next.indent != lines[start].indent || !alike(lines[end-1], next) {
 				break
 			}
 			end++

@@ -11,27 +11,41 @@ const (
 // A batcher groups the tokens of a source into batches of whole statements, so that only one batch is in
 // memory at a time. If a statement is too long or too deeply nested, the batcher reports an error and
 // drops the rest of that statement.
-//
-// The batcher stays two significant tokens ahead of the one that it examines, because it takes three
-// tokens to recognize the start of a statement. A significant token is one that is neither space nor
-// comment.
 type batcher struct {
 	*scanner
-	comments     []*Comment      // all comments so far
-	tokens       []lexer.Token   // tokens that have been scanned but not yet returned in a batch
-	ahead        [3]indexedToken // the last three significant tokens; ahead[0] is being examined
-	before       lexer.Token     // the significant token before ahead[0]
-	depth        int             // number of open brackets of any kind
-	braces       int             // number of open braces
-	domains      int             // number of open bodies of domains and services, which can hold statements
-	awaitsDomain bool            // the current statement declares a domain or service whose "{" has not been seen yet
-	start        int             // index in tokens of the start of the current statement
+	comments []*Comment    // all comments so far
+	tokens   []lexer.Token // tokens that have been scanned but not yet returned in a batch
+	window   tokenWindow
+
+	// These fields describe the position of window.current.
+	depth           int  // number of open brackets of any kind
+	braces          int  // number of open braces
+	statementBodies int  // number of open bodies that can hold statements: those of domains and services
+	awaitsBody      bool // the current statement declares a domain or service whose "{" has not been seen yet
+	statementStart  int  // index in tokens of the start of the current statement
+	dropping        bool // the rest of the current statement is being dropped
+
+	// These fields describe the source so far.
 	copied       map[string]bool // names that may be replicated, such as the "pod" of "pod x 3"; becomes File.Copied
-	guessed      bool            // the source may contain a range of uncertainty; becomes File.Guessed
-	dropping     bool            // the rest of the current statement is being dropped
+	mayHaveRange bool            // the source may contain a range of uncertainty; becomes File.Guessed
 	currencySign lexer.Token     // the first currency sign in the source, if any
 	currencyCode lexer.Token     // the first currency code after an amount, if any
 	timeZone     lexer.Token     // the first time zone in the source, if any
+}
+
+// A tokenWindow holds the last four significant tokens, which are tokens other than spaces and comments. It takes three
+// tokens to recognize the start of a statement, so the batcher examines current when it has scanned newest.
+type tokenWindow struct {
+	previous              lexer.Token
+	current, next, newest indexedToken
+}
+
+// push adds t as the newest token, and moves each of the others back by one place.
+func (w *tokenWindow) push(t indexedToken) {
+	w.previous = w.current.Token
+	w.current = w.next
+	w.next = w.newest
+	w.newest = t
 }
 
 // An indexedToken is a token with its index in batcher.tokens.
@@ -40,17 +54,17 @@ type indexedToken struct {
 	index int
 }
 
-// batch returns the next batch of tokens, and the token that follows the batch. A batch ends before the first top-level
-// statement after batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the last
-// case, the following token is EOF. Comments are moved to b.comments.
-func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
+// nextBatch returns the next batch of tokens, and the token that follows the batch. A batch ends before the first
+// top-level statement after batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the
+// last case, the following token is EOF. Comments are moved to b.comments.
+func (b *batcher) nextBatch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	for {
 		t, _ := b.Next()
 		switch {
 		case t.EOF():
 			return b.cut(len(b.tokens), t), t
 		case t.Type == commentToken:
-			b.comments = append(b.comments, &Comment{Span: extent(t), Text: t.Value})
+			b.comments = append(b.comments, &Comment{Span: spanOf(t), Text: t.Value})
 			b.addSpace(t)
 			continue
 		case t.Type == spaceToken:
@@ -61,15 +75,15 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 			b.tokens = append(b.tokens, t)
 		}
 		b.noteFeatures(t)
-		// Shift t into the lookahead, and examine the oldest of the three tokens.
-		b.before = b.ahead[0].Token
-		b.ahead = [3]indexedToken{b.ahead[1], b.ahead[2], {Token: t, index: len(b.tokens) - 1}}
-		if w := b.ahead[0]; b.endsBefore(w) {
-			batch = b.cut(w.index, w.Token)
+		b.window.push(indexedToken{Token: t, index: len(b.tokens) - 1})
+		current := b.window.current
+		endsBatch := b.endsBefore(current)
+		if endsBatch {
+			batch = b.cut(current.index, current.Token)
 			if b.dropping {
 				b.tokens = b.tokens[:0]
 			}
-			return batch, w.Token
+			return batch, current.Token
 		}
 	}
 }
@@ -83,23 +97,23 @@ func (b *batcher) addSpace(t lexer.Token) {
 	}
 }
 
-// noteFeatures examines the newest significant token, t. It sets b.guessed if t may belong to a range of uncertainty,
-// and adds the "pod" of an expression such as "pod x 3" or "2 of 3 pod" to b.copied. It also calls checkOneNotation.
-// It must be called before t is added to b.ahead.
+// noteFeatures examines the newest significant token, t. It sets b.mayHaveRange if t may belong to a range of
+// uncertainty, and adds the "pod" of an expression such as "pod x 3" or "2 of 3 pod" to b.copied. It also calls
+// checkOneNotation. It must be called before t is added to b.window.
 func (b *batcher) noteFeatures(t lexer.Token) {
-	previous := b.ahead[2]
+	beforePrevious, previous := b.window.next, b.window.newest
 	b.checkOneNotation(previous.Token, t)
 	// A range is written "(1h to 4h)" or "1h..4h".
-	if t.Value == "to" || t.Value == "." && previous.Value == "." {
-		b.guessed = true
+	if t.Value == "to" || (t.Value == "." && previous.Value == ".") {
+		b.mayHaveRange = true
 	}
 
 	var copied string
-	afterCount := previous.Type == numberToken && b.ahead[1].Value == "of" // t follows "of 3"
+	afterCount := beforePrevious.Value == "of" && previous.Type == numberToken // t follows "of 3"
 	switch {
 	case copyWords[t.Value] && previous.Type == nameToken: // "pod x 3"
 		copied = previous.Value
-	case t.Type == nameToken && (afterCount || votePrefix(previous.Value) > 0): // "2 of 3 pod" or "2oo3 pod"
+	case t.Type == nameToken && (afterCount || isVoteWord(previous.Value)): // "2 of 3 pod" or "2oo3 pod"
 		copied = t.Value
 	default:
 		return
@@ -110,43 +124,52 @@ func (b *batcher) noteFeatures(t lexer.Token) {
 	b.copied[copied] = true
 }
 
-// startsNewStatement reports whether w, the token being examined, is the first word of a statement. Inside brackets,
+// startsNewStatement reports whether the current token of the window is the first word of a statement. Inside brackets,
 // or while tokens are being dropped, only a declaration at the start of a line counts.
-func (b *batcher) startsNewStatement(w lexer.Token) bool {
-	// In "cold standby db", the statement starts at "cold", not at "standby".
-	if !startsStatement(w, b.ahead[1].Token, b.ahead[2].Token) || isStandbyMode(b.before, w) {
+func (b *batcher) startsNewStatement() bool {
+	previous, word, next := b.window.previous, b.window.current.Token, b.window.next.Token
+	if !startsStatement(word, next, b.window.newest.Token) {
 		return false
 	}
-	// No brackets are open except the bodies of domains, so a statement is allowed here.
-	if b.depth == b.domains && !b.dropping {
+	if isStandbyMode(previous, word) { // in "cold standby db", the statement starts at "cold"
+		return false
+	}
+	if b.allowsStatement() && !b.dropping {
 		// In `service model "Title"`, the word "model" is a name.
-		isTitledName := b.ahead[1].Type == stringToken && isStatement(b.before.Value)
+		isTitledName := next.Type == stringToken && isStatement(previous.Value)
 		return !isTitledName
 	}
-	// Inside brackets, a new statement means that a closing bracket is missing. Assume that only for a
-	// declaration at the start of a line.
-	// A declaration is a statement whose keyword is followed by a name. "require" has that form too, but declares
-	// nothing.
-	takesName := statements[w.Value].next == "name" || statementSynonyms[w.Value] != ""
-	startsLine := b.before.Pos.Line < w.Pos.Line
-	return startsLine && takesName && w.Value != "require"
+	// Inside brackets, a new statement means that a closing bracket is missing. Assume that only on strong evidence.
+	startsLine := previous.Pos.Line < word.Pos.Line
+	return startsLine && declaresName(word.Value)
 }
 
-// endsBefore advances the batcher's record of statements and brackets past the significant token w, and
-// reports whether the current batch should end before w. If the statement exceeds a size limit at w, it reports an
-// error, starts to drop tokens, and returns true.
+// declaresName reports whether keyword starts a statement that goes on with a name, as in "component db". That includes
+// synonyms such as "zone". It excludes "require", which only refers to the name.
+func declaresName(keyword string) bool {
+	takesName := statements[keyword].second == "name" || statementSynonyms[keyword] != ""
+	return takesName && keyword != "require"
+}
+
+// allowsStatement reports whether every open bracket is the body of a domain or service.
+func (b *batcher) allowsStatement() bool { return b.depth == b.statementBodies }
+
+// endsBefore advances the batcher's record of statements and brackets past w, the current token of the window. It
+// reports whether the batch should end before w. If the statement exceeds a size limit at w, it reports an error,
+// starts to drop tokens, and returns true.
 func (b *batcher) endsBefore(w indexedToken) bool {
-	if b.startsNewStatement(w.Token) {
+	if b.startsNewStatement() {
 		if b.dropping {
 			b.stopDropping()
 		}
 		// Forget any brackets that the previous statement left open.
-		b.depth = b.domains
-		b.braces = b.domains
-		b.start = b.ahead[0].index
-		b.awaitsDomain = opensDomain(w.Value) || w.Value == "service"
-		if b.domains == 0 && w.Value != "up" { // "up at" may continue a system statement
-			return b.start >= batchSize // the batch is full
+		b.depth = b.statementBodies
+		b.braces = b.statementBodies
+		b.statementStart = b.window.current.index // not w.index, because stopDropping renumbers the tokens
+		b.awaitsBody = opensDomain(w.Value) || w.Value == "service"
+		if b.statementBodies == 0 && w.Value != "up" { // "up at" may continue a system statement
+			batchIsFull := b.statementStart >= batchSize
+			return batchIsFull
 		}
 	}
 	b.trackBracket(w.Value)
@@ -166,21 +189,21 @@ func (b *batcher) endsBefore(w indexedToken) bool {
 // the pending tokens, b.tokens, to the three that have been read ahead.
 func (b *batcher) stopDropping() {
 	b.dropping = false
-	b.tokens = b.tokens[:0]
-	for i := range b.ahead {
-		b.ahead[i].index = i
-		b.tokens = append(b.tokens, b.ahead[i].Token)
-	}
+	w := &b.window
+	b.tokens = append(b.tokens[:0], w.current.Token, w.next.Token, w.newest.Token)
+	w.current.index = 0
+	w.next.index = 1
+	w.newest.index = 2
 }
 
 // trackBracket updates the numbers of open brackets, braces and bodies if token is a bracket.
 func (b *batcher) trackBracket(token string) {
 	switch token {
 	case "{":
-		if b.awaitsDomain && b.depth == b.domains {
-			b.domains++
+		if b.awaitsBody && b.allowsStatement() {
+			b.statementBodies++
 		}
-		b.awaitsDomain = false
+		b.awaitsBody = false
 		b.braces++
 		b.depth++
 	case "(", "[":
@@ -188,7 +211,7 @@ func (b *batcher) trackBracket(token string) {
 	case "}": // also closes any "(" or "[" that is still open
 		b.braces = max(b.braces-1, 0)
 		b.depth = b.braces
-		b.domains = min(b.domains, b.braces)
+		b.statementBodies = min(b.statementBodies, b.braces)
 	case ")", "]": // never closes a brace
 		b.depth = max(b.depth-1, b.braces)
 	}
@@ -198,11 +221,11 @@ func (b *batcher) trackBracket(token string) {
 func (b *batcher) limitError(w indexedToken) *Error {
 	switch {
 	case b.depth > maxDepth:
-		e := errorAt(extent(w.Token), codeDepth, "Brackets are nested more than %d levels deep.", maxDepth)
+		e := errorAt(spanOf(w.Token), codeDepth, "Brackets are nested more than %d levels deep.", maxDepth)
 		e.Help = "Name the inner expressions with `let`, and refer to them by name."
 		return e
-	case w.index-b.start > maxStatement:
-		e := errorAt(extent(w.Token), codeLength,
+	case w.index-b.statementStart > maxStatement:
+		e := errorAt(spanOf(w.Token), codeLength,
 			"This statement is too long: it has more than %d tokens.", maxStatement)
 		e.Help = "Split it into several statements with `let`, or use an array."
 		return e
@@ -216,10 +239,10 @@ func (b *batcher) cut(n int, follow lexer.Token) *lexer.PeekingLexer {
 	out := &sliceLexer{tokens: b.tokens[:n], eof: lexer.EOFToken(follow.Pos)}
 	batch, _ := lexer.Upgrade(out, spaceToken) // a copy of the tokens, which skips spaces when it is read
 	b.tokens = append(b.tokens[:0], b.tokens[n:]...)
-	b.start = 0
-	for i := range b.ahead {
-		b.ahead[i].index -= n
-	}
+	b.statementStart = 0
+	b.window.current.index -= n
+	b.window.next.index -= n
+	b.window.newest.index -= n
 	return batch
 }
 

@@ -17,7 +17,7 @@ type fallback struct {
 func (r *reader) fallback() (f fallback, err error) {
 	const want = "a percentage such as `80%`"
 	if t := *r.Peek(); t.Type == numberToken && strings.HasSuffix(t.Value, "%") {
-		f.target = &Series{Span: extent(t)}
+		f.target = &Series{Span: spanOf(t)}
 		f.covers, err = r.arithmetic(want)
 		return f, err
 	}
@@ -26,7 +26,7 @@ func (r *reader) fallback() (f fallback, err error) {
 		return f, err
 	}
 	if isCompound(f.target) {
-		e := errorAt(extent(*r.Next()), codeChain, "It is not clear which of the alternatives `covers` applies to.")
+		e := errorAt(spanOf(*r.Next()), codeChain, "It is not clear which of the alternatives `covers` applies to.")
 		e.Help = fmt.Sprintf("If it applies to all of them, put them in parentheses: `(%s)`.", brief(f.target))
 		return f, e
 	}
@@ -40,24 +40,26 @@ func (r *reader) atElse() bool {
 	if !r.is("fallback") {
 		return r.is("else")
 	}
-	next := r.after(1)
+	next := r.peekAt(1)
 	return !r.firstOnLine() && IsName(next.Value) && next.Pos.Line == r.Peek().Pos.Line
 }
 
-// fallbacks reads an expression with any number of fallbacks, which are tried in order. The requests that a fallback
+// elseChain reads an expression with any number of fallbacks, which are tried in order. The requests that a fallback
 // does not cover go on to the next one. It returns an error if there are more than maxDepth fallbacks, or if "or"
 // follows the chain.
-func (r *reader) fallbacks() (Expr, error) {
+func (r *reader) elseChain() (Expr, error) {
 	primary, err := r.choice()
 	if err != nil || !r.atElse() {
 		return primary, err
 	}
-	var e *Else
-	var chain []fallback // the fallbacks since the last one that has "covers"
+	// A fallback with "covers" closes a group, which becomes the primary of the fallbacks after it. For example,
+	// "a else b covers 80% else c" is read as "(a else b covers 80%) else c".
+	var e *Else          // the tree for the groups that have been closed
+	var chain []fallback // the fallbacks of the open group
 	for n := 0; r.atElse(); n++ {
 		word := *r.Next()
 		if n == maxDepth {
-			tooLong := errorAt(extent(word), codeChain, "This chain has more than %d fallbacks.", maxDepth)
+			tooLong := errorAt(spanOf(word), codeChain, "This chain has more than %d fallbacks.", maxDepth)
 			tooLong.Help = "Name a part of the chain with `let`, and refer to it by name."
 			return nil, tooLong
 		}
@@ -69,10 +71,10 @@ func (r *reader) fallbacks() (Expr, error) {
 			next.word = word.Value
 		}
 		chain = append(chain, next)
-		if next.covers == nil && r.atElse() {
+		closesGroup := next.covers != nil || !r.atElse()
+		if !closesGroup {
 			continue
 		}
-		// Everything so far is the primary of any further fallbacks, as in "(a else b covers 80%) else c".
 		e = r.nest(primary, chain)
 		e.Chained = r.atElse() // if the chain goes on, e is printed without parentheses
 		primary = e
@@ -101,7 +103,7 @@ func (r *reader) nest(primary Expr, chain []fallback) *Else {
 // next token, and left is the expression before it.
 func (r *reader) mixedChainError(left Expr) *Error {
 	operator := *r.Next()
-	e := errorAt(extent(operator), codeChain,
+	e := errorAt(spanOf(operator), codeChain,
 		"%s needs parentheses here, because the expression can be grouped in two ways.", quote(operator.Value))
 	e.Help = "Add parentheses to show which applies first, as in `(a and b) or c`."
 	if right, err := r.operand(); err == nil {

@@ -14,19 +14,8 @@ var crewOptions = []string{"size", "repairs", "costs", "hours", "during", "oncal
 func crewStatement(lex *lexer.PeekingLexer) (Statement, error) {
 	r := &reader{PeekingLexer: lex}
 	c := &Crew{Name: &Name{}}
-	from := r.Next().Pos
-	err := c.Name.Parse(lex)
-	if err == nil && !r.is("{") {
-		err = r.expect("x")
-		if err == nil {
-			c.Size, err = r.count()
-		}
-	}
-	if err == nil && r.take("{") {
-		for err == nil && !r.take("}") {
-			err = r.crewOption(c)
-		}
-	}
+	from := r.Next().Pos // "crew"
+	err := r.crewDefinition(c)
 	c.Span = r.span(from)
 	if err == nil && c.Size == nil {
 		e := errorAt(c.Name.Span, codeMissing, "Crew %s has no size.", quote(c.Name.Text))
@@ -36,31 +25,55 @@ func crewStatement(lex *lexer.PeekingLexer) (Statement, error) {
 	return c, err
 }
 
+// crewDefinition reads the text after "crew" into c: a name, followed by a size such as "x 1", a body, or both.
+func (r *reader) crewDefinition(c *Crew) (err error) {
+	if err := c.Name.Parse(r.PeekingLexer); err != nil {
+		return err
+	}
+	if !r.is("{") {
+		if err := r.expect("x"); err != nil {
+			return err
+		}
+		if c.Size, err = r.count(); err != nil {
+			return err
+		}
+	}
+	if !r.accept("{") {
+		return nil
+	}
+	for !r.accept("}") {
+		if err := r.crewOption(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // crewOption reads one option into c. It returns an error if no option comes next, or one that c already has.
 func (r *reader) crewOption(c *Crew) (err error) {
 	t := *r.Peek()
 	var repeated bool
 	switch {
-	case r.take("repairs"):
+	case r.accept("repairs"):
 		repeated = c.Repairs != nil
-		c.Repairs, err = commas(r, r.ref)
-	case r.take("costs"):
+		c.Repairs, err = commaSeparated(r, r.ref)
+	case r.accept("costs"):
 		repeated = c.Costs != nil
 		c.Costs, err = r.quantity()
-	case matches(t, "size count people members"): // any one of these words
+	case isAnyOf(t, "size", "count", "people", "members"):
 		repeated = c.Size != nil
-		c.keepTyped() // makes the printer keep the user's word, which the tree does not record
+		c.printAsTyped()
 		r.Next()
 		c.Size, err = r.count()
-	case matches(t, "hours during oncall"):
+	case isAnyOf(t, "hours", "during", "oncall"):
 		repeated = c.Shift != nil
 		c.Shift = &Shift{Word: r.Next().Value}
 		c.Shift.Hours, err = r.hours()
 		c.Shift.Span = r.span(t.Pos)
-	case matches(t, "travel response"):
+	case isAnyOf(t, "travel", "response"):
 		repeated = c.Travel != nil
-		if r.Next().Value != "travel" {
-			c.keepTyped()
+		if keyword := r.Next(); keyword.Value == "response" {
+			c.printAsTyped()
 		}
 		c.Travel, err = r.time()
 	default:
@@ -69,7 +82,7 @@ func (r *reader) crewOption(c *Crew) (err error) {
 		return m
 	}
 	if repeated {
-		e := errorAt(extent(t), codeRepeated, "The crew already has a value for %s.", quote(t.Value))
+		e := errorAt(spanOf(t), codeRepeated, "The crew already has a value for %s.", quote(t.Value))
 		e.Help = "Remove one of them."
 		return e
 	}

@@ -36,7 +36,7 @@ type Place struct {
 
 // placeOf returns the source range of the token t as a Place, whose Text is label.
 func placeOf(t lexer.Token, label string) *Place {
-	return &Place{Pos: t.Pos, End: extent(t).EndPos, Text: label}
+	return &Place{Pos: t.Pos, End: spanOf(t).EndPos, Text: label}
 }
 
 // Error returns "file:line:col: message".
@@ -69,8 +69,8 @@ func errorAt(at Span, code, format string, args ...any) *Error {
 	return &Error{Pos: at.Pos, End: at.EndPos, Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
-// extent returns the span of a token.
-func extent(t lexer.Token) Span {
+// spanOf returns the span of a token.
+func spanOf(t lexer.Token) Span {
 	end := t.Pos
 	end.Offset += len(t.Value)
 	end.Column += utf8.RuneCountInString(t.Value)
@@ -97,26 +97,30 @@ func shorten(text string) string {
 		head     = 30 // runes kept at the start
 		tail     = 7  // runes kept at the end
 	)
-	clean := func(s string) string {
-		return strings.Map(func(r rune) rune {
-			if unicode.IsPrint(r) {
-				return r
-			}
-			return utf8.RuneError
-		}, s)
-	}
 	// The first test avoids counting the runes of a very long text.
 	if len(text) <= utf8.UTFMax*maxRunes && utf8.RuneCountInString(text) <= maxRunes {
-		return clean(text)
+		return replaceUnprintable(text)
 	}
-	from, to := 0, len(text)
+	headEnd := 0
 	for range head {
-		_, w := utf8.DecodeRuneInString(text[from:])
-		from += w
+		_, size := utf8.DecodeRuneInString(text[headEnd:])
+		headEnd += size
 	}
+	tailStart := len(text)
 	for range tail {
-		_, w := utf8.DecodeLastRuneInString(text[:to])
-		to -= w
+		_, size := utf8.DecodeLastRuneInString(text[:tailStart])
+		tailStart -= size
 	}
-	return clean(text[:from]) + "..." + clean(text[max(from, to):]) // max keeps the two pieces from overlapping
+	tailStart = max(headEnd, tailStart) // keep the two pieces from overlapping
+	return replaceUnprintable(text[:headEnd]) + "..." + replaceUnprintable(text[tailStart:])
+}
+
+// replaceUnprintable returns text with U+FFFD in place of each unprintable character.
+func replaceUnprintable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return utf8.RuneError
+	}, text)
 }

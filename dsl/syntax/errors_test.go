@@ -102,7 +102,7 @@ system h = a`))
 	}
 	var got []string
 	for _, s := range f.Statements {
-		got = append(got, text(s))
+		got = append(got, flatText(s))
 	}
 	want := []string{
 		"component a\t{ fails\tevery 2y\trepair 4h fails never fails }",
@@ -138,9 +138,9 @@ func TestEveryKeywordHasAnExample(t *testing.T) {
 			t.Errorf("the statement %s has no example", keyword)
 		}
 	}
-	for _, rules := range bodies {
+	for _, rules := range bodyRules {
 		for keyword := range rules {
-			if examples[clauseExample(keyword)] == "" {
+			if examples[clauseExampleKey(keyword)] == "" {
 				t.Errorf("the clause %s has no example", keyword)
 			}
 		}

@@ -66,9 +66,12 @@ var examples = map[string]string{
 // inBody is appended to the keyword of a clause, to distinguish it from a statement with the same keyword.
 const inBody = " (clause)"
 
-// clauseExample returns the key under which the table examples has a sample of the clause that starts with keyword.
+// noKeyword is passed in place of a key of examples if an error is not in a particular statement or clause.
+const noKeyword = ""
+
+// clauseExampleKey returns the key under which the table examples has a sample of the clause that starts with keyword.
 // That is usually keyword itself. If a statement has the same keyword, the key has a suffix, as in "crew (clause)".
-func clauseExample(keyword string) string {
+func clauseExampleKey(keyword string) string {
 	if examples[keyword+inBody] != "" {
 		return keyword + inBody
 	}
@@ -79,8 +82,7 @@ func clauseExample(keyword string) string {
 // specific advice applies. The argument want is what the parser expected. If that is the value of a param, the text
 // shows example values instead.
 func exampleHelp(key string, want expectation) string {
-	// The key is empty if the error is not in a particular statement or clause.
-	if want.kind == wantValue && (key == "param" || key == "set" || key == "") {
+	if want.kind == wantValue && (key == "param" || key == "set" || key == noKeyword) {
 		return "Write a value such as `3`, `30m` or `99.9%`."
 	}
 	if examples[key] == "" {

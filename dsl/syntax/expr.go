@@ -192,9 +192,9 @@ func (*ParenExpr) expr() {}
 //	Choice = Operand { "or" Operand } .
 func (r *reader) expr() (Expr, error) {
 	if r.previous().Value == "=" {
-		return r.formula()
+		return r.conjunction()
 	}
-	return r.tolerant(r.fallbacks)
+	return r.tolerant(r.elseChain)
 }
 
 // tolerant calls read and returns its result. Inside parentheses, it also reads a "tolerates" and a time that follow,
@@ -202,7 +202,7 @@ func (r *reader) expr() (Expr, error) {
 func (r *reader) tolerant(read func() (Expr, error)) (Expr, error) {
 	from := r.Peek().Pos
 	x, err := read()
-	if err != nil || r.depth == 0 || !r.take("tolerates") { // r.depth counts the open brackets
+	if err != nil || r.openBrackets == 0 || !r.accept("tolerates") {
 		return x, err
 	}
 	time, err := r.quantity()
@@ -219,11 +219,11 @@ func (r *reader) previous() lexer.Token {
 	return lexer.Token{}
 }
 
-// formula reads an expression in a position where "and" is an operator, so that "a and b" gives a *Series. It returns
-// an error if "and" is mixed with "or" or "else" without parentheses.
-func (r *reader) formula() (Expr, error) {
+// conjunction reads an expression in a position where "and" is an operator, so that "a and b" gives a *Series. It
+// returns an error if "and" is mixed with "or" or "else" without parentheses.
+func (r *reader) conjunction() (Expr, error) {
 	from := r.Peek().Pos
-	x, err := r.fallbacks()
+	x, err := r.elseChain()
 	if err != nil || !r.is("and") {
 		return x, err
 	}
@@ -231,7 +231,7 @@ func (r *reader) formula() (Expr, error) {
 		return nil, r.mixedChainError(x)
 	}
 	series := &Series{Items: []Expr{x}, Infix: true}
-	for r.take("and") {
+	for r.accept("and") {
 		next, err := r.operand()
 		if err != nil {
 			return nil, err
@@ -257,13 +257,13 @@ func isCompound(x Expr) bool {
 func (r *reader) choice() (Expr, error) {
 	x, err := r.operand()
 	if err == nil {
-		x = r.bufferedPrimary(x)
+		x = r.tolerantPrimary(x)
 	}
 	if err != nil || !r.is("or") {
 		return x, err
 	}
 	m := &Members{Word: "any", List: []Expr{x}, Form: Or}
-	for r.take("or") {
+	for r.accept("or") {
 		next, err := r.operand()
 		if err != nil {
 			return nil, err
@@ -274,12 +274,12 @@ func (r *reader) choice() (Expr, error) {
 	return m, nil
 }
 
-// bufferedPrimary reads a "tolerates" between the first alternative x and "else" or "or", as in "grid tolerates 10m
+// tolerantPrimary reads a "tolerates" between the first alternative x and "else" or "or", as in "grid tolerates 10m
 // else diesel", and returns x with that tolerance. It reads nothing and returns x if something else comes next.
-func (r *reader) bufferedPrimary(x Expr) Expr {
+func (r *reader) tolerantPrimary(x Expr) Expr {
 	here := r.MakeCheckpoint()
 	// After another "else", the tolerance could also apply to the alternatives before x.
-	if r.is("tolerates") && r.before(x.Extent().Pos).Value != "else" {
+	if r.is("tolerates") && r.tokenBefore(x.Extent().Pos).Value != "else" {
 		r.Next()
 		if time, err := r.quantity(); err == nil && (r.is("or") || r.atElse()) {
 			return &Tolerant{Span: r.span(x.Extent().Pos), X: x, Time: time}
@@ -289,8 +289,8 @@ func (r *reader) bufferedPrimary(x Expr) Expr {
 	return x
 }
 
-// before returns the last token that is not a space and starts before the given position, or the zero token.
-func (r *reader) before(at Position) lexer.Token {
+// tokenBefore returns the last token that is not a space and starts before the given position, or the zero token.
+func (r *reader) tokenBefore(at Position) lexer.Token {
 	for _, t := range slices.Backward(r.Range(0, r.RawCursor())) {
 		if t.Type != spaceToken && t.Pos.Offset < at.Offset {
 			return t
@@ -301,18 +301,16 @@ func (r *reader) before(at Position) lexer.Token {
 
 // atLeast reports whether "at least" and a count come next, as in "at least 2 of".
 func (r *reader) atLeast() bool {
-	// The function matches accepts any one of the listed words, so the count must be followed by "of" or "out".
-	return r.is("at") && r.after(1).Value == "least" && matches(r.after(3), "of out")
+	return r.is("at") && r.peekAt(1).Value == "least" && isAnyOf(r.peekAt(3), "of", "out")
 }
 
 // atCount reports whether the next token starts the k of "k of ...": a number, a word before "of", "at least", or a
 // function call.
 func (r *reader) atCount() bool {
-	t, next := r.Peek(), r.after(1)
-	return t.Type == numberToken ||
-		t.Type == nameToken && next.Value == "of" ||
-		r.atLeast() ||
-		next.Value == "(" && isFunction(t.Value)
+	t, next := r.Peek(), r.peekAt(1)
+	isWordBeforeOf := t.Type == nameToken && next.Value == "of"
+	isCall := isFunction(t.Value) && next.Value == "("
+	return t.Type == numberToken || isWordBeforeOf || r.atLeast() || isCall
 }
 
 // operand reads a structure expression that has no "else" or "or" outside parentheses.
@@ -322,35 +320,42 @@ func (r *reader) operand() (Expr, error) {
 	t := *r.Peek()
 	switch {
 	case t.Value == "(":
-		x, err := bracketed(r, ")", func() (Expr, error) { return r.tolerant(r.formula) })
+		x, err := bracketed(r, ")", func() (Expr, error) { return r.tolerant(r.conjunction) })
 		return &ParenExpr{Span: r.span(t.Pos), X: x}, err
 	case r.atCount():
 		return r.countedMembers()
 	case t.Type != nameToken:
 		return nil, r.mismatch(aMember)
-	case votePrefix(t.Value) > 0: // "2oo3 pod"
-		return r.members(false /* group */)
-	case r.after(1).Value == "(" && !r.atKeyword():
+	case isVoteWord(t.Value): // "2oo3 pod"
+		return r.members(inExpression)
+	case r.peekAt(1).Value == "(" && !r.atKeyword():
 		return r.combinator()
 	}
+	return r.referenceOperand()
+}
+
+// referenceOperand reads an operand that starts with a reference: "pod", "pod in zone", "pod x 3" or
+// "a reaches b over wan".
+func (r *reader) referenceOperand() (Expr, error) {
+	from := r.Peek().Pos
 	ref, err := r.ref()
 	switch {
 	case err != nil:
 		return nil, err
 	case r.is("in"): // "pod in zone"
 		m := &Members{Part: ref}
-		err := r.placement(m, false /* allowBare */) // several domains need parentheses here
-		m.Span = r.span(t.Pos)
+		err := r.placement(m)
+		m.Span = r.span(from)
 		return m, err
-	case r.take("x"): // "pod x 3"
+	case r.accept("x"): // "pod x 3"
 		m := &Members{Part: ref, Word: "all", Form: Every}
 		m.Size, err = r.count()
 		if err == nil && r.is("in") {
-			err = r.placement(m, false /* allowBare */)
+			err = r.placement(m)
 		}
-		m.Span = r.span(t.Pos)
+		m.Span = r.span(from)
 		return m, err
-	case r.take("reaches"):
+	case r.accept("reaches"):
 		to, err := r.ref()
 		if err != nil {
 			return nil, err
@@ -364,12 +369,12 @@ func (r *reader) operand() (Expr, error) {
 // countedMembers reads an operand of the form "k of ...", and returns a *Members. For "all of NETWORK connected", which
 // starts the same way, it returns a *Connected, or an error if the network's name has a dot or an index.
 func (r *reader) countedMembers() (Expr, error) {
-	m, err := r.members(false /* group */)
+	m, err := r.members(inExpression)
 	if err != nil {
 		return m, err
 	}
 	allOfName := m.Word == "all" && m.Part != nil && m.Size == nil // "all of wan", without a list or "x"
-	if !allOfName || !r.take("connected") {
+	if !allOfName || !r.accept("connected") {
 		return m, nil
 	}
 	network := m.Part.Path[0]
@@ -387,10 +392,10 @@ func (r *reader) combinator() (Expr, error) {
 	t := *r.Next()
 	switch t.Value {
 	case "series":
-		x, err := list(r, r.expr)
+		x, err := parenList(r, r.expr)
 		return &Series{Span: r.span(t.Pos), Items: x}, err
 	case "parallel":
-		x, err := list(r, r.expr)
+		x, err := parenList(r, r.expr)
 		return &Parallel{Span: r.span(t.Pos), Items: x}, err
 	case "not":
 		x, err := bracketed(r, ")", r.expr)
@@ -402,10 +407,10 @@ func (r *reader) combinator() (Expr, error) {
 			return &Mix{Span: r.span(t.Pos), Branches: []*Branch{{Span: x.Span, X: x}}}, nil
 		}
 		r.LoadCheckpoint(here)
-		x, err := list(r, r.branch)
+		x, err := parenList(r, r.branch)
 		return &Mix{Span: r.span(t.Pos), Branches: x}, err
 	case "connected":
-		nodes, err := list(r, r.ref)
+		nodes, err := parenList(r, r.ref)
 		if err != nil {
 			return nil, err
 		}
@@ -432,12 +437,12 @@ func (r *reader) branch() (*Branch, error) {
 		help:    "Put a percentage before each branch, as in `mix(70% a, 30% b)`.",
 	}
 	// The branch starts with an expression such as "series(a, b)".
-	if first.Type == nameToken && r.after(1).Value == "(" && !isFunction(first.Value) {
+	if first.Type == nameToken && r.peekAt(1).Value == "(" && !isFunction(first.Value) {
 		return nil, missingShare
 	}
-	r.unitless = true // in "70% d", the word after the share is a component, not a unit
+	r.inMixShare = true // in "70% d", the word after the share is a component, not a unit
 	share, err := r.arithmetic("a percentage such as `70%`")
-	r.unitless = false
+	r.inMixShare = false
 	if err != nil {
 		return nil, err
 	}
@@ -452,14 +457,17 @@ func (r *reader) branch() (*Branch, error) {
 // followsComponent reports whether the next token can come only after the name of a component, as "," and "else" do.
 // An operator word such as "x" counts too, unless that word is itself the name of a component, as in "70% x, 30% y".
 func (r *reader) followsComponent() bool {
-	followsName := func(t lexer.Token) bool {
-		return slices.Contains([]string{",", ")", ".", "[", "else", "reaches"}, t.Value)
-	}
 	next := *r.Peek()
 	if operators[next.Value] {
-		return !followsName(r.after(1))
+		isComponentName := onlyFollowsName(r.peekAt(1))
+		return !isComponentName
 	}
-	return followsName(next)
+	return onlyFollowsName(next)
+}
+
+// onlyFollowsName reports whether t, in a branch of a mix, can come only after the name of a component.
+func onlyFollowsName(t lexer.Token) bool {
+	return isAnyOf(t, ",", ")", ".", "[", "else", "reaches")
 }
 
 // over reads "over" and the name of a network, and returns that name.
@@ -470,20 +478,28 @@ func (r *reader) over() (*Name, error) {
 	return r.name()
 }
 
-// members reads a k-out-of-n group in any of its notations.
-//
-// The group flag is set inside a group statement, such as a pool or a quorum, and in a "runs" clause. With the flag,
-// "k of" is optional, a list needs no parentheses, and "all of" and "any of" are allowed only after "runs".
-func (r *reader) members(group bool) (*Members, error) {
-	t, next := *r.Peek(), r.after(1)
+// A membersContext says where a list of members is written, which decides the notations that are allowed.
+type membersContext int
+
+const (
+	// inExpression is an operand of an expression, as in "needs 2 of (a, b, c)".
+	inExpression membersContext = iota
+	// inGroup is a "runs" clause, or a statement such as a pool or a quorum. There, "k of" is optional and a list needs
+	// no parentheses, as in "runs a, b". Only "runs" allows "all of" and "any of".
+	inGroup
+)
+
+// members reads a k-out-of-n group in any of the notations that the context allows.
+func (r *reader) members(context membersContext) (*Members, error) {
+	t, next := *r.Peek(), r.peekAt(1)
 	m := &Members{}
-	if group && r.atRole() && r.inStandby() { // a member with a role, such as "primary"
+	if context == inGroup && r.atRole() && r.inStandby() { // a member with a role, such as "primary"
 		return r.membersWithRoles()
 	}
 	// First read how many members must be up, if that is given.
 	var err error
 	if next.Value == "of" && (t.Value == "all" || t.Value == "any") {
-		if group && r.previous().Value != "runs" {
+		if context == inGroup && r.previous().Value != "runs" {
 			return nil, &mismatch{
 				token:   t,
 				message: quote(t.Value+" of") + " is not allowed here.",
@@ -496,10 +512,11 @@ func (r *reader) members(group bool) (*Members, error) {
 		err = r.requiredCount(m)
 	}
 	if err == nil {
-		err = r.memberItems(m, t, group)
+		err = r.memberItems(m, t, context)
 	}
-	if err == nil && (m.Form == Sized || m.Form == Voted) && r.is("in") {
-		err = r.placement(m, false /* allowBare */)
+	sizeBeforeName := m.Form == Sized || m.Form == Voted // "2 of 3 pod" or "2oo3 pod"
+	if err == nil && sizeBeforeName && r.is("in") {
+		err = r.placement(m)
 	}
 	m.Span = r.span(t.Pos)
 	return m, err
@@ -515,23 +532,23 @@ func (r *reader) requiredCount(m *Members) (err error) {
 	if err != nil {
 		return err
 	}
-	if r.after(1).Value == "of" {
-		r.take("out")
+	if r.peekAt(1).Value == "of" {
+		r.accept("out")
 	}
 	return r.expect("of")
 }
 
 // memberItems reads the members of a group into m, after any "k of". The forms are "2oo3 pod", "3 pod", a list in
-// parentheses, and members that start with a name. The argument first is the first token of the whole group. For the
-// group flag, see the method members.
-func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err error) {
-	switch k := votePrefix(first.Value); {
-	case k > 0: // "2oo3 pod"
+// parentheses, and members that start with a name. The argument first is the first token of the whole group.
+func (r *reader) memberItems(m *Members, first lexer.Token, context membersContext) (err error) {
+	switch {
+	case isVoteWord(first.Value): // "2oo3 pod"
 		r.Next()
-		at := extent(first)
+		at := spanOf(first)
+		required, total, _ := strings.Cut(first.Value, "oo")
 		m.Form = Voted
-		m.K = &Number{Span: at, Text: first.Value[:k]}
-		m.Size = &Number{Span: at, Text: first.Value[k+len("oo"):]}
+		m.K = &Number{Span: at, Text: required}
+		m.Size = &Number{Span: at, Text: total}
 		m.Part, err = r.ref()
 	case m.K != nil && r.atSizeAndName(): // "2 of 3 pod"
 		m.Form = Sized
@@ -539,33 +556,44 @@ func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err err
 		if err == nil {
 			m.Part, err = r.ref()
 		}
-	case r.is("(") && !group:
-		m.List, err = list(r, r.expr)
+	case r.is("(") && context == inExpression:
+		m.List, err = parenList(r, r.expr)
 	case r.is("("):
-		m.List, err = list(r, r.member)
+		m.List, err = parenList(r, r.member)
+	case context == inExpression:
+		err = r.arrayOrReplicas(m)
 	default:
-		err = r.bareMembers(m, first, group)
+		err = r.bareMembers(m, first)
 	}
 	return err
 }
 
-// bareMembers reads members that start with a name into m: replicas such as "pod x 3 in zone", an array, or a list
-// without parentheses. The argument first is the first token of the whole group. The list is allowed only if the group
-// flag is set; see the method members.
-func (r *reader) bareMembers(m *Members, first lexer.Token, group bool) error {
+// arrayOrReplicas reads the name of an array, or replicas such as "pod x 3 in zone", into m.
+func (r *reader) arrayOrReplicas(m *Members) error {
 	if err := r.sizedRef(m); err != nil {
 		return err
 	}
-	isReplicas := m.Size != nil           // "pod x 3 in zone"
-	isSingleMember := group && m.K == nil // "runs pod in zone"
-	if r.is("in") && (isReplicas || isSingleMember) {
-		allowBare := group && isReplicas // whether the domains may be listed without parentheses
-		if err := r.placement(m, allowBare); err != nil {
-			return err
+	if m.Size != nil && r.is("in") {
+		return r.placement(m)
+	}
+	return nil
+}
+
+// bareMembers reads the members of a group statement or "runs" clause into m, if they start with a name. They are
+// replicas such as "pod x 3 in zone", an array, or a list without parentheses. The argument first is the first token of
+// the whole group.
+func (r *reader) bareMembers(m *Members, first lexer.Token) error {
+	err := r.sizedRef(m)
+	if err == nil && r.is("in") {
+		switch {
+		case m.Size != nil: // "pod x 3 in east, west"
+			err = r.placementOrList(m)
+		case m.K == nil: // a single member, as in "runs pod in zone"
+			err = r.placement(m)
 		}
 	}
-	if !group {
-		return nil
+	if err != nil {
+		return err
 	}
 	// A comma starts a list. Directly inside braces, so does another member on the next line.
 	inBraces := r.firstInBraces(first)
@@ -577,37 +605,32 @@ func (r *reader) bareMembers(m *Members, first lexer.Token, group bool) error {
 
 // atSizeAndName reports whether a number and a name come next, as in "3 pod".
 func (r *reader) atSizeAndName() bool {
-	name := r.after(1)
+	name := r.peekAt(1)
 	return r.Peek().Type == numberToken && name.Type == nameToken && !operators[name.Value]
 }
 
-// votePrefix returns the number of digits before "oo" if word has the form of "2oo3" (two out of three).
-// It returns 0 for any other word.
-func votePrefix(word string) int {
-	k := countDigits(word)
-	if k == 0 {
-		return 0
+// isVoteWord reports whether word has the form of "2oo3", which means two out of three.
+func isVoteWord(word string) bool {
+	digits := countDigits(word)
+	if digits == 0 {
+		return false
 	}
-	n, ok := strings.CutPrefix(word[k:], "oo")
-	if !ok || n == "" || countDigits(n) < len(n) {
-		return 0
-	}
-	return k
+	total, ok := strings.CutPrefix(word[digits:], "oo")
+	return ok && total != "" && countDigits(total) == len(total)
 }
 
 // survives reads the part of a requirement that starts with "survives", such as "survives any 2 of zone except a".
 // What goes down is a reference, or the word "component" or "domain". Filler words such as "the loss of" and "single"
 // are skipped.
 func (r *reader) survives() (*Survives, error) {
-	from := r.Next().Pos
-	if r.is("the") && r.after(2).Value == "of" {
+	from := r.Next().Pos // "survives"
+	if r.is("the") && r.peekAt(2).Value == "of" {
 		r.Next()
 	}
-	if matches(*r.Peek(), "loss failure") && r.after(1).Value == "of" { // "survives the loss of any zone"
-		r.Next()
-		r.Next()
+	if r.isAny("loss", "failure") && r.peekAt(1).Value == "of" { // "survives the loss of any zone"
+		r.skip(2)
 	}
-	s := &Survives{Any: r.take("any")}
+	s := &Survives{Any: r.accept("any")}
 	if s.Any && r.atSingle() {
 		r.Next() // the "single" of "any single zone"
 	}
@@ -615,14 +638,14 @@ func (r *reader) survives() (*Survives, error) {
 	if s.Any && r.atCount() {
 		s.K, err = r.count()
 		if err == nil {
-			r.take("of")
+			r.accept("of")
 		}
 	}
 	if err == nil {
 		err = r.survivedFailure(s)
 	}
-	if err == nil && r.take("except") {
-		s.Except, err = commas(r, r.ref)
+	if err == nil && r.accept("except") {
+		s.Except, err = commaSeparated(r, r.ref)
 	}
 	s.Span = r.span(from)
 	return s, err
@@ -631,11 +654,11 @@ func (r *reader) survives() (*Survives, error) {
 // atSingle reports whether the filler word "single" or "one" comes next. It must be followed on the same line by a
 // name, or by a "component" or "domain" that does not start a new statement.
 func (r *reader) atSingle() bool {
-	next := r.after(1)
-	if !matches(*r.Peek(), "single one") || next.Pos.Line != r.Peek().Pos.Line {
+	next := r.peekAt(1)
+	if !r.isAny("single", "one") || next.Pos.Line != r.Peek().Pos.Line {
 		return false
 	}
-	isKind := matches(next, "component domain") && !startsStatement(next, r.after(2), r.after(3))
+	isKind := isAnyOf(next, "component", "domain") && !startsStatement(next, r.peekAt(2), r.peekAt(3))
 	return isKind || IsName(next.Value)
 }
 
@@ -645,7 +668,7 @@ func (r *reader) survivedFailure(s *Survives) (err error) {
 	switch {
 	case r.is("component"), r.is("domain"):
 		s.Kind = r.Next().Value
-	case s.K != nil && matches(*r.Peek(), "components domains"):
+	case s.K != nil && r.isAny("components", "domains"):
 		s.Kind = strings.TrimSuffix(r.Next().Value, "s")
 	default:
 		s.What, err = r.ref()

@@ -9,13 +9,10 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// In this file, r.is tests the next token, and r.take also consumes it. The call r.after(n) looks n tokens further
-// ahead. The function matches tests whether a token is any one of the space-separated words in a string.
-
 // These rules parse options of a failure.
 var (
-	losesRule   = grammar[*Loses, Loses]()
-	runningRule = grammar[*Running, Running]()
+	losesRule   = ruleFromTags[*Loses, Loses]()
+	runningRule = ruleFromTags[*Running, Running]()
 )
 
 // failsClause reads a failure mode, and returns a *Fails. The clause starts with "fails", or with a name
@@ -25,9 +22,9 @@ func failsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	f := &Fails{}
 	from := r.Peek().Pos
 	var err error
-	if r.take("fails") {
+	if r.accept("fails") {
 		f.Label = r.label()
-		if isMode(r.word()) {
+		if isMode(r.peekWord()) {
 			f.Mode = ModeName(r.Next().Value)
 		}
 	} else {
@@ -53,13 +50,13 @@ func (r *reader) label() *Label {
 // atFailureRate reports whether a failure rate with its name comes next, as in "afr 2%", "failure rate 2/y"
 // or "lambda 1e-4/h".
 func (r *reader) atFailureRate() bool {
-	switch strings.ToLower(r.word()) {
+	switch strings.ToLower(r.peekWord()) {
 	case "failure":
-		return r.after(1).Value == "rate"
+		return r.peekAt(1).Value == "rate"
 	case "afr", "failure_rate", "failure-rate":
 		return true
 	case "lambda", "λ":
-		return r.after(1).Type == numberToken
+		return r.peekAt(1).Type == numberToken
 	}
 	return false
 }
@@ -67,7 +64,7 @@ func (r *reader) atFailureRate() bool {
 // namedFailureRate reads the text that atFailureRate recognizes into f. An annual failure rate ("afr") without a
 // period is taken to be per year. A number without a unit is an error, except for a fraction such as "afr 0.02".
 func (r *reader) namedFailureRate(f *Fails) (err error) {
-	f.keepTyped() // the tree does not record this notation, so the printer must keep the user's words
+	f.printAsTyped()
 	word := strings.ToLower(r.Next().Value)
 	if word == "failure" {
 		r.Next() // "rate"
@@ -83,7 +80,7 @@ func (r *reader) namedFailureRate(f *Fails) (err error) {
 	}
 	// A number without a unit, such as "afr 2", could mean 2% or two failures a year. A fraction such as 0.02 is clear.
 	if n, ok := f.At.(*Number); ok && isPlainDecimal(n.Text) && !strings.HasPrefix(n.Text, "0.") {
-		e := errorAt(extent(first), codeUnit, "The annual failure rate %s has no unit.", quote(n.Text))
+		e := errorAt(spanOf(first), codeUnit, "The annual failure rate %s has no unit.", quote(n.Text))
 		e.Help = r.rateHelp(
 			"Write " + quote("afr "+n.Text+"%") + " for a percentage, or " + quote("fails at "+n.Text+"/y") + ".")
 		return e
@@ -94,41 +91,36 @@ func (r *reader) namedFailureRate(f *Fails) (err error) {
 }
 
 // failureOption reads one option into f. It reads nothing and returns false at the end of the clause. It returns an
-// error for an invalid value, including a range such as "1h to 4h". For a notation that the tree does not record, it
-// calls keepTyped, so that the printer keeps the user's words.
+// error for an invalid value, including a range such as "1h to 4h".
 func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	switch {
-	case r.take("every"):
+	case r.accept("every"):
 		f.Every, err = r.time()
-	case r.is("at") && f.At != nil && f.typed: // the rate was already given in another notation, such as "afr 2%"
+	case r.is("at") && f.At != nil && f.usesOtherNotation: // the rate was already given, as in "afr 2%"
 		return false, nil
 	case r.is("at"), // "at 2/y" or "at rate 2/y"
-		r.is("rate") && !f.hasFrequency() && r.atValue(1): // "rate 2/y"
-		if r.takeRateWords() {
-			f.keepTyped()
+		r.is("rate") && !f.hasFrequency() && r.valueAt(1): // "rate 2/y"
+		if sawRate := r.takeRateWords(); sawRate {
+			f.printAsTyped()
 		}
 		f.At, err = r.quantity()
-	case r.take("detect"):
+	case r.accept("detect"):
 		f.Detect, err = r.detection()
-	case r.take("repair"):
+	case r.accept("repair"):
 		err = r.repairValue(f)
-	case f.Repair == nil && matches(*r.Peek(), "mu μ repair_rate repair-rate") && r.atValue(1): // "mu 0.5/h"
-		f.keepTyped()
+	case f.Repair == nil && r.atRepairRate():
+		f.printAsTyped()
 		r.Next()
 		f.Repair, err = r.rate()
-	case f.Repair == nil && r.is("for") && r.after(1).Type == numberToken: // "fails every 1y for 4h"
-		f.keepTyped()
+	case f.Repair == nil && r.is("for") && r.peekAt(1).Type == numberToken: // "fails every 1y for 4h"
+		f.printAsTyped()
 		r.Next()
 		f.Repair, err = r.time()
-	case r.take("resync"):
+	case r.accept("resync"):
 		f.Resync, err = r.time()
-	case r.is("to") && isDurationToken(r.after(1)) && isDurationToken(r.previous()): // "repair 1h to 4h"
-		low, high := r.previous(), r.after(1)
-		e := errorAt(extent(*r.Next()), codeUnexpected, "`to` is not valid between two durations.")
-		e.Help = fmt.Sprintf("If the time varies, write `uniform(%[1]s, %[2]s)`. "+
-			"If you are unsure of its mean, write `%[1]s..%[2]s`.", shorten(low.Value), shorten(high.Value))
-		return false, e
-	case r.take("to"): // "to start 2%"
+	case r.is("to") && isDurationToken(r.peekAt(1)) && isDurationToken(r.previous()): // "repair 1h to 4h"
+		return false, r.durationRangeError()
+	case r.accept("to"): // "to start 2%"
 		err = r.expect("start")
 		if err == nil {
 			f.Start, err = r.quantity()
@@ -140,25 +132,40 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 		err = f.Shift.Parse(r.PeekingLexer)
 	case r.is("loses"):
 		f.Loses, err = losesRule(r.PeekingLexer)
-	case f.hasFrequency():
+	case f.hasFrequency(): // only a frequency can come without a keyword, and f already has one
 		return false, nil
 	default: // a frequency without a keyword, such as "twice a year"
 		often, ok := r.frequency()
 		if !ok {
 			return false, nil
 		}
-		f.keepTyped()
+		f.printAsTyped()
 		f.Every = often.period
 		f.At = often.rate
 	}
 	return true, err
 }
 
+// atRepairRate reports whether a repair rate with its name comes next, as in "mu 0.5/h".
+func (r *reader) atRepairRate() bool {
+	return r.isAny("mu", "μ", "repair_rate", "repair-rate") && r.valueAt(1)
+}
+
+// durationRangeError consumes the "to" of a range such as "1h to 4h", and returns the error for it.
+func (r *reader) durationRangeError() *Error {
+	low, high := shorten(r.previous().Value), shorten(r.peekAt(1).Value)
+	to := *r.Next()
+	e := errorAt(spanOf(to), codeUnexpected, "`to` is not valid between two durations.")
+	e.Help = fmt.Sprintf("If the time varies, write `uniform(%s, %s)`. If you are unsure of its mean, write `%s..%s`.",
+		low, high, low, high)
+	return e
+}
+
 // repairValue reads the value after "repair" into f. The value is a time, unless it is introduced as a rate, as in
 // "repair at rate 2/h".
 func (r *reader) repairValue(f *Fails) (err error) {
-	if matches(*r.Peek(), "at rate") && r.atValue(1) {
-		f.keepTyped()
+	if r.isAny("at", "rate") && r.valueAt(1) {
+		f.printAsTyped()
 		r.takeRateWords()
 		f.Repair, err = r.rate()
 		return err
@@ -173,23 +180,23 @@ func (f *Fails) hasFrequency() bool { return f.Every != nil || f.At != nil || f.
 // takeRateWords consumes "at", "rate" or "at rate", and reports whether the word "rate" was among them. It consumes
 // "rate" only if a value follows, because the word could also be the name of a param.
 func (r *reader) takeRateWords() bool {
-	r.take("at")
-	return r.atValue(1) && r.take("rate")
+	r.accept("at")
+	return r.valueAt(1) && r.accept("rate")
 }
 
-// atValue reports whether, after skipping n > 0 tokens, a number or a name that is not a keyword continues the line.
+// valueAt reports whether, after skipping n > 0 tokens, a number or a name that is not a keyword continues the line.
 // A percentage before "needs" does not count, because it starts a clause of its own.
-func (r *reader) atValue(n int) bool {
-	t := r.after(n)
-	if t.Pos.Line != r.after(n-1).Pos.Line {
+func (r *reader) valueAt(n int) bool {
+	t := r.peekAt(n)
+	if t.Pos.Line != r.peekAt(n-1).Pos.Line {
 		return false
 	}
 	if t.Type == numberToken {
-		startsClause := strings.HasSuffix(t.Value, "%") && r.after(n+1).Value == "needs" // "30% needs search"
+		startsClause := strings.HasSuffix(t.Value, "%") && r.peekAt(n+1).Value == "needs" // "30% needs search"
 		return !startsClause
 	}
 	// A name counts unless it is a keyword that continues the clause.
-	return IsName(t.Value) && !continuesClause(t.Value) && !matches(t, "to while during oncall per")
+	return IsName(t.Value) && !continuesClause(t.Value) && !isAnyOf(t, "to", "while", "during", "oncall", "per")
 }
 
 // deploysClause reads "deploys" with its options, and returns a *Deploys.
@@ -213,16 +220,14 @@ func deploysStatement(lex *lexer.PeekingLexer) (Statement, error) {
 
 // deployRate reads the optional label and the frequency after "deploys" into d.
 func (r *reader) deployRate(d *Deploys) (err error) {
-	inWords := func() bool { return matches(*r.Peek(), "once twice") && matches(r.after(1), "a an per every") }
-	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%". The map adverbs
-	// holds words such as "weekly".
-	atFrequency := inWords() || (adverbs[r.word()] != "" && r.atDeployOption(1))
-	if !atFrequency {
+	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%".
+	atAdverb := frequencyAdverbs[r.peekWord()] != "" && r.atDeployOption(1)
+	if !r.atOnceOrTwice() && !atAdverb {
 		d.Label = r.label()
 	}
-	if inWords() {
+	if r.atOnceOrTwice() {
 		if often, ok := r.frequency(); ok {
-			d.keepTyped()
+			d.printAsTyped()
 			d.Rate = often.asRate()
 			return nil
 		}
@@ -231,35 +236,42 @@ func (r *reader) deployRate(d *Deploys) (err error) {
 	return err
 }
 
+// atOnceOrTwice reports whether a frequency such as "once a week" or "twice per day" comes next.
+func (r *reader) atOnceOrTwice() bool {
+	return r.isAny("once", "twice") && isAnyOf(r.peekAt(1), "a", "an", "per", "every")
+}
+
 // atDeployOption reports whether, after skipping n tokens, "canary" or "downtime" comes next with its value.
 func (r *reader) atDeployOption(n int) bool {
-	return matches(r.after(n), "canary downtime") && r.atValue(n+1)
+	return isAnyOf(r.peekAt(n), "canary", "downtime") && r.valueAt(n+1)
 }
 
 // deployOption reads one option into d. It reads nothing and returns false at the end of the clause. It returns an
 // error for an invalid value, and for a canary with a duration, as in "canary 5% for 10m".
 func (r *reader) deployOption(d *Deploys) (found bool, err error) {
 	switch {
-	case r.take("bad"):
+	case r.accept("bad"):
 		d.Bad, err = r.quantity()
-	case r.take("detect"):
+	case r.accept("detect"):
 		d.Detect, err = r.time()
-	case r.take("rollback"):
+	case r.accept("rollback"):
 		d.Rollback, err = r.time()
-	case r.take("drops"):
+	case r.accept("drops"):
 		d.Drops, err = r.quantity()
-	case r.take("hits"):
+	case r.accept("hits"):
 		d.Hits, err = r.quantity()
-	case r.is("canary") && r.atValue(1):
+	case r.is("canary") && r.valueAt(1):
 		r.Next()
-		d.keepTyped()
+		d.printAsTyped()
 		d.Hits, err = r.quantity()
-		if err == nil && r.is("for") && isDurationToken(r.after(1)) {
-			e := errorAt(extent(*r.Next()), codeUnexpected, "A canary has no duration of its own.")
-			e.Help = "Give the time until a bad deploy is noticed instead: " + quote("detect "+r.Next().Value) + "."
+		if err == nil && r.is("for") && isDurationToken(r.peekAt(1)) {
+			keyword := *r.Next()
+			duration := r.Next().Value
+			e := errorAt(spanOf(keyword), codeUnexpected, "A canary has no duration of its own.")
+			e.Help = "Give the time until a bad deploy is noticed instead: " + quote("detect "+duration) + "."
 			return false, e
 		}
-	case r.is("downtime") && r.atValue(1):
+	case r.is("downtime") && r.valueAt(1):
 		r.Next()
 		d.Downtime, err = r.time()
 	default:

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// text returns n as source text on one line. Tabs take the place of spaces where columns can be aligned.
-func text(n Node) string {
+// flatText returns n as source text on one line. Tabs take the place of spaces where columns can be aligned.
+func flatText(n Node) string {
 	f := flatPrinter{limit: math.MaxInt}
 	f.node(n)
 	return f.String()
 }
 
 // Written returns n as source text on one line.
-func Written(n Node) string { return strings.ReplaceAll(text(n), "\t", " ") }
+func Written(n Node) string { return strings.ReplaceAll(flatText(n), "\t", " ") }
 
 // brief returns n on one line, shortened for a message.
 func brief(n Node) string {
@@ -51,9 +51,9 @@ func (f *flatPrinter) list(nodes []Node) {
 	}
 }
 
-// brackets splits a node that is written as a list in parentheses. It returns the text up to and including the "(",
-// such as "series(", and the items. For any other node, that text is "".
-func brackets(n Node) (open string, items []Node) {
+// splitParenList splits a node that is written as a list in parentheses. It returns the text up to and including the
+// "(", such as "series(", and the items. For any other node, that text is "".
+func splitParenList(n Node) (open string, items []Node) {
 	switch n := n.(type) {
 	case *Series:
 		if !n.Infix {
@@ -87,7 +87,7 @@ func brackets(n Node) (open string, items []Node) {
 func countPrefix(m *Members) string {
 	switch {
 	case m.K != nil:
-		return text(m.K) + " of "
+		return flatText(m.K) + " of "
 	case m.Word != "":
 		return m.Word + " of "
 	}
@@ -106,7 +106,7 @@ func parenthesizeElse(x Expr) Expr {
 // node appends the source text of any node to the output, on one line. It keeps the user's notation where the tree
 // records it, and adds the parentheses that precedence requires.
 func (f *flatPrinter) node(n Node) {
-	if open, items := brackets(n); open != "" {
+	if open, items := splitParenList(n); open != "" {
 		f.put(open)
 		f.list(items)
 		f.put(")")
@@ -132,15 +132,7 @@ func (f *flatPrinter) node(n Node) {
 	case *Name:
 		f.put(n.Text)
 	case *Ref:
-		for i, s := range n.Path {
-			if i > 0 {
-				f.put(".")
-			}
-			f.put(s.Text)
-			if s.Index != nil {
-				f.put("[", text(s.Index), "]")
-			}
-		}
+		f.ref(n)
 	case *Members:
 		f.members(n)
 	case *Spread:
@@ -149,25 +141,16 @@ func (f *flatPrinter) node(n Node) {
 		f.put(n.Text)
 	case *Branch:
 		if n.Share != nil {
-			f.put(text(n.Share), " ")
+			f.put(flatText(n.Share), " ")
 		}
 		f.node(n.X)
 	case *Else:
-		f.node(parenthesizeElse(n.X))
-		f.put(" ", cmp.Or(n.Word, "else"), " ")
-		if n.isShareOnly() {
-			f.node(n.Covers)
-			return
-		}
-		f.node(parenthesizeElse(n.Y))
-		if n.Covers != nil {
-			f.put(" covers ", text(n.Covers))
-		}
+		f.fallback(n)
 	case *Tolerant:
 		f.node(n.X)
-		f.put(" tolerates ", text(n.Time))
+		f.put(" tolerates ", flatText(n.Time))
 	case *Reaches:
-		f.put(text(n.From), " reaches ", text(n.To), " over ", n.Over.Text)
+		f.put(flatText(n.From), " reaches ", flatText(n.To), " over ", n.Over.Text)
 	case *Connected: // without a list of nodes
 		f.put("all of ", n.Over.Text, " connected")
 	case *Per: // a rate such as "3/y" or "3 times a year"
@@ -179,7 +162,7 @@ func (f *flatPrinter) node(n Node) {
 		f.put("/", n.Count, n.Unit.Text)
 	case *Guess: // "1h..12h" or "4h (1h to 12h)"
 		if n.X == nil {
-			f.put(text(n.Range.Low), "..", text(n.Range.High))
+			f.put(flatText(n.Range.Low), "..", flatText(n.Range.High))
 			return
 		}
 		f.node(n.X)
@@ -201,21 +184,53 @@ func (f *flatPrinter) node(n Node) {
 		f.node(n.X)
 		f.put(")")
 	case *Range:
-		f.put("(", text(n.Low), " to ", text(n.High), ")")
+		f.put("(", flatText(n.Low), " to ", flatText(n.High), ")")
 	case *Arg: // an argument of a probability distribution
-		switch {
-		case n.File != nil:
-			f.put(n.File.Text)
-			return
-		case n.Label != nil:
-			f.put(n.Label.Text, " ")
-		case n.Share != nil:
-			f.put(text(n.Share), ": ")
-		}
-		f.node(n.Value)
-	default:
+		f.arg(n)
+	default: // a statement, a clause or an option
 		f.layout(layoutOf(n))
 	}
+}
+
+// ref prints a reference such as "web.pod[1]".
+func (f *flatPrinter) ref(ref *Ref) {
+	for i, s := range ref.Path {
+		if i > 0 {
+			f.put(".")
+		}
+		f.put(s.Text)
+		if s.Index != nil {
+			f.put("[", flatText(s.Index), "]")
+		}
+	}
+}
+
+// fallback prints an expression such as "a else b", "a else b covers 80%" or "a else 50%".
+func (f *flatPrinter) fallback(e *Else) {
+	f.node(parenthesizeElse(e.X))
+	f.put(" ", cmp.Or(e.Word, "else"), " ")
+	if e.isShareOnly() {
+		f.node(e.Covers)
+		return
+	}
+	f.node(parenthesizeElse(e.Y))
+	if e.Covers != nil {
+		f.put(" covers ", flatText(e.Covers))
+	}
+}
+
+// arg prints an argument of a probability distribution: a file name, or a value such as "2h", "shape 2" or "90%: 2h".
+func (f *flatPrinter) arg(a *Arg) {
+	switch {
+	case a.File != nil:
+		f.put(a.File.Text)
+		return
+	case a.Label != nil:
+		f.put(a.Label.Text, " ")
+	case a.Share != nil:
+		f.put(flatText(a.Share), ": ")
+	}
+	f.node(a.Value)
 }
 
 // members prints a group in the notation that it was written in. Lists in parentheses are handled by the
@@ -231,9 +246,9 @@ func (f *flatPrinter) members(m *Members) {
 		}
 		return
 	case Sized: // "2 of 3 pod"
-		f.put(countPrefix(m), text(m.Size), " ")
+		f.put(countPrefix(m), flatText(m.Size), " ")
 	case Voted: // "2oo3 pod"
-		f.put(text(m.K), "oo", text(m.Size), " ")
+		f.put(flatText(m.K), "oo", flatText(m.Size), " ")
 	case Every: // "pod x 3", in which "all of" is implied
 	default:
 		f.put(countPrefix(m))
@@ -243,11 +258,12 @@ func (f *flatPrinter) members(m *Members) {
 		return
 	}
 	f.node(m.Part)
-	if m.Size != nil && m.Form != Sized && m.Form != Voted {
-		f.put(" x ", text(m.Size))
+	sizeWasPrinted := m.Form == Sized || m.Form == Voted
+	if m.Size != nil && !sizeWasPrinted {
+		f.put(" x ", flatText(m.Size))
 	}
 	if m.Place != nil {
-		f.put(" in ", text(m.Place))
+		f.put(" in ", flatText(m.Place))
 	}
 	if m.Spread != nil {
 		f.put(" in ")
@@ -259,9 +275,9 @@ func (f *flatPrinter) members(m *Members) {
 func (f *flatPrinter) spread(s *Spread) {
 	switch {
 	case s.First: // "3 zones"
-		f.put(text(s.Size), " ", text(s.Places[0]))
+		f.put(flatText(s.Size), " ", flatText(s.Places[0]))
 	case s.Size != nil: // "zone x 3"
-		f.put(text(s.Places[0]), " x ", text(s.Size))
+		f.put(flatText(s.Places[0]), " x ", flatText(s.Size))
 	case s.Form == Bare: // "east, west"
 		f.list(nodesOf(s.Places))
 	default:
@@ -293,7 +309,7 @@ func (f *flatPrinter) operand(q Quantity, minPrec int) {
 func (f *flatPrinter) layout(l layout) {
 	start := f.Len()
 	f.put(l.head)
-	if l.body {
+	if l.hasBraces {
 		f.put("\t{")
 	}
 	for i, p := range l.parts {
@@ -301,22 +317,22 @@ func (f *flatPrinter) layout(l layout) {
 			return
 		}
 		switch {
-		case l.commas && i > 0:
+		case l.isCommaList && i > 0:
 			f.put(", ")
-		case l.columns: // a tab marks a column for align
+		case l.alignsColumns: // a tab marks a column for align
 			f.put("\t")
-		case f.Len() > start:
+		case f.Len() > start: // something has been printed before this part
 			f.put(" ")
 		}
-		if p.word != "" {
-			f.put(p.word, " ")
+		if p.keyword != "" {
+			f.put(p.keyword, " ")
 		}
 		f.list(p.nodes)
 	}
 	switch {
-	case l.body && len(l.parts) > 0:
+	case l.hasBraces && len(l.parts) > 0:
 		f.put(" }")
-	case l.body:
+	case l.hasBraces:
 		f.put("}")
 	}
 }

@@ -22,19 +22,18 @@ func (r *reader) frequency() (f frequency, ok bool) {
 	here := r.MakeCheckpoint()
 	t := *r.Peek()
 	switch {
-	case t.Value == "once" && matches(r.after(1), "a an per every"): // "once", then any one of these words
-		r.Next() // "once"
-		r.Next() // "a", "an", "per" or "every"
+	case t.Value == "once" && isAnyOf(r.peekAt(1), "a", "an", "per", "every"):
+		r.skip(2)
 		period, err := r.time()
 		if err == nil {
 			return frequency{period: period}, true
 		}
 	case t.Value == "twice":
 		r.Next()
-		if rate := r.perInWords(t.Pos, &Number{Span: extent(t), Text: "2"}); rate != nil {
+		if rate := r.perInWords(t.Pos, &Number{Span: spanOf(t), Text: "2"}); rate != nil {
 			return frequency{rate: rate}, true
 		}
-	case t.Type == numberToken || adverbs[t.Value] != "" || isDistribution(t.Value): // adverbs are words like "weekly"
+	case t.Type == numberToken || frequencyAdverbs[t.Value] != "" || isDistribution(t.Value):
 		q, err := r.quantity()
 		// A probability distribution (a Law) gives the time between events.
 		if _, isLaw := q.(*Law); err == nil && isLaw {
@@ -72,7 +71,7 @@ func isRate(q Quantity) bool {
 	case *Number:
 		return strings.HasSuffix(q.Text, " FIT") // failures per billion hours
 	case *Name:
-		return adverbs[q.Text] != ""
+		return frequencyAdverbs[q.Text] != ""
 	case *Guess: // a value with a range of uncertainty
 		return isRate(q.Range.Low)
 	}
@@ -82,23 +81,23 @@ func isRate(q Quantity) bool {
 // perInWords reads the end of a rate such as "3 times a year" or "20 a week". The count x has been read, and from is
 // its position. It reads nothing and returns nil if something else comes next.
 func (r *reader) perInWords(from Position, x Quantity) *Per {
-	// r.unitless is set while reading a share in "mix(70% a, 30% b)". The word after such a share is a component.
-	if r.unitless || !matches(*r.Peek(), "times a an per") {
+	// In "mix(70% a, 30% b)", the word "a" after the share is a component.
+	if r.inMixShare || !r.isAny("times", "a", "an", "per") {
 		return nil
 	}
 	here := r.MakeCheckpoint()
-	r.take("times")
-	unit := spelledOutUnit(r.after(1).Value)
-	if !matches(*r.Peek(), "a an per") || unit == "" {
+	r.accept("times")
+	unit := spelledOutUnit(r.peekAt(1).Value)
+	if !r.isAny("a", "an", "per") || unit == "" {
 		r.LoadCheckpoint(here)
 		return nil
 	}
-	r.Next()
+	r.Next() // "a", "an" or "per"
 	word := *r.Next()
 	return &Per{
 		Span:    r.span(from),
 		X:       x,
-		Unit:    &Name{Span: extent(word), Text: unit},
+		Unit:    &Name{Span: spanOf(word), Text: unit},
 		Written: " " + r.typedSince(here),
 	}
 }
@@ -126,7 +125,8 @@ func (r *reader) rate() (Quantity, error) {
 // But an unknown word after the number may change its scale, as in "120 fpmh" (failures per million hours). rateHelp
 // then returns general advice, which does not repeat the user's number.
 func (r *reader) rateHelp(help string) string {
-	if r.word() == "" || r.firstOnLine() || continuesClause(r.word()) {
+	unknownWordFollows := r.peekWord() != "" && !r.firstOnLine() && !continuesClause(r.peekWord())
+	if !unknownWordFollows {
 		return help
 	}
 	return "Divide the number of failures by the period, such as `3/y`, or `5/1e6h` for five per million hours."

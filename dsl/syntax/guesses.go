@@ -10,31 +10,49 @@ func Guesses(s Statement, f func(place string, g *Guess)) {
 	if name == nil {
 		return
 	}
-	var walk func(n Node, place string)
-	walk = func(n Node, place string) {
-		words := map[Node]string{} // the keyword before each child, such as "every"
-		// The layout of a node lists its first words (head), and then each keyword with its child nodes (parts).
-		for _, p := range canonicalLayout(n).parts {
-			for _, node := range p.nodes {
-				words[node] = p.word
-			}
-		}
-		for _, c := range children(n) {
-			switch c := c.(type) {
-			case *Guess:
-				f(strings.TrimSpace(place+" "+words[c]), c)
-			case Clause:
-				// A clause starts a new description, from its keyword and the label of a failure.
-				head, _, _ := strings.Cut(canonicalLayout(c).head, " ")
-				if fails, ok := c.(*Fails); ok && fails.Label != nil {
-					head += " " + fails.Label.Text
-				}
-				walk(c, name.Text+": "+head)
-			case Statement: // skip a statement that is nested in a domain
-			default:
-				walk(c, strings.TrimSpace(place+" "+words[c]))
-			}
+	finder := guessFinder{declared: name.Text, found: f}
+	finder.walk(s, name.Text+":")
+}
+
+// A guessFinder searches one declaration for uncertain values.
+type guessFinder struct {
+	declared string // the name that the statement declares
+	found    func(place string, g *Guess)
+}
+
+// walk calls g.found for each Guess below n. place describes where n is, as in "pump: fails".
+func (g guessFinder) walk(n Node, place string) {
+	keywordBefore := childKeywords(n)
+	for _, child := range children(n) {
+		childPlace := strings.TrimSpace(place + " " + keywordBefore[child])
+		switch child := child.(type) {
+		case *Guess:
+			g.found(childPlace, child)
+		case Clause: // this case comes before the next, because some clauses are also statements
+			g.walk(child, g.declared+": "+clauseName(child))
+		case Statement: // skip a statement that is nested in a domain
+		default:
+			g.walk(child, childPlace)
 		}
 	}
-	walk(s, name.Text+":")
+}
+
+// childKeywords maps each child of n to the keyword that is printed before it, such as "every", if there is one.
+func childKeywords(n Node) map[Node]string {
+	keywords := map[Node]string{}
+	for _, p := range canonicalLayout(n).parts {
+		for _, child := range p.nodes {
+			keywords[child] = p.keyword
+		}
+	}
+	return keywords
+}
+
+// clauseName returns the first keyword of c. For a failure with a label, it adds the label, as in "fails disk".
+func clauseName(c Clause) string {
+	keyword, _, _ := strings.Cut(canonicalLayout(c).head, " ")
+	if fails, ok := c.(*Fails); ok && fails.Label != nil {
+		return keyword + " " + fails.Label.Text
+	}
+	return keyword
 }

@@ -9,16 +9,14 @@ import (
 	"nines/model"
 )
 
-// This file parses clauses and statements that are too irregular for the generated parser. The function matches tests
-// whether a token is any one of the space-separated alternatives in a string, where "name" and "number" are classes of
-// tokens. The method keepTyped makes the printer keep the user's own words.
+// This file parses clauses and statements that are too irregular for the generated parser.
 
 // timingClause reads a network's "timing" clause, and returns a *Timing. A bound on the delay is required after
 // "synchronous" and optional after "partial". Any timing model other than these and "asynchronous" is an error.
 func timingClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := reader{PeekingLexer: lex}
 	from := r.Next().Pos
-	t := &Timing{Model: r.word()}
+	t := &Timing{Model: r.peekWord()}
 	if !slices.Contains(timings, t.Model) {
 		return nil, r.mismatch(oneOf(timings...))
 	}
@@ -41,14 +39,14 @@ func commonCauseClause(lex *lexer.PeekingLexer) (Clause, error) {
 	c := &CommonCause{}
 	from := r.Next().Pos
 	err := r.expect("cause")
-	if err == nil && r.word() != "" && r.after(1).Type == numberToken { // "common cause disk 5%"
+	if err == nil && r.peekWord() != "" && r.peekAt(1).Type == numberToken { // "common cause disk 5%"
 		c.Among, err = asList(r.ref())
 	}
 	if err == nil {
 		c.Share, err = r.quantity()
 	}
-	if err == nil && r.take("among") {
-		c.Among, err = commas(r, r.ref)
+	if err == nil && r.accept("among") {
+		c.Among, err = commaSeparated(r, r.ref)
 	}
 	c.Span = r.span(from)
 	return c, err
@@ -79,13 +77,13 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 	r := &reader{PeekingLexer: lex}
 	from := r.Peek().Pos
 	if !r.is("survives") { // inside a service, that word can start the requirement
-		r.Next()
+		r.Next() // "require", or a word such as "slo"
 	}
-	if matches(*r.Peek(), "number >=") { // "slo 99.9%"
+	if matchesPattern(*r.Peek(), "number >=") { // "slo 99.9%"
 		at := Span{Pos: r.Peek().Pos, EndPos: r.Peek().Pos} // an empty span for the implied word "availability"
-		r.take(">=")
+		r.accept(">=")
 		q := &Require{}
-		q.keepTyped() // print the short form as it was written
+		q.printAsTyped()
 		return q, r.shortRequirement(q, from, &Name{Span: at, Text: string(model.Availability)})
 	}
 	subject, err := r.requirementSubject()
@@ -94,60 +92,82 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 	}
 	q := &Require{Subject: subject}
 	if r.is("survives") {
-		start := r.MakeCheckpoint()
-		q.Survives, err = r.survives()
+		err = r.survivalRequirement(q)
 		q.Span = r.span(from)
-		words := strings.Fields(r.typedSince(start))
-		if slices.ContainsFunc(words, func(word string) bool { return survivesPhrasing[word] }) {
-			q.keepTyped()
-		}
 		return q, err
 	}
+	return r.measureRequirement(q, from)
+}
 
+// survivalRequirement reads text such as "survives the loss of any zone" into q.
+func (r *reader) survivalRequirement(q *Require) (err error) {
+	start := r.MakeCheckpoint()
+	q.Survives, err = r.survives()
+	for word := range strings.FieldsSeq(r.typedSince(start)) {
+		if survivesPhrasing[word] {
+			q.printAsTyped()
+		}
+	}
+	return err
+}
+
+// measureRequirement reads the rest of a requirement into q, and returns q. That rest is a comparison such as
+// "availability >= 99.9%", or the "shop 99.9%" of "slo shop 99.9%". The argument from is the position where the
+// requirement starts. The result is nil if the name is missing, or after an invalid phrase such as "over 30d" in a
+// comparison.
+func (r *reader) measureRequirement(q *Require, from Position) (Statement, error) {
 	name, err := r.name()
 	if err != nil {
 		return nil, err
 	}
-	// Reject a phrase such as "over 30d" between the measure and its bound.
-	if e := r.overBeforeBound(name); e != nil {
+	if e := r.rejectOverBeforeBound(name); e != nil {
 		return nil, e
 	}
-	if r.word() != "" { // a word stands where the comparison should be
+	if r.peekWord() != "" { // a word stands where the comparison should be
 		return q, r.mismatch(oneOf(">=", "<=", "survives"))
 	}
 
 	// In the short form "slo shop 99.9%", name is the service and there is no operator.
 	isMeasure := slices.Contains(model.Measures(), model.Measure(name.Text))
-	hasDetachedUnit := r.Peek().Type == numberToken && matches(r.after(1), "% nines") // "99.9 %" or "3 nines"
-	isShare := strings.HasSuffix(r.Peek().Value, "%") || hasDetachedUnit
-	if q.Subject == nil && isShare && !isMeasure {
+	if q.Subject == nil && !isMeasure && r.atShare() {
 		return q, r.shortRequirement(q, from, name)
 	}
 
-	here := r.MakeCheckpoint()
-	q.Measure, err = measureRule(lex) // reads the comparison, such as ">= 99.9%"
+	comparisonStart := r.MakeCheckpoint()
+	q.Measure, err = measureRule(r.PeekingLexer) // reads the comparison, such as ">= 99.9%"
 	if m := q.Measure; m != nil {
 		m.Name = name
-		// The measure starts at its name, which was read before measureRule ran.
-		m.Pos = name.Pos
+		m.Pos = name.Pos // the name was read before measureRule ran
 		if err == nil {
-			err = r.windowInWords(q)
+			err = r.requirementSuffixes(q)
 		}
-		if err == nil {
-			r.excludingMaintenance(q)
-		}
-		// Reject a phrase such as "over 30d" after the bound.
 		failed := err != nil
-		if e := r.overAfterBound(m, here, failed); e != nil {
+		if e := r.rejectOverAfterBound(m, comparisonStart, failed); e != nil {
 			return nil, e
 		}
 		// The bound may be the start of another measure, such as "db.availability".
-		if other, ok := m.Bound.(*Name); ok && err == nil && r.take(".") {
+		if other, ok := m.Bound.(*Name); ok && err == nil && r.accept(".") {
 			err = r.comparedMeasure(m, other)
 		}
 	}
 	q.Span = r.span(from)
 	return q, err
+}
+
+// atShare reports whether a share such as "99.9%", "99.9 %" or "3 nines" comes next.
+func (r *reader) atShare() bool {
+	hasDetachedUnit := r.Peek().Type == numberToken && isAnyOf(r.peekAt(1), "%", "nines")
+	return strings.HasSuffix(r.Peek().Value, "%") || hasDetachedUnit
+}
+
+// requirementSuffixes reads the optional phrases that can end a requirement into q: a time window such as "per month",
+// and then "excluding maintenance".
+func (r *reader) requirementSuffixes(q *Require) error {
+	if err := r.windowInWords(q); err != nil {
+		return err
+	}
+	r.excludingMaintenance(q)
+	return nil
 }
 
 // comparedMeasure reads the "availability" of a bound such as "db.availability", and sets m.Against to the whole
@@ -172,24 +192,21 @@ func (r *reader) shortRequirement(q *Require, from Position, name *Name) (err er
 	m := &Measure{Name: name, Op: ">="}
 	q.Measure = m
 	m.Bound, err = r.quantity()
-	if err == nil && r.after(1).Type == numberToken && r.take("in") { // "in 30d"
+	if err == nil && r.peekAt(1).Type == numberToken && r.accept("in") { // "in 30d"
 		m.Window, err = r.quantity()
 	}
-	if err == nil && r.take("with") {
+	if err == nil && r.accept("with") {
 		m.Confidence, err = r.quantity()
 	}
 	if err == nil {
-		err = r.windowInWords(q)
-	}
-	if err == nil {
-		r.excludingMaintenance(q)
+		err = r.requirementSuffixes(q)
 	}
 	m.Span = r.span(name.Pos)
 	q.Span = r.span(from)
 	if err != nil {
 		return err
 	}
-	if e := r.overAfterShorthand(m); e != nil {
+	if e := r.rejectOverAfterShorthand(m); e != nil {
 		return e
 	}
 	return nil
@@ -199,15 +216,15 @@ func (r *reader) shortRequirement(q *Require, from Position, name *Name) (err er
 // word such as "slo", followed by tokens that fit. There, "sla" is not a requirement, because it gives the availability
 // of the service itself.
 func (r *reader) atRequirementClause() bool {
-	word, next := r.word(), r.after(1)
+	word, next := r.peekWord(), r.peekAt(1)
 	if word == "require" {
-		return next.Type == numberToken || startsStatement(*r.Peek(), next, r.after(2)) || next.Value == "survives"
+		return next.Type == numberToken || startsStatement(*r.Peek(), next, r.peekAt(2)) || next.Value == "survives"
 	}
 	if word == "survives" {
 		return next.Type == nameToken
 	}
 	// "slo" or a similar word must be followed by a name, a number or ">=".
-	return meansRequirement(word) && word != "sla" && matches(next, "name number >=")
+	return meansRequirement(word) && word != "sla" && matchesPattern(next, "name number >=")
 }
 
 // requirementClause reads a requirement inside a service, and returns a *Require that is marked to be printed in the
@@ -218,7 +235,7 @@ func requirementClause(lex *lexer.PeekingLexer) (Clause, error) {
 		return nil, err
 	}
 	q := s.(*Require)
-	q.keepTyped()
+	q.printAsTyped()
 	return q, nil
 }
 
@@ -226,9 +243,9 @@ func requirementClause(lex *lexer.PeekingLexer) (Clause, error) {
 // "shop.availability" or "shop survives zone". It stops before the measure or "survives". It returns nil
 // if the subject is omitted.
 func (r *reader) requirementSubject() (*Ref, error) {
-	// A service can itself be named "survives".
-	next := r.after(1).Value
-	if r.is("survives") && next != "survives" && next != "." {
+	next := r.peekAt(1).Value
+	isServiceName := next == "survives" || next == "." // a service can itself be named "survives"
+	if r.is("survives") && !isServiceName {
 		return nil, nil
 	}
 	here := r.MakeCheckpoint()

@@ -9,8 +9,6 @@ import (
 
 // This file has the syntax of hangs, health checks and the other settings of a load balancer. None of their new words is
 // reserved, because models may already use them as names.
-//
-// matches(t, "a b") reports whether the token t is one of the space-separated words.
 
 // Hang is the Mode of a Fails that is written with "hangs".
 const Hang ModeName = "hang"
@@ -63,7 +61,7 @@ func (b Balancing) Given() bool { return b != Balancing{} }
 // printer. An option that is not set gives an empty part.
 func (b Balancing) parts() []part {
 	return []part{
-		option("", b.Check),
+		bare(b.Check),
 		option("eject for", b.Eject),
 		option("timeout", b.Timeout),
 		option("deadline", b.Deadline),
@@ -72,14 +70,14 @@ func (b Balancing) parts() []part {
 
 // atBalancing reports whether "health check", "eject for" or "deadline" with its value comes next.
 func (r *reader) atBalancing() bool {
-	next := r.after(1)
+	next := r.peekAt(1)
 	switch r.Peek().Value {
 	case "health":
 		return next.Value == "check" && next.Pos.Line == r.Peek().Pos.Line
 	case "eject":
 		return next.Value == "for"
 	case "deadline":
-		return r.atValue(1) || next.Value == "("
+		return r.valueAt(1) || next.Value == "("
 	}
 	return false
 }
@@ -101,10 +99,10 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 		return nil, err
 	}
 	given := map[string]lexer.Token{}
-	for matches(*r.Peek(), "every fall rise") || r.atCheckTimeout(c) {
+	for r.isAny("every", "fall", "rise") || r.atCheckTimeout(c) {
 		keyword := *r.Next()
 		if before, repeated := given[keyword.Value]; repeated {
-			e := errorAt(extent(keyword), codeRepeated, "%s is given twice.", quote(keyword.Value))
+			e := errorAt(spanOf(keyword), codeRepeated, "%s is given twice.", quote(keyword.Value))
 			e.Help = "Remove one of them."
 			e.Other = placeOf(before, "first given here")
 			return nil, e
@@ -126,28 +124,30 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 		}
 	}
 	c.Span = r.span(first.Pos)
-	if comma := *r.Peek(); comma.Value == "," && matches(r.after(1), "every timeout fall rise") {
-		e := errorAt(extent(comma), codeUnexpected, "The options of a `health check` are not separated by commas.")
+	if comma := *r.Peek(); comma.Value == "," && isAnyOf(r.peekAt(1), "every", "timeout", "fall", "rise") {
+		e := errorAt(spanOf(comma), codeUnexpected, "The options of a `health check` are not separated by commas.")
 		e.Help = "Remove the commas, as in `runs pod x 3 health check every 10s timeout 1s fall 3`."
 		return nil, e
 	}
-	missing := ""
 	switch {
 	case c.Every == nil:
-		missing = "`every` to say how often it runs"
+		return nil, incompleteCheckError(c, "`every` to say how often it runs")
 	case c.Fall == nil:
-		missing = "`fall` to say how many failed checks in a row remove a member"
-	default:
-		return c, nil
+		return nil, incompleteCheckError(c, "`fall` to say how many failed checks in a row remove a member")
 	}
+	return c, nil
+}
+
+// incompleteCheckError returns the error for a health check that lacks an option. missing describes that option.
+func incompleteCheckError(c *HealthCheck, missing string) *Error {
 	e := errorAt(c.Span, codeMissing, "`health check` needs %s.", missing)
 	e.Help = "Follow this example: `pool web { pod x 3 health check every 10s timeout 1s fall 3 rise 2 }`."
-	return nil, e
+	return e
 }
 
 // healthHint returns help for a health check or an ejection that is misspelled or in the wrong place, or "" for any
-// other mistake. The site s is the unexpected token with its neighbors.
-func (s site) healthHint() string {
+// other mistake. The errorSite s is the unexpected token with its neighbors.
+func (s errorSite) healthHint() string {
 	word := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(s.token.Value))
 	switch {
 	case word == "healthcheck", word == "readinessprobe", word == "health" && s.next.Value == "check":
@@ -155,7 +155,7 @@ func (s site) healthHint() string {
 			"as in `runs pod x 3 health check every 10s fall 3`."
 	case word == "rise" || word == "fall":
 		return "Keep the options of a health check together, as in `runs pod x 3 health check every 10s fall 3 rise 2`."
-	case word == "eject", s.before.Value == "eject" && s.want.is("for"):
+	case word == "eject", s.previous.Value == "eject" && s.want.is("for"):
 		return "Put the ejection time after the members of `runs` or a pool, as in `runs pod x 3 eject for 10s`."
 	}
 	return ""
@@ -186,10 +186,12 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	var err error
 	for found := true; found && err == nil; {
 		switch t := *r.Peek(); {
-		case r.take("for"):
+		case r.accept("for"):
 			f.Repair, err = r.time() // Repair holds the length of the hang
-		case matches(t, "detect repair resync loses during oncall"), r.is("to") && r.after(1).Value == "start":
-			e := errorAt(extent(t), codeUnexpected, "%s does not apply to a hang, which ends by itself.", quote(t.Value))
+		case isAnyOf(t, "detect", "repair", "resync", "loses", "during", "oncall"),
+			r.is("to") && r.peekAt(1).Value == "start":
+			e := errorAt(spanOf(t), codeUnexpected,
+				"%s does not apply to a hang, which ends by itself.", quote(t.Value))
 			e.Help = "Give only its frequency and length, as in `hangs every 30d for 2m`. " +
 				"For a failure that must be detected and repaired, write `fails silent every 30d detect 1m repair 5m`."
 			err = e

@@ -9,12 +9,12 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// This file gives help for syntax errors. A site is an unexpected token with its neighbors, and its field want says
-// what the parser expected there. matches(t, "a b") reports whether the token t is one of the space-separated words.
+// This file gives help for syntax errors. An errorSite is an unexpected token with its neighbors, and its field want
+// says what the parser expected there. In each switch, the first case that applies gives the help.
 
 // advice returns help for a common mistake at s, or "" if it recognizes none. It also returns an edit, which corrects
 // the source, if the text can have only one meaning.
-func (s site) advice() (string, Edit) {
+func (s errorSite) advice() (string, Edit) {
 	if help, edit := s.notationAdvice(); help != "" {
 		return help, edit
 	}
@@ -30,62 +30,76 @@ func (s site) advice() (string, Edit) {
 	if help := s.wordHint(); help != "" {
 		return help, Edit{}
 	}
-	return foreignWords[s.token.Value], Edit{}
+	return misplacedWordHelp[s.token.Value], Edit{}
 }
 
 // notationAdvice returns help, and an edit if one is safe, for a valid idea in the wrong notation, such
 // as "30 d" or "pod x3". It returns "" for any other mistake.
-func (s site) notationAdvice() (string, Edit) {
-	// The tokens are in this order: s.earlier, before, t (the unexpected one), next.
-	before, t, next := s.before, s.token, s.next
+func (s errorSite) notationAdvice() (string, Edit) {
+	previous, t, next := s.previous, s.token, s.next
 	switch {
-	case isBareNumber(before) && (t.Value == "%" || isTimeUnit(t.Value)):
-		return removeSpace(before, t)
+	case isBareNumber(previous) && (t.Value == "%" || isTimeUnit(t.Value)):
+		return removeSpace(previous, t)
 	case isBareNumber(t) && isTimeUnit(next.Value):
 		return removeSpace(t, next)
-	case isDurationToken(t) && unitRank(t) < unitRank(before): // a duration after one with a larger unit: "1h 30m"
-		// In "fails every 30d 1h", the second duration is more likely a repair time without its keyword.
-		// The same is true if the units are not neighbors, as in "30d 5m".
-		if s.earlier.Value == "every" || unitRank(before)-unitRank(t) > 1 {
-			const help = "If this is one duration, write `%s`. Otherwise, add a keyword such as `repair` before `%s`."
-			return fmt.Sprintf(help, before.Value+t.Value, t.Value), Edit{}
-		}
-		return removeSpace(before, t)
-	case before.Type == nameToken && isJoinedSize(t.Value):
+	case isDurationToken(t) && unitRank(t) < unitRank(previous): // a duration after one with a larger unit: "1h 30m"
+		return s.splitDurationAdvice()
+	case previous.Type == nameToken && isJoinedSize(t.Value):
 		spaced := "x " + t.Value[1:]
 		return "Add a space: " + quote(spaced) + ".", replacing(t, t, spaced)
-	case t.Value == "=" && next.Value == ">" && extent(t).EndPos.Offset == next.Pos.Offset: // "=>"
+	case t.Value == "=" && next.Value == ">" && spanOf(t).EndPos.Offset == next.Pos.Offset: // "=>"
 		return "Write `>=`.", replacing(t, next, ">=")
 	case t.Value == "fallback" && s.want.body == "service":
 		// On a line of its own, it could be the fallback for any of the dependencies.
 		return "Write a fallback with `else`, as in `needs primary else backup`.", Edit{}
-	case before.Value == "of" && isBareNumber(t) && s.want.kind == wantReference: // "2 of 3"
-		// Without the name of a component on the same line, there is nothing to swap the number with.
-		nameFollows := next.Type == nameToken && !operators[next.Value] && !isClauseWord(next.Value)
-		if !nameFollows || next.Pos.Line > t.Pos.Line {
-			return fmt.Sprintf("Name the component, as in `2 of pod x %s`.", t.Value), Edit{}
-		}
-		swapped := next.Value + " x " + t.Value
-		return "Put the number after the name: " + quote(swapped) + ".", replacing(t, next, swapped)
-	case before.Value == "fails" && isDurationToken(t): // "fails 30d"
+	case previous.Value == "of" && isBareNumber(t) && s.want.kind == wantReference: // "2 of 3"
+		return s.sizeBeforeNameAdvice()
+	case previous.Value == "fails" && isDurationToken(t): // "fails 30d"
 		return fmt.Sprintf("For the mean time between failures, write `fails every %s`.", t.Value),
 			replacing(t, t, "every "+t.Value)
-	case isBareNumber(before) && s.want.is("of") && IsName(t.Value) && matches(s.earlier, "runs needs"): // "runs 3 pod"
-		counted := s.earlier.Value + " 1 of " + t.Value + " x " + before.Value
+	case isBareNumber(previous) && s.want.is("of") && IsName(t.Value) && isAnyOf(s.beforePrevious, "runs", "needs"):
+		// The text has the form "runs 3 pod".
+		counted := s.beforePrevious.Value + " 1 of " + t.Value + " x " + previous.Value
 		return "Put the number of replicas after the name, and say how many must be up, as in " + quote(counted) + ".",
 			Edit{}
-	case before.Value == "in" && matches(t, "each every") && IsName(next.Value): // "pod x 2 in each zone"
+	case previous.Value == "in" && isAnyOf(t, "each", "every") && IsName(next.Value): // "pod x 2 in each zone"
 		return fmt.Sprintf("Give the total number of replicas, which are spread evenly, as in `pod x 6 in %s`.",
 			shorten(next.Value)), Edit{}
 	case t.Value == "priority" && next.Type == numberToken:
 		deletion := replacing(t, next, "")
 		if s.continuesLine() {
 			// Also delete the space before the word.
-			deletion.Pos = extent(before).EndPos
+			deletion.Pos = spanOf(previous).EndPos
 		}
-		return foreignWords["priority"], deletion
+		return misplacedWordHelp["priority"], deletion
 	}
 	return "", Edit{}
+}
+
+// splitDurationAdvice returns help for two durations in a row, of which the second is unexpected. It adds an edit that
+// joins them if they are clearly one duration, as in "repair 1h 30m".
+func (s errorSite) splitDurationAdvice() (string, Edit) {
+	first, second := s.previous, s.token
+	// In "fails every 30d 1h", the second duration is more likely a repair time without its keyword.
+	// The same is true if the units are not neighbors, as in "30d 5m".
+	skipsUnit := unitRank(first)-unitRank(second) > 1
+	if s.beforePrevious.Value == "every" || skipsUnit {
+		const help = "If this is one duration, write `%s`. Otherwise, add a keyword such as `repair` before `%s`."
+		return fmt.Sprintf(help, first.Value+second.Value, second.Value), Edit{}
+	}
+	return removeSpace(first, second)
+}
+
+// sizeBeforeNameAdvice returns help for the unexpected 3 of "2 of 3". If the name of a component follows on the same
+// line, it adds an edit that turns "3 pod" into "pod x 3".
+func (s errorSite) sizeBeforeNameAdvice() (string, Edit) {
+	size, next := s.token, s.next
+	nameFollows := next.Type == nameToken && !operators[next.Value] && !isClauseWord(next.Value)
+	if !nameFollows || next.Pos.Line > size.Pos.Line {
+		return fmt.Sprintf("Name the component, as in `2 of pod x %s`.", size.Value), Edit{}
+	}
+	swapped := next.Value + " x " + size.Value
+	return "Put the number after the name: " + quote(swapped) + ".", replacing(size, next, swapped)
 }
 
 // isJoinedSize reports whether word is an "x" followed directly by digits, as in "x3".
@@ -95,26 +109,26 @@ func isJoinedSize(word string) bool {
 }
 
 // punctuationHint returns help for misplaced punctuation or a misplaced title, or "" for any other mistake.
-func (s site) punctuationHint() string {
-	before, t := s.before, s.token
+func (s errorSite) punctuationHint() string {
+	previous, t := s.previous, s.token
 	switch {
-	case before.Value == ",":
+	case previous.Value == ",":
 		return "Remove the `,` or add the missing item after it."
-	case before.Value == "]" && t.Type == stringToken: // `zone[3] "Title"`
+	case previous.Value == "]" && t.Type == stringToken: // `zone[3] "Title"`
 		return "Move the title directly after the name."
-	case t.Value == "." && before.Type == punctToken: // "= .5"
+	case t.Value == "." && previous.Type == punctToken: // "= .5"
 		return "Start the number with a digit, as in `0.5`."
-	case t.Value == "." && s.earlier.Value == "(" && s.want.is(")"): // "(times.csv)"
+	case t.Value == "." && s.beforePrevious.Value == "(" && s.want.is(")"): // "(times.csv)"
 		return "If this is a file name, put it in double quotes."
-	case s.want.is("-") && strings.Contains(before.Value, "-"): // "link a-b"
-		from, to, _ := strings.Cut(shorten(before.Value), "-")
+	case s.want.is("-") && strings.Contains(previous.Value, "-"): // "link a-b"
+		from, to, _ := strings.Cut(shorten(previous.Value), "-")
 		return fmt.Sprintf("Put spaces around the dash: `%s - %s`. Without them, it is read as one name.", from, to)
 	case t.Value == "," && s.want.kind == wantClause:
 		return "Remove the `,`. Spaces are enough to separate settings."
-	case t.Value == "," && s.want.kind == wantStatement && s.earlier.Value == "=" && IsName(s.next.Value):
+	case t.Value == "," && s.want.kind == wantStatement && s.beforePrevious.Value == "=" && IsName(s.next.Value):
 		// The text has the form "system shop = web, db".
-		return fmt.Sprintf("If both are required, write `%s and %s`.", shorten(s.beforeText), shorten(s.next.Value))
-	case t.Value == "," && s.want.is("}") && before.Value == ")":
+		return fmt.Sprintf("If both are required, write `%s and %s`.", shorten(s.previousText), shorten(s.next.Value))
+	case t.Value == "," && s.want.is("}") && previous.Value == ")":
 		return "Put another pair of parentheses around the whole list, as in `((a and b), (c and d))`."
 	case t.Value == "," && s.want.is("}"):
 		return "Put a list of members in parentheses, as in `(a, b)`."
@@ -129,9 +143,9 @@ func (s site) punctuationHint() string {
 
 // wordHint returns help for a word that users expect the language to have, or for a keyword in the wrong
 // place. It returns "" for any other mistake.
-func (s site) wordHint() string {
-	before, t := s.before, s.token
-	afterFails := before.Value == "fails" || isMode(before.Value)
+func (s errorSite) wordHint() string {
+	previous, t := s.previous, s.token
+	afterFails := previous.Value == "fails" || isMode(previous.Value)
 	inService := s.want.body == "service"
 	inClause := s.want.kind == wantClause
 	atStatement := s.want.kind == wantStatement
@@ -150,29 +164,30 @@ func (s site) wordHint() string {
 		return "Put `retry` after `runs` or `calls`, as in `runs pod x 3 retry 1` or `calls db retry 2 over wan`."
 	case word == "repair" && inClause:
 		return "Put `repair` after a failure, as in `fails every 30d repair 1h`."
-	case before.Value == "warm" && s.want.kind == wantValue:
+	case previous.Value == "warm" && s.want.kind == wantValue:
 		return "Give the failure rate of an idle member as a percentage of the active member's rate, as in `warm 30%`."
-	case word == "in" && inService && before.Type == nameToken:
+	case word == "in" && inService && previous.Type == nameToken:
 		return fmt.Sprintf("`in` places new replicas, so give their number, as in `runs 2 of %s x 3 in zone`.",
-			shorten(s.beforeText))
-	case matches(t, "on across per") && inService:
+			shorten(s.previousText))
+	case isAnyOf(t, "on", "across", "per") && inService:
 		return "To spread replicas over a failure domain, write `runs 2 of pod x 3 in zone`."
 	case word == "depends" && inService:
 		return "List dependencies with `needs`, as in `needs db`."
 	case word == "per" && atStatement:
 		return "For an SLO over a time window, write `availability >= 99.9% in 30d with 95%`."
-	case matches(t, "at for after within") && atStatement && s.continuesLine() && isDurationToken(s.next):
+	case isAnyOf(t, "at", "for", "after", "within") && atStatement && s.continuesLine() && isDurationToken(s.next):
 		// The text has the form "require reliability >= 99% at 1y".
-		return fmt.Sprintf("Put the period after the measure, as in `require reliability(%s) >= 99%%`.", s.value(""))
+		return fmt.Sprintf("Put the period after the measure, as in `require reliability(%s) >= 99%%`.",
+			shorten(s.next.Value))
 	case word == "title" && atStatement:
 		return "Give the model a title with `model \"Web shop\"`."
-	case matches(t, "import include") && atStatement:
+	case isAnyOf(t, "import", "include") && atStatement:
 		file := `"payments.nines"`
 		if s.next.Type == stringToken {
 			file = shorten(s.next.Value)
 		}
 		return fmt.Sprintf("To include another file, write `use %s as NAME`.", file)
-	case word == "data" && before.Value == "{":
+	case word == "data" && previous.Value == "{":
 		return "Give the number of copies with `x`, as in `store files { disk x 3 read 1 write 2 }`."
 	case afterFails && t.Type == numberToken:
 		return "Give the mean time between failures, as in `fails every 30d`, or a rate, as in `fails at 12/y`."
@@ -191,8 +206,8 @@ const (
 	runningHelp = "If a standby member cannot fail while it is idle, write `fails every 1000h while running`."
 )
 
-// foreignWords maps words that are not valid where they were found to the construct that expresses the same idea.
-var foreignWords = map[string]string{
+// misplacedWordHelp maps words that are not valid where they were found to the construct that expresses the same idea.
+var misplacedWordHelp = map[string]string{
 	"priority":  "Remove the priority. A crew always repairs components in the order in which they fail.",
 	"not":       "To refer to one failure mode only, declare a separate component that has only that failure.",
 	"tolerates": "To tolerate short outages, write `needs queue tolerates 30m`. To tolerate wrong responses, use a `bft` group.",
@@ -232,7 +247,7 @@ func unitRank(t lexer.Token) int {
 
 // replacing returns the edit that replaces the tokens from first to last.
 func replacing(first, last lexer.Token, text string) Edit {
-	return Edit{Span: Span{Pos: first.Pos, EndPos: extent(last).EndPos}, Text: text}
+	return Edit{Span: Span{Pos: first.Pos, EndPos: spanOf(last).EndPos}, Text: text}
 }
 
 // removeSpace returns the help and the edit that join two tokens.
@@ -244,7 +259,7 @@ func removeSpace(first, second lexer.Token) (string, Edit) {
 // suggestSpelling sets the help of e if t looks like a misspelling of one of the keywords. It adds an edit unless two
 // keywords are equally near.
 func (e *Error) suggestSpelling(t lexer.Token, keywords []string) {
-	near := suggest(t.Value, keywords)
+	near := nearestWord(t.Value, keywords)
 	if near == "" {
 		return
 	}
@@ -272,12 +287,12 @@ func (p *parser) unknownStatement() *mismatch {
 		m.message = "This `}` has no matching `{`."
 		m.help = "Remove it, or add the missing `{`."
 	case bodiesWith(t.Value) != nil:
-		m.help = fmt.Sprintf("Move it inside the braces of a %s.", either(bodiesWith(t.Value)))
+		m.help = fmt.Sprintf("Move it inside the braces of a %s.", joinWithOr(bodiesWith(t.Value)))
 	case meansRequirement(t.Value):
 		m.help = "Write an SLO as `require NAME.availability >= 99.9%`, where NAME is a service."
 	case declaration != "":
 		m.help = declaration
-	case p.last().Pos.Line == t.Pos.Line:
+	case p.lastConsumed().Pos.Line == t.Pos.Line:
 		m.help = "Remove it, or start a new statement with a keyword such as `component` or `service`."
 	default:
 		m.help = "Start with a keyword such as `component`, `service` or `require`."
@@ -290,59 +305,66 @@ func (p *parser) unknownStatement() *mismatch {
 // "region" or "rack", and a component for any other word.
 func (p *parser) declarationHelp() string {
 	r := reader{PeekingLexer: p.lex}
-	name, next, size := r.after(1), r.after(2), r.after(3)
+	name, next, size := r.peekAt(1), r.peekAt(2), r.peekAt(3)
 	// The second word must be a name, followed by more of a declaration. In the pattern, "end" is the end of the input.
-	if r.word() == "" || name.Type != nameToken || !matches(next, "{ [ : x in end") {
+	if r.peekWord() == "" || name.Type != nameToken || !matchesPattern(next, "{ [ : x in end") {
 		return ""
 	}
 	text := shorten(name.Value)
-	if matches(next, "x [") && isBareNumber(size) {
+	if isAnyOf(next, "x", "[") && isBareNumber(size) {
 		text += "[" + size.Value + "]"
 	}
-	if matches(*r.Peek(), "region zone datacenter rack cell") {
+	if r.isAny("region", "zone", "datacenter", "rack", "cell") {
 		return fmt.Sprintf("Declare it as a failure domain, such as `domain %s { fails every 3y repair 2h }`.", text)
 	}
 	return fmt.Sprintf("Declare it as a component, such as `component %s { fails every 90d repair 1h }`.", text)
 }
 
-// unknownClause reports the next token, which does not start a clause. kind is the statement whose body is being read,
-// such as "service", and clauses holds the clauses before the token.
-func (p *parser) unknownClause(kind string, clauses []Clause) {
+// reportUnknownClause reports the next token, which does not start a clause. kind is the statement whose body is being
+// read, such as "service", and clauses holds the clauses before the token.
+func (p *parser) reportUnknownClause(kind string, clauses []Clause) {
 	t := *p.lex.Peek()
 	m := &mismatch{
 		token: t,
 		code:  codeClause,
 		want:  expectation{kind: wantClause, body: kind},
-		words: slices.Sorted(maps.Keys(bodies[kind])),
+		words: slices.Sorted(maps.Keys(bodyRules[kind])),
 		help:  settingHelp(kind),
 	}
-	var previous Node // the token may be a misspelled option of this clause
-	if len(clauses) > 0 {
-		previous = clauses[len(clauses)-1]
-	}
-	if link, ok := previous.(*Link); ok && len(link.Clauses) > 0 {
-		previous = link.Clauses[len(link.Clauses)-1]
-	}
+	previous := lastClause(clauses) // the token may be a misspelled option of this clause
 	if f, ok := previous.(*Fails); ok && isProofTest(t) {
 		// Put the syntax error inside the clause. Package dsl then skips the clause, and does not also report that it
 		// lacks "detect".
-		f.EndPos = extent(t).EndPos
+		f.EndPos = spanOf(t).EndPos
 	}
-	last := p.last()
+	last := p.lastConsumed()
 	_, afterNeeds := previous.(*Needs)
 	r := reader{PeekingLexer: p.lex}
-	next := r.after(1)
-	endsItem := matches(next, ", }") || next.Pos.Line > t.Pos.Line // t could be a whole item of a list
+	next := r.peekAt(1)
+	endsItem := isAnyOf(next, ",", "}") || next.Pos.Line > t.Pos.Line // t could be a whole item of a list
 	switch {
 	case last.Value == "fails":
 		m.message = quote(t.Value) + " is not valid after `fails`."
 		m.help = "Write `fails every 30d`, or name a failure mode first, as in `fails silent every 30d detect 5m`."
 	case bodiesWith(t.Value) != nil:
-		m.help = fmt.Sprintf("Move it into a %s.", either(bodiesWith(t.Value)))
+		m.help = fmt.Sprintf("Move it into a %s.", joinWithOr(bodiesWith(t.Value)))
 	case afterNeeds && last.Type == nameToken && IsName(t.Value) && endsItem:
 		m.help = "If it is another dependency, add a comma: " + quote(last.Value+", "+t.Value) + "."
 	}
-	p.explain(m, "", previous)
+	p.reportError(m, noKeyword, previous)
+}
+
+// lastClause returns the last of the clauses, or nil if there is none. If that is a link with clauses of its own, it
+// returns the last of those.
+func lastClause(clauses []Clause) Node {
+	if len(clauses) == 0 {
+		return nil
+	}
+	last := clauses[len(clauses)-1]
+	if link, ok := last.(*Link); ok && len(link.Clauses) > 0 {
+		return link.Clauses[len(link.Clauses)-1]
+	}
+	return last
 }
 
 // meansRequirement reports whether word, in any case, is "sla", "slo", "promise", "target", "objective" or "goal".
@@ -354,7 +376,7 @@ func meansRequirement(word string) bool {
 func bodiesWith(word string) []string {
 	var kinds []string
 	for _, kind := range []string{"component", "domain", "service", "network"} {
-		if _, ok := bodies[kind][word]; ok {
+		if _, ok := bodyRules[kind][word]; ok {
 			kinds = append(kinds, kind)
 		}
 	}

@@ -9,16 +9,14 @@ import (
 )
 
 // This file gives help for a word that is not valid in its position, by naming the construct that expresses the same
-// idea. Most functions are methods of site, which is the unexpected token with its neighbors. The clause or statement
-// before the word shows what the user is describing, and supplies the names for the help. The methods return "" if
-// they do not recognize the word.
-//
-// matches(t, "a b") reports whether the token t is one of the space-separated words.
+// idea. Most functions are methods of errorSite, which is the unexpected token with its neighbors. The clause or
+// statement before the word shows what the user is describing, and supplies the names for the help. The methods return
+// "" if they do not recognize the word.
 
 // ideaAdvice guesses what the user meant by the unexpected token at s, such as a "retry" on a dependency, and returns
 // help that shows how the language expresses it. The guess depends on s.node, the statement or clause being read. The
 // help is "" if there is no guess. It also returns an edit if the text can have only one meaning.
-func (s site) ideaAdvice() (help string, edit Edit) {
+func (s errorSite) ideaAdvice() (help string, edit Edit) {
 	if help := s.startIdea(); help != "" {
 		return help, Edit{}
 	}
@@ -34,12 +32,12 @@ func (s site) ideaAdvice() (help string, edit Edit) {
 	case *Fails:
 		help, edit = s.failureIdea(n)
 	case *Availability:
-		if matches(s.token, "detect during oncall") {
+		if isAnyOf(s.token, "detect", "during", "oncall") {
 			help = fmt.Sprintf("`%s` needs a failure mode. Replace the availability with one, as in "+
 				"`fails every 90d detect 5m repair 1h during mon-fri`.", s.token.Value)
 		}
 	case *RepairedBy:
-		if matches(s.token, "during oncall hours") {
+		if isAnyOf(s.token, "during", "oncall", "hours") {
 			help = "Give the hours where the crew is declared, as in `crew ops x 1 { hours mon-fri 08:00-18:00 }`."
 		}
 	case *Maintenance:
@@ -51,9 +49,9 @@ func (s site) ideaAdvice() (help string, edit Edit) {
 	case *Store:
 		help = s.storeIdea(n)
 	case *Service:
-		if s.token.Value == "=" && s.earlier.Value == "service" {
+		if s.token.Value == "=" && s.beforePrevious.Value == "service" {
 			return "To name an expression, change `service` to `system`. A service lists its dependencies in braces.",
-				replacing(s.earlier, s.earlier, "system")
+				replacing(s.beforePrevious, s.beforePrevious, "system")
 		}
 	}
 	if help == "" && s.want.kind == wantClause {
@@ -64,11 +62,11 @@ func (s site) ideaAdvice() (help string, edit Edit) {
 
 // startIdea returns help for `cold start` written as one word, for a misplaced `cold start` outside a standby, and for
 // `to start` inside a standby. It returns "" for anything else.
-func (s site) startIdea() string {
+func (s errorSite) startIdea() string {
 	_, inStandby := s.node.(*Standby)
 	switch {
-	case matches(s.token, "coldstart cold-start cold_start"):
-		return fmt.Sprintf("Write two words, as in `cold start %s`.", s.value("3h"))
+	case isAnyOf(s.token, "coldstart", "cold-start", "cold_start"):
+		return fmt.Sprintf("Write two words, as in `cold start %s`.", s.nextValueOr("3h"))
 	case s.token.Value == "cold" && s.next.Value == "start" && !inStandby:
 		return "`cold start` belongs to the service that runs the instances. Move it there."
 	case s.token.Value == "to" && s.next.Value == "start" && inStandby:
@@ -78,27 +76,33 @@ func (s site) startIdea() string {
 	return ""
 }
 
-// value returns the number after the unexpected token, or example if no number with a unit follows.
-func (s site) value(example string) string {
+// nextValueOr returns the number after the unexpected token, or example if no number with a unit follows.
+func (s errorSite) nextValueOr(example string) string {
 	if s.next.Type == numberToken && !isBareNumber(s.next) {
 		return shorten(s.next.Value)
 	}
 	return example
 }
 
-// operand returns the name that follows the unexpected token on the same line, or example if there is none. The
-// second word of a phrase such as "soft dependency" or "depends on" does not count as a name.
-func (s site) operand(example string) string {
-	if IsName(s.next.Value) && s.next.Pos.Line == s.token.Pos.Line && !matches(s.next, "dependency dependencies on") {
+// nextNameOr returns the next token if nameFollows is true, and example otherwise.
+func (s errorSite) nextNameOr(example string) string {
+	if s.nameFollows() {
 		return shorten(s.next.Value)
 	}
 	return example
 }
 
-// rename returns the help "For MEANING, write KEYWORD ...". If a duration follows the unexpected token, it also
+// nameFollows reports whether a name follows the unexpected token on the same line. The second word of a phrase such as
+// "soft dependency" or "depends on" does not count as a name.
+func (s errorSite) nameFollows() bool {
+	sameLine := s.next.Pos.Line == s.token.Pos.Line
+	return sameLine && IsName(s.next.Value) && !isAnyOf(s.next, "dependency", "dependencies", "on")
+}
+
+// suggestKeyword returns the help "For MEANING, write KEYWORD ...". If a duration follows the unexpected token, it also
 // returns an edit that replaces the token with keyword.
-func (s site) rename(meaning, keyword string) (string, Edit) {
-	help := fmt.Sprintf("For %s, write %s.", meaning, quote(keyword+" "+s.value("30m")))
+func (s errorSite) suggestKeyword(meaning, keyword string) (string, Edit) {
+	help := fmt.Sprintf("For %s, write %s.", meaning, quote(keyword+" "+s.nextValueOr("30m")))
 	if !isDurationToken(s.next) {
 		return help, Edit{}
 	}
@@ -108,7 +112,7 @@ func (s site) rename(meaning, keyword string) (string, Edit) {
 // dependencyIdea returns help for an option that a dependency does not have, such as "retry", "timeout" or "weight",
 // or for a misplaced "else". The help shows the valid construct for the last of the items. It returns "" for any other
 // word, or if no clause is expected here.
-func (s site) dependencyIdea(items []*Need) string {
+func (s errorSite) dependencyIdea(items []*Need) string {
 	if s.want.kind != wantClause || len(items) == 0 {
 		return ""
 	}
@@ -117,25 +121,25 @@ func (s site) dependencyIdea(items []*Need) string {
 	choice, _ := x.(*Members)
 	isPair := choice != nil && choice.Form == Or && len(choice.List) == 2 // "a or b"
 	switch {
-	case matches(s.token, "retry retries"):
+	case isAnyOf(s.token, "retry", "retries"):
 		return fmt.Sprintf("A retry does not help during an outage, so you can remove it. For requests that time out, "+
 			"write `calls %s timeout 500ms retry 2`, and give the dependency a latency such as `answers in 80ms`.", name)
-	case matches(s.token, "timeout"):
+	case s.token.Value == "timeout":
 		return fmt.Sprintf("For timeouts and retries, write `calls %s timeout 500ms retry 2` instead of `needs`, "+
 			"and give the dependency a latency such as `answers in 80ms`.", name)
 	case s.token.Value == "covers" && isPair:
 		return fmt.Sprintf("`covers` belongs to a fallback: `needs %s else %s covers %s`.",
-			brief(choice.List[0]), brief(choice.List[1]), s.value("80%"))
-	case matches(s.token, "else or"):
+			brief(choice.List[0]), brief(choice.List[1]), s.nextValueOr("80%"))
+	case isAnyOf(s.token, "else", "or"):
 		return fmt.Sprintf("Put the alternative before the options of the dependency, as in `needs %s else %s`.",
-			name, s.operand("backup"))
-	case matches(s.token, "weight share traffic serves"):
+			name, s.nextNameOr("backup"))
+	case isAnyOf(s.token, "weight", "share", "traffic", "serves"):
 		return fmt.Sprintf("If only some requests use it, write `needs %s hits %s`. "+
-			"To split the traffic, write `needs mix(70%% a, 30%% b)`.", name, s.value("30%"))
-	case matches(s.token, "succeeds success works coverage hot cold warm returns failback"):
+			"To split the traffic, write `needs mix(70%% a, 30%% b)`.", name, s.nextValueOr("30%"))
+	case isAnyOf(s.token, "succeeds", "success", "works", "coverage", "hot", "cold", "warm", "returns", "failback"):
 		return "Only a `standby` has this option. Declare one, as in " +
 			"`standby pair { a, b switch 30s succeeds 98% else 30m }`, and depend on it."
-	case matches(s.token, "soft weak") && s.operand("") == "": // no name follows, so the word describes x
+	case isAnyOf(s.token, "soft", "weak") && !s.nameFollows(): // the word describes x, as in "needs ads soft"
 		return fmt.Sprintf("For a soft dependency, write `optional %s`.", name)
 	}
 	return ""
@@ -143,27 +147,27 @@ func (s site) dependencyIdea(items []*Need) string {
 
 // runsIdea returns help for "or", "else", "covers", "each" or "per" after the members m of a "runs" clause. It returns
 // "" for any other word, if m is a list, or if no clause is expected here.
-func (s site) runsIdea(m *Members) string {
+func (s errorSite) runsIdea(m *Members) string {
 	if s.want.kind != wantClause || m == nil || m.Part == nil { // Part is the "pod" of "pod x 3", and nil for a list
 		return ""
 	}
 	switch {
-	case matches(s.token, "or else"):
+	case isAnyOf(s.token, "or", "else"):
 		return fmt.Sprintf("Alternatives belong in `needs`: `needs %s %s %s`.",
-			withCount(m), s.token.Value, s.operand("backup"))
-	case matches(s.token, "covers each"):
+			asDependency(m), s.token.Value, s.nextNameOr("backup"))
+	case isAnyOf(s.token, "covers", "each"):
 		return fmt.Sprintf("If each replica can serve only a share of the requests, add `capacity %s` to `%s`.",
-			s.value("50%"), brief(m.Part))
+			s.nextValueOr("50%"), brief(m.Part))
 	case s.token.Value == "per" && m.Size != nil:
 		return fmt.Sprintf("Give the total number of replicas, which are spread evenly, as in `runs %s x 6 in %s`.",
-			brief(m.Part), s.operand("zone"))
+			brief(m.Part), s.nextNameOr("zone"))
 	}
 	return ""
 }
 
-// withCount returns the members of a "runs" clause as they must be written after "needs". For "pod x 3" that is
+// asDependency returns the members of a "runs" clause as they must be written after "needs". For "pod x 3" that is
 // "1 of pod x 3", because "needs pod x 3" would require all three replicas.
-func withCount(m *Members) string {
+func asDependency(m *Members) string {
 	if m.Size != nil && m.K == nil && m.Word == "" { // "x 3" without "k of" or "any of"
 		return "1 of " + brief(m)
 	}
@@ -173,18 +177,19 @@ func withCount(m *Members) string {
 // deploysIdea returns help for a word that follows the options of d on the same line, and that seems to give hours, a
 // rollback time or the share of bad deploys. For a rollback time, it may also return an edit that corrects the keyword.
 // It returns "" for any other word.
-func (s site) deploysIdea(d *Deploys) (string, Edit) {
+func (s errorSite) deploysIdea(d *Deploys) (string, Edit) {
 	if !s.continuesLine() { // a word on a new line is not about the deploys
 		return "", Edit{}
 	}
 	switch {
-	case matches(s.token, "during oncall on"):
+	case isAnyOf(s.token, "during", "oncall", "on"):
 		return "Deploys cannot be limited to certain hours. Remove the hours. " +
 			"If the service has `hours`, give the rate of deploys within them, such as `deploys 1/8h downtime 20s`.", Edit{}
-	case d.Rollback == nil && matches(s.token, "repair mttr revert fix recover recovery"):
-		return s.rename("the time to undo a bad deploy", "rollback")
-	case matches(s.token, "failure_rate cfr fail failures"):
-		return "For the share of deploys that break the service, write " + quote("bad "+s.value("2%")) + ".", Edit{}
+	case d.Rollback == nil && isAnyOf(s.token, "repair", "mttr", "revert", "fix", "recover", "recovery"):
+		return s.suggestKeyword("the time to undo a bad deploy", "rollback")
+	case isAnyOf(s.token, "failure_rate", "cfr", "fail", "failures"):
+		share := s.nextValueOr("2%")
+		return "For the share of deploys that break the service, write " + quote("bad "+share) + ".", Edit{}
 	}
 	return "", Edit{}
 }
@@ -192,12 +197,12 @@ func (s site) deploysIdea(d *Deploys) (string, Edit) {
 // failureIdea returns help for a token after the options of f that seems to give a proof test, a probability or a
 // lifetime in place of a frequency, or a missing repair time. For a repair time, as in "rebuild 4h", it may also return
 // an edit that corrects the keyword. It returns "" for any other token.
-func (s site) failureIdea(f *Fails) (string, Edit) {
+func (s errorSite) failureIdea(f *Fails) (string, Edit) {
 	if s.want.kind != wantClause {
 		return "", Edit{}
 	}
 	isShare := strings.HasSuffix(s.token.Value, "%")
-	onDemand := s.token.Value == "on" && matches(s.next, "demand start startup")
+	onDemand := s.token.Value == "on" && isAnyOf(s.next, "demand", "start", "startup")
 	switch {
 	case isProofTest(s.token):
 		return "For a periodic proof test, use `test every`, " +
@@ -206,16 +211,20 @@ func (s site) failureIdea(f *Fails) (string, Edit) {
 		return "For a spare that may not start, write `fails to start 2%`. " +
 			"For failed requests, write `errors 2%`. For failures each year, write `fails at 2%/y`.", Edit{}
 	case !f.hasFrequency() && s.token.Value == "after":
-		return fmt.Sprintf("For a mean lifetime, write `fails every %[1]s`. "+
-			"For an exact one, write `fails every fixed(%[1]s)`.", s.value("3y")), Edit{}
-	case f.Repair == nil && matches(s.token, "rebuild replace replacement reboot recover restore fix down"):
-		return s.rename("the time until it works again", "repair")
+		lifetime := s.nextValueOr("3y")
+		return fmt.Sprintf("For a mean lifetime, write `fails every %s`. "+
+			"For an exact one, write `fails every fixed(%s)`.", lifetime, lifetime), Edit{}
+	case f.Repair == nil &&
+		isAnyOf(s.token, "rebuild", "replace", "replacement", "reboot", "recover", "restore", "fix", "down"):
+		return s.suggestKeyword("the time until it works again", "repair")
 	}
 	return "", Edit{}
 }
 
 // isProofTest reports whether t starts a phrase such as "proof test every 1y".
-func isProofTest(t lexer.Token) bool { return matches(t, "proof proof-test proof_test proof-tested") }
+func isProofTest(t lexer.Token) bool {
+	return isAnyOf(t, "proof", "proof-test", "proof_test", "proof-tested")
+}
 
 // erasurePattern matches the numbers of data and parity fragments of an erasure code, as in "8+4".
 var erasurePattern = lazyRegexp(`\b(\d{1,3}) *\+ *(\d{1,3})\b`)
@@ -223,9 +232,8 @@ var erasurePattern = lazyRegexp(`\b(\d{1,3}) *\+ *(\d{1,3})\b`)
 // storeIdea returns help that rewrites an erasure code in the store g, such as "erasure 8+4", with `fragments`. The
 // help uses 4+2 if the line gives no numbers. It returns "" unless the unexpected token or the one before it is a word
 // such as "erasure" or "parity".
-func (s site) storeIdea(g *Store) string {
-	const words = "erasure erasure-coded erasure_coding ec parity"
-	if !matches(s.token, words) && !matches(s.before, words) {
+func (s errorSite) storeIdea(g *Store) string {
+	if !isErasureWord(s.token) && !isErasureWord(s.previous) {
 		return ""
 	}
 	data, parity, member := 4, 2, "disk" // an example, unless the user's text gives them
@@ -238,17 +246,22 @@ func (s site) storeIdea(g *Store) string {
 	if g.Members != nil && g.Members.Part != nil && g.Members.Size != nil {
 		member = brief(g.Members.Part)
 	}
-	return fmt.Sprintf("For an erasure code such as %d+%d, write the members as `fragments %[1]d of %[3]s x %[4]d`.",
-		data, parity, member, data+parity)
+	members := fmt.Sprintf("fragments %d of %s x %d", data, member, data+parity)
+	return fmt.Sprintf("For an erasure code such as %d+%d, write the members as `%s`.", data, parity, members)
+}
+
+// isErasureWord reports whether t is a word that people use for an erasure code.
+func isErasureWord(t lexer.Token) bool {
+	return isAnyOf(t, "erasure", "erasure-coded", "erasure_coding", "ec", "parity")
 }
 
 // maintenanceIdea suggests a maintenance statement if m is a clause, and "takes", "in", "of" or "on" continues its
 // line, as if to select components. Otherwise it returns "".
-func (s site) maintenanceIdea(m *Maintenance) string {
+func (s errorSite) maintenanceIdea(m *Maintenance) string {
 	isClause := m.Name == nil
-	if isClause && s.continuesLine() && matches(s.token, "takes in of on") {
+	if isClause && s.continuesLine() && isAnyOf(s.token, "takes", "in", "of", "on") {
 		return fmt.Sprintf("To maintain only some components, write a statement outside the braces: "+
-			"`maintenance patches { takes %s every 1mo for 10m }`.", s.operand("db"))
+			"`maintenance patches { takes %s every 1mo for 10m }`.", s.nextNameOr("db"))
 	}
 	return ""
 }
@@ -256,22 +269,22 @@ func (s site) maintenanceIdea(m *Maintenance) string {
 // standbyIdea returns help for an invalid word in the standby group g: another word for a failover time, such as
 // "promote", a "tolerates", an "or" between members, or a name after a role such as "primary". It may also return an
 // edit that corrects the keyword or replaces "or" with a comma. It returns "" for any other word.
-func (s site) standbyIdea(g *Standby) (string, Edit) {
+func (s errorSite) standbyIdea(g *Standby) (string, Edit) {
 	if g.Members == nil {
 		return "", Edit{}
 	}
 	switch {
-	case matches(s.token, "repair manual") && g.Succeeds != nil && g.Else == nil:
-		return s.rename("the time of a manual failover", "else")
-	case matches(s.token, "manual promote promotion start startup transfer") && g.Switch == nil:
-		return s.rename("the time that the failover takes", "switch")
-	case matches(s.token, "tolerates buffer"):
+	case isAnyOf(s.token, "repair", "manual") && g.Succeeds != nil && g.Else == nil:
+		return s.suggestKeyword("the time of a manual failover", "else")
+	case isAnyOf(s.token, "manual", "promote", "promotion", "start", "startup", "transfer") && g.Switch == nil:
+		return s.suggestKeyword("the time that the failover takes", "switch")
+	case isAnyOf(s.token, "tolerates", "buffer"):
 		return fmt.Sprintf("Move it to the service that depends on the group: `needs %s tolerates %s`.",
-			shorten(g.Name.Text), s.value("30s")), Edit{}
+			shorten(g.Name.Text), s.nextValueOr("30s")), Edit{}
 	case s.token.Value == "or" && g.Members.Part != nil:
 		return fmt.Sprintf("List the members in order, with the active one first: `%s, %s`.",
-			brief(g.Members), s.operand("spare")), replacing(s.token, s.token, ",")
-	case matches(s.before, "primary active") && s.token.Type == nameToken && !isOption(s.token.Value):
+			brief(g.Members), s.nextNameOr("spare")), replacing(s.token, s.token, ",")
+	case isAnyOf(s.previous, "primary", "active") && s.token.Type == nameToken && !isOption(s.token.Value):
 		return fmt.Sprintf("List only the names, with the active member first, as in `standby %s { %s, spare }`.",
 			shorten(g.Name.Text), shorten(s.token.Value)), Edit{}
 	}
@@ -280,12 +293,12 @@ func (s site) standbyIdea(g *Standby) (string, Edit) {
 
 // quorumIdea returns help for a word in a quorum. It suggests `elect` for a word such as "failover" or "leader", and a
 // store for "read" or "write". It returns "" for any other word.
-func (s site) quorumIdea() string {
+func (s errorSite) quorumIdea() string {
 	switch {
-	case matches(s.token, "detect failover switch leader"):
+	case isAnyOf(s.token, "detect", "failover", "switch", "leader"):
 		return fmt.Sprintf("Give the whole time to replace a failed leader, including detection, as in `elect %s`.",
-			s.value("5s"))
-	case matches(s.token, "read write"):
+			s.nextValueOr("5s"))
+	case isAnyOf(s.token, "read", "write"):
 		return "For separate read and write quorums, declare a store, as in `store files { disk x 5 read 2 write 4 }`."
 	}
 	return ""
@@ -294,37 +307,40 @@ func (s site) quorumIdea() string {
 // clauseIdea returns help for a word that starts no clause, such as "soft", "critical", "canary" or "reliability", by
 // naming the clause to write instead. For a keyword followed by ":" or "=", it also returns an edit that removes the
 // sign. It returns "" for a word that it does not recognize.
-func (s site) clauseIdea() (string, Edit) {
+func (s errorSite) clauseIdea() (string, Edit) {
 	inService := s.want.body == "service"
 	switch {
-	case inService && matches(s.token, "soft weak wants prefers degrades degraded noncritical non-critical"):
-		return fmt.Sprintf("For a soft dependency, write `optional %s`.", s.operand("NAME")), Edit{}
-	case inService && matches(s.token, "hard critical dependency dependencies depends_on depends-on"):
-		return fmt.Sprintf("For a hard dependency, write `needs %s`.", s.operand("NAME")), Edit{}
+	case inService &&
+		isAnyOf(s.token, "soft", "weak", "wants", "prefers", "degrades", "degraded", "noncritical", "non-critical"):
+		return fmt.Sprintf("For a soft dependency, write `optional %s`.", s.nextNameOr("NAME")), Edit{}
+	case inService && isAnyOf(s.token, "hard", "critical", "dependency", "dependencies", "depends_on", "depends-on"):
+		return fmt.Sprintf("For a hard dependency, write `needs %s`.", s.nextNameOr("NAME")), Edit{}
 	case inService && s.token.Value == "cache":
-		return fmt.Sprintf("If the service works without the cache, write `optional %s`.", s.operand("NAME")), Edit{}
+		return fmt.Sprintf("If the service works without the cache, write `optional %s`.", s.nextNameOr("NAME")), Edit{}
 	case inService && s.token.Value == "canary":
 		return "Put it after `deploys`, as in `deploys 5/w bad 2% detect 4m rollback 6m canary 5%`.", Edit{}
-	case !inService && s.token.Value == "in" && s.operand("") != "":
-		return fmt.Sprintf("Move `in %s` before the opening brace.", s.operand("")), Edit{}
+	case !inService && s.token.Value == "in" && s.nameFollows():
+		return fmt.Sprintf("Move `in %s` before the opening brace.", shorten(s.next.Value)), Edit{}
 	case s.token.Value == "reliability":
 		return "For the probability that it works, write `availability 99%`. For its lifetime, write `fails every 5y`.",
 			Edit{}
-	case continuesClause(s.token.Value) && matches(s.next, ": ="):
+	case continuesClause(s.token.Value) && isAnyOf(s.next, ":", "="):
 		return fmt.Sprintf("Remove the %s after %s.", quote(s.next.Value), quote(s.token.Value)),
 			replacing(s.next, s.next, " ")
 	case strings.EqualFold(s.token.Value, "mttr") && s.node == nil && isDurationToken(s.next):
 		// s.node is nil, so no clause comes before the word.
-		return fmt.Sprintf("Put the time between failures first, as in `mtbf 30d mttr %s`.", s.value("1h")), Edit{}
+		repair := s.nextValueOr("1h")
+		return fmt.Sprintf("Put the time between failures first, as in `mtbf 30d mttr %s`.", repair), Edit{}
 	}
 	return "", Edit{}
 }
 
-// shockAdvice sets the help and the edit of e, the error for a shock in a service, if the shock lists no components.
-// Such a shock describes a failure of the service itself. The tokens are the rest of the service, from the word "shock".
-func (e *Error) shockAdvice(tokens []lexer.Token) {
+// suggestFailsForShock sets the help and the edit of e, the error for a shock in a service, if the shock lists no
+// components. Such a shock describes a failure of the service itself. The tokens are the rest of the service, from the
+// word "shock".
+func (e *Error) suggestFailsForShock(tokens []lexer.Token) {
 	for _, t := range tokens {
-		if matches(t, "hits each") && t.Pos.Line == tokens[0].Pos.Line {
+		if isAnyOf(t, "hits", "each") && t.Pos.Line == tokens[0].Pos.Line {
 			return
 		}
 	}

@@ -11,44 +11,47 @@ import (
 
 // A layout describes how to print a statement or clause: a fixed head, followed by parts.
 type layout struct {
-	head    string // the leading text, such as "component db"; a tab marks a column
-	name    *Name  // the name that the head declares, or nil
-	body    bool   // the parts are enclosed in braces
-	clauses bool   // the parts are clauses, so the body is printed on one line only if it has at most one
-	nested  bool   // the parts include statements, so the body is never printed on one line
-	commas  bool   // the parts are separated by commas
-	columns bool   // the parts can be aligned with the parts on neighboring lines
-	parts   []part
-	words   []lexer.Token // if not nil, the original tokens of the whole node, which replace the parts
+	head            string // the leading text, such as "component db"; a tab marks a column
+	name            *Name  // the name that the head declares, or nil
+	hasBraces       bool   // the parts are enclosed in braces
+	partsAreClauses bool   // the parts are clauses, so the body is printed on one line only if it has at most one
+	hasStatements   bool   // the parts include statements, so the body is never printed on one line
+	isCommaList     bool   // the parts are separated by commas
+	alignsColumns   bool   // the parts can be aligned with the parts on neighboring lines
+	parts           []part
+	sourceTokens    []lexer.Token // if not nil, the original tokens of the whole node, which replace the parts
 }
 
 // A part is an option, a list item or a clause within a layout. It is printed as an optional keyword
 // followed by nodes separated by commas.
 type part struct {
-	word  string
-	nodes []Node
+	keyword string
+	nodes   []Node
 }
 
 // end returns the source position at which the last node of the part q ends. q must have a node.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
 // alignmentKinds classifies a layout that is printed on one line, to decide which neighbors it is aligned with.
-// Neighboring lines with the same kind have their first column aligned. If inner is also the same, their other columns
-// are aligned too. An empty string means no alignment.
+// Neighboring lines with the same statementKind have their first column aligned. If clauseKind is also the same, their
+// other columns are aligned too. An empty string means no alignment.
 //
-// For example, "component db { fails every 90d }" has the kind "{" and the inner "fails". The line "param n = 3" has
-// the kind "param" and no inner.
-func (l layout) alignmentKinds() (kind, inner string) {
+//	line                              statementKind  clauseKind
+//	component db { fails every 90d }  "{"            "fails"
+//	fails every 90d                   "fails"        "fails"
+//	replicas = 5                      "="            ""
+//	param n = 3                       "param"        ""
+func (l layout) alignmentKinds() (statementKind, clauseKind string) {
 	word, _, _ := strings.Cut(l.head, " ")
 	switch {
-	case l.body && l.clauses && len(l.parts) == 1: // "component db { fails every 90d repair 1h }"
-		if inside := layoutOf(l.parts[0].nodes[0]); inside.columns {
-			inner, _ = inside.alignmentKinds()
+	case l.hasBraces && l.partsAreClauses && len(l.parts) == 1: // "component db { fails every 90d repair 1h }"
+		if onlyClause := layoutOf(l.parts[0].nodes[0]); onlyClause.alignsColumns {
+			clauseKind, _ = onlyClause.alignmentKinds()
 		}
-		return "{", inner
-	case l.body:
+		return "{", clauseKind
+	case l.hasBraces:
 		return "{", ""
-	case l.columns:
+	case l.alignsColumns:
 		return word, word
 	case strings.Contains(word, "\t"): // a setting, such as "replicas = 5"
 		return "=", ""
@@ -82,8 +85,11 @@ func option(word string, n Node) part {
 	if n == nil || reflect.ValueOf(n).IsNil() {
 		return part{}
 	}
-	return part{word: word, nodes: []Node{n}}
+	return part{keyword: word, nodes: []Node{n}}
 }
+
+// bare is like option, but the part has no keyword before n.
+func bare(n Node) part { return option("", n) }
 
 // with returns l with the given parts appended in source order. Empty parts are omitted.
 func (l layout) with(parts ...part) layout {
@@ -111,8 +117,8 @@ func Declares(s Statement) (keyword string, name *Name) {
 // options or clauses. If the node was written with synonyms, the layout keeps the original wording.
 func layoutOf(n Node) layout {
 	l := canonicalLayout(n)
-	if t, ok := n.(worded); ok && t.original().words != nil {
-		l = l.withOriginalWords(t.original().words)
+	if t, ok := n.(worded); ok && t.original().sourceTokens != nil {
+		l = l.withOriginalWords(t.original().sourceTokens)
 	}
 	return l
 }
@@ -120,35 +126,47 @@ func layoutOf(n Node) layout {
 // withOriginalWords returns a layout that prints the given source tokens instead of the standard
 // wording. If l has a body of clauses, the tokens replace only its head. Otherwise they replace the whole node.
 func (l layout) withOriginalWords(words []lexer.Token) layout {
-	if l.clauses {
-		l.head = joinTokens(words, nil)
+	if l.partsAreClauses {
+		l.head = joinTokens(words)
 		return l
 	}
-	var columnStarts []int // source offsets of the tokens that start a column
-	if l.columns {
-		for _, p := range l.parts {
-			at := p.nodes[0].Extent().Pos.Offset
-			// words[i] is the first token of the part's value.
-			i := slices.IndexFunc(words, func(t lexer.Token) bool { return t.Pos.Offset >= at })
-			// A frequency such as "twice a year" is typed without a keyword.
-			if i > 0 && p.word != "" && words[i].Value != "twice" {
-				i-- // the column starts at the keyword before the node
-			}
-			if i > 0 { // the first token of the line needs no tab
-				columnStarts = append(columnStarts, words[i].Pos.Offset)
-			}
+	var columnStarts []int
+	if l.alignsColumns {
+		columnStarts = columnOffsets(l.parts, words)
+	}
+	return layout{
+		head:          joinTokens(words, columnStarts...),
+		name:          l.name,
+		alignsColumns: l.alignsColumns,
+		sourceTokens:  words,
+	}
+}
+
+// columnOffsets returns the source offsets at which the parts of a clause start, including their keywords. words holds
+// the tokens of the clause. A part that starts at the first token is left out, because it needs no tab before it.
+func columnOffsets(parts []part, words []lexer.Token) []int {
+	var offsets []int
+	for _, p := range parts {
+		valueOffset := p.nodes[0].Extent().Pos.Offset
+		first := slices.IndexFunc(words, func(t lexer.Token) bool { return t.Pos.Offset >= valueOffset })
+		// Step back from the value to its keyword. A frequency such as "twice a year" is typed without a keyword.
+		if first > 0 && p.keyword != "" && words[first].Value != "twice" {
+			first--
+		}
+		if first > 0 {
+			offsets = append(offsets, words[first].Pos.Offset)
 		}
 	}
-	return layout{head: joinTokens(words, columnStarts), name: l.name, columns: l.columns, words: words}
+	return offsets
 }
 
 // joinTokens returns the tokens as one line of text. It puts one space wherever the source has any,
 // except before a comma. It puts a tab before each token whose source offset is in columnStarts.
-func joinTokens(words []lexer.Token, columnStarts []int) string {
+func joinTokens(words []lexer.Token, columnStarts ...int) string {
 	var text strings.Builder
 	for i, t := range words {
 		if i > 0 {
-			spaceInSource := extent(words[i-1]).EndPos.Offset < t.Pos.Offset
+			spaceInSource := spanOf(words[i-1]).EndPos.Offset < t.Pos.Offset
 			if slices.Contains(columnStarts, t.Pos.Offset) {
 				text.WriteByte('\t')
 			} else if spaceInSource && t.Value != "," {
@@ -172,15 +190,22 @@ func declarationLayout(keyword string, name *Name, title *String) layout {
 // groupLayout returns the layout of a statement of the form "keyword name { options }".
 func groupLayout(keyword string, name *Name, options ...part) layout {
 	l := declarationLayout(keyword, name, nil).with(options...)
-	l.body = true
+	l.hasBraces = true
 	return l
 }
 
 // withClauses returns l with a body in braces that consists of the given clauses.
 func (l layout) withClauses(clauses []part) layout {
-	l.body = true
-	l.clauses = true
+	l.hasBraces = true
+	l.partsAreClauses = true
 	l.parts = clauses
+	return l
+}
+
+// withMixedBody returns l with a body in braces that consists of clauses and nested statements, in source order.
+func (l layout) withMixedBody(clauses []Clause, statements []Statement) layout {
+	l = l.withClauses(nil).with(append(partsOf(clauses), partsOf(statements)...)...)
+	l.hasStatements = statements != nil
 	return l
 }
 
@@ -189,73 +214,50 @@ func (l layout) withClauses(clauses []part) layout {
 func canonicalLayout(n Node) layout {
 	switch n := n.(type) {
 	case *Model:
-		return layout{head: "model"}.with(option("", n.Title))
+		return layout{head: "model"}.with(bare(n.Title))
 	case *Mission:
-		return layout{head: "mission"}.with(option("", n.Horizon))
+		return layout{head: "mission"}.with(bare(n.Horizon))
 	case *Currency:
-		return layout{head: "currency"}.with(option("", n.Code))
+		return layout{head: "currency"}.with(bare(n.Code))
 	case *Param:
 		l := declarationLayout("param", n.Name, nil)
 		l.head += "\t="
-		return l.with(option("", n.Value), option("", n.Range))
+		return l.with(bare(n.Value), bare(n.Range))
 	case *Component:
 		return componentLayout(n)
 	case *Use:
-		l := layout{head: "use " + text(n.File) + " as " + n.Name.Text, name: n.Name}
-		if n.Size != nil {
-			l.head += "[" + text(n.Size) + "]"
-		}
-		if n.Place != nil {
-			l.head += " in " + text(n.Place)
-		}
-		if n.Settings != nil {
-			l = l.withClauses(partsOf(n.Settings))
-		}
-		return l
+		return useLayout(n)
 	case *Set:
 		l := layoutOf(n.Setting) // "name = value"
 		l.head = "set " + l.head
 		return l
 	case *Service:
-		l := declarationLayout("service", n.Name, n.Title)
-		if n.Place != nil {
-			l.head += " in " + text(n.Place)
-		}
-		if n.Like != nil {
-			l.head += " like " + text(n.Like)
-			if n.Clauses == nil && n.Inside == nil { // "service b like a" needs no braces
-				return l
-			}
-		}
-		// with puts the clauses and the nested statements back in source order.
-		l = l.withClauses(nil).with(append(partsOf(n.Clauses), partsOf(n.Inside)...)...)
-		l.nested = n.Inside != nil
-		return l
+		return serviceLayout(n)
 	case *Network:
 		return declarationLayout("network", n.Name, nil).withClauses(partsOf(n.Clauses))
 	case *Pool:
-		parts := append(partsOf(n.Clauses), option("", n.Members), option("retry", n.Retry))
+		parts := append(partsOf(n.Clauses), bare(n.Members), option("retry", n.Retry))
 		return groupLayout("pool", n.Name, append(parts, n.Balancing().parts()...)...)
 	case *Quorum:
-		parts := append(partsOf(n.Clauses), option("", n.Members), option("elect", n.Elect), option("over", n.Over))
+		parts := append(partsOf(n.Clauses), bare(n.Members), option("elect", n.Elect), option("over", n.Over))
 		return groupLayout("quorum", n.Name, parts...)
 	case *Vote:
-		return groupLayout("vote", n.Name, option("", n.Members))
+		return groupLayout("vote", n.Name, bare(n.Members))
 	case *BFT:
-		return groupLayout("bft", n.Name, option("", n.Members))
+		return groupLayout("bft", n.Name, bare(n.Members))
 	case *Standby:
 		parts := append(partsOf(n.Clauses),
-			option("", n.Members),
-			option("", n.Waiting),
-			option("", n.Check),
+			bare(n.Members),
+			bare(n.Waiting),
+			bare(n.Check),
 			option("detect", n.Detect),
 			option("switch", n.Switch),
 			option("succeeds", n.Succeeds),
 			option("else", n.Else),
-			option("", n.Fenced),
-			part{word: "needs", nodes: nodesOf(n.Needs)},
-			option("", n.Returns),
-			option("", n.Serves),
+			bare(n.Fenced),
+			part{keyword: "needs", nodes: nodesOf(n.Needs)},
+			bare(n.Returns),
+			bare(n.Serves),
 		)
 		return groupLayout("standby", n.Name, parts...)
 	case *GroupClause:
@@ -263,70 +265,57 @@ func canonicalLayout(n Node) layout {
 			return layoutOf(n.Clause)
 		}
 		// The other form gives the share of failovers that fail, as in "fails 2% repair 30m".
-		return layout{head: "fails " + text(n.Share)}.with(option("repair", n.Repair))
+		return layout{head: "fails " + flatText(n.Share)}.with(option("repair", n.Repair))
 	case *Crew:
 		l := groupLayout("crew", n.Name,
-			part{word: "repairs", nodes: nodesOf(n.Repairs)},
+			part{keyword: "repairs", nodes: nodesOf(n.Repairs)},
 			option("costs", n.Costs),
-			option("", n.Shift),
+			bare(n.Shift),
 			option("travel", n.Travel),
 		)
-		l.head += " x " + text(n.Size)
-		l.body = l.parts != nil
+		l.head += " x " + flatText(n.Size)
+		l.hasBraces = l.parts != nil
 		return l
 	case *Maintenance:
-		options := []part{
-			option("every", n.Every),
-			option("from", n.From),
-			option("for", n.For),
-			option("drops", n.Drops),
-			option("", n.On),
-			option("", n.Together),
-		}
-		options = append(options, partsOf(n.Manner)...)
-		if n.Name == nil { // a clause, not a statement
-			return layout{head: "maintenance"}.with(options...)
-		}
-		takes := part{word: "takes", nodes: nodesOf(n.Takes)}
-		return groupLayout("maintenance", n.Name, append([]part{takes}, options...)...)
+		return maintenanceLayout(n)
 	case *Detector:
 		return groupLayout("detector", n.Name,
 			option("heartbeat", n.Heartbeat), option("timeout", n.Timeout), option("over", n.Over))
 	case *Store:
-		word := ""
+		members := bare(n.Members)
 		if n.Fragments {
-			word = "fragments"
+			members = option("fragments", n.Members)
 		}
-		return groupLayout("store", n.Name, option(word, n.Members), option("read", n.Read), option("write", n.Write))
+		return groupLayout("store", n.Name, members, option("read", n.Read), option("write", n.Write))
 	case *Cache:
-		return groupLayout("cache", n.Name, option("", n.Members), option("hit", n.Hit), option("before", n.Before))
+		return groupLayout("cache", n.Name, bare(n.Members), option("hit", n.Hit), option("before", n.Before))
 	case *CommonCause:
 		if n.Among == nil {
-			return layout{head: "common cause " + text(n.Share)}
+			return layout{head: "common cause " + flatText(n.Share)}
 		}
-		return layout{head: "common cause " + text(n.Share) + " among", commas: true, parts: partsOf(n.Among)}
+		return layout{head: "common cause " + flatText(n.Share) + " among", isCommaList: true, parts: partsOf(n.Among)}
 	case *Shock:
 		return layout{head: "shock"}.with(
 			option("every", n.Every),
 			option("at", n.At),
-			part{word: "hits", nodes: nodesOf(n.Hits)},
+			part{keyword: "hits", nodes: nodesOf(n.Hits)},
 			option("each", n.Each),
 			option("repair", n.Repair),
 		)
 	case *System:
 		l := declarationLayout("system", n.Name, n.Title)
 		l.head += "\t="
-		return l.with(option("", n.Value), option("up at", n.UpAt), option("downtime costs", n.Costs))
+		return l.with(bare(n.Value), option("up at", n.UpAt), option("downtime costs", n.Costs))
 	case *Let:
 		l := declarationLayout("let", n.Name, n.Title)
 		l.head += "\t="
-		return l.with(option("", n.Value))
+		return l.with(bare(n.Value))
 	case *Require:
 		return requireLayout(n)
 	case *Scenario:
 		return layout{head: "scenario " + n.Title.Text}.withClauses(partsOf(n.Settings))
 	case *Setting:
-		return layout{head: text(n.Param) + "\t="}.with(option("", n.Value))
+		return layout{head: flatText(n.Param) + "\t="}.with(bare(n.Value))
 	case *HealthCheck:
 		return layout{head: "health check"}.with(
 			option("every", n.Every),
@@ -335,58 +324,36 @@ func canonicalLayout(n Node) layout {
 			option("rise", n.Rise),
 		)
 	case *Fails:
-		if n.Mode == Hang {
-			return layout{head: "hangs", columns: true}.with(
-				option("every", n.Every),
-				option("at", n.At),
-				option("for", n.Repair),
-				option("", n.Running),
-			)
-		}
-		head := "fails"
-		if n.Label != nil {
-			head += " " + n.Label.Text
-		}
-		return layout{head: strings.TrimSuffix(head+" "+string(n.Mode), " "), columns: true}.with(
-			option("every", n.Every),
-			option("at", n.At),
-			option("detect", n.Detect),
-			option("repair", n.Repair),
-			option("resync", n.Resync),
-			option("", n.Loses),
-			option("to start", n.Start),
-			option("", n.Running),
-			option("", n.Shift),
-		)
+		return failsLayout(n)
 	case *Running:
 		return layout{head: "while running"}
 	case *Shift:
-		return layout{head: n.Word}.with(option("", n.Hours))
+		return layout{head: n.Word}.with(bare(n.Hours))
 	case *Open:
-		return layout{head: "hours"}.with(option("", n.Hours))
+		return layout{head: "hours"}.with(bare(n.Hours))
 	case *Hours:
 		return layout{head: n.Text}
 	case *Date:
 		return layout{head: n.Text}
 	case *Errors:
-		return layout{head: "errors"}.with(option("", n.Share))
+		return layout{head: "errors"}.with(bare(n.Share))
 	case *Inspections:
 		return layout{}.with(option("every", n.Every), option("from", n.From))
 	case *Availability:
-		return layout{head: n.Kind + " " + text(n.Value), columns: true}.with(option("repair", n.Repair))
+		return layout{head: n.Kind + " " + flatText(n.Value), alignsColumns: true}.with(option("repair", n.Repair))
 	case *NoDeploys:
 		return layout{head: "no deploys"}
 	case *NeverFails:
 		return layout{head: "never fails"}
 	case *Capacity:
-		return layout{head: "capacity"}.with(option("", n.Rate))
+		return layout{head: "capacity"}.with(bare(n.Rate))
 	case *Costs:
-		return layout{head: "costs"}.with(option("", n.Rate))
+		return layout{head: "costs"}.with(bare(n.Rate))
 	case *DowntimeCosts:
-		return layout{head: "downtime costs"}.with(option("", n.Rate))
+		return layout{head: "downtime costs"}.with(bare(n.Rate))
 	case *Runs:
 		parts := []part{
-			option("", n.Members),
+			bare(n.Members),
 			option("retry", n.Retry),
 			option("detect", n.Detect),
 			option("switch", n.Switch),
@@ -399,7 +366,7 @@ func canonicalLayout(n Node) layout {
 		if n.Label != nil {
 			head += n.Label.Text + " "
 		}
-		return layout{head: head + text(n.Rate)}.with(
+		return layout{head: head + flatText(n.Rate)}.with(
 			option("bad", n.Bad),
 			option("detect", n.Detect),
 			option("rollback", n.Rollback),
@@ -408,14 +375,14 @@ func canonicalLayout(n Node) layout {
 			option("downtime", n.Downtime),
 		)
 	case *Replicas:
-		return layout{head: n.Word}.with(option("", n.Count))
+		return layout{head: n.Word}.with(bare(n.Count))
 	case *Needs:
-		return layout{head: "needs", commas: true, parts: partsOf(n.Items)}
+		return layout{head: "needs", isCommaList: true, parts: partsOf(n.Items)}
 	case *Uses:
-		return layout{head: "uses", commas: true, parts: partsOf(n.Items)}
+		return layout{head: "uses", isCommaList: true, parts: partsOf(n.Items)}
 	case *Need:
 		return layout{}.with(
-			option("", n.X),
+			bare(n.X),
 			option("via", n.Via),
 			option("demand", n.Demand),
 			option("detect", n.Detect),
@@ -423,22 +390,22 @@ func canonicalLayout(n Node) layout {
 			option("hits", n.Hits),
 			option("tolerates", n.Tolerates),
 			option("recovers in", n.Recovers),
-			option("", n.ToStart),
-			option("", n.Optional),
+			bare(n.ToStart),
+			bare(n.Optional),
 		)
 	case *ToStart:
 		return layout{head: "to start"}
 	case *ColdStart:
-		return layout{head: "cold start"}.with(option("", n.Takes))
+		return layout{head: "cold start"}.with(bare(n.Takes))
 	case *Optional:
 		return layout{head: "optional"}
 	case *RepairedBy:
-		return layout{head: "crew"}.with(option("", n.Crew), option("", n.Size))
+		return layout{head: "crew"}.with(bare(n.Crew), bare(n.Size))
 	case *AnswersIn:
-		return layout{head: "answers in"}.with(option("", n.Law))
+		return layout{head: "answers in"}.with(bare(n.Law))
 	case *Calls:
 		return layout{head: "calls"}.with(
-			option("", n.X),
+			bare(n.X),
 			option("timeout", n.Timeout),
 			option("retry", n.Retry),
 			option("over", n.Over),
@@ -446,34 +413,35 @@ func canonicalLayout(n Node) layout {
 			option("demand", n.Demand),
 		)
 	case *UpAt:
-		return layout{head: "up at"}.with(option("", n.Share))
+		return layout{head: "up at"}.with(bare(n.Share))
 	case *Demand:
-		return layout{head: "demand"}.with(option("", n.Rate), option("", n.Hours), option("else", n.Else))
+		return layout{head: "demand"}.with(bare(n.Rate), bare(n.Hours), option("else", n.Else))
 	case *Priority:
 		return layout{head: "priority " + n.Level}
 	case *Nodes:
-		return layout{head: "nodes", commas: true, parts: partsOf(n.Items)}
+		return layout{head: "nodes", isCommaList: true, parts: partsOf(n.Items)}
 	case *Link:
-		return layout{head: "link " + text(n.From) + " - " + text(n.To), columns: true, parts: partsOf(n.Clauses)}
+		head := "link " + flatText(n.From) + " - " + flatText(n.To)
+		return layout{head: head, alignsColumns: true, parts: partsOf(n.Clauses)}
 	case *Delay:
-		return layout{head: "delay"}.with(option("", n.Law))
+		return layout{head: "delay"}.with(bare(n.Law))
 	case *Loss:
-		return layout{head: "loss"}.with(option("", n.Share))
+		return layout{head: "loss"}.with(bare(n.Share))
 	case *Timing:
-		return layout{head: "timing " + n.Model}.with(option("", n.Bound))
+		return layout{head: "timing " + n.Model}.with(bare(n.Bound))
 	case *Partition:
-		return layout{head: "partition " + text(n.Node) + " from rest"}.with(
+		return layout{head: "partition " + flatText(n.Node) + " from rest"}.with(
 			option("every", n.Every),
 			option("at", n.At),
 			option("repair", n.Repair),
 		)
 	case *Waiting:
-		return layout{head: n.Mode}.with(option("", n.Rate))
+		return layout{head: n.Mode}.with(bare(n.Rate))
 	case *Loses:
 		if n.Share == nil {
 			return layout{head: "loses data"}
 		}
-		return layout{head: "loses " + text(n.Share) + " data"}
+		return layout{head: "loses " + flatText(n.Share) + " data"}
 	case *Fenced:
 		return layout{head: n.Word}
 	case *Manner:
@@ -482,13 +450,91 @@ func canonicalLayout(n Node) layout {
 		if n.Count == nil {
 			return layout{head: "all at a time"}
 		}
-		return layout{head: text(n.Count) + " at a time"}
+		return layout{head: flatText(n.Count) + " at a time"}
 	case *Serves:
-		return layout{head: "serves " + text(n.Share) + " for " + text(n.For)}
+		return layout{head: "serves " + flatText(n.Share) + " for " + flatText(n.For)}
 	case *Returns:
 		return layout{head: n.Word}
 	}
 	return layout{}
+}
+
+// useLayout returns the layout of a "use" statement. It has a body only if it has settings.
+func useLayout(n *Use) layout {
+	l := layout{head: "use " + flatText(n.File) + " as " + n.Name.Text, name: n.Name}
+	if n.Size != nil {
+		l.head += "[" + flatText(n.Size) + "]"
+	}
+	if n.Place != nil {
+		l.head += " in " + flatText(n.Place)
+	}
+	if n.Settings != nil {
+		l = l.withClauses(partsOf(n.Settings))
+	}
+	return l
+}
+
+// serviceLayout returns the layout of a service: the text before the brace, and then its body.
+func serviceLayout(n *Service) layout {
+	l := declarationLayout("service", n.Name, n.Title)
+	if n.Place != nil {
+		l.head += " in " + flatText(n.Place)
+	}
+	if n.Like != nil {
+		l.head += " like " + flatText(n.Like)
+		if n.Clauses == nil && n.Inside == nil { // "service b like a" needs no braces
+			return l
+		}
+	}
+	return l.withMixedBody(n.Clauses, n.Inside)
+}
+
+// maintenanceLayout returns the layout of a maintenance statement, or of a maintenance clause, which has no name.
+func maintenanceLayout(n *Maintenance) layout {
+	options := []part{
+		option("every", n.Every),
+		option("from", n.From),
+		option("for", n.For),
+		option("drops", n.Drops),
+		bare(n.On),
+		bare(n.Together),
+	}
+	options = append(options, partsOf(n.Manner)...)
+	if n.Name == nil {
+		return layout{head: "maintenance"}.with(options...)
+	}
+	takes := part{keyword: "takes", nodes: nodesOf(n.Takes)}
+	return groupLayout("maintenance", n.Name, append([]part{takes}, options...)...)
+}
+
+// failsLayout returns the layout of a "fails" or "hangs" clause.
+func failsLayout(n *Fails) layout {
+	if n.Mode == Hang {
+		return layout{head: "hangs", alignsColumns: true}.with(
+			option("every", n.Every),
+			option("at", n.At),
+			option("for", n.Repair), // Repair holds the length of the hang
+			bare(n.Running),
+		)
+	}
+	head := "fails"
+	if n.Label != nil {
+		head += " " + n.Label.Text
+	}
+	if n.Mode != "" {
+		head += " " + string(n.Mode)
+	}
+	return layout{head: head, alignsColumns: true}.with(
+		option("every", n.Every),
+		option("at", n.At),
+		option("detect", n.Detect),
+		option("repair", n.Repair),
+		option("resync", n.Resync),
+		bare(n.Loses),
+		option("to start", n.Start),
+		bare(n.Running),
+		bare(n.Shift),
+	)
 }
 
 // componentLayout returns the layout of a component or domain: the text before the brace, and then its body.
@@ -504,16 +550,12 @@ func componentLayout(n *Component) layout {
 		if n.Title != nil {
 			l.head += " "
 		}
-		l.head += "[" + text(n.Size) + "]"
+		l.head += "[" + flatText(n.Size) + "]"
 	}
 	if n.Place != nil {
-		l.head += " in " + text(n.Place)
+		l.head += " in " + flatText(n.Place)
 	}
-	parts := append(partsOf(n.Clauses), partsOf(n.Inside)...)
-	// with puts the clauses and the nested statements back in source order.
-	l = l.withClauses(nil).with(parts...)
-	l.nested = n.Inside != nil
-	return l
+	return l.withMixedBody(n.Clauses, n.Inside)
 }
 
 // requireLayout returns the layout of a requirement in its standard form: either a comparison with its options, as in
@@ -521,23 +563,38 @@ func componentLayout(n *Component) layout {
 func requireLayout(n *Require) layout {
 	subject := ""
 	if n.Subject != nil {
-		subject = text(n.Subject)
+		subject = flatText(n.Subject)
 	}
-	if m := n.Measure; m != nil {
-		head := strings.TrimPrefix(subject+"."+m.Name.Text, ".") // no dot without a subject
-		if m.At != nil {
-			head += "(" + text(m.At) + ")"
-		}
-		if m.Against != nil { // the bound is another measure, such as "db.availability"
-			return layout{head: "require " + head + " " + m.Op + " " + text(m.Against)}
-		}
-		return layout{head: "require " + head + " " + m.Op + " " + text(m.Bound)}.with(
-			option("in", m.Window),
-			option("with", m.Confidence),
-			option("counting outages over", m.Over),
-		)
+	if n.Measure != nil {
+		return comparisonLayout(subject, n.Measure)
 	}
-	s := n.Survives
+	return survivesLayout(subject, n.Survives)
+}
+
+// comparisonLayout returns the layout of a requirement such as "require shop.availability >= 99.9%". The subject, here
+// "shop", may be "".
+func comparisonLayout(subject string, m *Measure) layout {
+	measure := m.Name.Text
+	if subject != "" {
+		measure = subject + "." + measure
+	}
+	if m.At != nil {
+		measure += "(" + flatText(m.At) + ")"
+	}
+	beforeBound := "require " + measure + " " + m.Op + " "
+	if m.Against != nil { // the bound is another measure, such as "db.availability"
+		return layout{head: beforeBound + flatText(m.Against)}
+	}
+	return layout{head: beforeBound + flatText(m.Bound)}.with(
+		option("in", m.Window),
+		option("with", m.Confidence),
+		option("counting outages over", m.Over),
+	)
+}
+
+// survivesLayout returns the layout of a requirement such as "require shop survives any 2 of zone". The subject, here
+// "shop", may be "".
+func survivesLayout(subject string, s *Survives) layout {
 	words := []string{"require"}
 	if subject != "" {
 		words = append(words, subject)
@@ -547,12 +604,12 @@ func requireLayout(n *Require) layout {
 		words = append(words, "any")
 	}
 	if s.K != nil {
-		words = append(words, text(s.K)+" of")
+		words = append(words, flatText(s.K)+" of")
 	}
 	if s.What != nil {
-		words = append(words, text(s.What))
+		words = append(words, flatText(s.What))
 	} else {
 		words = append(words, s.Kind)
 	}
-	return layout{head: strings.Join(words, " ")}.with(part{word: "except", nodes: nodesOf(s.Except)})
+	return layout{head: strings.Join(words, " ")}.with(part{keyword: "except", nodes: nodesOf(s.Except)})
 }

@@ -2,7 +2,6 @@ package syntax
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
@@ -19,48 +18,63 @@ func (r *reader) number() *Number {
 		before = *r.Next()
 		sign = before.Value
 	}
-	typed := r.Next().Value // the text as the user wrote it; plain, below, is the same in standard notation
-	for r.atDigitGroup(typed, before) {
+	digits := r.Next().Value
+	for r.atDigitGroup(digits, before) {
 		r.Next() // the comma
-		typed += "," + r.Next().Value
+		digits += "," + r.Next().Value
 	}
-	plain := strings.ReplaceAll(withoutUnderscores(typed), ",", "")
-	plain, typed = r.scale(plain, typed)
-	digits := decimalLength(plain) // the length of the number without any attached unit
-	noAttachedUnit := digits == len(plain)
-	switch {
-	case noAttachedUnit && (isWordUnit(r.word()) || r.atSpelledOutUnit()): // "200 rps" or "30 days"
-		unit := " " + r.Next().Value
-		plain += unit
-		typed += unit
-	case noAttachedUnit && r.atDetachedUnit(): // "8000 h" becomes "8000h"
-		unit := r.Next().Value
-		plain += unit
-		if !isDigit(typed[len(typed)-1]) { // "320k h" keeps its space
-			typed += " "
-		}
-		typed += unit
-	case isWordUnit(plain[digits:]): // "200rps" becomes "200 rps"
-		unit := plain[digits:]
-		plain = plain[:digits] + " " + unit
-		typed = strings.TrimSuffix(typed, unit) + " " + unit
-	case noAttachedUnit:
-		if unit := r.requestUnit(); unit != "" {
-			plain += " rps"
-			typed += " " + unit
-		}
-	}
-	typed = sign + typed + r.noun(plain)
-	n := &Number{Span: r.span(from), Text: plain}
-	if typed != plain {
+	lit := literal{typed: digits, plain: strings.ReplaceAll(withoutUnderscores(digits), ",", "")}
+	lit = r.withScale(lit)
+	lit = r.withUnit(lit)
+	typed := sign + lit.typed + r.noun(lit.plain)
+	n := &Number{Span: r.span(from), Text: lit.plain}
+	if typed != lit.plain {
 		n.Written = typed
 	}
 	return n
 }
 
+// A literal is the text of a number in two forms.
+type literal struct {
+	typed string // as the user wrote it, such as "2,500 tps"
+	plain string // in standard notation, such as "2500 rps"
+}
+
+// withUnit returns lit with the unit that comes next, if lit has none attached. If lit has a unit such as "rps"
+// attached, it puts a space before that unit. In any other case, it reads nothing and returns lit unchanged.
+func (r *reader) withUnit(lit literal) literal {
+	unitStart := decimalLength(lit.plain)
+	if attached := lit.plain[unitStart:]; attached != "" {
+		if isWordUnit(attached) { // "200rps" becomes "200 rps"
+			lit.plain = lit.plain[:unitStart] + " " + attached
+			lit.typed = strings.TrimSuffix(lit.typed, attached) + " " + attached
+		}
+		return lit
+	}
+	switch {
+	case isWordUnit(r.peekWord()) || r.atSpelledOutUnit(): // "200 rps" or "30 days"
+		unit := " " + r.Next().Value
+		lit.plain += unit
+		lit.typed += unit
+	case r.atDetachedUnit(): // "8000 h" becomes "8000h"
+		unit := r.Next().Value
+		lit.plain += unit
+		if !isDigit(lit.typed[len(lit.typed)-1]) { // "320k h" keeps its space
+			lit.typed += " "
+		}
+		lit.typed += unit
+	default:
+		if unit := r.requestUnit(); unit != "" { // "200 tps"
+			lit.plain += " rps"
+			lit.typed += " " + unit
+		}
+	}
+	return lit
+}
+
 // withoutUnderscores returns a numeric literal without the underscores that stand between two digits.
 func withoutUnderscores(text string) string {
-	for i := len(text) - 2; i > 0; i-- {
+	for i := len(text) - 2; i > 0; i-- { // backward, so that a deletion does not move the bytes still to be visited
 		if text[i] == '_' && isDigit(text[i-1]) && isDigit(text[i+1]) {
 			text = text[:i] + text[i+1:]
 		}
@@ -76,44 +90,46 @@ func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 		return false
 	}
 	// Inside brackets, a comma separates arguments. The exception is a duration, which cannot end before its unit.
-	if r.depth > 0 && !r.inDuration {
+	if r.openBrackets > 0 && !r.inDuration {
 		return false
 	}
 	leading, _, _ := strings.Cut(soFar, ",")
 	// A grouped number starts with one to three digits, has no leading zero, and has no unit or fraction so far.
-	if len(leading) > 3 || leading[0] == '0' || strings.Trim(soFar, "0123456789,") != "" {
+	hasUnitOrFraction := strings.Trim(soFar, "0123456789,") != ""
+	if len(leading) > 3 || leading[0] == '0' || hasUnitOrFraction {
 		return false
 	}
-	group, afterGroup := r.after(1), r.after(2)
+	group, afterGroup := r.peekAt(1), r.peekAt(2)
 	adjacent := r.RawPeek().Value == "," && group.Pos.Offset == r.Peek().Pos.Offset+1 // no space around the comma
 	if !adjacent || countDigits(group.Value) != 3 {
 		return false
 	}
-	isShare := strings.HasSuffix(group.Value, "%") || matches(afterGroup, "% nines")
+	isShare := strings.HasSuffix(group.Value, "%") || isAnyOf(afterGroup, "%", "nines")
 	startsNextItem := afterGroup.Value == "of" // the digits are the k of a "k of" in a list
 	if isShare || startsNextItem {
 		return false
 	}
 
 	// The comma could still be a decimal comma. Each of the following rules that out.
-	followsGroup := leading != soFar
-	precedesGroup := afterGroup.Value == "," && countDigits(r.after(3).Value) == 3
-	isThousands := strings.HasPrefix(group.Value, "000")
-	unit := cmp.Or(group.Value[countDigits(group.Value):], afterGroup.Value)
+	followsGroup := leading != soFar                                                // the 567 of "1,234,567"
+	precedesGroup := afterGroup.Value == "," && countDigits(r.peekAt(3).Value) == 3 // the 234 of "1,234,567"
+	isThousands := strings.HasPrefix(group.Value, "000")                            // "5,000"
+	attachedUnit := group.Value[countDigits(group.Value):]
+	unit := cmp.Or(attachedUnit, afterGroup.Value)
 	return followsGroup || precedesGroup || isThousands || isUsuallyLarge(before, unit)
 }
 
 // isUsuallyLarge reports whether a number is of a kind that is often in the thousands: an amount of money, a request
 // rate, or a lifetime in hours. The number follows the token before and has the given unit.
 func isUsuallyLarge(before lexer.Token, unit string) bool {
-	isLifetime := matches(before, "every mean median scale") && (unit == "h" || spelledOutUnit(unit) == "h")
-	return isLifetime || isCurrencySign(before) || matches(before, "costs capacity demand")
+	isLifetime := isAnyOf(before, "every", "mean", "median", "scale") && (unit == "h" || spelledOutUnit(unit) == "h")
+	return isLifetime || isCurrencySign(before) || isAnyOf(before, "costs", "capacity", "demand")
 }
 
 // atSpelledOutUnit reports whether the next word is a unit of time such as "days", and is not being used
 // as a name.
 func (r *reader) atSpelledOutUnit() bool {
-	return spelledOutUnit(r.word()) != "" && !r.unitIsName()
+	return spelledOutUnit(r.peekWord()) != "" && !r.unitIsName()
 }
 
 // atDetachedUnit reports whether the next token is a unit such as "h" or "%", on the same line as its number.
@@ -124,41 +140,40 @@ func (r *reader) atDetachedUnit() bool {
 	if r.is("%") {
 		return true
 	}
-	return isTimeUnit(r.word()) && !r.unitIsName() && !r.atBatchSize()
+	return isTimeUnit(r.peekWord()) && !r.unitIsName() && !r.atBatchSize()
 }
 
 // unitIsName reports whether the next word, which can be a unit of time, is being used as a name. That is so after a
 // share in a traffic mix, as in "mix(70% day, 30% night)", and before "=", "[", "." or an argument list.
 func (r *reader) unitIsName() bool {
-	// r.unitless is set while the share of a mix is read, where a component follows the number.
-	return r.unitless || slices.Contains([]string{"=", "[", "."}, r.after(1).Value) || r.atCall()
+	return r.inMixShare || isAnyOf(r.peekAt(1), "=", "[", ".") || r.atCall()
 }
 
 // atBatchSize reports whether the next token is the count in "2 at a time".
-func (r *reader) atBatchSize() bool { return r.after(1).Value == "at" && r.after(2).Value == "a" }
+func (r *reader) atBatchSize() bool { return r.peekAt(1).Value == "at" && r.peekAt(2).Value == "a" }
 
-// atLinkedDuration reports whether a preposition and a number other than a percentage come next, as in
+// atPrepositionAndNumber reports whether a preposition and a number other than a percentage come next, as in
 // "detect within 5m".
-func (r *reader) atLinkedDuration() bool {
-	next := r.after(1)
+func (r *reader) atPrepositionAndNumber() bool {
+	next := r.peekAt(1)
 	isDuration := next.Type == numberToken && !strings.HasSuffix(next.Value, "%")
-	return isDuration && matches(*r.Peek(), "in within after")
+	return isDuration && r.isAny("in", "within", "after")
 }
 
 // atBareDistribution reports whether a distribution without parentheses comes next, as in "fixed 5m" or
 // "weibull shape 2 scale 3y".
 func (r *reader) atBareDistribution() bool {
-	if r.unitless || !isDistribution(r.word()) {
+	if r.inMixShare || !isDistribution(r.peekWord()) {
 		return false
 	}
-	next := r.after(1)
+	next := r.peekAt(1)
 	isValue := next.Type == numberToken && !strings.HasSuffix(next.Value, "%")
 	return next.Pos.Line == r.Peek().Pos.Line && (isValue || r.atNamedArgument(1))
 }
 
 // atNamedArgument reports whether, after skipping n tokens, a named argument such as "shape 2" comes next.
 func (r *reader) atNamedArgument(n int) bool {
-	return isLabel(r.after(n).Value) && matches(r.after(n+1), "number name") // any number or any name
+	return isParameterName(r.peekAt(n).Value) && matchesPattern(r.peekAt(n+1), "number name") // any number or any name
 }
 
 // bareDistribution reads a distribution without parentheses, and returns its node, a *Law. Each argument after the
@@ -173,7 +188,7 @@ func (r *reader) bareDistribution() (Quantity, error) {
 		if r.atNamedArgument(0) {
 			a.Label, _ = r.name()
 		}
-		if isDistribution(r.word()) {
+		if isDistribution(r.peekWord()) {
 			return nil, r.mismatch(aValue("a value"))
 		}
 		var err error
@@ -202,5 +217,5 @@ func (r *reader) typedSince(start lexer.Checkpoint) string {
 			words = append(words, t)
 		}
 	}
-	return joinTokens(words, nil)
+	return joinTokens(words)
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// A maintenance can be written as a clause in a body, or as a statement with its own name and braces. The tree does
-// not record every notation, so m.keepTyped asks the printer to keep the user's own words.
+// A maintenance can be written as a clause in a body, or as a statement with its own name and braces.
 
 // maintenanceClause reads a "maintenance" clause, and returns a *Maintenance. It skips a descriptive word such as
 // "window", and derives a missing period from the start; see implyPeriod. In a clause, a plain duration is exact, so
@@ -32,34 +31,34 @@ func maintenanceClause(lex *lexer.PeekingLexer) (Clause, error) {
 // atMaintenanceLabel reports whether a word that only describes the work comes next, before its schedule. Examples are
 // the second words of "maintenance window sun 02:00" and "maintenance patching every 1mo".
 func (r *reader) atMaintenanceLabel() bool {
-	if !IsName(r.word()) || r.firstOnLine() || r.atSchedulingWord() {
+	if !IsName(r.peekWord()) || r.firstOnLine() || r.atSchedulingWord() {
 		return false
 	}
-	if suggest(r.word(), maintenanceOptions) != "" { // the word is probably a misspelled option
+	if nearestWord(r.peekWord(), maintenanceOptions) != "" { // the word is probably a misspelled option
 		return false
 	}
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
 	label := *r.Next()
-	if matches(label, "window windows") && r.atSchedule() {
+	if isAnyOf(label, "window", "windows") && r.atSchedule() {
 		return true
 	}
 	// Any other word needs an explicit period after it. Before a day or time, the word could be a period that nines
 	// does not know, as in "semiannual sun 02:00".
-	return r.is("every") && r.after(1).Type == numberToken
+	return r.is("every") && r.peekAt(1).Type == numberToken
 }
 
 // atSchedule reports whether a period or a start comes next, such as "every 1mo", "weekly" or "sun 02:00".
 func (r *reader) atSchedule() bool {
-	return r.is("every") || adverbs[r.word()] != "" || r.atDate()
+	return r.is("every") || frequencyAdverbs[r.peekWord()] != "" || r.atDate()
 }
 
 // atSchedulingWord reports whether the next word may say when or how a maintenance is done. Such a word must not be
 // skipped as a label.
 func (r *reader) atSchedulingWord() bool {
-	return r.atSchedule() || r.atHours(0) || r.atSynonym() || ordinals[r.word()] > 0 ||
-		strings.Contains(r.word(), "rolling") ||
-		matches(*r.Peek(), "once twice alternate alternating other biweekly bimonthly staggered")
+	return r.atSchedule() || r.atHours(0) || r.atSynonym() || ordinals[r.peekWord()] > 0 ||
+		strings.Contains(r.peekWord(), "rolling") ||
+		r.isAny("once", "twice", "alternate", "alternating", "other", "biweekly", "bimonthly", "staggered")
 }
 
 // maintenanceStatement reads "maintenance NAME { takes a, b ... }", and returns a *Maintenance. The list after "takes"
@@ -68,29 +67,36 @@ func (r *reader) atSchedulingWord() bool {
 func maintenanceStatement(lex *lexer.PeekingLexer) (Statement, error) {
 	r := &reader{PeekingLexer: lex}
 	m := &Maintenance{Name: &Name{}}
-	from := r.Next().Pos
-	err := m.Name.Parse(lex)
-	if err == nil {
-		err = r.expect("{")
-	}
-	if err == nil && !r.is("takes") { // the schedule can come first
-		err = r.maintenanceOptions(m)
-	}
-	if err == nil {
-		err = r.expect("takes")
-	}
-	if err == nil {
-		m.Takes, err = commas(r, r.ref)
-	}
-	if err == nil {
-		err = r.maintenanceOptions(m)
-	}
-	if err == nil {
-		m.implyPeriod()
-		err = r.expect("}")
-	}
+	from := r.Next().Pos // "maintenance"
+	err := r.maintenanceDefinition(m)
 	m.Span = r.span(from)
 	return m, err
+}
+
+// maintenanceDefinition reads the name and the body of a maintenance statement into m.
+func (r *reader) maintenanceDefinition(m *Maintenance) (err error) {
+	if err := m.Name.Parse(r.PeekingLexer); err != nil {
+		return err
+	}
+	if err := r.expect("{"); err != nil {
+		return err
+	}
+	if !r.is("takes") { // the schedule can come first
+		if err := r.maintenanceOptions(m); err != nil {
+			return err
+		}
+	}
+	if err := r.expect("takes"); err != nil {
+		return err
+	}
+	if m.Takes, err = commaSeparated(r, r.ref); err != nil {
+		return err
+	}
+	if err := r.maintenanceOptions(m); err != nil {
+		return err
+	}
+	m.implyPeriod()
+	return r.expect("}")
 }
 
 // maintenanceOptions reads the schedule of a maintenance into m. The options can be in any order.
@@ -115,40 +121,41 @@ func (m *Maintenance) implyPeriod() {
 	} else if m.On.Nth > 0 {
 		period = "1mo"
 	}
-	m.keepTyped() // print the user's words, not the implied period
+	m.printAsTyped() // print the user's words, not the implied period
 	m.Every = &Number{Span: m.On.Span, Text: period}
 }
 
 // maintenanceOption reads one option into m. It reads nothing and returns false if no option comes next. A
 // frequency without a keyword gives the period, and any other value without a keyword gives the duration.
 func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
-	// An option can be read if it is still unset. In a statement, a repeated option is read too, so that checkOptions
-	// can report it. A clause ends before a repeated option.
 	inBraces := m.Name != nil // only a statement has a name and braces
+	// A statement reads a repeated option, so that checkOptions can report it. A clause ends before a repeated option.
+	readsRepeats := inBraces
 	t := *r.Peek()
+	// In a statement, only a batch size can start with "2 at" or with a function, as in "min(a, b) at a time".
+	startsCount := (isBareNumber(t) && r.peekAt(1).Value == "at") || isFunction(t.Value)
 	switch {
-	case matches(t, "anyway announced rolling"):
-		m.Manner = append(m.Manner, &Manner{Span: extent(*r.Next()), Word: t.Value})
-	case r.atBatchSize(), // "2 at a time"
-		inBraces && isBareNumber(t) && r.after(1).Value == "at", // in a statement, "2 at" can start nothing else
-		inBraces && isFunction(t.Value):                         // nor can a function, as in "min(a, b) at a time"
+	case isAnyOf(t, "anyway", "announced", "rolling"):
+		r.Next()
+		m.Manner = append(m.Manner, &Manner{Span: spanOf(t), Word: t.Value})
+	case r.atBatchSize() || (inBraces && startsCount): // "2 at a time"
 		m.Together = &Together{}
 		err = m.Together.Parse(r.PeekingLexer)
-	case (m.Every == nil || inBraces) && r.monthlyPrefix() == 0 && r.take("every"):
+	case (m.Every == nil || readsRepeats) && !r.atDayOfMonth() && r.accept("every"):
 		// The "every" of a day of the month, as in "every first sunday", is left to the next case.
 		m.Every, err = r.quantity()
-	case (m.On == nil || inBraces) && r.atDate():
+	case (m.On == nil || readsRepeats) && r.atDate():
 		err = r.maintenanceWindow(m)
-	case (m.Drops == nil || inBraces) && r.take("drops"):
+	case (m.Drops == nil || readsRepeats) && r.accept("drops"):
 		m.Drops, err = r.quantity()
-	case (m.From == nil || inBraces) && r.take("from"):
+	case (m.From == nil || readsRepeats) && r.accept("from"):
 		m.From, err = r.quantity()
-	case (m.For == nil || inBraces) && r.take("for"):
+	case (m.For == nil || readsRepeats) && r.accept("for"):
 		m.For, err = r.time()
-	case inBraces && m.Takes == nil && r.is("takes"): // the list of components
+	case inBraces && m.Takes == nil && r.is("takes"): // the caller reads the list of components
 		return false, nil
-	case m.For == nil && (r.take("takes") || r.take("lasts")):
-		m.keepTyped()
+	case m.For == nil && (r.accept("takes") || r.accept("lasts")): // any other "takes" gives the duration
+		m.printAsTyped()
 		m.For, err = r.time()
 	default:
 		return r.maintenanceValue(m)
@@ -163,7 +170,7 @@ func (r *reader) maintenanceValue(m *Maintenance) (found bool, err error) {
 	// Something like "monthly" or "3/y" gives the period.
 	if m.Every == nil && !isDistribution(t.Value) {
 		if often, ok := r.frequency(); ok {
-			m.keepTyped()
+			m.printAsTyped()
 			m.Every = often.asPeriod()
 			return true, nil
 		}
@@ -175,7 +182,7 @@ func (r *reader) maintenanceValue(m *Maintenance) (found bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	m.keepTyped()
+	m.printAsTyped()
 	if per, ok := q.(*Per); ok && m.Every == nil { // "(a + b)/mo"
 		m.Every = reciprocal(per)
 		return true, nil
@@ -199,20 +206,21 @@ func (r *reader) maintenanceWindow(m *Maintenance) error {
 		return err
 	}
 	if r.typedSince(start) != m.On.Text { // the date is not in its standard spelling
-		m.keepTyped()
+		m.printAsTyped()
 	}
-	if m.For != nil || !m.On.hasClock || !matches(*r.Peek(), "- to") || !r.atClock(1) {
+	endFollows := m.On.hasClock && r.isAny("-", "to") && r.atClock(1)
+	if m.For != nil || !endFollows {
 		return nil
 	}
-	m.keepTyped()
+	m.printAsTyped()
 	from := r.Next().Pos
-	_, end, err := r.clock()
+	end, err := r.clock()
 	if err != nil {
 		return err
 	}
-	// Both times are in seconds. The window may run past midnight, so take the difference modulo one day.
-	// Adding a day makes the remainder nonnegative.
-	seconds := (int(end-m.On.Since)%day + day) % day
+	// The start is counted from Monday or from midnight, and the window may run past midnight. So take the difference
+	// modulo one day. Adding a day makes the remainder nonnegative.
+	seconds := (int(end.seconds-m.On.Since)%secondsPerDay + secondsPerDay) % secondsPerDay
 	m.For = asFixed(&Number{Span: r.span(from), Text: strconv.Itoa(seconds/60) + "m"})
 	return nil
 }

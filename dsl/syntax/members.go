@@ -11,45 +11,59 @@ import (
 // is zone. A Spread replaces the Place if more than a single name follows "in". Listed members, such as "a, b", are in
 // List instead. The Form Bare means that a list has no parentheses.
 
-// placement reads "in" and the failure domains after it, and sets m.Place or m.Spread. A list of domains
-// needs parentheses unless allowBare is set, because a comma could also start the next member.
-func (r *reader) placement(m *Members, allowBare bool) error {
-	r.Next()
+// placement reads "in" and the failure domains after it, and sets m.Place or m.Spread. The forms are "in zone",
+// "in zone x 3", "in 3 zones" and "in (east, west)".
+func (r *reader) placement(m *Members) error {
+	r.Next() // "in"
 	s := &Spread{}
 	from := r.Peek().Pos
 	var err error
 	switch t := *r.Peek(); {
-	case t.Type == numberToken && r.after(1).Type == nameToken: // "3 zones"
+	case t.Type == numberToken && r.peekAt(1).Type == nameToken: // "3 zones"
 		s.First = true // the number is written before the name
 		s.Size, err = r.count()
 		if err == nil {
 			s.Places, err = asList(r.ref())
 		}
 	case t.Value == "(": // "(east, west)"
-		s.Places, err = list(r, r.ref)
-	default: // "zone", "zone x 3" or "east, west"
+		s.Places, err = parenList(r, r.ref)
+	default: // "zone" or "zone x 3"
 		s.Places, err = asList(r.ref())
 		if err != nil {
 			break
 		}
-		if r.take("x") {
+		if r.accept("x") {
 			s.Size, err = r.count()
 		}
-		s.Form = Bare
-		// Read more domains, until a comma is followed by another member such as "pod x 3".
-		for err == nil && allowBare && s.Size == nil && r.is(",") && !r.atReplicas(1) {
-			r.Next()
-			var next *Ref
-			next, err = r.ref()
-			s.Places = append(s.Places, next)
-		}
-		if len(s.Places) == 1 && s.Size == nil { // a single domain needs no Spread
+		if s.Size == nil { // a single domain needs no Spread
 			m.Place = s.Places[0]
 			return err
 		}
+		s.Form = Bare
 	}
 	s.Span = r.span(from)
 	m.Spread = s
+	return err
+}
+
+// placementOrList is like placement, but also accepts a list of domains without parentheses, as in "in east, west". The
+// list ends at a comma that is followed by another member, such as "pod x 3".
+func (r *reader) placementOrList(m *Members) error {
+	err := r.placement(m)
+	if err != nil || m.Place == nil { // only a single domain can be the start of a list
+		return err
+	}
+	places := []*Ref{m.Place}
+	for err == nil && r.is(",") && !r.atReplicas(1) {
+		r.Next()
+		var next *Ref
+		next, err = r.ref()
+		places = append(places, next)
+	}
+	if len(places) > 1 {
+		m.Spread = &Spread{Span: r.span(m.Place.Pos), Places: places, Form: Bare}
+		m.Place = nil
+	}
 	return err
 }
 
@@ -61,9 +75,7 @@ func asList[T any](x T, err error) ([]T, error) { return []T{x}, err }
 func (r *reader) atReplicas(n int) bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
-	for range n {
-		r.Next()
-	}
+	r.skip(n)
 	_, err := r.ref()
 	return err == nil && (r.is("x") || r.is("in"))
 }
@@ -77,7 +89,7 @@ func (r *reader) member() (Expr, error) {
 	from := r.Peek().Pos
 	err := r.sizedRef(m)
 	if err == nil && r.is("in") {
-		err = r.placement(m, false /* allowBare */)
+		err = r.placement(m)
 	}
 	m.Span = r.span(from)
 	return m, err
@@ -87,7 +99,7 @@ func (r *reader) member() (Expr, error) {
 // The word must start its line, must not be a keyword, and must not be followed by a number. A word that is close to a
 // keyword counts only if a comma follows it.
 func (r *reader) moreMembers() bool {
-	word, next := r.word(), r.after(1)
+	word, next := r.peekWord(), r.peekAt(1)
 	// A word before a number is an option with its value.
 	if word == "" || !r.firstOnLine() || next.Type == numberToken {
 		return false
@@ -100,13 +112,13 @@ func (r *reader) moreMembers() bool {
 		return false
 	}
 	// A word that is close to a keyword is more likely a misspelled option.
-	near := suggest(word, slices.Collect(maps.Keys(clauseWords)))
+	near := nearestWord(word, slices.Collect(maps.Keys(clauseWords)))
 	return near == "" || next.Value == ","
 }
 
 // firstInBraces reports whether t, which has already been read, directly follows an opening brace.
 func (r *reader) firstInBraces(t lexer.Token) bool {
-	return r.before(t.Pos).Value == "{"
+	return r.tokenBefore(t.Pos).Value == "{"
 }
 
 // bareList reads the rest of a list of members that has no parentheses. On entry m describes the first
@@ -133,8 +145,8 @@ func (r *reader) bareList(m *Members, lines bool) error {
 
 	for {
 		// A comma can also come before an option, as in "a, b, failover 10s". The list ends there.
-		beforeOption := continuesClause(r.after(1).Value) && r.after(2).Type == numberToken
-		tookComma := !beforeOption && r.take(",")
+		beforeOption := continuesClause(r.peekAt(1).Value) && r.peekAt(2).Type == numberToken
+		tookComma := !beforeOption && r.accept(",")
 		hasNext := tookComma || (lines && r.moreMembers())
 		if !hasNext {
 			return nil
@@ -150,37 +162,41 @@ func (r *reader) bareList(m *Members, lines bool) error {
 // sizedRef reads a reference with an optional size, such as "pod" or "pod x 3", into m.Part and m.Size.
 func (r *reader) sizedRef(m *Members) (err error) {
 	m.Part, err = r.ref()
-	if err == nil && r.take("x") {
+	if err == nil && r.accept("x") {
 		m.Size, err = r.count()
 	}
 	return err
 }
 
 // These words give the role of a member of a standby.
-const (
-	activeRoles = "primary active main duty"
-	spareRoles  = "standby backup secondary passive spare replica"
+var (
+	activeRoles = wordSet("primary active main duty")
+	spareRoles  = wordSet("standby backup secondary passive spare replica")
 )
+
+// isRole reports whether word gives the role of a member of a standby, such as "primary" or "backup".
+func isRole(word string) bool { return activeRoles[word] || spareRoles[word] }
 
 // atRole reports whether a role and the name of a member come next on one line, as in "primary db".
 func (r *reader) atRole() bool {
-	if !matches(*r.Peek(), activeRoles+" "+spareRoles) {
+	if !isRole(r.Peek().Value) {
 		return false
 	}
-	name := r.after(1)
+	name := r.peekAt(1)
 	// In "primary failover 30s", the first word is itself the member.
 	return name.Pos.Line == r.Peek().Pos.Line && IsName(name.Value) && !continuesClause(name.Value)
 }
 
 // inStandby reports whether the last tokens are the head of a standby, up to its opening brace.
 func (r *reader) inStandby() bool {
-	n := 0
+	const headLength = 3 // the keyword, the name and the brace
+	seen := 0
 	for _, t := range slices.Backward(r.Range(0, r.RawCursor())) {
 		if t.Type == spaceToken {
 			continue
 		}
-		n++
-		if n == 3 { // the brace, the name and the keyword
+		seen++
+		if seen == headLength {
 			return t.Value == "standby"
 		}
 	}
@@ -199,17 +215,19 @@ func (r *reader) membersWithRoles() (*Members, error) {
 			return nil, err
 		}
 		isFirst := m.List == nil
-		isActive := matches(role, activeRoles)
+		isActive := activeRoles[role.Value]
 		replicas, _ := member.(*Members)
-		severalActive := isFirst && replicas != nil && replicas.Size != nil
-		if isActive != isFirst || severalActive {
-			e := errorAt(extent(role), codeUnexpected, "A standby with roles lists one active member, and then its spares.")
+		severalActive := isFirst && replicas != nil && replicas.Size != nil // "primary db x 2"
+		wrongRole := isActive != isFirst
+		if wrongRole || severalActive {
+			e := errorAt(spanOf(role), codeUnexpected,
+				"A standby with roles lists one active member, and then its spares.")
 			e.Help = "Put the active member first. For several active members, write `2 of pump x 3` instead."
 			return nil, e
 		}
 		m.List = append(m.List, member)
 		m.Span = r.span(from)
-		if r.is(",") && matches(r.after(1), activeRoles+" "+spareRoles) {
+		if r.is(",") && isRole(r.peekAt(1).Value) {
 			r.Next()
 		}
 	}

@@ -49,14 +49,14 @@ func aValue(text string) expectation { return expectation{kind: wantValue, text:
 
 // oneOf returns the expectation of one of the given keywords or punctuation marks.
 func oneOf(tokens ...string) expectation {
-	return expectation{kind: wantToken, text: either(quoteAll(tokens)), tokens: tokens}
+	return expectation{kind: wantToken, text: joinWithOr(quoteAll(tokens)), tokens: tokens}
 }
 
 // is reports whether token is the only thing expected.
 func (e expectation) is(token string) bool { return len(e.tokens) == 1 && e.tokens[0] == token }
 
 // mismatch is the error for an unexpected token. The parser may still recover from it by trying a synonym.
-// If that fails, explain turns it into an Error.
+// If that fails, reportError turns it into an Error.
 type mismatch struct {
 	token   lexer.Token
 	code    string // defaults to codeUnexpected
@@ -94,41 +94,47 @@ func (p *parser) asMismatch(err error) *mismatch {
 	if !ok {
 		return &mismatch{token: *p.lex.Peek()}
 	}
-	// Participle exposes the production that it expected only as EBNF at the end of its message.
-	m := &mismatch{token: unexpected.Unexpected}
-	production := expectedPattern().FindStringSubmatch(unexpected.Message())
-	if production == nil {
-		return m
+	return &mismatch{token: unexpected.Unexpected, want: expectationIn(unexpected.Message())}
+}
+
+// expectationIn returns what participle expected, or the zero expectation if that is not a string or a choice of
+// keywords. Participle exposes it only as EBNF at the end of an error message. For example, the message
+//
+//	unexpected token "x" (expected ("a" | "b") Name)
+//
+// gives the expectation of "a" or "b".
+func expectationIn(message string) expectation {
+	found := expectedPattern().FindStringSubmatch(message)
+	if found == nil {
+		return expectation{}
 	}
-	// "String" is the name of the production for a string literal.
-	if strings.HasPrefix(production[1], "String") {
-		m.want.text = "text in double quotes"
-		return m
+	ebnf := found[1]
+	if strings.HasPrefix(ebnf, "String") { // the name of the production for a string literal
+		return expectation{text: "text in double quotes"}
 	}
-	// From a production such as `("a" | "b") Name`, take the tokens a and b.
-	alternatives := leadingPattern().FindString(production[1])
+	alternatives := leadingPattern().FindString(ebnf)
 	var tokens []string
 	for _, match := range literalPattern().FindAllStringSubmatch(alternatives, -1) {
 		tokens = append(tokens, match[1])
 	}
-	if tokens != nil {
-		m.want = oneOf(tokens...)
+	if tokens == nil {
+		return expectation{}
 	}
-	return m
+	return oneOf(tokens...)
 }
 
-// explain records err as an Error with a message and help, and returns its source offset. An err that is already an
+// reportError records err as an Error with a message and help, and returns its source offset. An err that is already an
 // *Error is recorded unchanged. For any other err, the parser also advances to the unexpected token.
 //
-// keyword is the first word of the statement or clause that failed to parse, or "". n holds as much of that statement
-// or clause as was read, and may be nil.
-func (p *parser) explain(err error, keyword string, n Node) int {
+// keyword is the first word of the statement or clause that failed to parse, or noKeyword. n holds as much of that
+// statement or clause as was read, and may be nil.
+func (p *parser) reportError(err error, keyword string, n Node) int {
 	if e, ok := errors.AsType[*Error](err); ok {
-		p.fail(*e)
+		p.recordError(*e)
 		return e.Pos.Offset
 	}
 	m := p.asMismatch(err)
-	p.advance(m.token.Pos.Offset)
+	p.skipToOffset(m.token.Pos.Offset)
 	s := p.siteOf(m)
 	s.node = n
 	e := errorAt(s.span(), cmp.Or(m.code, codeUnexpected), "%s", cmp.Or(m.message, s.message()))
@@ -138,57 +144,59 @@ func (p *parser) explain(err error, keyword string, n Node) int {
 	fallback := m.help // the help to use if nothing more specific is found
 	if bracket, ok := p.unclosedBracket(m); ok {
 		if misplaced := p.misplacedStatement(s.token, bracket); misplaced != nil {
-			p.fail(*misplaced)
+			p.recordError(*misplaced)
 			return misplaced.Pos.Offset
 		}
 		e.Code = codeUnclosed
 		e.Other = placeOf(bracket, quote(bracket.Value)+" opened here")
 		fallback = cmp.Or(fallback, p.closingHelp(s, bracket))
-	} else if m.want.is("}") && s.token.Type == nameToken && !isOption(s.token.Value) && isStatement(keyword) {
-		// An unknown word appears among the options of a statement such as a pool or a store.
+	} else if m.want.is("}") && s.isUnknownWord() && isStatement(keyword) {
+		// The word appears among the options of a statement such as a pool or a store.
 		e.Message = fmt.Sprintf("%s is not a %s setting.", quote(s.token.Value), keyword)
 	}
+
+	// Take the first help that applies: a common mistake, a misspelling, the fallback, or an example.
 	e.Help, e.Edit = s.advice()
 	if e.Help == "" && s.token.Type == nameToken {
 		e.suggestSpelling(s.token, slices.Concat(m.words, m.want.tokens, optionKeywords(n)))
 	}
 	e.Help = cmp.Or(e.Help, fallback, exampleHelp(keyword, m.want))
-	p.fail(*e)
+	p.recordError(*e)
 	return e.Pos.Offset
 }
 
-// A site is an unexpected token with its surroundings.
-type site struct {
-	earlier, before, token, next lexer.Token // four consecutive tokens, of which token is the unexpected one
+// An errorSite is an unexpected token with its surroundings.
+type errorSite struct {
+	beforePrevious, previous, token, next lexer.Token // four consecutive tokens, of which token is the unexpected one
 
-	src        string // the whole source
-	beforeText string // the token before, as the user typed it; before.Value differs if a synonym was replaced
-	want       expectation
-	node       Node // the statement or clause that is being read, or else the clause before the token; may be nil
+	src          string // the whole source
+	previousText string // the token before, as the user typed it; previous.Value differs if a synonym was replaced
+	want         expectation
+	node         Node // the statement or clause that is being read, or else the clause before the token; may be nil
 }
 
 // siteOf returns the unexpected token of m together with the tokens around it.
-func (p *parser) siteOf(m *mismatch) site {
-	s := site{token: m.token, want: m.want, src: p.src}
+func (p *parser) siteOf(m *mismatch) errorSite {
+	s := errorSite{token: m.token, want: m.want, src: p.src}
 	if s.token.EOF() {
-		s.token = p.follow // The source is parsed in batches of tokens. Use the real token after this batch.
+		s.token = p.afterBatch // The source is parsed in batches of tokens. Use the real token after this batch.
 	}
-	s.before = p.preceding(s.token)
-	s.earlier = p.preceding(s.before)
+	s.previous = p.preceding(s.token)
+	s.beforePrevious = p.preceding(s.previous)
 	s.next = p.following(s.token)
-	s.beforeText = s.before.Value
+	s.previousText = s.previous.Value
 	// Read the word from the source, since a synonym may have been replaced in the token.
 	// A replacement can be longer than the synonym, so its offset may lie beyond the end of the source.
-	rest := p.src[min(s.before.Pos.Offset, len(p.src)):]
-	if s.before.Type == nameToken && nameLength(rest) > 0 {
-		s.beforeText = rest[:nameLength(rest)]
+	rest := p.src[min(s.previous.Pos.Offset, len(p.src)):]
+	if s.previous.Type == nameToken && nameLength(rest) > 0 {
+		s.previousText = rest[:nameLength(rest)]
 	}
 	return s
 }
 
 // nearby returns up to 80 bytes of source text on each side of the start of the unexpected token, s.token. It also
 // returns the offset of that token in the text.
-func (s site) nearby() (text string, at int) {
+func (s errorSite) nearby() (text string, at int) {
 	const reach = 80 // bytes on each side
 	offset := min(s.token.Pos.Offset, len(s.src))
 	from := max(0, offset-reach)
@@ -197,43 +205,46 @@ func (s site) nearby() (text string, at int) {
 
 // span returns the source range to underline in a syntax error, which is that of the unexpected token, s.token. At the
 // end of the file, it is an empty range at the end of the last token.
-func (s site) span() Span {
+func (s errorSite) span() Span {
 	if !s.token.EOF() {
-		return extent(s.token)
+		return spanOf(s.token)
 	}
-	end := extent(s.before).EndPos
+	end := spanOf(s.previous).EndPos
 	if end.Offset > s.token.Pos.Offset { // a longer word was substituted for a synonym
 		end = s.token.Pos
 	}
 	return Span{Pos: end, EndPos: end}
 }
 
+// isUnknownWord reports whether the unexpected token is a word that is not an option of any clause.
+func (s errorSite) isUnknownWord() bool { return s.token.Type == nameToken && !isOption(s.token.Value) }
+
 // continuesLine reports whether the unexpected token, s.token, is on the same line as the token before it, and does not
 // follow a brace.
-func (s site) continuesLine() bool {
-	return s.before.Pos.Line == s.token.Pos.Line && s.before.Value != "{" && s.before.Value != "}"
+func (s errorSite) continuesLine() bool {
+	return s.previous.Pos.Line == s.token.Pos.Line && s.previous.Value != "{" && s.previous.Value != "}"
 }
 
 // message returns a sentence that says what is wrong with the token: that it cannot start a statement, that it is not
 // a setting of this body, or what was expected in its place. If that is unknown, it says only that the token is not
 // valid there, or that the file ends too early.
-func (s site) message() string {
+func (s errorSite) message() string {
 	word := s.token.Value
 	switch {
 	case s.want.kind == wantStatement && !s.continuesLine():
 		return fmt.Sprintf("A statement cannot start with %s.", quote(word))
-	case s.want.kind == wantClause && s.token.Type == nameToken && !isOption(word):
+	case s.want.kind == wantClause && s.isUnknownWord():
 		return fmt.Sprintf("%s is not a %s setting.", quote(word), s.want.body)
 	case s.want.text == "" && s.token.EOF():
-		return fmt.Sprintf("The file ends too early, after %s.", quote(s.beforeText))
+		return fmt.Sprintf("The file ends too early, after %s.", quote(s.previousText))
 	case s.want.text == "" && s.continuesLine():
-		return fmt.Sprintf("%s is not valid after %s.", quote(word), quote(s.beforeText))
+		return fmt.Sprintf("%s is not valid after %s.", quote(word), quote(s.previousText))
 	case s.want.text == "":
 		return fmt.Sprintf("%s is not valid here.", quote(word))
 	}
 	wanted := s.want.text
-	if s.beforeText != "" {
-		wanted += " after " + quote(s.beforeText)
+	if s.previousText != "" {
+		wanted += " after " + quote(s.previousText)
 	}
 	if s.token.EOF() {
 		return fmt.Sprintf("Expected %s, but the file ends.", wanted)
@@ -252,7 +263,7 @@ func isOption(word string) bool {
 // bracket is open.
 func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 	var open []lexer.Token
-	for _, t := range p.since(p.start) {
+	for _, t := range p.tokensSince(p.start) {
 		if t.Pos.Offset >= m.token.Pos.Offset {
 			break
 		}
@@ -270,7 +281,7 @@ func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 	if m.token.Value == closers[bracket.Value] { // the bracket is closed here, so something else is wrong
 		return lexer.Token{}, false
 	}
-	atCloser := matches(m.token, ") ] } end") // a different closing bracket, or the end of the input
+	atCloser := matchesPattern(m.token, ") ] } end") // a different closing bracket, or the end of the input
 	return bracket, atCloser || p.atStatement() || m.want.is(")") || m.want.is("]")
 }
 
@@ -279,20 +290,20 @@ var closers = map[string]string{"(": ")", "[": "]", "{": "}"}
 
 // closingHelp returns the help for a syntax error at s, where the given bracket is still open. The help tells the user
 // to add the closing bracket, as in "Add `)` after `db` on line 3."
-func (p *parser) closingHelp(s site, bracket lexer.Token) string {
+func (p *parser) closingHelp(s errorSite, bracket lexer.Token) string {
 	closer := closers[bracket.Value]
 	switch {
 	case !s.want.is(closer):
 		return fmt.Sprintf("Add what is missing, followed by %s.", quote(closer))
-	case closer == ")" && s.continuesLine() && matches(s.token, "name number") && !p.atStatement():
-		return fmt.Sprintf("Add `,` or `)` after %s.", quote(s.beforeText))
+	case closer == ")" && s.continuesLine() && matchesPattern(s.token, "name number") && !p.atStatement():
+		return fmt.Sprintf("Add `,` or `)` after %s.", quote(s.previousText))
 	}
-	return fmt.Sprintf("Add %s after %s on line %d.", quote(closer), quote(s.beforeText), s.before.Pos.Line)
+	return fmt.Sprintf("Add %s after %s on line %d.", quote(closer), quote(s.previousText), s.previous.Pos.Line)
 }
 
 // preceding returns the token before t in the batch, or the zero token if there is none.
 func (p *parser) preceding(t lexer.Token) lexer.Token {
-	for _, before := range slices.Backward(p.since(lexer.Checkpoint{})) { // all tokens read from the batch
+	for _, before := range slices.Backward(p.consumed()) {
 		if before.Type != spaceToken && before.Pos.Offset < t.Pos.Offset {
 			return before
 		}
@@ -303,7 +314,7 @@ func (p *parser) preceding(t lexer.Token) lexer.Token {
 // following returns the first token after t that is not a space. The token t must be the next one, or
 // must have been read as part of the current statement.
 func (p *parser) following(t lexer.Token) lexer.Token {
-	for _, next := range p.since(p.start) {
+	for _, next := range p.tokensSince(p.start) {
 		if next.Pos.Offset > t.Pos.Offset && next.Type != spaceToken {
 			return next
 		}
@@ -313,7 +324,7 @@ func (p *parser) following(t lexer.Token) lexer.Token {
 	}
 	// t is the next token itself.
 	r := reader{PeekingLexer: p.lex}
-	return r.after(1)
+	return r.peekAt(1)
 }
 
 // optionKeywords returns the keywords that can appear in a node of the same type as n. It returns nil if

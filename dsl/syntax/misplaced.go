@@ -14,11 +14,7 @@ import (
 // With an error, it also sets p.interruptedUntil to the end of those braces. The parser then reads the misplaced
 // statement, so that its name is known, and skips the remaining clauses of the interrupted body.
 func (p *parser) misplacedStatement(t, bracket lexer.Token) *Error {
-	owner := p.since(p.start) // the tokens of the statement that the braces belong to
-	for owner[0].Type == spaceToken {
-		owner = owner[1:]
-	}
-	keyword := owner[0]
+	keyword := p.statementKeyword() // of the statement that the braces belong to
 	if bracket.Value != "{" || keyword.Value == "domain" || !isStatement(keyword.Value) {
 		return nil
 	}
@@ -33,16 +29,22 @@ func (p *parser) misplacedStatement(t, bracket lexer.Token) *Error {
 		return nil
 	}
 	closer := rest[len(rest)-1]
-	p.interruptedUntil = extent(closer).EndPos
+	p.interruptedUntil = spanOf(closer).EndPos
 	kind := cmp.Or(statementNouns[keyword.Value], "a "+keyword.Value)
 	name := shorten(p.following(keyword).Value)
-	e := errorAt(extent(t), codeUnclosed, "%s is not allowed inside %s.", quote(t.Value), kind)
+	e := errorAt(spanOf(t), codeUnclosed, "%s is not allowed inside %s.", quote(t.Value), kind)
 	e.Help = fmt.Sprintf("Move it below the closing `}` of %s.", name)
 	if t.Value == "shock" && keyword.Value == "service" {
-		e.shockAdvice(rest)
+		e.suggestFailsForShock(rest)
 	}
 	e.Other = placeOf(closer, name+" ends here")
 	return e
+}
+
+// statementKeyword returns the first token of the current statement, which must have been consumed.
+func (p *parser) statementKeyword() lexer.Token {
+	tokens := p.tokensSince(p.start)
+	return tokens[skipSpaces(tokens, 0)]
 }
 
 // statementNouns names the statements whose keyword does not read well as a noun.
@@ -57,7 +59,8 @@ var statementNouns = map[string]string{
 // time.
 func (p *parser) restOfBody(t lexer.Token) []lexer.Token {
 	const maxBytes = 1 << 13 // longer than a handwritten body, and keeps the cost of an error constant
-	s := scanner{src: p.src[:min(len(p.src), t.Pos.Offset+maxBytes)], pos: t.Pos, report: func(Error) {}}
+	end := min(len(p.src), t.Pos.Offset+maxBytes)
+	s := scanner{src: p.src[:end], pos: t.Pos, report: ignoreError}
 	// t is inside the body, so one brace is already open.
 	var tokens []lexer.Token
 	for depth := 1; depth > 0; {
@@ -95,7 +98,7 @@ func (p *parser) skipInterrupted() bool {
 		return false
 	}
 	r := reader{PeekingLexer: p.lex}
-	if !clauseStarts[t.Value] && startsStatement(*t, r.after(1), r.after(2)) {
+	if !clauseStarts[t.Value] && startsStatement(*t, r.peekAt(1), r.peekAt(2)) {
 		return false
 	}
 	p.lex.Next()

@@ -12,9 +12,8 @@ import (
 
 // Words returns the keywords of the language in sorted order. It omits the units that are attached to a number.
 func Words() []string {
-	// Start with the parser's own word lists. The laws are the probability distributions, and the labels name their
-	// arguments.
-	all := slices.Concat(functions, wordUnits, timings, laws, labels, model.ModeNames())
+	// Start with the parser's own word lists.
+	all := slices.Concat(functions, wordUnits, timings, distributionNames, parameterNames, model.ModeNames())
 	all = slices.Concat(all, failsOptions, deploysOptions, maintenanceOptions, crewOptions)
 	all = append(all, "hours", "during", "oncall", "hangs")
 	all = append(all, healthCheckWords...)
@@ -25,7 +24,7 @@ func Words() []string {
 
 	// Add the keywords in the struct tags of the grammar.
 	seen := map[reflect.Type]bool{}
-	for _, t := range grammars {
+	for _, t := range taggedTypes {
 		all = append(all, tagKeywords(t, seen)...)
 	}
 	slices.Sort(all)
@@ -75,16 +74,8 @@ func Next(src string) (next Continuation) {
 		return next
 	}
 	src += " "
-	// accepts reports whether text can follow src. Errors further on, and missing options, do not count.
-	accepts := func(text string) bool {
-		_, errs := Parse("", []byte(src+text))
-		return !slices.ContainsFunc(errs, func(e Error) bool {
-			return e.Pos.Offset == len(src) && e.Code != codeMissing
-		})
-	}
-
 	const anyName = "zzz" // an arbitrary name that is not a keyword
-	acceptsName := accepts(anyName)
+	acceptsName := canFollow(src, anyName)
 	if acceptsName {
 		last := lastToken(src)
 		if last.Type == commentToken {
@@ -95,18 +86,19 @@ func Next(src string) (next Continuation) {
 
 	// Where a name is accepted, most keywords parse as names too. A keyword is then tested together with what follows
 	// it, as in "any of a" or "series(". The second test proves nothing if an arbitrary name can also precede "(".
-	acceptsAnyCall := acceptsName && accepts(anyName+"(")
+	acceptsAnyCall := acceptsName && canFollow(src, anyName+"(")
 	for _, word := range Words() {
 		var valid bool
 		switch {
 		case !acceptsName:
 			// A repeated option is an error only once it has a value.
-			valid = accepts(word) && accepts(word+" 1h")
+			valid = canFollow(src, word) && canFollow(src, word+" 1h")
 		case word == "all" || word == "any":
-			valid = next.Names == "part" && accepts(word+" of a")
+			valid = next.Names == "part" && canFollow(src, word+" of a")
 		case !acceptsAnyCall:
 			// Offer a word such as "series" or "weibull" if it can be called here. Functions apply only to values.
-			valid = accepts(word+"(") && (next.Names == "param" || !isFunction(word))
+			valueExpected := next.Names == "param"
+			valid = canFollow(src, word+"(") && (valueExpected || !isFunction(word))
 		}
 		if valid {
 			next.Words = append(next.Words, word)
@@ -115,13 +107,23 @@ func Next(src string) (next Continuation) {
 	return next
 }
 
+// canFollow reports whether src followed by text has no syntax error at the start of text. Errors elsewhere, and
+// missing options, do not count.
+func canFollow(src, text string) bool {
+	_, errs := Parse("", []byte(src+text))
+	return !slices.ContainsFunc(errs, func(e Error) bool {
+		return e.Pos.Offset == len(src) && e.Code != codeMissing
+	})
+}
+
 // lastStatement returns src from the last unindented line that starts a statement, or all of src if
 // there is none.
 func lastStatement(src string) string {
 	for _, match := range slices.Backward(unindentedWord().FindAllStringIndex(src, -1)) {
+		start, end := match[0], match[1]
 		// Skip a keyword that can also start a clause, since the line may be inside a body.
-		if word := src[match[0]:match[1]]; isStatement(word) && !clauseStarts[word] {
-			return src[match[0]:]
+		if word := src[start:end]; isStatement(word) && !clauseStarts[word] {
+			return src[start:]
 		}
 	}
 	return src
@@ -130,7 +132,7 @@ func lastStatement(src string) string {
 // lastToken returns the last token of src that is not a space. It can be a comment.
 func lastToken(src string) lexer.Token {
 	var last lexer.Token
-	s := newScanner("", src, func(Error) {})
+	s := newScanner("", src, ignoreError)
 	for {
 		t, _ := s.Next()
 		if t.EOF() {

@@ -13,9 +13,15 @@ import (
 // An option is a keyword, usually with a value, inside a clause or statement. For example, "fails every 30d repair 1h"
 // has the options "every" and "repair".
 
-// exclusive maps an option to the option that it is an alternative to. Alternatives count as the same
+// alternativeOptions maps an option to the option that it is an alternative to. Alternatives count as the same
 // option, so at most one of them can be given.
-var exclusive = map[string]string{"at": "every", "warm": "hot", "cold": "hot", "oncall": "during", "canary": "hits"}
+var alternativeOptions = map[string]string{
+	"at":     "every",
+	"warm":   "hot",
+	"cold":   "hot",
+	"oncall": "during",
+	"canary": "hits",
+}
 
 // requiredOptions returns the keyword of n and the options that n must have. For a failure or a maintenance, it lists
 // only the options that are still missing. It returns "" and nil if n requires none.
@@ -40,13 +46,7 @@ func requiredOptions(n Node) (keyword string, required []string) {
 			return "deploys", []string{"bad", "detect", "rollback"}
 		}
 	case *Maintenance:
-		if n.Every == nil {
-			required = append(required, "every")
-		}
-		if n.For == nil {
-			required = append(required, "for")
-		}
-		return "maintenance", required
+		return "maintenance", n.missingOptions()
 	case *Detector:
 		return "detector", []string{"heartbeat", "timeout", "over"}
 	case *Store:
@@ -57,6 +57,18 @@ func requiredOptions(n Node) (keyword string, required []string) {
 		return "cache", []string{"hit", "before"}
 	}
 	return "", nil
+}
+
+// missingOptions returns the keywords that m still needs: "every" if it has no period, and "for" if it has no duration.
+func (m *Maintenance) missingOptions() []string {
+	var missing []string
+	if m.Every == nil {
+		missing = append(missing, "every")
+	}
+	if m.For == nil {
+		missing = append(missing, "for")
+	}
+	return missing
 }
 
 // optionMeanings completes the sentence "X needs OPTION to say ..." for each required option.
@@ -107,18 +119,17 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	default:
 		return
 	}
-	tokens := p.since(start)
+	tokens := p.tokensSince(start)
 	var given map[string]lexer.Token
 	for _, node := range nodes {
 		given, tokens = p.checkRepeated(node, tokens)
 	}
 	p.checkRequired(n, given)
 	// checkRepeated compares keywords, so it misses a rate in another notation, as in "afr 2% every 1y".
-	// f.typed is set if the clause uses such a notation.
-	if f, ok := n.(*Fails); ok && f.Every != nil && f.At != nil && f.typed {
+	if f, ok := n.(*Fails); ok && f.Every != nil && f.At != nil && f.usesOtherNotation {
 		e := errorAt(f.Every.Extent(), codeRepeated, "This failure has both a rate and a mean time to failure.")
 		e.Help = "Remove one of them."
-		p.fail(*e)
+		p.recordError(*e)
 	}
 }
 
@@ -127,52 +138,65 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 // given maps each option of n to its keyword token. Options that exclude each other share a key, so the token "at" is
 // stored under "every". rest holds the tokens after n.
 //
-// The tree keeps only the last of two equal options, so this works on the tokens. Every word that is not
-// part of a child of n is a keyword.
+// The tree keeps only the last of two equal options, so this works on the tokens.
 func (p *parser) checkRepeated(n Node, tokens []lexer.Token) (given map[string]lexer.Token, rest []lexer.Token) {
+	end := 0
+	for end < len(tokens) && tokens[end].Pos.Offset < n.Extent().EndPos.Offset {
+		end++
+	}
 	given = map[string]lexer.Token{}
-	at := n.Extent()
+	for _, t := range keywordTokens(n, tokens[:end]) {
+		option := cmp.Or(alternativeOptions[t.Value], impliedOption(n, t), t.Value)
+		if before, repeated := given[option]; repeated {
+			p.recordError(*repeatedError(t, before))
+		}
+		given[option] = t
+	}
+	return given, tokens[end:]
+}
+
+// keywordTokens returns the keywords of the options of n. They are the words among tokens that are part of n, but not
+// of a child of n. tokens must not go beyond the end of n.
+func keywordTokens(n Node, tokens []lexer.Token) []lexer.Token {
+	start := n.Extent().Pos.Offset
 	inner := children(n)
 	slices.SortFunc(inner, func(a, b Node) int { return cmp.Compare(a.Extent().Pos.Offset, b.Extent().Pos.Offset) })
+	var keywords []lexer.Token
 	var previous lexer.Token
-	for ; len(tokens) > 0 && tokens[0].Pos.Offset < at.EndPos.Offset; tokens = tokens[1:] {
-		t := tokens[0]
+	for _, t := range tokens {
 		if t.Type == spaceToken {
 			continue
 		}
 		// These words belong to another option, as in "repair at rate 2/h" or "takes db once a month takes 1h".
-		dependent := matches(t, "rate takes") || (t.Value == "at" && previous.Value == "repair")
+		inOtherOption := isAnyOf(t, "rate", "takes") || (t.Value == "at" && previous.Value == "repair")
 		previous = t
 		// Drop the children that end before t, so that only inner[0] can contain it.
 		for len(inner) > 0 && inner[0].Extent().EndPos.Offset <= t.Pos.Offset {
 			inner = inner[1:]
 		}
 		inChild := len(inner) > 0 && insideChild(t, inner[0])
-		// Only a word of n itself is a keyword.
-		if t.Type != nameToken || t.Pos.Offset < at.Pos.Offset || inChild || dependent {
-			continue
+		if t.Type == nameToken && t.Pos.Offset >= start && !inChild && !inOtherOption {
+			keywords = append(keywords, t)
 		}
-		keyword := cmp.Or(exclusive[t.Value], impliedOption(n, t), t.Value)
-		before, repeated := given[keyword]
-		given[keyword] = t
-		if !repeated {
-			continue
-		}
-		e := errorAt(extent(t), codeRepeated, "%s cannot be combined with %s.", quote(t.Value), quote(before.Value))
-		if t.Value == before.Value {
-			e.Message = quote(t.Value) + " is given twice."
-		}
-		e.Help = "Remove one of them."
-		e.Other = placeOf(before, "first given here")
-		p.fail(*e)
 	}
-	return given, tokens
+	return keywords
+}
+
+// repeatedError returns the error for the keyword t, which gives the same option as the earlier keyword before.
+func repeatedError(t, before lexer.Token) *Error {
+	e := errorAt(spanOf(t), codeRepeated, "%s cannot be combined with %s.", quote(t.Value), quote(before.Value))
+	if t.Value == before.Value {
+		e.Message = quote(t.Value) + " is given twice."
+	}
+	e.Help = "Remove one of them."
+	e.Other = placeOf(before, "first given here")
+	return e
 }
 
 // impliedOption returns "repair" if n is a failure and t is another notation for that option, such as "for" or "mu".
 // Otherwise it returns "".
 func impliedOption(n Node, t lexer.Token) string {
-	if _, ok := n.(*Fails); ok && matches(t, "for mu μ repair_rate repair-rate") {
+	if _, ok := n.(*Fails); ok && isAnyOf(t, "for", "mu", "μ", "repair_rate", "repair-rate") {
 		return "repair"
 	}
 	return ""
@@ -180,19 +204,13 @@ func impliedOption(n Node, t lexer.Token) string {
 
 // checkMaintenanceClause reports an error if a maintenance clause lacks its period or its duration.
 func (p *parser) checkMaintenanceClause(m *Maintenance) {
-	var missing []string
-	if m.Every == nil {
-		missing = append(missing, "every")
-	}
-	if m.For == nil {
-		missing = append(missing, "for")
-	}
+	missing := m.missingOptions()
 	if missing == nil {
 		return
 	}
 	e := missingError(m, "maintenance", missing)
-	e.Help = exampleHelp(clauseExample("maintenance"), expectation{})
-	p.fail(*e)
+	e.Help = exampleHelp(clauseExampleKey("maintenance"), expectation{})
+	p.recordError(*e)
 }
 
 // checkGroupFailures reports the failures of a group as a whole that do not say how often they happen.
@@ -200,7 +218,7 @@ func (p *parser) checkGroupFailures(s Statement) {
 	_, clauses := Group(s)
 	for _, c := range clauses {
 		if f, ok := c.Clause.(*Fails); ok && !f.hasFrequency() {
-			p.fail(*missingError(f, "fails", []string{"every"}))
+			p.recordError(*missingError(f, "fails", []string{"every"}))
 		}
 	}
 }
@@ -222,36 +240,43 @@ func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
 		return
 	}
 	e := missingError(n, keyword, missing)
-	if d, ok := n.(*Deploys); ok && len(missing) == len(required) {
-		if downtime := p.deployDowntime(); downtime != nil {
-			stream := strings.TrimSpace(d.Label.String() + " " + brief(d.Rate)) // the label and rate, such as "2/d"
-			e.Help = fmt.Sprintf(
-				"If every deploy causes %s of downtime, write `deploys %s downtime %s`.",
-				brief(downtime), stream, brief(downtime))
-			p.fail(*e)
+	if d, ok := n.(*Deploys); ok {
+		if hasSomeOptions := len(missing) < len(required); hasSomeOptions {
+			e.Help = completedDeploysHelp(d, missing)
+		} else if downtime := p.readDeployDowntime(); downtime != nil {
+			e.Help = deployDowntimeHelp(d, downtime)
+			p.recordError(*e)
 			return
 		}
-	}
-	// The clause has some of the options, so the help can show it with the others added.
-	if d, ok := n.(*Deploys); ok && len(missing) < len(required) {
-		completed := Written(d)
-		for _, option := range missing {
-			completed += " " + option + " " + deployExamples[option]
-		}
-		e.Help = "Add what is missing, as in `" + completed + "`."
 	}
 	// If the next token fits nowhere, it may be the missing option with a typo. It gets an error of its own.
 	t := p.lex.Peek()
 	atKeyword := t.Type == nameToken && (isStatement(t.Value) || clauseStarts[t.Value])
 	if t.Value == "}" || t.EOF() || atKeyword {
-		p.fail(*e)
+		p.recordError(*e)
 	}
+}
+
+// completedDeploysHelp returns help that shows the clause d with an example of each missing option added.
+func completedDeploysHelp(d *Deploys, missing []string) string {
+	completed := Written(d)
+	for _, option := range missing {
+		completed += " " + option + " " + deployExamples[option]
+	}
+	return "Add what is missing, as in `" + completed + "`."
+}
+
+// deployDowntimeHelp returns help that shows the clause d with the option "downtime".
+func deployDowntimeHelp(d *Deploys, downtime Time) string {
+	labelAndRate := strings.TrimSpace(d.Label.String() + " " + brief(d.Rate)) // such as "2/d" or "config 2/d"
+	return fmt.Sprintf("If every deploy causes %s of downtime, write `deploys %s downtime %s`.",
+		brief(downtime), labelAndRate, brief(downtime))
 }
 
 // missingError returns the error for the missing options of n, which starts with keyword. The error points at the
 // keyword, and its help is an example. If only one option is missing, the message also says what that option means.
 func missingError(n Node, keyword string, missing []string) *Error {
-	at := extent(lexer.Token{Value: keyword, Pos: n.Extent().Pos}) // underline only the keyword
+	at := spanOf(lexer.Token{Value: keyword, Pos: n.Extent().Pos}) // underline only the keyword
 	needed := joinWords(quoteAll(missing), "and")
 	if len(missing) == 1 {
 		if missing[0] == "every" && keyword != "maintenance" {
@@ -264,11 +289,11 @@ func missingError(n Node, keyword string, missing []string) *Error {
 	return e
 }
 
-// deployDowntime reads invalid text such as "outage 20s" after "deploys 2/d", and returns the duration. It reads
+// readDeployDowntime reads invalid text such as "outage 20s" after "deploys 2/d", and returns the duration. It reads
 // nothing and returns nil if something else comes next.
-func (p *parser) deployDowntime() Time {
+func (p *parser) readDeployDowntime() Time {
 	r := reader{PeekingLexer: p.lex}
-	if !matches(*r.Peek(), "downtime down outage takes lasts") || r.after(1).Value == "costs" {
+	if !r.isAny("downtime", "down", "outage", "takes", "lasts") || r.peekAt(1).Value == "costs" {
 		return nil
 	}
 	here := r.MakeCheckpoint()
@@ -296,14 +321,6 @@ func insideChild(t lexer.Token, c Node) bool {
 // the fields that have one of those types.
 func children(n Node, of ...reflect.Type) []Node {
 	var nodes []Node
-	add := func(v reflect.Value) {
-		if v.Kind() == reflect.Struct { // an element stored by value; only its pointer is a Node
-			v = v.Addr()
-		}
-		if !v.IsNil() {
-			nodes = append(nodes, v.Interface().(Node))
-		}
-	}
 	v := reflect.ValueOf(n).Elem()
 	for i := range v.NumField() {
 		f := v.Field(i)
@@ -312,12 +329,23 @@ func children(n Node, of ...reflect.Type) []Node {
 		}
 		switch f.Kind() {
 		case reflect.Pointer, reflect.Interface:
-			add(f)
+			nodes = appendNode(nodes, f)
 		case reflect.Slice:
 			for k := range f.Len() {
-				add(f.Index(k))
+				nodes = appendNode(nodes, f.Index(k))
 			}
 		}
 	}
 	return nodes
+}
+
+// appendNode appends the node in v, a field or an element of a slice, unless it is nil.
+func appendNode(nodes []Node, v reflect.Value) []Node {
+	if v.Kind() == reflect.Struct { // an element stored by value, such as a Segment, is represented by its pointer
+		v = v.Addr()
+	}
+	if v.IsNil() {
+		return nodes
+	}
+	return append(nodes, v.Interface().(Node))
 }

@@ -11,6 +11,9 @@ import (
 // maxErrors is the number of errors after which parsing stops.
 const maxErrors = 200
 
+// noSynonym is the value of parser.lastSynonym until a synonym has been replaced. It is below every source offset.
+const noSynonym = -1
+
 // A parser builds the syntax tree of a file, one statement at a time, and collects the syntax errors.
 //
 // A statement can have a body, which is a list of clauses in braces. A synonym is an alternative wording, such as
@@ -18,7 +21,7 @@ const maxErrors = 200
 type parser struct {
 	*batcher                           // supplies the tokens in batches of whole statements
 	lex            *lexer.PeekingLexer // the current batch of tokens
-	follow         lexer.Token         // the first token after the batch
+	afterBatch     lexer.Token         // the first token after the batch
 	start          lexer.Checkpoint    // the start of the current statement in the batch
 	domainDepth    int                 // the number of domains around the current statement
 	unclosedDomain bool                // the source ended inside a domain
@@ -27,7 +30,7 @@ type parser struct {
 	reported       map[int]bool // the source offsets that already have an error
 
 	inRequirement bool // the current statement is a requirement
-	lastSynonym   int  // the source offset of the last synonym that was replaced, or -1
+	lastSynonym   int  // the source offset of the last synonym that was replaced, or noSynonym
 
 	interruptedUntil Position // the end of the last body that held a misplaced statement
 }
@@ -48,11 +51,11 @@ func Parse(name string, src []byte) (*File, []Error) {
 // ends at the first statement that is not indented. The result unclosed reports whether the source ended
 // inside a domain.
 func parse(name string, src []byte, useIndent bool) (file *File, errs []Error, unclosed bool) {
-	p := &parser{reported: map[int]bool{}, useIndent: useIndent, lastSynonym: -1}
-	p.batcher = &batcher{scanner: newScanner(name, string(src), p.fail)}
+	p := &parser{reported: map[int]bool{}, useIndent: useIndent, lastSynonym: noSynonym}
+	p.batcher = &batcher{scanner: newScanner(name, string(src), p.recordError)}
 	file = &File{Span: Span{Pos: p.pos}}
-	for !p.follow.EOF() || p.lex == nil { // p.lex is nil until the first batch has been read
-		p.lex, p.follow = p.batch()
+	for p.lex == nil || !p.afterBatch.EOF() { // p.lex is nil until the first batch has been read
+		p.lex, p.afterBatch = p.nextBatch()
 		for !p.lex.Peek().EOF() && !p.stopped {
 			if s := p.statement(); s != nil {
 				file.Statements = append(file.Statements, s)
@@ -61,18 +64,18 @@ func parse(name string, src []byte, useIndent bool) (file *File, errs []Error, u
 	}
 	file.EndPos = p.pos
 	file.Comments = p.comments
-	file.Guessed = p.guessed
+	file.Guessed = p.mayHaveRange
 	file.Copied = p.copied
 
-	// The error about too many errors stays last.
-	sorted := p.errs[:min(len(p.errs), maxErrors)]
-	slices.SortStableFunc(sorted, func(a, b Error) int { return cmp.Compare(a.Pos.Offset, b.Pos.Offset) })
+	// Sort p.errs in place, except for the error about too many errors, which stays last.
+	ordinary := p.errs[:min(len(p.errs), maxErrors)]
+	slices.SortStableFunc(ordinary, func(a, b Error) int { return cmp.Compare(a.Pos.Offset, b.Pos.Offset) })
 	return file, p.errs, p.unclosedDomain
 }
 
-// fail records an error. It ignores a second error at the same position, which is usually a consequence
+// recordError records an error. It ignores a second error at the same position, which is usually a consequence
 // of the first. After maxErrors errors, it records that there are too many and stops the parser.
-func (p *parser) fail(e Error) {
+func (p *parser) recordError(e Error) {
 	if p.stopped || p.reported[e.Pos.Offset] {
 		return
 	}
@@ -115,52 +118,66 @@ func (p *parser) statement() Statement {
 		if c := p.bareComponent(); c != nil { // a component without its keyword
 			return c
 		}
-		p.explain(p.unknownStatement(), "", nil)
+		p.reportError(p.unknownStatement(), noKeyword, nil)
 		p.skipToStatement(p.lex.Peek().Pos.Offset + 1) // +1 skips at least the current token
 		return nil
 	}
-	s, err := rule.read(p.lex)
+	s, err := readWithSynonyms(p, p.start, rule.read)
 	if err != nil {
-		err = p.retryWithSynonyms(p.start, err, func() (err error) {
-			s, err = rule.read(p.lex)
-			return err
-		})
-	}
-	if err != nil {
-		p.skipToStatement(p.explain(err, keyword, s))
+		errorOffset := p.reportError(err, keyword, s)
+		p.skipToStatement(errorOffset)
 		return nil
 	}
 	// Keep the user's words for the printer if they include a synonym or a notation that the tree does not record.
-	hasSynonym := p.lastSynonym >= first.Pos.Offset
-	if hasSynonym || s.(worded).original().typed || hasUnrecordedNotation(s) {
-		p.keepWording(s, first.Pos)
+	if p.hasSynonymSince(first.Pos) || s.(worded).original().usesOtherNotation || hasUnrecordedNotation(s) {
+		p.storeSourceTokens(s, first.Pos)
 	}
 	p.checkOptions(s, p.start)
+	if err := p.statementBody(s); err != nil {
+		errorOffset := p.reportError(err, keyword, s)
+		p.skipToStatement(errorOffset)
+		return nil
+	}
+	p.finishStatement(s, first)
+	return s
+}
 
-	// Read the body, if there is one, and finish what the grammar cannot express.
+// hasSynonymSince reports whether a synonym has been replaced at or after the given position.
+func (p *parser) hasSynonymSince(from Position) bool { return p.lastSynonym >= from.Offset }
+
+// statementBody reads the clauses or settings of s into it, if s is a kind of statement that has such a body. It
+// records the errors in the body, and returns an error only if a service lacks its body.
+func (p *parser) statementBody(s Statement) error {
+	r := reader{PeekingLexer: p.lex}
+	// The grammar of a component, network or scenario includes the opening brace, so that has been read.
 	switch s := s.(type) {
 	case *Component:
 		s.Clauses, s.Inside, s.EndPos = p.body(s.Kind, s.Pos)
-	case *Service:
-		r := reader{PeekingLexer: p.lex}
-		if r.take("{") {
-			s.Clauses, s.Inside, s.EndPos = p.body("service", s.Pos)
-		} else if s.Like == nil { // only "service b like a" may omit the body
-			p.skipToStatement(p.explain(r.mismatch(oneOf("{")), keyword, s))
-			return nil
-		}
 	case *Network:
 		s.Clauses, _, s.EndPos = p.body("network", s.Pos)
-	case *Use:
-		if p.lex.Peek().Value == "{" {
-			p.lex.Next()
-			s.Settings, s.EndPos = p.settings()
-		}
 	case *Scenario:
 		s.Settings, s.EndPos = p.settings()
+	case *Service:
+		if r.accept("{") {
+			s.Clauses, s.Inside, s.EndPos = p.body("service", s.Pos)
+		} else if s.Like == nil { // only "service b like a" may omit the body
+			return r.mismatch(oneOf("{"))
+		}
+	case *Use:
+		if r.accept("{") {
+			s.Settings, s.EndPos = p.settings()
+		}
+	}
+	return nil
+}
+
+// finishStatement makes the adjustments and checks of s that its grammar cannot express. first is the first token of s,
+// as the user typed it.
+func (p *parser) finishStatement(s Statement, first lexer.Token) {
+	switch s := s.(type) {
 	case *Standby:
 		if s.Waiting == nil && first.Value == "cold" { // "cold standby db { ... }"
-			s.Waiting = &Waiting{Span: extent(first), Mode: first.Value}
+			s.Waiting = &Waiting{Span: spanOf(first), Mode: first.Value}
 		}
 	case *Param:
 		// A param stores the estimate and the range of "4h (1h to 12h)" in separate fields.
@@ -170,12 +187,11 @@ func (p *parser) statement() Statement {
 		}
 	case *Let:
 		if t := *p.lex.Peek(); t.Value == "up" {
-			e := errorAt(extent(t), codeStatement, "A `let` cannot have `up at`, because it has no results of its own.")
+			e := errorAt(spanOf(t), codeStatement, "A `let` cannot have `up at`, because it has no results of its own.")
 			e.Help = "Change `let` to `system`. If `up at` is meant for the whole file, move it above the `let`."
-			p.fail(*e)
+			p.recordError(*e)
 		}
 	}
-	return s
 }
 
 // hasUnrecordedNotation reports whether s is a group that is written in a notation that the tree does not record:
@@ -193,7 +209,7 @@ func hasUnrecordedNotation(s Statement) bool {
 // title of a scenario into a string token.
 func (p *parser) normalizeKeyword() {
 	r := reader{PeekingLexer: p.lex}
-	first, second, third := *r.Peek(), r.after(1), r.after(2)
+	first, second, third := *r.Peek(), r.peekAt(1), r.peekAt(2)
 	if opensBySynonym(first, second, third) {
 		p.replaceNext(statementSynonyms[first.Value])
 	}
@@ -202,13 +218,13 @@ func (p *parser) normalizeKeyword() {
 	}
 	if first.Value == "scenario" && second.Type == nameToken && third.Value == "{" { // a title of one word
 		p.lex.Next()
-		title := p.lex.Peek()
+		title := p.lex.Peek() // points into the lexer's own tokens
 		title.Type = stringToken
 		p.lex.LoadCheckpoint(p.start)
 	}
 	// The subject is the "shop" in "slo shop 99.9%" or "slo shop.availability >= 99.9%".
-	hasSubject := second.Type == nameToken && (third.Type == numberToken || matches(third, ". >= >"))
-	if meansRequirement(first.Value) && (hasSubject || matches(second, "number >=")) {
+	hasSubject := second.Type == nameToken && (third.Type == numberToken || isAnyOf(third, ".", ">=", ">"))
+	if meansRequirement(first.Value) && (hasSubject || matchesPattern(second, "number >=")) {
 		p.replaceNext("require")
 	} else if isStandbyMode(first, second) {
 		p.lex.Next()
@@ -236,7 +252,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 		kind = "component"
 	}
 	isDomain := kind == "domain"
-	rules := bodies[kind]
+	rules := bodyRules[kind]
 	r := reader{PeekingLexer: p.lex}
 	var lastClause lexer.Checkpoint // where the previous clause starts
 	for {
@@ -244,23 +260,15 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			continue
 		}
 		t := *p.lex.Peek()
-		read, isClause := rules[t.Value]
-		if !isClause {
-			read = r.clauseWithoutKeyword(kind)
-			isClause = read != nil
-		}
-		// Words such as "crew" and "maintenance" can start either a clause or a statement. If the next tokens fit
-		// a statement, it is one. Outside a domain, only "crew" is tested in this way.
-		ambiguous := isClause && (isDomain || t.Value == "crew") && !clauseStarts[t.Value]
-		if ambiguous && startsStatement(t, r.after(1), r.after(2)) {
-			isClause = false
-		}
+		read := r.clauseRule(kind)
+		isClause := read != nil
 		// t is on a later line than the statement, and no further to the right.
 		unindented := opened.Line < t.Pos.Line && t.Pos.Column <= opened.Column
 		if isDomain && t.EOF() {
 			p.unclosedDomain = true
 		}
 
+		// The first case that applies decides what t starts.
 		inDomain := isDomain && !p.stopped
 		inService := kind == "service" && !p.stopped
 		endedByIndent := p.useIndent && unindented // the indentation shows that a domain has ended
@@ -282,7 +290,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			}
 		case p.stopped, t.EOF(), !isClause && p.atStatement():
 			// The body ends without its closing brace.
-			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
+			p.reportError(&mismatch{token: t, want: oneOf("}")}, noKeyword, nil)
 			return clauses, inside, p.bodyEnd(t)
 		case !isClause:
 			clauses = p.irregularClause(kind, opened, clauses, lastClause)
@@ -293,15 +301,40 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 	}
 }
 
+// clauseRule returns the rule for the clause that comes next in a body of the given kind, such as "service". It returns
+// nil if no clause comes next, or one that is written with a synonym.
+func (r *reader) clauseRule(kind string) rule[Clause] {
+	t := *r.Peek()
+	read := bodyRules[kind][t.Value]
+	if read == nil {
+		read = r.clauseWithoutKeyword(kind)
+	}
+	// Words such as "crew" and "maintenance" can start either a clause or a statement. If the next tokens fit
+	// a statement, it is one. Outside a domain, only "crew" is tested in this way.
+	ambiguous := (kind == "domain" || t.Value == "crew") && !clauseStarts[t.Value]
+	if ambiguous && startsStatement(t, r.peekAt(1), r.peekAt(2)) {
+		return nil
+	}
+	return read
+}
+
+// allowedInService lists the statements that can also be written inside the braces of a service.
+var allowedInService = wordSet("component domain standby pool quorum vote bft store cache crew shock")
+
 // atDeclaration reports whether a statement comes next that can also be written inside a service.
 func (p *parser) atDeclaration() bool {
 	t := *p.lex.Peek()
-	if !matches(t, "component domain standby pool quorum vote bft store cache crew shock") || !p.atStatement() {
+	if !allowedInService[t.Value] || !p.atStatement() {
 		return false
 	}
-	// A shock that lists no components is probably meant as a failure of the service; see shockAdvice.
-	listsComponents := func(next lexer.Token) bool { return matches(next, "hits each") && next.Pos.Line == t.Pos.Line }
-	return t.Value != "shock" || slices.ContainsFunc(p.restOfBody(t), listsComponents)
+	if t.Value != "shock" {
+		return true
+	}
+	// A shock that lists no components is probably meant as a failure of the service; see suggestFailsForShock.
+	listsComponents := func(next lexer.Token) bool {
+		return isAnyOf(next, "hits", "each") && next.Pos.Line == t.Pos.Line
+	}
+	return slices.ContainsFunc(p.restOfBody(t), listsComponents)
 }
 
 // isInsideBody reports whether the statement that starts at t belongs to the body that is being read. The alternative
@@ -323,9 +356,9 @@ func (r *reader) clauseWithoutKeyword(kind string) rule[Clause] {
 	switch {
 	case kind != "network" && r.atFailureRate():
 		return failsClause
-	case (kind == "component" || kind == "service") && matches(*r.Peek(), "replicas instances") && r.atValue(1):
+	case (kind == "component" || kind == "service") && r.isAny("replicas", "instances") && r.valueAt(1):
 		return replicasRule
-	case (kind == "component" || kind == "domain") && r.is("by") && IsName(r.after(1).Value):
+	case (kind == "component" || kind == "domain") && r.is("by") && IsName(r.peekAt(1).Value):
 		// In "repair 1h by ops", the crew belongs to the failure. The crew of a service would repair its replicas.
 		return repairedByClause
 	}
@@ -338,7 +371,7 @@ func (p *parser) appendClause(clauses []Clause, read rule[Clause], rules map[str
 	start := p.lex.Peek().Pos.Offset
 	c := p.clause(read)
 	if c == nil {
-		p.advance(start + 1) // move past at least the first token of the clause
+		p.skipToOffset(start + 1) // move past at least the first token of the clause
 		p.skipToClause(rules)
 		return clauses
 	}
@@ -352,13 +385,13 @@ func (p *parser) appendClause(clauses []Clause, read rule[Clause], rules map[str
 // belongs at the top level is reported, but still returned.
 func (p *parser) nestedStatement() Statement {
 	if t := *p.lex.Peek(); slices.Contains(topLevelOnly, t.Value) {
-		e := errorAt(extent(t), codeStatement,
+		e := errorAt(spanOf(t), codeStatement,
 			"%s is not allowed inside a domain, because it applies to the whole file.", quote(t.Value))
 		e.Help = "Move it to the top level of the file."
 		if t.Value == "deploys" || t.Value == "up" {
 			e.Help = "Move it into each service that it applies to, or to the top level of the file."
 		}
-		p.fail(*e)
+		p.recordError(*e)
 	}
 	p.domainDepth++
 	s := p.statement()
@@ -369,16 +402,21 @@ func (p *parser) nestedStatement() Statement {
 // dependencyKinds maps the words for the kinds of dependency to their keywords.
 var dependencyKinds = map[string]string{"hard": "needs", "soft": "uses"}
 
-// irregularClause handles a token in a body that is not the keyword of a clause. It tries to read the
-// token as a shorthand, a synonym, or a continuation of the previous clause, which starts at lastClause.
-// If all of those fail, it reports the token and skips to the next clause. It returns the updated list
-// of clauses. kind is the enclosing statement, such as "service", and opened is its position.
+// irregularClause handles a token in a body that is not the keyword of a clause, and returns the updated list of
+// clauses. It does the first of these that works:
+//
+//   - It rewrites a synonym as a keyword, without consuming it. The caller then reads the clause as usual.
+//   - It reads a shorthand such as "10% needs login".
+//   - It reads the previous clause, which starts at lastClause, again with a different end.
+//   - It reports the token and skips to the next clause.
+//
+// kind is the enclosing statement, such as "service", and opened is its position.
 func (p *parser) irregularClause(kind string, opened Position, clauses []Clause, lastClause lexer.Checkpoint) []Clause {
 	t := *p.lex.Peek()
-	rules := bodies[kind]
+	rules := bodyRules[kind]
 	if kind == "service" {
 		// By itself, "in zone" means that the whole service fails with the zone.
-		startsLine := opened.Line < t.Pos.Line && p.last().Pos.Line < t.Pos.Line
+		startsLine := opened.Line < t.Pos.Line && p.lastConsumed().Pos.Line < t.Pos.Line
 		if t.Value == "in" && (startsLine || clauses == nil) {
 			p.replaceNext("needs")
 			return clauses
@@ -386,7 +424,7 @@ func (p *parser) irregularClause(kind string, opened Position, clauses []Clause,
 		// The kind of a dependency can stand in place of its keyword, as in "soft ads".
 		r := reader{PeekingLexer: p.lex}
 		keyword := dependencyKinds[t.Value]
-		if keyword != "" && r.atValue(1) && !matches(r.after(1), "dependency dependencies") {
+		if keyword != "" && r.valueAt(1) && !isAnyOf(r.peekAt(1), "dependency", "dependencies") {
 			p.replaceNext(keyword)
 			return clauses
 		}
@@ -402,7 +440,7 @@ func (p *parser) irregularClause(kind string, opened Position, clauses []Clause,
 			return clauses
 		}
 	}
-	p.unknownClause(kind, clauses)
+	p.reportUnknownClause(kind, clauses)
 	p.lex.Next()
 	p.skipToClause(rules)
 	return clauses
@@ -411,7 +449,7 @@ func (p *parser) irregularClause(kind string, opened Position, clauses []Clause,
 // linkClauses reads the clauses that follow a link, which have no braces, and adds them to the link.
 func (p *parser) linkClauses(link *Link) {
 	for {
-		read := bodies["link"][p.lex.Peek().Value]
+		read := bodyRules["link"][p.lex.Peek().Value]
 		if read == nil {
 			return
 		}
@@ -430,19 +468,15 @@ func (p *parser) clause(read rule[Clause]) Clause {
 	start := p.lex.MakeCheckpoint()
 	from := p.lex.Peek().Pos
 	keyword := p.lex.Peek().Value
-	c, err := read(p.lex)
+	c, err := readWithSynonyms(p, start, read)
 	if err != nil {
-		err = p.retryWithSynonyms(start, err, func() (err error) {
-			c, err = read(p.lex)
-			return err
-		})
-	}
-	if err != nil {
-		p.advance(p.explain(err, clauseExample(standardKeyword(keyword, c)), c))
+		exampleKey := clauseExampleKey(standardKeyword(keyword, c))
+		errorOffset := p.reportError(err, exampleKey, c)
+		p.skipToOffset(errorOffset)
 		return nil
 	}
-	if p.lastSynonym >= from.Offset || keepsWording(c) {
-		p.keepWording(c, from)
+	if p.hasSynonymSince(from) || needsSourceTokens(c) {
+		p.storeSourceTokens(c, from)
 	}
 	p.checkOptions(c, start)
 	return c
@@ -498,9 +532,10 @@ func (p *parser) extendClause(began lexer.Checkpoint, rules map[string]rule[Clau
 	if read != nil {
 		c, err := read(p.lex)
 		next := p.lex.Peek()
-		// The clause now extends past the synonym, or it ends where the batch ends or another clause starts.
-		if err == nil && (next.Pos.Offset > at.Pos.Offset || next.EOF() || rules[next.Value] != nil) {
-			p.keepWording(c, from)
+		passedSynonym := next.Pos.Offset > at.Pos.Offset
+		endsCleanly := next.EOF() || rules[next.Value] != nil // the batch ends, or another clause starts
+		if err == nil && (passedSynonym || endsCleanly) {
+			p.storeSourceTokens(c, from)
 			p.checkOptions(c, began)
 			clauses[len(clauses)-1] = c
 			return true
@@ -519,20 +554,21 @@ func (p *parser) settings() (read []*Setting, end Position) {
 	for {
 		t := *p.lex.Peek()
 		switch {
-		case r.take("}"):
+		case r.accept("}"):
 			return read, p.lex.RawPeek().Pos
-		case p.stopped, t.EOF(), p.atStatement() && r.after(1).Value != "=":
+		case p.stopped, t.EOF(), p.atStatement() && r.peekAt(1).Value != "=":
 			// The closing brace is missing. A keyword before "=" is only the name of a param.
-			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
+			p.reportError(&mismatch{token: t, want: oneOf("}")}, noKeyword, nil)
 			return read, p.bodyEnd(t)
 		}
 		s, err := settingRule(p.lex)
 		if err == nil {
 			read = append(read, s)
-			r.take(",")
+			r.accept(",")
 			continue
 		}
-		p.advance(p.explain(err, "scenario", nil))
+		errorOffset := p.reportError(err, "scenario", nil)
+		p.skipToOffset(errorOffset)
 		p.skipToSetting()
 	}
 }

@@ -10,7 +10,9 @@ import (
 
 const (
 	maxLineWidth = 100  // the printer breaks lines that are longer than this many runes, where it can
-	tab          = "  " // one level of indentation
+	indentUnit   = "  " // one level of indentation
+
+	endOfSource = math.MaxInt // a source offset that lies after every comment
 )
 
 // Print returns f as formatted source text, with its comments. Parsing and printing the result gives the
@@ -21,11 +23,10 @@ func Print(f *File) []byte {
 		p.leadingComments(commentBoundary(s))
 		p.keepBlankLine(s)
 		p.entry(s)
-		// MaxInt puts no limit on the comment's offset. After the loop, it likewise prints all remaining comments.
-		p.trailingComment(s.Extent().EndPos.Line, math.MaxInt)
+		p.trailingComment(s.Extent().EndPos.Line, endOfSource)
 		p.newline()
 	}
-	p.leadingComments(math.MaxInt)
+	p.leadingComments(endOfSource)
 	return align(p.lines)
 }
 
@@ -49,12 +50,15 @@ type printer struct {
 
 // A line is one line of output before alignment.
 type line struct {
-	indent  int
-	blank   bool   // a blank line comes before this one
-	text    string // the code, with a tab between the columns that are to be aligned
-	comment string
-	kind    string // neighboring lines of the same kind have their first column aligned; "" means no alignment
-	inner   string // if this is equal too, their other columns are also aligned
+	indent      int
+	blankBefore bool   // a blank line comes before this one
+	text        string // the code, with a tab between the columns that are to be aligned
+	comment     string
+
+	// Neighboring lines with the same statementKind, such as "param", have their first column aligned. If clauseKind,
+	// such as "fails", is equal too, their other columns are also aligned. "" means no alignment.
+	statementKind string
+	clauseKind    string
 }
 
 // put appends s to the current line.
@@ -102,9 +106,9 @@ func (p *printer) trailingComment(sourceLine, offset int) {
 	}
 }
 
-// wrap starts a new line for n, and prints the comments that come before n. The text printed last ended
+// newlineBefore starts a new line for n, and prints the comments that come before n. The text printed last ended
 // on sourceLine.
-func (p *printer) wrap(sourceLine int, n Node) {
+func (p *printer) newlineBefore(sourceLine int, n Node) {
 	p.trailingComment(sourceLine, commentBoundary(n))
 	p.newline()
 	p.leadingComments(commentBoundary(n))
@@ -114,12 +118,12 @@ func (p *printer) wrap(sourceLine int, n Node) {
 // positions get a blank line wherever the keyword changes.
 func (p *printer) keepBlankLine(n Node) {
 	if at := n.Extent().Pos.Line; at > 0 { // n has a position
-		p.line.blank = p.lastLine > 0 && at > p.lastLine+1
+		p.line.blankBefore = p.lastLine > 0 && at > p.lastLine+1
 		return
 	}
 	if s, ok := n.(Statement); ok && p.indent == 0 {
 		word, _ := Declares(s) // the statement's keyword
-		p.line.blank = p.lastKeyword != "" && p.lastKeyword != word
+		p.line.blankBefore = p.lastKeyword != "" && p.lastKeyword != word
 		p.lastKeyword = word
 	}
 }
@@ -128,7 +132,7 @@ func (p *printer) keepBlankLine(n Node) {
 // that can be printed inside it. For a node that cannot be broken into lines, that is its end.
 func commentBoundary(n Node) int {
 	at := n.Extent()
-	if open, _ := brackets(n); open != "" { // n is a list in parentheses, such as "series(a, b)"
+	if open, _ := splitParenList(n); open != "" { // n is a list in parentheses, such as "series(a, b)"
 		return at.Pos.Offset
 	}
 	switch n := n.(type) {
@@ -141,13 +145,11 @@ func commentBoundary(n Node) int {
 	}
 	// n is a statement, clause or option.
 	l := layoutOf(n)
-	hasSeveralOptions := len(l.parts) > 1 && !l.commas
+	hasSeveralOptions := len(l.parts) > 1 && !l.isCommaList
 	switch {
-	// A body, or a clause with several options, can have comments before each part.
-	case l.body || hasSeveralOptions:
+	case l.hasBraces || hasSeveralOptions: // there can be comments before each part
 		return at.Pos.Offset
-		// Otherwise the head stays on one line with the first node, so that node decides.
-	case len(l.parts) > 0 && len(l.parts[0].nodes) > 0:
+	case len(l.parts) > 0 && len(l.parts[0].nodes) > 0: // the head stays on one line with the first node
 		return commentBoundary(l.parts[0].nodes[0])
 	}
 	return at.EndPos.Offset
@@ -159,11 +161,11 @@ func (p *printer) oneLine(n Node) (string, bool) {
 	if p.hasCommentBefore(n.Extent().EndPos.Offset) {
 		return "", false
 	}
-	left := maxLineWidth - len(tab)*p.indent - utf8.RuneCountInString(p.line.text) - 1 // runes left on the line
-	f := flatPrinter{limit: utf8.UTFMax * maxLineWidth}                                // the limit is in bytes
+	used := len(indentUnit)*p.indent + utf8.RuneCountInString(p.line.text)
+	f := flatPrinter{limit: utf8.UTFMax * maxLineWidth} // the limit is in bytes
 	f.node(n)
 	s := f.String()
-	return s, utf8.RuneCountInString(s) <= left
+	return s, used+utf8.RuneCountInString(s) < maxLineWidth
 }
 
 // entry prints a statement, a clause or another node that has a layout. It uses one line if the node fits and has no
@@ -173,26 +175,25 @@ func (p *printer) oneLine(n Node) (string, bool) {
 // commas is wrapped. Any other node gets one line for each part.
 func (p *printer) entry(n Node) {
 	l := layoutOf(n)
-	// A body that holds statements (nested), or more than one clause, is never printed on one line.
-	bodyNeedsLines := l.nested || (l.clauses && len(l.parts) > 1)
+	bodyNeedsLines := l.hasStatements || (l.partsAreClauses && len(l.parts) > 1)
 	if s, ok := p.oneLine(n); ok && !bodyNeedsLines {
 		if p.line.text == "" { // only a node that starts its line is aligned
-			p.line.kind, p.line.inner = l.alignmentKinds()
+			p.line.statementKind, p.line.clauseKind = l.alignmentKinds()
 		}
 		p.put(s)
 		return
 	}
-	if l.words != nil { // the user's own wording was stored
-		p.originalWords(l.words)
+	if l.sourceTokens != nil { // the user's own wording was stored
+		p.originalWords(l.sourceTokens)
 		return
 	}
 	if l.head != "" {
 		p.put(strings.ReplaceAll(l.head, "\t", " ") + " ")
 	}
 	switch {
-	case l.body:
+	case l.hasBraces:
 		p.body(n, l)
-	case l.commas:
+	case l.isCommaList:
 		var nodes []Node
 		for _, q := range l.parts {
 			nodes = append(nodes, q.nodes...)
@@ -201,19 +202,24 @@ func (p *printer) entry(n Node) {
 	case len(l.parts) == 1:
 		p.part(l.parts[0])
 	default:
-		// Put each part on its own indented line, except a first part that has no head before it.
-		line := n.Extent().Pos.Line
-		indent := p.indent
-		for i, q := range l.parts {
-			if i > 0 || l.head != "" {
-				p.indent = indent + 1
-				p.wrap(line, q.nodes[0])
-			}
-			p.part(q)
-			line = q.end().Line
-		}
-		p.indent = indent
+		p.partPerLine(n, l)
 	}
+}
+
+// partPerLine prints each part of l, the layout of n, on its own indented line. If l has no head, the first part stays
+// on the current line.
+func (p *printer) partPerLine(n Node, l layout) {
+	sourceLine := n.Extent().Pos.Line
+	indent := p.indent
+	for i, q := range l.parts {
+		if i > 0 || l.head != "" {
+			p.indent = indent + 1
+			p.newlineBefore(sourceLine, q.nodes[0])
+		}
+		p.part(q)
+		sourceLine = q.end().Line
+	}
+	p.indent = indent
 }
 
 // originalWords prints the tokens of a node that was written with synonyms. It keeps their line breaks
@@ -221,45 +227,62 @@ func (p *printer) entry(n Node) {
 func (p *printer) originalWords(words []lexer.Token) {
 	indent := p.indent
 	depth := 0 // open braces
-	for i := 0; i < len(words); {
-		// words[i:k] is one source line.
-		k := i + 1
-		for k < len(words) && words[k].Pos.Line == words[i].Pos.Line {
-			k++
-		}
+	lines := splitByLine(words)
+	for i, tokens := range lines {
+		first := tokens[0]
 		minDepth := 0
-		if i > 0 { // not the first line
-			p.trailingComment(words[i-1].Pos.Line, words[i].Pos.Offset)
+		if i > 0 {
+			previousLine := lines[i-1][0].Pos.Line
+			p.trailingComment(previousLine, first.Pos.Offset)
 			p.newline()
-			p.leadingComments(words[i].Pos.Offset)
+			p.leadingComments(first.Pos.Offset)
 			minDepth = 1 // a continuation line is indented even outside braces
 		}
 		// A line that starts with a closing brace is indented one level less.
-		if words[i].Value == "}" {
+		if first.Value == "}" {
 			depth--
 			minDepth--
 		}
 		p.indent = indent + max(depth, minDepth)
-		p.put(joinTokens(words[i:k], nil))
-		for _, t := range words[i:k] {
-			switch t.Value {
-			case "{":
-				depth++
-			case "}":
-				depth = max(depth-1, 0)
-			}
-		}
-		i = k
+		p.put(joinTokens(tokens))
+		depth = braceDepthAfter(tokens, depth)
 	}
 	p.indent = indent
+}
+
+// splitByLine divides tokens into the runs that are on the same source line.
+func splitByLine(tokens []lexer.Token) [][]lexer.Token {
+	var lines [][]lexer.Token
+	for len(tokens) > 0 {
+		n := 1
+		for n < len(tokens) && tokens[n].Pos.Line == tokens[0].Pos.Line {
+			n++
+		}
+		lines = append(lines, tokens[:n])
+		tokens = tokens[n:]
+	}
+	return lines
+}
+
+// braceDepthAfter returns the number of open braces after tokens, given the number before them.
+func braceDepthAfter(tokens []lexer.Token, depth int) int {
+	for _, t := range tokens {
+		switch t.Value {
+		case "{":
+			depth++
+		case "}":
+			depth = max(depth-1, 0)
+		}
+	}
+	return depth
 }
 
 // body prints the parts of l, the layout of n, in braces and one per line.
 func (p *printer) body(n Node, l layout) {
 	p.put("{")
 	at := n.Extent()
-	// next returns the source offset of part i, or of the end of the body if there is no such part.
-	next := func(i int) int {
+	// partOffset returns the source offset of part i, or of the end of the body if there is no such part.
+	partOffset := func(i int) int {
 		if i < len(l.parts) {
 			return l.parts[i].nodes[0].Extent().Pos.Offset
 		}
@@ -267,7 +290,7 @@ func (p *printer) body(n Node, l layout) {
 	}
 	// A comment on the line of the declared name stays there, after the opening brace.
 	if l.name != nil {
-		p.trailingComment(l.name.EndPos.Line, next(0))
+		p.trailingComment(l.name.EndPos.Line, partOffset(0))
 	}
 	p.newline()
 	p.indent++
@@ -275,12 +298,12 @@ func (p *printer) body(n Node, l layout) {
 	for i, q := range l.parts {
 		p.leadingComments(commentBoundary(q.nodes[0]))
 		p.keepBlankLine(q.nodes[0])
-		if l.clauses {
+		if l.partsAreClauses {
 			p.entry(q.nodes[0])
 		} else {
 			p.part(q)
 		}
-		p.trailingComment(q.end().Line, next(i+1))
+		p.trailingComment(q.end().Line, partOffset(i+1))
 		p.newline()
 	}
 	p.leadingComments(at.EndPos.Offset)
@@ -290,8 +313,8 @@ func (p *printer) body(n Node, l layout) {
 
 // part prints the keyword of q, if it has one, followed by its nodes.
 func (p *printer) part(q part) {
-	if q.word != "" {
-		p.put(q.word + " ")
+	if q.keyword != "" {
+		p.put(q.keyword + " ")
 	}
 	p.commaList(q.nodes)
 }
@@ -304,12 +327,12 @@ func (p *printer) commaList(nodes []Node) {
 		return
 	}
 	p.indent++
-	split := p.hasCommentBefore(nodes[len(nodes)-1].Extent().EndPos.Offset)
+	hasComments := p.hasCommentBefore(nodes[len(nodes)-1].Extent().EndPos.Offset)
 	for i, n := range nodes {
 		if i > 0 {
 			p.put(",")
-			if _, ok := p.oneLine(n); split || !ok {
-				p.wrap(nodes[i-1].Extent().EndPos.Line, n)
+			if _, fits := p.oneLine(n); hasComments || !fits {
+				p.newlineBefore(nodes[i-1].Extent().EndPos.Line, n)
 			} else {
 				p.put(" ")
 			}
@@ -326,42 +349,46 @@ func (p *printer) node(n Node) {
 		p.put(strings.ReplaceAll(s, "\t", " "))
 		return
 	}
-	if open, items := brackets(n); open != "" {
+	if open, items := splitParenList(n); open != "" {
 		p.bracketedList(n, open, items)
 		return
 	}
 	switch x := n.(type) {
 	case *Branch:
 		if x.Share != nil {
-			p.put(text(x.Share) + " ")
+			p.put(flatText(x.Share) + " ")
 		}
 		p.node(x.X)
 	case *Else:
-		// Put the fallback on its own line.
-		p.node(parenthesizeElse(x.X))
-		p.indent++
-		p.wrap(x.X.Extent().EndPos.Line, x.Y)
-		p.put("else ")
-		if x.isShareOnly() {
-			p.put(text(x.Covers))
-			p.indent--
-			return
-		}
-		p.node(parenthesizeElse(x.Y))
-		if x.Covers != nil { // the share of the requests that can use the fallback
-			if p.hasCommentBefore(commentBoundary(x.Covers)) {
-				p.wrap(x.Y.Extent().EndPos.Line, x.Covers)
-			} else {
-				p.put(" ")
-			}
-			p.put("covers " + text(x.Covers))
-		}
-		p.indent--
+		p.fallback(x)
 	case Expr, Quantity, *Arg, *String: // cannot be broken, so the line gets too long
-		p.put(text(n))
+		p.put(flatText(n))
 	default:
 		p.entry(n)
 	}
+}
+
+// fallback prints an expression such as "a else b covers 80%", with "else" at the start of a new, indented line.
+func (p *printer) fallback(e *Else) {
+	p.node(parenthesizeElse(e.X))
+	p.indent++
+	defer func() { p.indent-- }()
+	p.newlineBefore(e.X.Extent().EndPos.Line, e.Y)
+	p.put("else ")
+	if e.isShareOnly() { // "a else 50%"
+		p.put(flatText(e.Covers))
+		return
+	}
+	p.node(parenthesizeElse(e.Y))
+	if e.Covers == nil {
+		return
+	}
+	if p.hasCommentBefore(commentBoundary(e.Covers)) {
+		p.newlineBefore(e.Y.Extent().EndPos.Line, e.Covers)
+	} else {
+		p.put(" ")
+	}
+	p.put("covers " + flatText(e.Covers))
 }
 
 // bracketedList prints the list n with one item per line. open is its text up to the parenthesis, such as "series(".
@@ -371,7 +398,7 @@ func (p *printer) bracketedList(n Node, open string, items []Node) {
 	at := n.Extent()
 	line := at.Pos.Line
 	for i, x := range items {
-		p.wrap(line, x)
+		p.newlineBefore(line, x)
 		p.node(x)
 		if i < len(items)-1 {
 			p.put(",")

@@ -163,9 +163,8 @@ func (r *reader) quantity() (Quantity, error) {
 func (r *reader) optionalRange(q Quantity) (Quantity, error) {
 	from := q.Extent().Pos
 	switch {
-	case r.is(".") && r.after(1).Value == ".": // ".." is scanned as two tokens
-		r.Next()
-		r.Next()
+	case r.is(".") && r.peekAt(1).Value == ".": // ".." is scanned as two tokens
+		r.skip(2)
 		high, err := r.arithmetic("the upper end of the range")
 		at := r.span(from)
 		return &Guess{Span: at, Range: &Range{Span: at, Low: q, High: high}}, err
@@ -192,7 +191,7 @@ func (r *reader) optionalRange(q Quantity) (Quantity, error) {
 // is an error. A preposition before a literal is ignored, as in "detect within 5m".
 func (r *reader) time() (Time, error) {
 	var preposition *lexer.Token
-	if r.atLinkedDuration() { // a preposition and a number, such as "within 5m"
+	if r.atPrepositionAndNumber() { // "within 5m"
 		preposition = r.Next()
 	}
 	first := *r.Peek()
@@ -202,31 +201,32 @@ func (r *reader) time() (Time, error) {
 	}
 	n, isLiteral := q.(*Number)
 	if isLiteral && preposition != nil {
-		n.Written = preposition.Value + " " + text(n)
+		n.Written = preposition.Value + " " + flatText(n)
 		n.Pos = preposition.Pos
 	}
 	if !isLiteral || !isPlainDecimal(n.Text) {
 		return r.optionalRange(q)
 	}
+	digits := shorten(first.Value)
 	return nil, &mismatch{
 		token:   first,
 		code:    codeUnit,
 		message: fmt.Sprintf("The duration %s has no unit.", quote(first.Value)),
-		help: fmt.Sprintf("Add a unit, such as `%[1]sm` for minutes, `%[1]sh` for hours or `%[1]sd` for days.",
-			shorten(first.Value)),
+		help: fmt.Sprintf("Add a unit, such as `%sm` for minutes, `%sh` for hours or `%sd` for days.",
+			digits, digits, digits),
 	}
 }
 
 // detection reads the value of a "detect" option: a time, or periodic tests such as "every 1y from 6mo".
 func (r *reader) detection() (Detection, error) {
 	from := r.Peek().Pos
-	if !r.take("every") {
+	if !r.accept("every") {
 		return r.time()
 	}
 	x := &Inspections{}
 	var err error
 	x.Every, err = r.arithmetic("a duration such as `1y`")
-	if err == nil && r.take("from") {
+	if err == nil && r.accept("from") {
 		x.From, err = r.arithmetic("a duration such as `6mo`")
 	}
 	x.Span = r.span(from)
@@ -243,7 +243,7 @@ func (r *reader) arithmetic(want string) (Quantity, error) {
 // *Per. If no operand comes next, the error says that want was expected. More than maxOperators operators are an error.
 func (r *reader) binary(minPrec int, want string) (Quantity, error) {
 	from := r.Peek().Pos
-	negative := r.take("-")
+	negative := r.accept("-")
 	x, err := r.primary(want)
 	if negative {
 		x = &Negative{Span: r.span(from), X: x}
@@ -261,50 +261,58 @@ func (r *reader) binary(minPrec int, want string) (Quantity, error) {
 		if r.atPer() {
 			prec = precProduct
 		}
-		if prec < minPrec || prec == precNone {
+		if prec == precNone || prec < minPrec {
 			break
 		}
 		if n >= maxOperators {
-			e := errorAt(extent(op), codeLength, "This expression has more than %d operators.", maxOperators)
+			e := errorAt(spanOf(op), codeLength, "This expression has more than %d operators.", maxOperators)
 			e.Help = "Split it into several params."
 			return nil, e
 		}
 		r.Next()
-		divides := op.Value == "/" || op.Value == "per"
-		if divides {
-			if per := r.perUnit(from, x, op.Value); per != nil {
-				x = per
-				continue
-			}
-		}
-		var y Quantity
-		y, err = r.binary(prec+1, "a value") // prec+1 makes the operator left-associative
-		if period, ok := y.(*Number); ok && divides {
-			if per := perDuration(r.span(from), x, op.Value, period); per != nil {
-				x = per
-				continue
-			}
-		}
-		x = &Binary{Span: r.span(from), Op: op.Value, X: x, Y: y}
+		x, err = r.applyOperator(from, x, op.Value, prec)
 	}
 	return x, err
+}
+
+// applyOperator reads the right operand of op, an operator with the precedence prec, and returns the node for the whole
+// operation. That is a *Per for a division by a period of time, and a *Binary otherwise. The left operand x, which
+// starts at from, and the operator have been read.
+func (r *reader) applyOperator(from Position, x Quantity, op string, prec int) (Quantity, error) {
+	divides := op == "/" || op == "per"
+	if divides {
+		if per := r.perUnit(from, x, op); per != nil { // "3/d"
+			return per, nil
+		}
+	}
+	y, err := r.binary(prec+1, "a value") // prec+1 makes the operator left-associative
+	if period, ok := y.(*Number); ok && divides {
+		if per := perDuration(r.span(from), x, op, period); per != nil { // "20m/30d"
+			return per, err
+		}
+	}
+	return &Binary{Span: r.span(from), Op: op, X: x, Y: y}, err
 }
 
 // perUnit reads the unit of time in a rate such as "3/d" or "3 per day". The numerator x and the operator op have been
 // read, and from is the position of x. It reads nothing and returns nil if no unit comes next.
 func (r *reader) perUnit(from Position, x Quantity, op string) *Per {
-	if r.atScaleWord(0) && isUnitWord(r.after(1).Value) { // "120 per million hours"
+	if r.atScaleWord(0) && isUnitWord(r.peekAt(1).Value) { // "120 per million hours"
 		scale := r.Next().Value
 		word := *r.Next()
 		written := "/" + scale + " " + word.Value
 		if op == "per" {
 			written = " per " + scale + " " + word.Value
 		}
-		per := &Per{Span: r.span(from), X: x, Count: "1" + exponents[scale], Written: written} // "million" gives "1e6"
-		per.Unit = &Name{Span: extent(word), Text: cmp.Or(spelledOutUnit(word.Value), word.Value)}
-		return per
+		return &Per{
+			Span:    r.span(from),
+			X:       x,
+			Count:   "1" + exponents[scale], // "million" gives "1e6"
+			Unit:    &Name{Span: spanOf(word), Text: cmp.Or(spelledOutUnit(word.Value), word.Value)},
+			Written: written,
+		}
 	}
-	unit := cmp.Or(r.peekTimeUnit(), spelledOutUnit(r.word()))
+	unit := cmp.Or(r.peekTimeUnit(), spelledOutUnit(r.peekWord()))
 	if unit == "" || r.atCall() { // "min" can be a unit or a function
 		return nil
 	}
@@ -338,22 +346,22 @@ func perDuration(at Span, x Quantity, op string, period *Number) *Per {
 
 // peekTimeUnit returns the next word if it is an abbreviated unit of time, such as "h", and "" otherwise.
 func (r *reader) peekTimeUnit() string {
-	if isTimeUnit(r.word()) {
-		return r.word()
+	if isTimeUnit(r.peekWord()) {
+		return r.peekWord()
 	}
 	return ""
 }
 
 // atPer reports whether the next tokens are "per" and a period, as in "per day" or "per 30d".
 func (r *reader) atPer() bool {
-	next := r.after(1)
+	next := r.peekAt(1)
 	if !r.is("per") {
 		return false
 	}
 	if next.Type == numberToken || isUnitWord(next.Value) {
 		return true
 	}
-	return r.atScaleWord(1) && isUnitWord(r.after(2).Value) // "per million hours"
+	return r.atScaleWord(1) && isUnitWord(r.peekAt(2).Value) // "per million hours"
 }
 
 // atCall reports whether the next token is followed by an argument list: a "(" that does not open a
@@ -369,9 +377,10 @@ func (r *reader) atCall() bool {
 func (r *reader) atRange() bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
+	const maxLookahead = maxOperators // in tokens
 	depth := 0
-	// Look for a "to" directly inside the parentheses. maxOperators only serves to limit the lookahead.
-	for range maxOperators {
+	// Look for a "to" directly inside the parentheses.
+	for range maxLookahead {
 		switch t := r.Next(); {
 		case t.Value == "(":
 			depth++
@@ -416,7 +425,7 @@ func (r *reader) primary(want string) (Quantity, error) {
 		return r.call()
 	case call && isDistribution(t.Value):
 		name, _ := r.name()
-		args, err := list(r, r.arg)
+		args, err := parenList(r, r.arg)
 		return &Law{Span: r.span(name.Pos), Name: name, Args: args}, err
 	case r.atBareDistribution(): // without parentheses, as in "fixed 5m"
 		return r.bareDistribution()
@@ -424,13 +433,13 @@ func (r *reader) primary(want string) (Quantity, error) {
 	if err := r.rejectKeyword(aValue(want)); err != nil {
 		return nil, err
 	}
-	if r.word() == "" {
+	if r.peekWord() == "" {
 		return nil, r.mismatch(aValue(want))
 	}
 	if call {
-		e := errorAt(extent(t), codeForm, "%s is not a known function or distribution.", quote(t.Value))
+		e := errorAt(spanOf(t), codeForm, "%s is not a known function or distribution.", quote(t.Value))
 		e.Help = "Use a function such as `min` or `ceil`, or a distribution such as `weibull(shape 2, mean 5y)`."
-		e.suggestSpelling(t, slices.Concat(functions, laws)) // laws are the names of the distributions
+		e.suggestSpelling(t, slices.Concat(functions, distributionNames))
 		return nil, e
 	}
 	return r.name()
@@ -446,8 +455,8 @@ func (r *reader) count() (Count, error) {
 	switch {
 	case t.Type == numberToken && isPlainDecimal(t.Value):
 		r.Next()
-		x = &Number{Span: extent(t), Text: t.Value}
-	case t.Type == nameToken && r.after(1).Value == "(" && isFunction(t.Value):
+		x = &Number{Span: spanOf(t), Text: t.Value}
+	case t.Type == nameToken && r.peekAt(1).Value == "(" && isFunction(t.Value):
 		x, err = r.call()
 	case t.Type == nameToken:
 		err = r.rejectKeyword(want)
@@ -470,7 +479,7 @@ func (r *reader) count() (Count, error) {
 // call reads a function name and its arguments, such as "min(a, b)".
 func (r *reader) call() (Quantity, error) {
 	f, _ := r.name()
-	args, err := list(r, r.quantity)
+	args, err := parenList(r, r.quantity)
 	return &Call{Span: r.span(f.Pos), Func: f, Args: args}, err
 }
 
@@ -479,20 +488,20 @@ func (r *reader) arg() (*Arg, error) {
 	a := &Arg{}
 	t := *r.Peek()
 	var err error
-	switch next := r.after(1); {
+	switch next := r.peekAt(1); {
 	case t.Type == stringToken:
 		r.Next()
-		a.File = &String{Span: extent(t), Text: t.Value}
-		// A parameter name with a value after it, as in "shape 2". Without a value, the word is the name of a param.
-	case isLabel(t.Value) && (next.Type == numberToken || next.Type == nameToken || next.Value == "("):
+		a.File = &String{Span: spanOf(t), Text: t.Value}
+	case isParameterName(t.Value) && (next.Type == numberToken || next.Type == nameToken || next.Value == "("):
+		// A value follows, as in "shape 2". Without a value, the word would be the name of a param.
 		a.Label, _ = r.name()
 		// These arguments are durations, so their digits can be grouped with commas, as in "mean 100,000h".
-		r.inDuration = matches(t, "mean median scale p99 sd after")
+		r.inDuration = isAnyOf(t, "mean", "median", "scale", "p99", "sd", "after")
 		a.Value, err = r.quantity()
 		r.inDuration = false
 	default:
 		a.Value, err = r.quantity()
-		if err == nil && r.take(":") { // the quantity was a weight, and the value follows
+		if err == nil && r.accept(":") { // the quantity was a weight, and the value follows
 			a.Share = a.Value
 			a.Value, err = r.quantity()
 		}

@@ -15,8 +15,8 @@ import (
 // lexer that it wraps.
 type reader struct {
 	*lexer.PeekingLexer
-	depth    int  // the number of open brackets; inside brackets, no word is a statement or clause keyword
-	unitless bool // a share is being read, so a word such as "day" after a number is a name and not a unit
+	openBrackets int  // the number of open brackets; inside brackets, no word is a statement or clause keyword
+	inMixShare   bool // a share is being read, so a word such as "day" after a number is a name and not a unit
 
 	// inDuration is set while a named argument that needs a unit is being read. A comma after plain digits then groups
 	// the digits, as in "mean 100,000h", and does not end the argument.
@@ -26,22 +26,30 @@ type reader struct {
 // is reports whether the next token is text.
 func (r *reader) is(text string) bool { return r.Peek().Value == text }
 
-// word returns the text of the next token if it has the form of a name, and "" otherwise. It does not
+// isAny reports whether the next token is one of the given texts.
+func (r *reader) isAny(texts ...string) bool { return slices.Contains(texts, r.Peek().Value) }
+
+// skip consumes the next n tokens. Spaces do not count.
+func (r *reader) skip(n int) {
+	for range n {
+		r.Next()
+	}
+}
+
+// peekWord returns the text of the next token if it has the form of a name, and "" otherwise. It does not
 // consume the token.
-func (r *reader) word() string {
-	// A word such as "2oo3" (two out of three) is scanned as a name, but is not one. votePrefix recognizes it.
-	if t := r.Peek(); t.Type == nameToken && votePrefix(t.Value) == 0 {
+func (r *reader) peekWord() string {
+	// A word such as "2oo3" (two out of three) is scanned as a name, but is not one.
+	if t := r.Peek(); t.Type == nameToken && !isVoteWord(t.Value) {
 		return t.Value
 	}
 	return ""
 }
 
-// after looks ahead: it returns the token that would be next after skipping n tokens. Spaces do not count.
-func (r *reader) after(n int) lexer.Token {
+// peekAt looks ahead: it returns the token that would be next after skipping n tokens. Spaces do not count.
+func (r *reader) peekAt(n int) lexer.Token {
 	here := r.MakeCheckpoint()
-	for range n {
-		r.Next()
-	}
+	r.skip(n)
 	t := *r.Peek()
 	r.LoadCheckpoint(here)
 	return t
@@ -51,8 +59,8 @@ func (r *reader) after(n int) lexer.Token {
 // RawPeek does not skip spaces, so the token that it returns starts where the last token ended.
 func (r *reader) span(from Position) Span { return Span{Pos: from, EndPos: r.RawPeek().Pos} }
 
-// take consumes the next token if it is text, and reports whether it did.
-func (r *reader) take(text string) bool {
+// accept consumes the next token if it is text, and reports whether it did.
+func (r *reader) accept(text string) bool {
 	ok := r.is(text)
 	if ok {
 		r.Next()
@@ -62,7 +70,7 @@ func (r *reader) take(text string) bool {
 
 // expect consumes the next token if it is text, and returns an error otherwise.
 func (r *reader) expect(text string) error {
-	if !r.take(text) {
+	if !r.accept(text) {
 		return r.mismatch(oneOf(text))
 	}
 	return nil
@@ -84,8 +92,8 @@ func (r *reader) rejectKeyword(want expectation) error {
 		return nil
 	}
 	m := r.mismatch(want)
-	if isClauseWord(r.word()) && !r.firstOnLine() {
-		m.help = fmt.Sprintf("Add it before `%s`. If that is a name in your model, write `(%s)`.", r.word(), r.word())
+	if word := r.peekWord(); isClauseWord(word) && !r.firstOnLine() {
+		m.help = fmt.Sprintf("Add it before `%s`. If that is a name in your model, write `(%s)`.", word, word)
 	}
 	return m
 }
@@ -94,21 +102,21 @@ func (r *reader) rejectKeyword(want expectation) error {
 // clause keyword. Keywords are not reserved, so such a word counts as a keyword only if the tokens after it fit a
 // statement or look like its operand. Inside brackets, it never does.
 func (r *reader) atKeyword() bool {
-	word := r.word()
-	if r.depth > 0 {
+	word := r.peekWord()
+	if r.openBrackets > 0 {
 		return false
 	}
 	if !isStatement(word) && !isClauseWord(word) {
 		return false
 	}
-	next := r.after(1)
-	if startsStatement(*r.Peek(), next, r.after(2)) {
+	next := r.peekAt(1)
+	if startsStatement(*r.Peek(), next, r.peekAt(2)) {
 		return true
 	}
 
 	// An operand, which is a number or a name, can follow a keyword but cannot follow a name.
 	nextIsWord := r.canFollowKeyword(next)
-	nextIsName := nextIsWord && !isClauseWord(next.Value) && !startsStatement(next, r.after(2), r.after(3))
+	nextIsName := nextIsWord && !isClauseWord(next.Value) && !startsStatement(next, r.peekAt(2), r.peekAt(3))
 	nextIsOperand := next.Type == numberToken || nextIsName
 	if isClauseWord(word) {
 		// "up at", "never fails" and "no deploys" continue with another keyword.
@@ -125,15 +133,15 @@ func (r *reader) atKeyword() bool {
 //   - an operator, such as "else", "of" or "and"
 //   - the start of a clause on a later line, such as a line "slo 99%" after the name in "needs link"
 func (r *reader) canFollowKeyword(t lexer.Token) bool {
-	if t.Type != nameToken || operators[t.Value] || matches(t, "or and tolerates") {
+	if t.Type != nameToken || operators[t.Value] || isAnyOf(t, "or", "and", "tolerates") {
 		return false
 	}
 	startsClause := t.Pos.Line > r.Peek().Pos.Line && (continuesClause(t.Value) || meansRequirement(t.Value))
 	return !startsClause
 }
 
-// commas reads one or more items separated by commas, calling item for each.
-func commas[T any](r *reader, item func() (T, error)) ([]T, error) {
+// commaSeparated reads one or more items separated by commas, calling item for each.
+func commaSeparated[T any](r *reader, item func() (T, error)) ([]T, error) {
 	var items []T
 	for {
 		x, err := item()
@@ -141,7 +149,7 @@ func commas[T any](r *reader, item func() (T, error)) ([]T, error) {
 			return items, err
 		}
 		items = append(items, x)
-		if !r.take(",") {
+		if !r.accept(",") {
 			return items, nil
 		}
 	}
@@ -151,28 +159,28 @@ func commas[T any](r *reader, item func() (T, error)) ([]T, error) {
 // whose text is close. It returns the result of content.
 func bracketed[T any](r *reader, close string, content func() (T, error)) (T, error) {
 	r.Next()
-	r.depth++
+	r.openBrackets++
 	x, err := content()
-	r.depth--
+	r.openBrackets--
 	if err == nil {
 		err = r.expect(close)
 	}
 	return x, err
 }
 
-// list reads one or more items in parentheses, separated by commas. The "(" must be the next token.
-func list[T any](r *reader, item func() (T, error)) ([]T, error) {
-	return bracketed(r, ")", func() ([]T, error) { return commas(r, item) })
+// parenList reads one or more items in parentheses, separated by commas. The "(" must be the next token.
+func parenList[T any](r *reader, item func() (T, error)) ([]T, error) {
+	return bracketed(r, ")", func() ([]T, error) { return commaSeparated(r, item) })
 }
 
 // name reads a single word as a name, even if the word is also a keyword.
 func (r *reader) name() (*Name, error) {
 	t := *r.Peek()
-	if r.word() == "" {
+	if r.peekWord() == "" {
 		return nil, r.mismatch(aName)
 	}
 	r.Next()
-	return &Name{Span: extent(t), Text: t.Value}, nil
+	return &Name{Span: spanOf(t), Text: t.Value}, nil
 }
 
 // ref reads a reference such as "db" or "web.pod[1]".
@@ -188,7 +196,7 @@ func (r *reader) ref() (*Ref, error) {
 			return nil, err
 		}
 		ref.Path = append(ref.Path, s)
-		if !r.take(".") {
+		if !r.accept(".") {
 			ref.Span = r.span(from)
 			return ref, nil
 		}
@@ -198,11 +206,11 @@ func (r *reader) ref() (*Ref, error) {
 // segment reads one element of a reference: a name with an optional index in square brackets.
 func (r *reader) segment() (Segment, error) {
 	t := *r.Peek()
-	if r.word() == "" {
+	if r.peekWord() == "" {
 		return Segment{}, r.mismatch(aReference)
 	}
 	r.Next()
-	s := Segment{Span: extent(t), Text: t.Value}
+	s := Segment{Span: spanOf(t), Text: t.Value}
 	if !r.is("[") {
 		return s, nil
 	}
@@ -216,7 +224,7 @@ func (r *reader) segment() (Segment, error) {
 // Parse returns an error. It implements participle.Parseable.
 func (n *Name) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	if r.firstOnLine() && clauseStarts[r.word()] {
+	if r.firstOnLine() && clauseStarts[r.peekWord()] {
 		if err := r.rejectKeyword(aName); err != nil {
 			return err
 		}
@@ -239,7 +247,7 @@ func (m *ModeName) Parse(lex *lexer.PeekingLexer) error {
 // nothing and returns participle.NextMatch. It implements participle.Parseable.
 func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	word, next := r.word(), r.after(1)
+	word, next := r.peekWord(), r.peekAt(1)
 	// A word that already has a meaning here is not a label.
 	if word == "" || clauseWords[word] || isMode(word) || r.atSynonym() {
 		return participle.NextMatch
@@ -255,14 +263,14 @@ func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 		return participle.NextMatch
 	}
 	t := *lex.Next()
-	*l = Label{Span: extent(t), Text: t.Value}
+	*l = Label{Span: spanOf(t), Text: t.Value}
 	return nil
 }
 
 // atFailureLabel reports whether the next word, which follows "fails", is a label. It is one if "every", "at", a
 // failure mode or a rate follows it, unless it looks like a misspelled keyword.
 func (r *reader) atFailureLabel() bool {
-	word, next := r.word(), r.after(1)
+	word, next := r.peekWord(), r.peekAt(1)
 	if nearMode(word) {
 		return false
 	}
@@ -270,9 +278,9 @@ func (r *reader) atFailureLabel() bool {
 		return true
 	}
 	// A rate without "at" can follow too, as in "fails preemption 5%/d".
-	beforeRate := next.Type == numberToken && matches(r.after(2), "/ per times FIT")
+	beforeRate := next.Type == numberToken && isAnyOf(r.peekAt(2), "/", "per", "times", "FIT")
 	mayMeanAt := len(word) <= 3 || word == "rate" // so short a word could be a misspelled "at"
-	return beforeRate && IsName(word) && !mayMeanAt && suggest(word, failsOptions) == ""
+	return beforeRate && IsName(word) && !mayMeanAt && nearestWord(word, failsOptions) == ""
 }
 
 // isMode reports whether word is the name of a failure mode, such as "silent".
@@ -294,34 +302,35 @@ func oneTypoApart(a, b string) bool {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
 	swapped := len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
-	return a != b && ((len(a) <= 1 && len(b) <= 1) || swapped)
+	oneByteDiffers := len(a) <= 1 && len(b) <= 1
+	return a != b && (oneByteDiffers || swapped)
 }
 
 // Parse reads "optional" at the end of a dependency. It does not match in "optional cache", where the
 // word is a synonym for "uses". It implements participle.Parseable.
 func (o *Optional) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	next := r.after(1)
+	next := r.peekAt(1)
 	nextIsName := next.Type == nameToken && !r.serviceClauseFollows()
 	nextIsOperand := next.Value == "(" || next.Type == numberToken || nextIsName
 	if !r.is("optional") || nextIsOperand {
 		return participle.NextMatch
 	}
-	o.Span = extent(*lex.Next())
+	o.Span = spanOf(*lex.Next())
 	return nil
 }
 
 // serviceClauseFollows reports whether a clause of a service starts after the next token. "hours", "errors" and "slo"
 // are common names, so they start a clause only if their value follows.
 func (r *reader) serviceClauseFollows() bool {
-	t := r.after(1)
+	t := r.peekAt(1)
 	switch {
-	case clauseStarts[t.Value] && bodies["service"][t.Value] != nil:
+	case clauseStarts[t.Value] && bodyRules["service"][t.Value] != nil:
 		return true
 	case t.Value == "hours":
 		return r.atHours(2)
 	case t.Value == "errors", t.Value == "slo":
-		return r.after(2).Type == numberToken
+		return r.peekAt(2).Type == numberToken
 	}
 	return false
 }
@@ -331,20 +340,20 @@ func (r *reader) serviceClauseFollows() bool {
 // returns participle.NextMatch if no such clause comes next. It implements participle.Parseable.
 func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	isCrewStatement := r.is("crew") && r.after(2).Value == "x" // "crew ops x 1"
-	if !matches(*r.Peek(), "fails common maintenance crew repaired") || isCrewStatement {
+	isCrewStatement := r.is("crew") && r.peekAt(2).Value == "x" // "crew ops x 1"
+	if !r.isAny("fails", "common", "maintenance", "crew", "repaired") || isCrewStatement {
 		return participle.NextMatch
 	}
-	from, next := r.Peek().Pos, r.after(1)
-	if r.is("fails") && next.Value == "to" && r.after(2).Value == "start" {
+	from, next := r.Peek().Pos, r.peekAt(1)
+	if r.is("fails") && next.Value == "to" && r.peekAt(2).Value == "start" {
 		return f.parseFailedStart(&r)
 	}
 	// Unless a value directly follows "fails", the clause has the same form as in a service.
 	givesShare := r.is("fails") && (next.Type == numberToken || next.Value == "(")
 	if !givesShare {
+		read := bodyRules["service"][r.peekWord()]
 		var err error
-		// bodies holds the function that parses each clause, by kind of statement and by keyword.
-		f.Clause, err = bodies["service"][r.word()](lex)
+		f.Clause, err = read(lex)
 		f.Span = r.span(from)
 		return err
 	}
@@ -353,7 +362,7 @@ func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r.Next()
 	var err error
 	f.Share, err = r.arithmetic("a percentage such as `5%`")
-	if err == nil && r.take("repair") {
+	if err == nil && r.accept("repair") {
 		f.Repair, err = r.time()
 	}
 	f.Span = r.span(from)
@@ -368,7 +377,7 @@ func (f *GroupClause) parseFailedStart(r *reader) (err error) {
 	r.Next() // "start"
 	f.ToStart = true
 	f.Share, err = r.arithmetic("a percentage such as `5%`")
-	if err == nil && (r.take("else") || r.take("repair")) {
+	if err == nil && (r.accept("else") || r.accept("repair")) {
 		f.Repair, err = r.time()
 	}
 	f.Span = r.span(from)
@@ -382,24 +391,27 @@ func (t *Together) Parse(lex *lexer.PeekingLexer) error {
 	if next := r.Peek(); next.Type != numberToken && next.Type != nameToken && next.Value != "(" {
 		return participle.NextMatch
 	}
-	return readInto(t, func() (*Together, error) {
-		from := r.Peek().Pos
-		together := &Together{}
-		if !r.take("all") {
-			var err error
-			together.Count, err = r.count()
-			if err != nil {
-				return nil, err
-			}
+	return readInto(t, r.batchSize)
+}
+
+// batchSize reads "2 at a time" or "all at a time".
+func (r *reader) batchSize() (*Together, error) {
+	from := r.Peek().Pos
+	together := &Together{}
+	if !r.accept("all") {
+		var err error
+		together.Count, err = r.count()
+		if err != nil {
+			return nil, err
 		}
-		for _, word := range []string{"at", "a", "time"} {
-			if err := r.expect(word); err != nil {
-				return nil, err
-			}
+	}
+	for _, word := range []string{"at", "a", "time"} {
+		if err := r.expect(word); err != nil {
+			return nil, err
 		}
-		together.Span = r.span(from)
-		return together, nil
-	})
+	}
+	together.Span = r.span(from)
+	return together, nil
 }
 
 // Parse reads a reference; it implements participle.Parseable.
@@ -412,7 +424,7 @@ func (f *Ref) Parse(lex *lexer.PeekingLexer) error {
 func (m *Members) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	// A group allows short forms, such as a list without parentheses.
-	return readInto(m, func() (*Members, error) { return r.members(true /* group */) })
+	return readInto(m, func() (*Members, error) { return r.members(inGroup) })
 }
 
 // readInto calls read and, if it succeeds, copies the result to *n. It returns the error of read.

@@ -6,15 +6,18 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// since returns the tokens consumed since the checkpoint start, including spaces.
-func (p *parser) since(start lexer.Checkpoint) []lexer.Token {
+// tokensSince returns the tokens consumed since the checkpoint start, including spaces.
+func (p *parser) tokensSince(start lexer.Checkpoint) []lexer.Token {
 	return p.lex.Range(start.RawCursor(), p.lex.RawCursor())
 }
 
-// last returns the last token consumed that is not a space. The parser works on one batch of tokens at a time, and
-// last returns the zero token at the start of a batch.
-func (p *parser) last() lexer.Token {
-	for _, t := range slices.Backward(p.since(lexer.Checkpoint{})) { // the zero Checkpoint is the start of the batch
+// consumed returns all tokens that have been consumed from the current batch, including spaces. The parser holds only
+// one batch of the source's tokens at a time.
+func (p *parser) consumed() []lexer.Token { return p.lex.Range(0, p.lex.RawCursor()) }
+
+// lastConsumed returns the last token consumed that is not a space, or the zero token at the start of a batch.
+func (p *parser) lastConsumed() lexer.Token {
+	for _, t := range slices.Backward(p.consumed()) {
 		if t.Type != spaceToken {
 			return t
 		}
@@ -22,8 +25,8 @@ func (p *parser) last() lexer.Token {
 	return lexer.Token{}
 }
 
-// advance skips the tokens that start before a source offset.
-func (p *parser) advance(offset int) {
+// skipToOffset skips the tokens that start before a source offset.
+func (p *parser) skipToOffset(offset int) {
 	for t := p.lex.Peek(); !t.EOF() && t.Pos.Offset < offset; t = p.lex.Peek() {
 		p.lex.Next()
 	}
@@ -33,8 +36,8 @@ func (p *parser) advance(offset int) {
 // "deploys", which can also start a clause.
 func (p *parser) atStatement() bool {
 	r := reader{PeekingLexer: p.lex}
-	word := r.word()
-	return isStatement(word) && !clauseStarts[word] && startsStatement(*p.lex.Peek(), r.after(1), r.after(2))
+	word := r.peekWord()
+	return isStatement(word) && !clauseStarts[word] && startsStatement(*p.lex.Peek(), r.peekAt(1), r.peekAt(2))
 }
 
 // skipToStatement recovers from an error at the given source offset. It skips to the first place at or
@@ -83,7 +86,7 @@ func (p *parser) skipToStatement(offset int) {
 // skipToClause recovers from an error in a body. It skips to the next token that can start a clause or a
 // statement, or that ends the body. rules holds the clauses that this body allows, by keyword.
 func (p *parser) skipToClause(rules map[string]rule[Clause]) {
-	line := p.last().Pos.Line
+	line := p.lastConsumed().Pos.Line
 	r := reader{PeekingLexer: p.lex}
 	depth := 0
 	for {
@@ -114,9 +117,8 @@ func (p *parser) skipToSetting() {
 	r := reader{PeekingLexer: p.lex}
 	for {
 		t := p.lex.Peek()
-		// An entry starts with "name =", or with a path such as "name[1]" or "name.inner". The pattern lists three
-		// alternatives for the one token after the name: "=", "[" or ".".
-		startsSetting := t.Type == nameToken && matches(r.after(1), "= [ .")
+		// An entry starts with "name =", or with a path such as "name[1]" or "name.inner".
+		startsSetting := t.Type == nameToken && isAnyOf(r.peekAt(1), "=", "[", ".")
 		if t.EOF() || t.Value == "}" || startsSetting || p.atStatement() {
 			return
 		}

@@ -38,7 +38,7 @@ func Structures(n Node, f func(Expr)) {
 // skips the statements nested in a domain, because they have their own scope.
 func References(n Node, f func(path []Segment)) {
 	inner := children(n)
-	var own *Name // a child that is a keyword or the name being declared, and so is not a reference
+	var own *Name // a child that is not a reference: the name being declared, or a word such as "weibull" or "min"
 	switch n := n.(type) {
 	case *Name:
 		f(n.Ref().Path)

@@ -76,21 +76,21 @@ func replaceInSlice(slice reflect.Value, f func(Node) Node) (clone reflect.Value
 
 // CopyMembers returns a copy of the tree n in which every Members node is new. A Members node, such as "pod x 3",
 // creates its own replicas, so the copy does not share replicas with n.
-func CopyMembers[N Node](n N) N {
-	var f func(Node) Node
-	f = func(n Node) Node {
-		m, ok := n.(*Members)
-		if !ok {
-			return n
-		}
-		clone := *m
-		clone.List = nil
-		for _, x := range m.List {
-			clone.List = append(clone.List, Replace(x, f))
-		}
-		return &clone
+func CopyMembers[N Node](n N) N { return Replace(n, cloneIfMembers) }
+
+// cloneIfMembers returns a new copy of n if it is a *Members, in which any nested Members are copies too. It returns
+// any other node unchanged.
+func cloneIfMembers(n Node) Node {
+	m, ok := n.(*Members)
+	if !ok {
+		return n
 	}
-	return Replace(n, f)
+	clone := *m
+	clone.List = nil
+	for _, x := range m.List {
+		clone.List = append(clone.List, Replace(x, cloneIfMembers))
+	}
+	return &clone
 }
 
 // Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. The argument copied is
@@ -99,32 +99,35 @@ func CopyMembers[N Node](n N) N {
 //
 // Dependencies skips the statements nested in a domain, and the references in clauses about common causes,
 // maintenance, crews and requirements.
-func Dependencies(s Statement, f func(ref *Ref, copied *Members)) {
-	var walk func(n Node)
-	walk = func(n Node) {
-		for _, c := range children(n) {
-			switch c := c.(type) {
-			case *CommonCause, *Maintenance, *RepairedBy, *Require, Quantity:
-				continue
-			case *Ref:
-				m, ok := n.(*Members)
-				// The reference is a template if it has a size or a placement, as in "pod x 3" or "pod in zone".
-				if ok && m.Part == c && (m.Size != nil || m.Place != nil || m.Spread != nil) {
-					f(c, m)
-				} else {
-					f(c, nil)
-				}
-				continue
-			case *Need: // a dependency, which can name a cache after "via"
-				if c.Via != nil {
-					f(c.Via.Ref(), nil)
-				}
-			case Clause: // descend; this case comes first because some clauses are also statements
-			case Statement: // nested in a domain
-				continue
+func Dependencies(s Statement, f func(ref *Ref, copied *Members)) { walkDependencies(s, f) }
+
+// walkDependencies implements Dependencies for the descendants of any node.
+func walkDependencies(n Node, f func(ref *Ref, copied *Members)) {
+	for _, child := range children(n) {
+		switch child := child.(type) {
+		case *CommonCause, *Maintenance, *RepairedBy, *Require, Quantity: // these hold no dependencies
+		case *Ref:
+			f(child, replicasOf(child, n))
+		case *Need:
+			if child.Via != nil { // the cache in "needs db via pages"
+				f(child.Via.Ref(), nil)
 			}
-			walk(c)
+			walkDependencies(child, f)
+		case Clause: // this case comes before the next, because some clauses are also statements
+			walkDependencies(child, f)
+		case Statement: // skip a statement that is nested in a domain
+		default:
+			walkDependencies(child, f)
 		}
 	}
-	walk(s)
+}
+
+// replicasOf returns parent if that node creates replicas of ref, as "pod x 3" and "pod in zone" do of pod. Otherwise
+// it returns nil.
+func replicasOf(ref *Ref, parent Node) *Members {
+	m, ok := parent.(*Members)
+	if ok && m.Part == ref && (m.Size != nil || m.Place != nil || m.Spread != nil) {
+		return m
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package syntax
 import (
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -16,9 +17,9 @@ type rule[N Node] func(*lexer.PeekingLexer) (N, error)
 // A statementRule says how to recognize and parse one kind of statement.
 type statementRule struct {
 	read rule[Statement]
-	// next and then are patterns for the two tokens after the keyword; see the function matches. If both tokens fit, the
-	// word is certainly a keyword and not a name. If the second pattern is empty, any second token fits.
-	next, then string
+	// second and third are patterns for the two tokens after the keyword; see matchesPattern. If both tokens fit, the
+	// word is certainly a keyword and not a name. If third is empty, any token fits there.
+	second, third string
 }
 
 var (
@@ -26,21 +27,21 @@ var (
 	statements map[string]statementRule
 	// topLevelOnly lists the statements that are not allowed inside a domain.
 	topLevelOnly = []string{"model", "mission", "currency", "scenario", "deploys", "up"}
-	// bodies[kind][keyword] is the rule for a clause in the body of that kind of statement. The kind "link"
+	// bodyRules[kind][keyword] is the rule for a clause in the body of that kind of statement. The kind "link"
 	// is a clause itself, and its own clauses follow it without braces.
-	bodies map[string]map[string]rule[Clause]
+	bodyRules map[string]map[string]rule[Clause]
 	// clauseStarts is the set of keywords that start a clause. It omits those that are often names or statements.
 	clauseStarts = map[string]bool{}
-	// grammars lists the node types that participle parses.
-	grammars []reflect.Type
+	// taggedTypes lists the node types that participle parses.
+	taggedTypes []reflect.Type
 )
 
-// init fills the parser's tables statements, bodies and clauseStarts. They cannot have initializers, because the rules
-// in them refer to the tables, which would be an initialization cycle.
+// init fills the parser's tables statements, bodyRules and clauseStarts. They cannot have initializers, because the
+// rules in them refer to the tables, which would be an initialization cycle.
 func init() {
 	statements = statementRules()
-	bodies = clauseRules()
-	for _, rules := range bodies {
+	bodyRules = clauseRules()
+	for _, rules := range bodyRules {
 		for word := range rules {
 			clauseStarts[word] = true
 		}
@@ -49,85 +50,86 @@ func init() {
 }
 
 // statementRules returns the rule for each statement, by keyword. The patterns are lists of alternatives. For example,
-// next: "name" with then: "= text" means that a name follows the keyword, and after it either "=" or a quoted string.
+// second: "name" with third: "= text" means that a name follows the keyword, and after it either "=" or a quoted
+// string.
 func statementRules() map[string]statementRule {
-	component := grammar[Statement, Component]()
+	component := ruleFromTags[Statement, Component]()
 	return map[string]statementRule{
-		"model":       {read: grammar[Statement, Model](), next: "text"},
-		"mission":     {read: grammar[Statement, Mission](), next: "number"},
-		"currency":    {read: grammar[Statement, Currency](), next: "code"},
-		"param":       {read: grammar[Statement, Param](), next: "name", then: "="},
-		"component":   {read: component, next: "name", then: "{ [ x in text ,"},
-		"domain":      {read: component, next: "name", then: "{ [ x in text ,"},
-		"service":     {read: grammar[Statement, Service](), next: "name", then: "{ text like in"},
-		"pool":        {read: grammar[Statement, Pool](), next: "name", then: "{"},
-		"quorum":      {read: grammar[Statement, Quorum](), next: "name", then: "{"},
-		"vote":        {read: grammar[Statement, Vote](), next: "name", then: "{"},
-		"bft":         {read: grammar[Statement, BFT](), next: "name", then: "{"},
-		"standby":     {read: grammar[Statement, Standby](), next: "name", then: "{"},
-		"crew":        {read: crewStatement, next: "name", then: "x {"},
-		"maintenance": {read: maintenanceStatement, next: "name", then: "{"},
-		"common":      {read: grammar[Statement, CommonCause](), next: "cause"},
-		"shock":       {read: grammar[Statement, Shock](), next: "every at"},
-		"network":     {read: grammar[Statement, Network](), next: "name", then: "{"},
-		"detector":    {read: grammar[Statement, Detector](), next: "name", then: "{"},
-		"store":       {read: grammar[Statement, Store](), next: "name", then: "{"},
-		"cache":       {read: grammar[Statement, Cache](), next: "name", then: "{"},
-		"system":      {read: grammar[Statement, System](), next: "name", then: "= text"},
-		"let":         {read: grammar[Statement, Let](), next: "name", then: "= text"},
+		"model":       {read: ruleFromTags[Statement, Model](), second: "text"},
+		"mission":     {read: ruleFromTags[Statement, Mission](), second: "number"},
+		"currency":    {read: ruleFromTags[Statement, Currency](), second: "code"},
+		"param":       {read: ruleFromTags[Statement, Param](), second: "name", third: "="},
+		"component":   {read: component, second: "name", third: "{ [ x in text ,"},
+		"domain":      {read: component, second: "name", third: "{ [ x in text ,"},
+		"service":     {read: ruleFromTags[Statement, Service](), second: "name", third: "{ text like in"},
+		"pool":        {read: ruleFromTags[Statement, Pool](), second: "name", third: "{"},
+		"quorum":      {read: ruleFromTags[Statement, Quorum](), second: "name", third: "{"},
+		"vote":        {read: ruleFromTags[Statement, Vote](), second: "name", third: "{"},
+		"bft":         {read: ruleFromTags[Statement, BFT](), second: "name", third: "{"},
+		"standby":     {read: ruleFromTags[Statement, Standby](), second: "name", third: "{"},
+		"crew":        {read: crewStatement, second: "name", third: "x {"},
+		"maintenance": {read: maintenanceStatement, second: "name", third: "{"},
+		"common":      {read: ruleFromTags[Statement, CommonCause](), second: "cause"},
+		"shock":       {read: ruleFromTags[Statement, Shock](), second: "every at"},
+		"network":     {read: ruleFromTags[Statement, Network](), second: "name", third: "{"},
+		"detector":    {read: ruleFromTags[Statement, Detector](), second: "name", third: "{"},
+		"store":       {read: ruleFromTags[Statement, Store](), second: "name", third: "{"},
+		"cache":       {read: ruleFromTags[Statement, Cache](), second: "name", third: "{"},
+		"system":      {read: ruleFromTags[Statement, System](), second: "name", third: "= text"},
+		"let":         {read: ruleFromTags[Statement, Let](), second: "name", third: "= text"},
 		// ">" and "<" are errors in a requirement, but they still show that the statement is one.
-		"require":  {read: requirement, next: "name", then: ". [ ( >= <= > < survives end"},
-		"scenario": {read: grammar[Statement, Scenario](), next: "text", then: "{"},
-		"use":      {read: grammar[Statement, Use](), next: "text", then: "as"},
-		"set":      {read: grammar[Statement, Set](), next: "name", then: ". [ ="},
+		"require":  {read: requirement, second: "name", third: ". [ ( >= <= > < survives end"},
+		"scenario": {read: ruleFromTags[Statement, Scenario](), second: "text", third: "{"},
+		"use":      {read: ruleFromTags[Statement, Use](), second: "text", third: "as"},
+		"set":      {read: ruleFromTags[Statement, Set](), second: "name", third: ". [ ="},
 		"deploys": {
-			read: deploysStatement,
-			next: "name number (",                          // the start of the rate
-			then: "bad detect rollback hits drops + - * /", // an option, or the rest of the rate
+			read:   deploysStatement,
+			second: "name number (",                          // the start of the rate
+			third:  "bad detect rollback hits drops + - * /", // an option, or the rest of the rate
 		},
-		"up": {read: grammar[Statement, UpAt](), next: "at", then: "name number ("},
+		"up": {read: ruleFromTags[Statement, UpAt](), second: "at", third: "name number ("},
 	}
 }
 
 // clauseRules returns the parsing functions for clauses such as "fails" and "needs", by kind of body, such as
 // "service", and then by keyword. It covers the keywords in clauseStarts.
 func clauseRules() map[string]map[string]rule[Clause] {
-	availability := grammar[Clause, Availability]()
-	answersIn := grammar[Clause, AnswersIn]()
+	availability := ruleFromTags[Clause, Availability]()
+	answersIn := ruleFromTags[Clause, AnswersIn]()
 
 	// Each of link, domain, component and service allows the clauses of the one before it, and adds more.
 	link := map[string]rule[Clause]{
 		"fails":          failsClause,
 		"availability":   availability,
 		"unavailability": availability,
-		"never":          grammar[Clause, NeverFails](),
+		"never":          ruleFromTags[Clause, NeverFails](),
 	}
 
 	domain := maps.Clone(link)
-	domain["capacity"] = grammar[Clause, Capacity]()
-	domain["costs"] = grammar[Clause, Costs]()
+	domain["capacity"] = ruleFromTags[Clause, Capacity]()
+	domain["costs"] = ruleFromTags[Clause, Costs]()
 
 	component := maps.Clone(domain)
 	component["answers"] = answersIn
 
 	service := maps.Clone(component)
-	service["runs"] = grammar[Clause, Runs]()
+	service["runs"] = ruleFromTags[Clause, Runs]()
 	service["deploys"] = deploysClause
-	service["no"] = grammar[Clause, NoDeploys]()
-	service["needs"] = grammar[Clause, Needs]()
-	service["uses"] = grammar[Clause, Uses]()
-	service["calls"] = grammar[Clause, Calls]()
-	service["up"] = grammar[Clause, UpAt]()
-	service["demand"] = grammar[Clause, Demand]()
-	service["downtime"] = grammar[Clause, DowntimeCosts]()
+	service["no"] = ruleFromTags[Clause, NoDeploys]()
+	service["needs"] = ruleFromTags[Clause, Needs]()
+	service["uses"] = ruleFromTags[Clause, Uses]()
+	service["calls"] = ruleFromTags[Clause, Calls]()
+	service["up"] = ruleFromTags[Clause, UpAt]()
+	service["demand"] = ruleFromTags[Clause, Demand]()
+	service["downtime"] = ruleFromTags[Clause, DowntimeCosts]()
 
 	network := map[string]rule[Clause]{
-		"nodes":     grammar[Clause, Nodes](),
-		"link":      grammar[Clause, Link](),
-		"delay":     grammar[Clause, Delay](),
-		"loss":      grammar[Clause, Loss](),
+		"nodes":     ruleFromTags[Clause, Nodes](),
+		"link":      ruleFromTags[Clause, Link](),
+		"delay":     ruleFromTags[Clause, Delay](),
+		"loss":      ruleFromTags[Clause, Loss](),
 		"timing":    timingClause,
-		"partition": grammar[Clause, Partition](),
+		"partition": ruleFromTags[Clause, Partition](),
 	}
 
 	return map[string]map[string]rule[Clause]{
@@ -139,42 +141,42 @@ func clauseRules() map[string]map[string]rule[Clause] {
 	}
 }
 
-// addContextualClauses adds to bodies the clauses whose keywords also start statements or are common as
+// addContextualClauses adds to bodyRules the clauses whose keywords also start statements or are common as
 // names, such as "maintenance" and "errors". They are recognized only inside a body, so they are not in
 // clauseStarts. It also allows "needs" in components and domains.
 func addContextualClauses() {
-	needs := bodies["service"]["needs"]
+	needs := bodyRules["service"]["needs"]
 	for _, kind := range []string{"component", "domain", "service"} {
-		bodies[kind]["needs"] = needs
-		bodies[kind]["maintenance"] = maintenanceClause
-		bodies[kind]["crew"] = repairedByClause
-		bodies[kind]["repaired"] = repairedByClause
-		bodies[kind]["hangs"] = hangsClause
+		bodyRules[kind]["needs"] = needs
+		bodyRules[kind]["maintenance"] = maintenanceClause
+		bodyRules[kind]["crew"] = repairedByClause
+		bodyRules[kind]["repaired"] = repairedByClause
+		bodyRules[kind]["hangs"] = hangsClause
 	}
-	errorsClause := grammar[Clause, Errors]()
+	errorsClause := ruleFromTags[Clause, Errors]()
 	for _, kind := range []string{"component", "service"} {
-		bodies[kind]["common"] = commonCauseClause
-		bodies[kind]["errors"] = errorsClause
+		bodyRules[kind]["common"] = commonCauseClause
+		bodyRules[kind]["errors"] = errorsClause
 	}
-	bodies["service"]["hours"] = hoursClause
-	bodies["service"]["priority"] = grammar[Clause, Priority]()
-	bodies["service"]["cold"] = grammar[Clause, ColdStart]()
+	bodyRules["service"]["hours"] = hoursClause
+	bodyRules["service"]["priority"] = ruleFromTags[Clause, Priority]()
+	bodyRules["service"]["cold"] = ruleFromTags[Clause, ColdStart]()
 }
 
 // These rules parse parts of a statement.
 var (
-	settingRule  = grammar[*Setting, Setting]()
-	measureRule  = grammar[*Measure, Measure]()
-	replicasRule = grammar[Clause, Replicas]()
+	settingRule  = ruleFromTags[*Setting, Setting]()
+	measureRule  = ruleFromTags[*Measure, Measure]()
+	replicasRule = ruleFromTags[Clause, Replicas]()
 )
 
-// grammar returns the rule that parses the struct T, and returns the *T as an N. The library participle builds that
-// parser on first use, from the tags of T. The function also adds T to the list grammars.
+// ruleFromTags returns the rule that parses the struct T, and returns the *T as an N. The library participle builds
+// that parser on first use, from the tags of T. The function also adds T to the list taggedTypes.
 //
 // With a lookahead of 0, the first token decides between alternatives. Nothing is then parsed twice, and errors are
 // reported where parsing stopped.
-func grammar[N Node, T any]() rule[N] {
-	grammars = append(grammars, reflect.TypeFor[T]())
+func ruleFromTags[N Node, T any]() rule[N] {
+	taggedTypes = append(taggedTypes, reflect.TypeFor[T]())
 	build := sync.OnceValue(func() *participle.Parser[T] {
 		return participle.MustBuild[T](
 			participle.Lexer(lexerDefinition{}),
@@ -216,13 +218,19 @@ func startsStatement(word, second, third lexer.Token) bool {
 		return true
 	}
 	s, ok := statements[word.Value]
-	return ok && word.Type == nameToken && matches(second, s.next) && (s.then == "" || matches(third, s.then))
+	if !ok || word.Type != nameToken {
+		return false
+	}
+	return matchesPattern(second, s.second) && (s.third == "" || matchesPattern(third, s.third))
 }
 
-// matches reports whether t matches any of the space-separated alternatives in pattern. An alternative
+// isAnyOf reports whether the text of t is one of the given texts.
+func isAnyOf(t lexer.Token, texts ...string) bool { return slices.Contains(texts, t.Value) }
+
+// matchesPattern reports whether t matches any of the space-separated alternatives in pattern. An alternative
 // is the text of a token, or one of the classes "name", "code" (of a currency), "number", "text" (in
 // quotes) and "end" (of the input). The class "name" includes all keywords except "else".
-func matches(t lexer.Token, pattern string) bool {
+func matchesPattern(t lexer.Token, pattern string) bool {
 	for want := range strings.SplitSeq(pattern, " ") {
 		switch {
 		case want == "name" && t.Type == nameToken && t.Value != "else",
@@ -237,13 +245,12 @@ func matches(t lexer.Token, pattern string) bool {
 	return false
 }
 
-// keepsWording reports whether the printer must keep the original tokens of c even if it has no synonyms. That is so
-// if the tree does not record which notation was used. It never does for maintenance, common cause and crew clauses.
-func keepsWording(c Clause) bool {
+// needsSourceTokens reports whether the printer must keep the original tokens of c even if it has no synonyms, because
+// the tree does not record which notation was used.
+func needsSourceTokens(c Clause) bool {
 	switch c.(type) {
-	case *Maintenance, *CommonCause, *RepairedBy:
+	case *Maintenance, *CommonCause, *RepairedBy: // the tree never records the notation of these
 		return true
 	}
-	// The parser sets the flag typed of any other clause if it finds such a notation.
-	return c.(worded).original().typed
+	return c.(worded).original().usesOtherNotation
 }

@@ -20,6 +20,9 @@ const (
 	spaceToken   // skipped by the grammar, but its position marks the end of the node before it
 )
 
+// noToken is the result of scanToken for a character that starts no token.
+const noToken = lexer.EOF
+
 const (
 	maxName   = 256     // bytes in a name or number
 	maxString = 1 << 14 // bytes in a quoted string
@@ -39,8 +42,11 @@ func (lexerDefinition) Symbols() map[string]lexer.TokenType {
 // Lex reads all of r and returns a scanner for it that ignores errors.
 func (lexerDefinition) Lex(file string, r io.Reader) (lexer.Lexer, error) {
 	src, err := io.ReadAll(r)
-	return newScanner(file, string(src), func(Error) {}), err
+	return newScanner(file, string(src), ignoreError), err
 }
+
+// ignoreError is the report function of a scanner whose errors do not matter.
+func ignoreError(Error) {}
 
 // A scanner splits source text into tokens. It reports and skips characters that cannot start a token.
 type scanner struct {
@@ -54,7 +60,10 @@ type scanner struct {
 // positions.
 func newScanner(file, src string, report func(Error)) *scanner {
 	s := &scanner{src: src, pos: Position{Filename: file, Line: 1, Column: 1}, report: report}
-	s.pos.Offset = len(src) - len(strings.TrimPrefix(src, "\ufeff"))
+	const byteOrderMark = "\ufeff"
+	if strings.HasPrefix(src, byteOrderMark) {
+		s.pos.Offset = len(byteOrderMark)
+	}
 	return s
 }
 
@@ -64,32 +73,38 @@ func (s *scanner) Next() (lexer.Token, error) {
 	for s.pos.Offset < len(s.src) && !s.stopped {
 		start, rest := s.pos, s.src[s.pos.Offset:]
 		kind, n := scanToken(rest)
-		// Here, lexer.EOF means that no token starts at this character.
-		if kind != lexer.EOF {
-			s.advance(rest[:n])
-			t := lexer.Token{Type: kind, Value: rest[:n], Pos: start}
-			checked := t
-			if kind == numberToken && isScaled(t.Value, rest[n:]) { // the "k" of "320k" is not a unit
-				checked.Value = t.Value[:n-1]
-			}
-			if e := checkToken(checked, Span{Pos: start, EndPos: s.pos}); e != nil {
-				s.report(*e)
-			}
-			return t, nil
-		}
-		// Skip all consecutive characters that cannot start a token, and report them as one error.
-		_, n = utf8.DecodeRuneInString(rest)
-		for n < len(rest) && rest[n] != '\n' {
-			if kind, _ := scanToken(rest[n:]); kind != lexer.EOF {
-				break
-			}
-			_, w := utf8.DecodeRuneInString(rest[n:])
-			n += w
+		if kind == noToken {
+			s.skipInvalid()
+			continue
 		}
 		s.advance(rest[:n])
-		s.report(*characterError(rest[:n], Span{Pos: start, EndPos: s.pos}))
+		t := lexer.Token{Type: kind, Value: rest[:n], Pos: start}
+		checked := t
+		if kind == numberToken && isScaled(t.Value, rest[n:]) { // the "k" of "320k" is not a unit
+			checked.Value = t.Value[:n-1]
+		}
+		if e := checkToken(checked, Span{Pos: start, EndPos: s.pos}); e != nil {
+			s.report(*e)
+		}
+		return t, nil
 	}
 	return lexer.EOFToken(s.pos), nil
+}
+
+// skipInvalid skips the next character, which cannot start a token, and all such characters directly after it. It
+// reports them as one error.
+func (s *scanner) skipInvalid() {
+	start, rest := s.pos, s.src[s.pos.Offset:]
+	_, n := utf8.DecodeRuneInString(rest)
+	for n < len(rest) && rest[n] != '\n' {
+		if kind, _ := scanToken(rest[n:]); kind != noToken {
+			break
+		}
+		_, size := utf8.DecodeRuneInString(rest[n:])
+		n += size
+	}
+	s.advance(rest[:n])
+	s.report(*characterError(rest[:n], Span{Pos: start, EndPos: s.pos}))
 }
 
 // advance moves the scanner's offset, line and column past text.
@@ -104,7 +119,7 @@ func (s *scanner) advance(text string) {
 }
 
 // scanToken returns the type and the length in bytes of the token at the start of s, which must not be
-// empty. The type is lexer.EOF if no token starts there.
+// empty. The type is noToken if no token starts there.
 func scanToken(s string) (lexer.TokenType, int) {
 	n := 1
 	switch c := s[0]; {
@@ -120,7 +135,7 @@ func scanToken(s string) (lexer.TokenType, int) {
 	case isDigit(c):
 		n = numberLength(s)
 		// A word such as "2oo3" (two out of three) starts with a digit, but is not a number.
-		if votePrefix(s[:n]) > 0 {
+		if isVoteWord(s[:n]) {
 			return nameToken, n
 		}
 		return numberToken, n
@@ -135,7 +150,7 @@ func scanToken(s string) (lexer.TokenType, int) {
 	if n := currencySignLength(s); n > 0 {
 		return punctToken, n
 	}
-	return lexer.EOF, 0
+	return noToken, 0
 }
 
 // stringLength returns the length in bytes of the quoted string at the start of s, including the quotes.

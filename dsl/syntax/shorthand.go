@@ -20,18 +20,18 @@ const indentedComponent = "component:"
 // else comes next.
 func (p *parser) bareComponent() Statement {
 	r := reader{PeekingLexer: p.lex}
-	first, sign, next := *p.lex.Peek(), r.after(1), r.after(2)
-	c := &Component{Kind: "component", Name: &Name{Span: extent(first), Text: first.Value}}
+	first, sign, next := *p.lex.Peek(), r.peekAt(1), r.peekAt(2)
+	c := &Component{Kind: "component", Name: &Name{Span: spanOf(first), Text: first.Value}}
 	isPercentage := next.Type == numberToken && strings.HasSuffix(next.Value, "%")
+	nextEndsLine := r.peekAt(3).Pos.Line != next.Pos.Line
 	switch {
-	case r.word() == "" || p.last().Pos.Line == first.Pos.Line: // not a name, or not first on its line
+	case r.peekWord() == "" || p.lastConsumed().Pos.Line == first.Pos.Line: // not a name, or not first on its line
 		return nil
-		// The percentage must be the last token on its line.
-	case sign.Value == "=" && isPercentage && r.after(3).Pos.Line != next.Pos.Line:
+	case sign.Value == "=" && isPercentage && nextEndsLine:
 		p.lex.Next() // the name
 		p.lex.Next() // the "="
 		value := p.lex.Next()
-		at := Span{Pos: next.Pos, EndPos: extent(*value).EndPos}
+		at := Span{Pos: next.Pos, EndPos: spanOf(*value).EndPos}
 		availability := &Availability{Kind: "availability", Value: &Number{Span: at, Text: next.Value}}
 		availability.Span = at
 		c.Clauses = []Clause{availability}
@@ -52,11 +52,11 @@ func (p *parser) bareComponent() Statement {
 func (p *parser) leadingShare(clauses *[]Clause) bool {
 	r := reader{PeekingLexer: p.lex}
 	share := *p.lex.Peek()
-	if !strings.HasSuffix(share.Value, "%") || r.after(1).Value != "needs" {
+	if !strings.HasSuffix(share.Value, "%") || r.peekAt(1).Value != "needs" {
 		return false
 	}
 	p.lex.Next()
-	c := p.clause(bodies["service"]["needs"])
+	c := p.clause(bodyRules["service"]["needs"])
 	needs, ok := c.(*Needs)
 	if !ok {
 		return true
@@ -64,14 +64,14 @@ func (p *parser) leadingShare(clauses *[]Clause) bool {
 	// Give the percentage to each dependency that has no "hits" of its own.
 	for _, need := range needs.Items {
 		if need.Hits == nil {
-			need.Hits = &Number{Span: extent(share), Text: share.Value}
+			need.Hits = &Number{Span: spanOf(share), Text: share.Value}
 			need.Pos = share.Pos
 		}
 	}
 	needs.Pos = share.Pos
 	// The printer must keep this notation. Replace any stored tokens with tokens that include the percentage.
-	needs.words = nil
-	p.keepWording(needs, share.Pos)
+	needs.sourceTokens = nil
+	p.storeSourceTokens(needs, share.Pos)
 	*clauses = append(*clauses, needs)
 	return true
 }
@@ -89,7 +89,7 @@ func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Cl
 		return false
 	}
 	// Find the last "demand" in the previous clause, not counting the keyword of that clause.
-	tokens := p.since(began)
+	tokens := p.tokensSince(began)
 	i := len(tokens) - 1
 	for i > 0 && tokens[i].Value != "demand" {
 		i--
@@ -103,12 +103,13 @@ func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Cl
 	p.lex.LoadCheckpoint(began)
 	if read := rules[p.lex.Peek().Value]; read != nil && p.lex.Peek() != demand {
 		// Disguise the word as a closing brace, so that the clause ends there.
-		demand.Value, demand.Type = "}", punctToken
+		original := *demand
+		*demand = lexer.Token{Type: punctToken, Value: "}", Pos: original.Pos}
 		c, err := read(p.lex)
-		demand.Value, demand.Type = "demand", nameToken
+		*demand = original
 		if err == nil && p.lex.Peek() == demand {
-			if p.lastSynonym >= c.Extent().Pos.Offset { // c contains a synonym, which the printer must keep
-				p.keepWording(c, c.Extent().Pos)
+			if p.hasSynonymSince(c.Extent().Pos) { // the printer must keep the synonym
+				p.storeSourceTokens(c, c.Extent().Pos)
 			}
 			clauses[len(clauses)-1] = c
 			return true

@@ -99,25 +99,43 @@ var qualifiers = map[string]string{
 	"detect":      "proof",
 }
 
-// qualifiedAt returns a synonym that drops an adjective at the start of tokens. For example, "manual failover" gives a
-// synonym that is read as "switch". It returns nil unless the first token is one of the qualifiers of the second.
+// qualifiedAt returns a list of one synonym, which drops an adjective at the start of tokens. For example,
+// "manual failover" gives a synonym that is read as "switch". It returns nil unless the first token is one of the
+// qualifiers of the second.
 func qualifiedAt(tokens []lexer.Token) []Synonym {
 	i := skipSpaces(tokens, 1)
-	if i >= len(tokens) || tokens[0].Type != nameToken || tokens[i].Pos.Line != tokens[0].Pos.Line {
+	if i >= len(tokens) {
 		return nil
 	}
-	word := tokens[i].Value
-	// The word may be a synonym for the keyword that has the qualifiers, as "failover" is for "switch".
-	keyword := word
-	for _, syn := range Synonyms {
-		if first, _, _ := strings.Cut(syn.Typed, " "); first == word && qualifiers[word] == "" {
-			keyword, _, _ = strings.Cut(syn.Read, " ")
+	adjective, noun := tokens[0], tokens[i]
+	if adjective.Type != nameToken || noun.Pos.Line != adjective.Pos.Line {
+		return nil
+	}
+	keyword := qualifiedKeyword(noun.Value)
+	if !slices.Contains(strings.Fields(qualifiers[keyword]), adjective.Value) {
+		return nil
+	}
+	return []Synonym{{Typed: adjective.Value + " " + noun.Value, Read: keyword}}
+}
+
+// qualifiedKeyword returns the keyword under which to look up word in qualifiers. That is word itself, unless it has no
+// entry there and starts a synonym. For example, "failover" gives "switch". Of several such synonyms, the last counts.
+func qualifiedKeyword(word string) string {
+	if qualifiers[word] != "" {
+		return word
+	}
+	for _, syn := range slices.Backward(Synonyms) {
+		if firstWord(syn.Typed) == word {
+			return firstWord(syn.Read)
 		}
 	}
-	if qualifiers[keyword] == "" || !matches(tokens[0], qualifiers[keyword]) {
-		return nil
-	}
-	return []Synonym{{Typed: tokens[0].Value + " " + word, Read: keyword}}
+	return word
+}
+
+// firstWord returns text up to its first space.
+func firstWord(text string) string {
+	word, _, _ := strings.Cut(text, " ")
+	return word
 }
 
 // statementSynonyms maps each alternative keyword of a statement to the standard keyword.
@@ -151,13 +169,13 @@ func opensDomain(word string) bool { return word == "domain" || statementSynonym
 // placeholder, such as "for _", counts only if that word is also a clause keyword.
 func (r *reader) atSynonym() bool {
 	return slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
-		first, rest, more := strings.Cut(syn.Typed, " ")
-		second, _, _ := strings.Cut(rest, " ")
+		first, rest, hasSecond := strings.Cut(syn.Typed, " ")
 		if !r.is(first) {
 			return false
 		}
+		second := firstWord(rest)
 		isKeywordWithValue := second == "_" && isClauseWord(first)
-		return !more || isKeywordWithValue || second == r.after(1).Value
+		return !hasSecond || isKeywordWithValue || second == r.peekAt(1).Value
 	})
 }
 
@@ -175,27 +193,27 @@ func opensBySynonym(word, name, next lexer.Token) bool {
 	return continuesHead && !isStatement(name.Value) && !isClauseWord(name.Value)
 }
 
-// retryWithSynonyms tries to recover from the error err, which the function read returned. That function parses a
-// statement or clause from the checkpoint start. retryWithSynonyms replaces a synonym at the error and calls the
-// function again, for as long as each attempt gets further. It returns the remaining error, or nil.
-func (p *parser) retryWithSynonyms(start lexer.Checkpoint, err error, read func() error) error {
+// readWithSynonyms parses a statement or clause with the rule read. The lexer of p must be at the checkpoint start.
+// After an error, it replaces a synonym at the error and parses again, for as long as each attempt gets further. It
+// returns the node and the error of the attempt that got furthest.
+func readWithSynonyms[N Node](p *parser, start lexer.Checkpoint, read rule[N]) (N, error) {
 	const maxSubstitutions = 20
+	node, err := read(p.lex)
 	for n := 0; err != nil && n < maxSubstitutions; n++ {
-		at := p.errorToken(err)
-		undo := p.substitute(start, at)
+		stoppedAt := p.errorToken(err)
+		undo := p.substitute(start, stoppedAt)
 		if undo == nil {
-			return err
+			break
 		}
-		next := read() // the error of the new attempt
-		if next != nil && p.errorToken(next).Pos.Offset <= at.Pos.Offset {
+		node, err = read(p.lex)
+		if err != nil && p.errorToken(err).Pos.Offset <= stoppedAt.Pos.Offset {
 			// That did not help. Restore the tokens, and parse them again to restore the node.
 			undo()
 			p.lex.LoadCheckpoint(start)
-			return read()
+			return read(p.lex)
 		}
-		err = next
 	}
-	return err
+	return node, err
 }
 
 // errorToken returns the token at which an error stopped the parser.
@@ -209,49 +227,54 @@ func (p *parser) errorToken(err error) lexer.Token {
 	return *p.lex.Peek()
 }
 
+// maxSynonymTokens is the length of the longest synonym that can be matched, in tokens.
+const maxSynonymTokens = 16
+
 // substitute looks for a synonym that includes the unexpected token, and overwrites it with its standard wording. It
 // also turns a needless comma at the token into a space. After either change, it rewinds the lexer to start, and
 // returns a function that restores the tokens. Otherwise it changes nothing and returns nil.
 func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (undo func()) {
-	const ahead = 16 // the length of the longest synonym that can be matched, in tokens
 	here := p.lex.MakeCheckpoint()
-	defer func() {
-		if undo == nil {
-			p.lex.LoadCheckpoint(here)
-		}
-	}()
 	// Collect the tokens from start to a little past the error, because a synonym can extend beyond it.
-	for n := 0; n < ahead && !p.lex.Peek().EOF(); n++ {
+	for n := 0; n < maxSynonymTokens && !p.lex.Peek().EOF(); n++ {
 		p.lex.Next()
 	}
-	tokens := p.since(start) // shares its memory with the lexer
+	tokens := p.tokensSince(start) // shares its memory with the lexer
 	p.lex.LoadCheckpoint(start)
 
-	// Find the index of the unexpected token.
+	changedAt, original := rewriteAround(tokens, unexpected)
+	if original == nil {
+		p.lex.LoadCheckpoint(here)
+		return nil
+	}
+	previous := p.lastSynonym
+	p.lastSynonym = max(previous, original[0].Pos.Offset)
+	return func() {
+		copy(tokens[changedAt:], original)
+		p.lastSynonym = previous
+	}
+}
+
+// rewriteAround overwrites a needless comma or a synonym at the unexpected token, which is one of tokens. It returns
+// the index of the first token that it changed, and a copy of the tokens that were there. That copy is nil if it found
+// nothing to change.
+func rewriteAround(tokens []lexer.Token, unexpected lexer.Token) (changedAt int, original []lexer.Token) {
 	at, _ := slices.BinarySearchFunc(tokens, unexpected.Pos.Offset, func(t lexer.Token, offset int) int {
 		return t.Pos.Offset - offset
 	})
-	for at < len(tokens) && tokens[at].Type == spaceToken {
-		at++
-	}
+	at = skipSpaces(tokens, at)
 	if at == len(tokens) || tokens[at].Pos.Offset != unexpected.Pos.Offset {
-		return nil
+		return 0, nil
 	}
 
-	previous := p.lastSynonym // the source offset of the synonym that was replaced before
 	if i := commaBeforeKeyword(tokens, at); i > 0 {
 		comma := tokens[i]
-		tokens[i].Type = spaceToken
-		tokens[i].Value = " "
-		p.lastSynonym = max(previous, comma.Pos.Offset)
-		return func() {
-			tokens[i] = comma
-			p.lastSynonym = previous
-		}
+		tokens[i] = lexer.Token{Type: spaceToken, Value: " ", Pos: comma.Pos}
+		return i, []lexer.Token{comma}
 	}
 
 	// Try the synonyms that start at the unexpected token, then those that start earlier and reach it.
-	for i := at; i >= 0 && at-i < ahead; i-- {
+	for i := at; i >= 0 && at-i < maxSynonymTokens; i-- {
 		for _, synonym := range slices.Concat(qualifiedAt(tokens[i:]), Synonyms) {
 			length, values := synonym.match(tokens[i:])
 			end := i + length
@@ -261,53 +284,54 @@ func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (und
 			if !includesUnexpected || deletesKeyword {
 				continue
 			}
-			old := slices.Clone(tokens[i:end])
-			if !synonym.overwrite(tokens[i:end], values) {
-				continue
-			}
-			p.lastSynonym = max(previous, old[0].Pos.Offset)
-			return func() {
-				copy(tokens[i:], old)
-				p.lastSynonym = previous
+			typed := slices.Clone(tokens[i:end])
+			if synonym.overwrite(tokens[i:end], values) {
+				return i, typed
 			}
 		}
 	}
-	return nil
+	return 0, nil
 }
 
 // commaBeforeKeyword returns the index of a comma, at or just before tokens[at], that is followed by the
 // keyword of a clause or option. It returns -1 if there is none.
 func commaBeforeKeyword(tokens []lexer.Token, at int) int {
-	// skip returns the index of the nearest token after i (step 1) or before i (step -1) that is not a space.
-	skip := func(i, step int) int {
-		i += step
-		for i > 0 && i < len(tokens) && tokens[i].Type == spaceToken {
-			i += step
-		}
-		return i
-	}
 	// The candidate for the comma is the token before tokens[at], or tokens[at] itself.
-	comma, next := skip(at, -1), at
+	comma, next := indexBefore(tokens, at), at
 	if tokens[at].Value == "," {
-		comma, next = at, skip(at, 1)
+		comma, next = at, skipSpaces(tokens, at+1)
 	}
 	// In ", maintenance every", the parser reads "maintenance" as a name, so the error is at "every". The candidate is
 	// then the keyword of a clause, and the comma is one token further back.
 	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil {
-		comma, next = skip(comma, -1), comma
+		comma, next = indexBefore(tokens, comma), comma
 	}
-	if comma < 0 || next == len(tokens) || tokens[comma].Value != "," || !continuesClause(tokens[next].Value) {
+	if comma < 0 || next == len(tokens) {
+		return -1
+	}
+	if tokens[comma].Value != "," || !continuesClause(tokens[next].Value) {
 		return -1
 	}
 	return comma
 }
 
+// indexBefore returns the index of the last token before tokens[i] that is not a space. The result is 0 if there are
+// only spaces before it, and -1 if i is 0.
+func indexBefore(tokens []lexer.Token, i int) int {
+	i--
+	for i > 0 && tokens[i].Type == spaceToken {
+		i--
+	}
+	return i
+}
+
 // continuesClause reports whether a word starts or continues a clause, or is the first word of a synonym.
 func continuesClause(word string) bool {
-	return isClauseWord(word) || bodiesWith(word) != nil || slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
-		first, _, _ := strings.Cut(syn.Typed, " ")
-		return first == word && nameLength(word) > 0 // a word, and not a sign such as ">"
-	})
+	if isClauseWord(word) || bodiesWith(word) != nil {
+		return true
+	}
+	isWord := nameLength(word) > 0 // and not a sign such as ">"
+	return isWord && slices.ContainsFunc(Synonyms, func(syn Synonym) bool { return firstWord(syn.Typed) == word })
 }
 
 // match compares the start of tokens with syn.Typed. It returns the number of tokens that match, or 0 if
@@ -381,44 +405,12 @@ func skipSpaces(tokens []lexer.Token, i int) int {
 // Unused tokens become spaces. It changes nothing and returns false if syn.Read needs more tokens than
 // there are, counting spaces.
 func (syn *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool {
-	// The new words take the positions of the typed words before the first placeholder, so that errors point there.
-	var positions []lexer.Position
-	prefix, _, _ := strings.Cut(syn.Typed, "_")
-	for _, t := range tokens {
-		if t.Type != spaceToken && len(positions) < len(strings.Fields(prefix)) {
-			positions = append(positions, t.Pos)
-		}
-	}
-
-	var replacement []lexer.Token
-	at := tokens[0].Pos // the position for the next new word
-	for word := range strings.FieldsSeq(syn.Read) {
-		if word[0] == '_' {
-			value := values[0]
-			values = values[1:]
-			replacement = append(replacement, value...)
-			// Words after a value take the position of its end.
-			at = extent(value[len(value)-1]).EndPos
-			positions = nil
-			continue
-		}
-		if len(positions) > 0 {
-			at = positions[0]
-			positions = positions[1:]
-		}
-		kind := punctToken
-		if isDigit(word[0]) {
-			kind = numberToken
-		} else if nameLength(word) > 0 {
-			kind = nameToken
-		}
-		replacement = append(replacement, lexer.Token{Type: kind, Value: word, Pos: at})
-	}
+	replacement := syn.standardTokens(tokens, values)
 	if len(replacement) > len(tokens) {
 		return false
 	}
 
-	end := extent(tokens[len(tokens)-1]).EndPos
+	end := spanOf(tokens[len(tokens)-1]).EndPos
 	copy(tokens, replacement)
 	for i := len(replacement); i < len(tokens); i++ {
 		tokens[i] = lexer.Token{Type: spaceToken, Value: " ", Pos: end}
@@ -426,21 +418,68 @@ func (syn *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool
 	return true
 }
 
-// keepWording stores in the statement or clause n the tokens that the user typed, so that the printer can keep any
-// synonyms. It does nothing for any other kind of node. The parser's own tokens may have been overwritten, so it scans
-// the source again, from the given position up to the next token.
-func (p *parser) keepWording(n any, from Position) {
+// standardTokens returns the tokens of syn.Read, with its placeholders filled from values. typed holds the tokens that
+// matched syn.Typed.
+//
+// The new words get source positions, so that errors can point at them. The words before the first placeholder take the
+// positions of the typed words, one by one. If those run out, the last is used again. A word after a placeholder takes
+// the position at which that value ends.
+func (syn *Synonym) standardTokens(typed []lexer.Token, values [][]lexer.Token) []lexer.Token {
+	beforePlaceholder, _, _ := strings.Cut(syn.Typed, "_")
+	leadingWords := len(strings.Fields(beforePlaceholder))
+	var positions []lexer.Position
+	for _, t := range typed {
+		if t.Type != spaceToken && len(positions) < leadingWords {
+			positions = append(positions, t.Pos)
+		}
+	}
+
+	var tokens []lexer.Token
+	at := typed[0].Pos // the position for the next new word
+	for word := range strings.FieldsSeq(syn.Read) {
+		if word[0] == '_' {
+			value := values[0]
+			values = values[1:]
+			tokens = append(tokens, value...)
+			at = spanOf(value[len(value)-1]).EndPos
+			positions = nil
+			continue
+		}
+		if len(positions) > 0 {
+			at = positions[0]
+			positions = positions[1:]
+		}
+		tokens = append(tokens, lexer.Token{Type: tokenTypeOf(word), Value: word, Pos: at})
+	}
+	return tokens
+}
+
+// tokenTypeOf returns the type of token for a word in the standard wording of a synonym.
+func tokenTypeOf(word string) lexer.TokenType {
+	switch {
+	case isDigit(word[0]):
+		return numberToken
+	case nameLength(word) > 0:
+		return nameToken
+	}
+	return punctToken
+}
+
+// storeSourceTokens stores in the statement or clause n the tokens that the user typed, so that the printer can keep
+// any synonyms. It does nothing for any other kind of node. The parser's own tokens may have been overwritten, so it
+// scans the source again, from the given position up to the next token.
+func (p *parser) storeSourceTokens(n any, from Position) {
 	node, ok := n.(worded)
 	if !ok {
 		return
 	}
 	end := p.lex.Peek().Pos.Offset
-	// The lexer holds only one batch of tokens. At its end, the next token in the source is p.follow.
+	// The lexer holds only one batch of tokens. At its end, the next token in the source is p.afterBatch.
 	if p.lex.Peek().EOF() {
-		end = p.follow.Pos.Offset
+		end = p.afterBatch.Pos.Offset
 	}
-	s := scanner{src: p.src[:end], pos: from, report: func(Error) {}}
-	words := node.original().words // any tokens that were stored earlier
+	s := scanner{src: p.src[:end], pos: from, report: ignoreError}
+	words := node.original().sourceTokens // any tokens that were stored earlier
 	for t, _ := s.Next(); !t.EOF(); t, _ = s.Next() {
 		if t.Type != spaceToken && t.Type != commentToken {
 			words = append(words, t)
@@ -450,12 +489,12 @@ func (p *parser) keepWording(n any, from Position) {
 	if last := len(words) - 1; last > 0 && (words[last].Value == "{" || words[last].Value == ",") {
 		words = words[:last]
 	}
-	node.original().words = words
+	node.original().sourceTokens = words
 }
 
 // Typed returns the first word of a statement as the user wrote it, which can be a synonym such as "zone".
 func Typed(s Statement) string {
-	if words := s.(worded).original().words; words != nil {
+	if words := s.(worded).original().sourceTokens; words != nil {
 		return words[0].Value
 	}
 	word, _ := Declares(s)

@@ -33,25 +33,17 @@ func (r *reader) overPhrase() *overPhrase {
 	here := r.MakeCheckpoint()
 	start := r.Peek().Pos
 	phrase := &overPhrase{}
-	// skip adds the next token to the phrase if it is one of the space-separated words, and reports whether it did.
-	skip := func(words string) bool {
-		if !matches(*r.Peek(), words) {
-			return false
-		}
-		phrase.words = append(phrase.words, r.Next().Value)
-		return true
-	}
-	comparatives := "over above longer" // the words that can come before the length
-	ignoring := skip("ignore ignoring exclude excluding except without")
+	comparatives := []string{"over", "above", "longer"} // the words that can come before the length
+	ignoring := phrase.acceptWord(r, "ignore", "ignoring", "exclude", "excluding", "except", "without")
 	if ignoring {
-		comparatives = "under below shorter"
+		comparatives = []string{"under", "below", "shorter"}
 	}
-	counting := matches(*r.Peek(), "count counting only")
-	// Skip any filler words, as in "counting only outages".
-	for skip("count counting only outages downtime") {
+	counting := r.isAny("count", "counting", "only")
+	for phrase.acceptWord(r, "count", "counting", "only", "outages", "downtime") {
+		// These are filler words, as in "counting only outages".
 	}
-	if skip(comparatives) {
-		skip("than")
+	if phrase.acceptWord(r, comparatives...) {
+		phrase.acceptWord(r, "than")
 		if length, err := r.quantity(); err == nil {
 			phrase.Span = r.span(start)
 			phrase.length = length
@@ -65,15 +57,24 @@ func (r *reader) overPhrase() *overPhrase {
 	return nil
 }
 
-// overBeforeBound returns an error if an overPhrase comes next, between the name of a measure and its comparison. It
-// then also reads the comparison, to show it in the help. Otherwise it reads nothing and returns nil.
-func (r *reader) overBeforeBound(name *Name) *Error {
+// acceptWord moves the next token of r to the phrase if it is one of the given words, and reports whether it did.
+func (o *overPhrase) acceptWord(r *reader, words ...string) bool {
+	if !r.isAny(words...) {
+		return false
+	}
+	o.words = append(o.words, r.Next().Value)
+	return true
+}
+
+// rejectOverBeforeBound returns an error if an overPhrase comes next, between the name of a measure and its comparison.
+// It then also reads the comparison, to show it in the help. Otherwise it reads nothing and returns nil.
+func (r *reader) rejectOverBeforeBound(name *Name) *Error {
 	phrase := r.overPhrase()
 	if phrase == nil {
 		return nil
 	}
 	m := &Measure{Name: name}
-	if matches(*r.Peek(), ">= <= > <") {
+	if r.isAny(">=", "<=", ">", "<") {
 		m.Op = r.Next().Value
 		if bound, err := r.quantity(); err == nil {
 			m.Bound = bound
@@ -82,29 +83,24 @@ func (r *reader) overBeforeBound(name *Name) *Error {
 	e := r.overError(phrase, m)
 	// Offer a fix that moves the phrase, in its valid wording, to after the comparison.
 	if phrase.mustBeMinimum && m.Bound != nil {
-		e.Edit = Edit{Span: r.span(phrase.Pos), Text: m.Op + " " + text(m.Bound) + " " + phrase.threshold()}
+		e.Edit = Edit{Span: r.span(phrase.Pos), Text: m.Op + " " + flatText(m.Bound) + " " + phrase.minimumWording()}
 	}
 	return e
 }
 
-// overAfterBound reads an overPhrase that follows the comparison m, and returns the error for it. If the phrase can
-// only mean a minimum outage length, the error has an edit with the valid wording. Without a phrase, it reads nothing
-// and returns nil.
+// rejectOverAfterBound reads an overPhrase that follows the comparison m, and returns the error for it. If the phrase
+// can only mean a minimum outage length, the error has an edit with the valid wording. Without a phrase, it reads
+// nothing and returns nil.
 //
 // The checkpoint from is the start of m. The flag failed says that m could not be parsed. That attempt may already
 // have consumed the "counting" that begins the phrase.
-func (r *reader) overAfterBound(m *Measure, from lexer.Checkpoint, failed bool) *Error {
+func (r *reader) rejectOverAfterBound(m *Measure, from lexer.Checkpoint, failed bool) *Error {
 	here := r.MakeCheckpoint()
-	if failed {
-		// Go back, and look for "counting" on the line of the comparison.
-		r.LoadCheckpoint(from)
-		line := r.Peek().Pos.Line
-		for !r.is("counting") && r.Peek().Pos.Line == line && !r.Peek().EOF() {
-			r.Next()
-		}
-	}
 	var phrase *overPhrase
-	if !failed || r.is("counting") {
+	if failed {
+		r.LoadCheckpoint(from)
+		phrase = r.countingPhraseOnLine()
+	} else {
 		phrase = r.overPhrase()
 	}
 	if phrase == nil {
@@ -113,14 +109,27 @@ func (r *reader) overAfterBound(m *Measure, from lexer.Checkpoint, failed bool) 
 	}
 	e := r.overError(phrase, m)
 	if phrase.mustBeMinimum {
-		e.Edit = Edit{Span: phrase.Span, Text: phrase.threshold()}
+		e.Edit = Edit{Span: phrase.Span, Text: phrase.minimumWording()}
 	}
 	return e
 }
 
-// overAfterShorthand reads an overPhrase that follows a requirement such as "slo shop 99.9%", and returns an error
-// whose help shows the requirement in its full form. Without a phrase, it reads nothing and returns nil.
-func (r *reader) overAfterShorthand(m *Measure) *Error {
+// countingPhraseOnLine skips to the word "counting", or else past the current line. If "counting" then comes next and
+// starts an overPhrase, it reads and returns that phrase. Otherwise it returns nil.
+func (r *reader) countingPhraseOnLine() *overPhrase {
+	line := r.Peek().Pos.Line
+	for !r.is("counting") && r.Peek().Pos.Line == line && !r.Peek().EOF() {
+		r.Next()
+	}
+	if !r.is("counting") {
+		return nil
+	}
+	return r.overPhrase()
+}
+
+// rejectOverAfterShorthand reads an overPhrase that follows a requirement such as "slo shop 99.9%", and returns an
+// error whose help shows the requirement in its full form. Without a phrase, it reads nothing and returns nil.
+func (r *reader) rejectOverAfterShorthand(m *Measure) *Error {
 	phrase := r.overPhrase()
 	if phrase == nil {
 		return nil
@@ -131,18 +140,21 @@ func (r *reader) overAfterShorthand(m *Measure) *Error {
 		full = "require availability >= " + brief(m.Bound)
 	}
 	if phrase.mustBeMinimum {
-		e.Help = fmt.Sprintf("To ignore short outages, write `%s`.", full+" "+phrase.threshold())
+		e.Help = fmt.Sprintf("To ignore short outages, write `%s`.", full+" "+phrase.minimumWording())
 	} else {
-		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), full+" in "+brief(phrase.length)+" with 95%")
+		e.Help = windowHelp(phrase.length, full+" in "+brief(phrase.length)+" with 95%")
 	}
 	return e
 }
 
-// windowHelp is the format of a help text. Its arguments are a text such as "30-day windows", and an example.
-const windowHelp = "For an SLO over %s, say how many of the windows must meet it: `%s`."
+// windowHelp returns the help for a requirement over time windows of the given length. example shows the valid wording.
+func windowHelp(length Quantity, example string) string {
+	return fmt.Sprintf("For an SLO over %s, say how many of the windows must meet it: `%s`.",
+		describeWindows(length), example)
+}
 
-// threshold returns the valid wording for a minimum outage length, such as "counting outages over 5m".
-func (o *overPhrase) threshold() string { return "counting outages over " + text(o.length) }
+// minimumWording returns the valid wording for a minimum outage length, such as "counting outages over 5m".
+func (o *overPhrase) minimumWording() string { return "counting outages over " + flatText(o.length) }
 
 // overError returns the error for a phrase in the comparison m. Its help shows the valid way to write a minimum outage
 // length or a time window, whichever the phrase and the measure suggest. All fields of m except Name may be empty.
@@ -163,8 +175,8 @@ func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
 	share := "95%"
 	if m.Confidence != nil {
 		share = brief(m.Confidence)
-	} else if r.is("with") && r.after(1).Type == numberToken {
-		share = r.after(1).Value
+	} else if r.is("with") && r.peekAt(1).Type == numberToken {
+		share = r.peekAt(1).Value
 	}
 	_, isLiteral := m.Bound.(*Number) // the bound is a literal such as "43m", and not a rate such as "43m/mo"
 	countsOutages := measure == model.Downtime || measure == model.Outages
@@ -179,13 +191,13 @@ func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
 		if isLiteral {
 			budget = brief(m.Bound)
 		}
-		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), "<= "+budget+"/"+length+" with "+share)
+		e.Help = windowHelp(phrase.length, "<= "+budget+"/"+length+" with "+share)
 	case measure == model.Outages && isLiteral:
 		e.Help = fmt.Sprintf("To limit the average number of outages, write a rate: `%s`.", comparison+"/"+length)
 	case measure.TakesTime(), measure == model.Durability, measure == model.DataLoss: // as in "reliability(30d)"
 		e.Help = fmt.Sprintf("Put the time in parentheses: `%s`.", m.Name.Text+"("+length+") "+comparison)
 	case mayBeAvailability(measure):
-		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), comparison+" in "+length+" with "+share)
+		e.Help = windowHelp(phrase.length, comparison+" in "+length+" with "+share)
 	default:
 		e.Help = fmt.Sprintf("Remove it, because `%s` does not take a time window.", measure)
 	}
@@ -206,9 +218,9 @@ func shorterThanDay(q Quantity) bool {
 	return ok && slices.Contains(timeUnits[:slices.Index(timeUnits, "d")], n.Terms()[0].Unit)
 }
 
-// windows describes time windows of the given length for a message: "30-day windows" for a literal with one unit from
-// minutes to years, and otherwise text such as "windows of 1h30m".
-func windows(length Quantity) string {
+// describeWindows describes time windows of the given length for a message: "30-day windows" for a literal with one
+// unit from minutes to years, and otherwise text such as "windows of 1h30m".
+func describeWindows(length Quantity) string {
 	units := map[string]string{"m": "minute", "h": "hour", "d": "day", "w": "week", "mo": "month", "y": "year"}
 	if n, ok := length.(*Number); ok {
 		if terms := n.Terms(); len(terms) == 1 && units[terms[0].Unit] != "" {
@@ -236,13 +248,13 @@ func (r *reader) windowInWords(q *Require) (err error) {
 		m.Window = &Number{Span: per.Unit.Span, Text: cmp.Or(per.Count, "1") + per.Unit.Text}
 	case r.firstOnLine(): // the next token is on another line
 		return nil
-	case adverbs[t.Value] != "": // such as "monthly"
-		length := adverbs[r.Next().Value] // a unit such as "mo", or a length such as "2w"
+	case frequencyAdverbs[t.Value] != "": // such as "monthly"
+		length := frequencyAdverbs[r.Next().Value] // a unit such as "mo", or a length such as "2w"
 		if !isDigit(length[0]) {
 			length = "1" + length
 		}
-		m.Window = &Number{Span: extent(t), Text: length}
-	case r.after(1).Type == numberToken && r.is("over"):
+		m.Window = &Number{Span: spanOf(t), Text: length}
+	case r.peekAt(1).Type == numberToken && r.is("over"):
 		r.Next()
 		length, err := r.time()
 		if err != nil || shorterThanDay(length) {
@@ -253,8 +265,8 @@ func (r *reader) windowInWords(q *Require) (err error) {
 	default:
 		return nil
 	}
-	q.keepTyped() // print the requirement in the user's own words
-	if m.Confidence == nil && r.take("with") {
+	q.printAsTyped() // print the requirement in the user's own words
+	if m.Confidence == nil && r.accept("with") {
 		m.Confidence, err = r.quantity()
 	}
 	m.EndPos = r.RawPeek().Pos
@@ -270,17 +282,16 @@ func isShare(q Quantity) bool {
 // excludingMaintenance reads a phrase such as "excluding planned maintenance", if one comes next. It then sets
 // q.Measure.NoMaintenance, and marks q to be printed in the user's own words.
 func (r *reader) excludingMaintenance(q *Require) {
-	last := 1 // how many tokens ahead the word "maintenance" should be
-	if matches(r.after(1), "planned scheduled announced") {
-		last = 2
+	maintenanceAt := 1 // how many tokens ahead the word "maintenance" should be
+	if isAnyOf(r.peekAt(1), "planned", "scheduled", "announced") {
+		maintenanceAt = 2
 	}
-	if !matches(*r.Peek(), "excluding exclude excludes except ignoring without") || r.after(last).Value != "maintenance" {
+	excludes := r.isAny("excluding", "exclude", "excludes", "except", "ignoring", "without")
+	if !excludes || r.peekAt(maintenanceAt).Value != "maintenance" {
 		return
 	}
-	for range last + 1 {
-		r.Next()
-	}
-	q.keepTyped()
+	r.skip(maintenanceAt + 1)
+	q.printAsTyped()
 	q.Measure.NoMaintenance = true
 	q.Measure.EndPos = r.RawPeek().Pos
 }

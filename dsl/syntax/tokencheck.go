@@ -90,7 +90,7 @@ func checkComment(text string, at Span) *Error {
 		// If only a number follows, "n // 2" may be meant as a division, so no edit is offered.
 		operand, _, _ := strings.Cut(rest, "#")
 		operand = strings.TrimSpace(operand)
-		if operand != "" && decimalLength(operand) == len(operand) {
+		if operand != "" && isPlainDecimal(operand) {
 			e.Help = "Write `#` for a comment, or `/` for a division."
 			return e
 		}
@@ -149,6 +149,7 @@ func checkNumber(text string, at Span) *Error {
 	}
 	// A term is one number with its unit. For example, "1h30m" has two terms.
 	terms := (&Number{Text: withoutUnderscores(text)}).Terms()
+	alone := len(terms) == 1
 	for _, t := range terms {
 		value, err := strconv.ParseFloat(t.Digits, 64)
 		switch {
@@ -164,8 +165,8 @@ func checkNumber(text string, at Span) *Error {
 			e := errorAt(at, codeNumber, "The %s at the end of %s has no unit.", quote(t.Digits), quote(text))
 			e.Help = "Give each part of a duration a unit, as in `1h30m`."
 			return e
-		case !hasValidUnit(t, len(terms) == 1):
-			return unitError(t, len(terms) == 1, at)
+		case !hasValidUnit(t, alone):
+			return unitError(t, alone, at)
 		}
 	}
 	return nil

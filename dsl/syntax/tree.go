@@ -32,16 +32,19 @@ type Statement interface {
 }
 
 // A wording holds the original tokens of a statement or clause that was written with synonyms, such as "uptime" for
-// "availability". For other nodes, words is nil. The printer writes the tokens in place of the node. If the node has a
-// body, they replace only the text before the opening brace.
+// "availability". For other nodes, sourceTokens is nil. The printer writes the tokens in place of the node. If the node
+// has a body, they replace only the text before the opening brace.
 type wording struct {
-	words []lexer.Token
-	typed bool // asks the parser to fill words, because the other fields of the node do not record how it was written
+	sourceTokens []lexer.Token
+
+	// usesOtherNotation is set if the other fields of the node do not record how it was written. The parser then fills
+	// sourceTokens.
+	usesOtherNotation bool
 }
 
-// keepTyped sets w.typed, which asks the parser to store the source tokens of the statement or clause that embeds w.
-// The printer then keeps the user's own words.
-func (w *wording) keepTyped() { w.typed = true }
+// printAsTyped marks the statement or clause that embeds w as written in a notation that the tree does not record. The
+// parser then stores its source tokens, and the printer keeps the user's own words.
+func (w *wording) printAsTyped() { w.usesOtherNotation = true }
 
 // worded is implemented by every statement and clause, because they embed a wording.
 type worded interface {

@@ -12,8 +12,8 @@ type Unit struct {
 // Worth returns the exact size of u in the base units, which are the second and the request. It is 3600 for "h".
 func (u Unit) Worth() *big.Rat { return big.NewRat(u.num, u.den) }
 
-// day is the length of a day in seconds.
-const day = 24 * 3600
+// secondsPerDay is the length of a day in seconds.
+const secondsPerDay = 24 * 3600
 
 // Units lists the units, starting with the units of time from the shortest to the longest. A year has
 // 365 days, and a month is a twelfth of a year. "nines" is not listed, because it is not a scale factor.
@@ -24,10 +24,10 @@ var Units = []Unit{
 	{Name: "s", num: 1, den: 1, Time: 1},
 	{Name: "m", num: 60, den: 1, Time: 1},
 	{Name: "h", num: 3600, den: 1, Time: 1},
-	{Name: "d", num: day, den: 1, Time: 1},
-	{Name: "w", num: 7 * day, den: 1, Time: 1},
-	{Name: "mo", num: 365 * day, den: 12, Time: 1},
-	{Name: "y", num: 365 * day, den: 1, Time: 1},
+	{Name: "d", num: secondsPerDay, den: 1, Time: 1},
+	{Name: "w", num: 7 * secondsPerDay, den: 1, Time: 1},
+	{Name: "mo", num: 365 * secondsPerDay, den: 12, Time: 1},
+	{Name: "y", num: 365 * secondsPerDay, den: 1, Time: 1},
 	{Name: "%", num: 1, den: 100},
 	{Name: "FIT", num: 1, den: 1e9 * 3600, Time: -1}, // failures per billion hours
 	{Name: "rps", num: 1, den: 1, Time: -1, Requests: 1},

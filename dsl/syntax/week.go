@@ -47,25 +47,33 @@ type Date struct {
 	hasClock bool // a time of day is given
 }
 
-var days = strings.Fields("monday tuesday wednesday thursday friday saturday sunday")
+var dayNames = strings.Fields("monday tuesday wednesday thursday friday saturday sunday")
+
+// daysFrom returns how many days after the Weekday from the Weekday to is, from 0 to 6. It wraps around the end of the
+// week, so Monday is 3 days after Friday.
+func daysFrom(from, to int) int { return (to - from + 7) % 7 }
 
 // Weekday returns the number of a day name such as "mon", "Monday" or "Mondays", counting from 0 for Monday. It
 // returns -1 for any other word.
 func Weekday(word string) int {
 	word = strings.ToLower(word)
-	return slices.IndexFunc(days, func(d string) bool { return word == d || word == d[:3] || word == d+"s" })
+	return slices.IndexFunc(dayNames, func(name string) bool {
+		abbreviation, plural := name[:3], name+"s"
+		return word == name || word == abbreviation || word == plural
+	})
 }
 
 // parseDays parses a day or a range of days, such as "sat", "mon-fri" or "weekdays". It returns the Weekday of the
 // first day and the number of days. The count is 0 for any other word.
 func parseDays(word string) (first, count int) {
+	const monday, saturday = 0, 5
 	switch word {
 	case "daily":
-		return 0, 7
+		return monday, 7
 	case "weekday", "weekdays":
-		return 0, 5
+		return monday, 5
 	case "weekend", "weekends":
-		return 5, 2 // Saturday and Sunday
+		return saturday, 2
 	}
 	from, to, several := strings.Cut(word, "-")
 	if !several {
@@ -76,14 +84,13 @@ func parseDays(word string) (first, count int) {
 	if first < 0 || last < 0 {
 		return 0, 0
 	}
-	// The range can wrap around the end of the week, as in "fri-mon".
-	return first, (last-first+7)%7 + 1
+	return first, daysFrom(first, last) + 1
 }
 
 // atClock reports whether, after skipping n tokens, a time of day with a colon, "am" or "pm" comes next.
 func (r *reader) atClock(n int) bool {
-	t := r.after(n)
-	return t.Type == numberToken && (halfOfDay(t.Value) != "" || matches(r.after(n+1), ": am pm AM PM"))
+	t := r.peekAt(n)
+	return t.Type == numberToken && (halfOfDay(t.Value) != "" || isAnyOf(r.peekAt(n+1), ":", "am", "pm", "AM", "PM"))
 }
 
 // timeZones lists the time zones that can follow a time of day. They are ignored, because all times in a model are
@@ -93,8 +100,11 @@ var timeZones = wordSet(`UTC utc GMT CET CEST EET BST ET EST EDT CT CST CDT MT M
 
 // halfOfDay returns "am" or "pm" for text such as "8am" or "PM", and "" for any other text.
 func halfOfDay(text string) string {
-	if half := text[countDigits(text):]; len(half) == 2 && slices.Contains([]string{"am", "pm", "AM", "PM"}, half) {
-		return strings.ToLower(half)
+	switch text[countDigits(text):] {
+	case "am", "AM":
+		return "am"
+	case "pm", "PM":
+		return "pm"
 	}
 	return ""
 }
@@ -109,9 +119,7 @@ var ordinals = map[string]int{"first": 1, "second": 2, "third": 3, "fourth": 4, 
 func (r *reader) atHours(n int) bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
-	for range n {
-		r.Next()
-	}
+	r.skip(n)
 	_, count := r.days()
 	return count > 0 || r.atClock(0)
 }
@@ -120,18 +128,17 @@ func (r *reader) atHours(n int) bool {
 // nothing and returns a count of 0 if something else comes next.
 func (r *reader) days() (first, count int) {
 	here := r.MakeCheckpoint()
-	if r.is("every") && r.after(1).Value == "day" {
-		r.Next()
-		r.Next()
+	if r.is("every") && r.peekAt(1).Value == "day" {
+		r.skip(2)
 		return parseDays("daily")
 	}
-	r.take("weekly")
-	if matches(*r.Peek(), "on every") {
+	r.accept("weekly")
+	if r.isAny("on", "every") {
 		r.Next()
 	}
 	word := r.Next().Value
 	// "mon-fri" is one token. Join "mon - fri" and "mon to fri" into that form.
-	if Weekday(word) >= 0 && matches(*r.Peek(), "- to") && Weekday(r.after(1).Value) >= 0 {
+	if Weekday(word) >= 0 && r.isAny("-", "to") && Weekday(r.peekAt(1).Value) >= 0 {
 		r.Next()
 		word += "-" + r.Next().Value
 	}
@@ -147,119 +154,146 @@ func (r *reader) atTimeRange() bool {
 	if r.is("from") {
 		return r.atClock(1)
 	}
-	return r.atClock(0) || r.Peek().Type == numberToken && r.after(1).Value == "-"
+	return r.atClock(0) || (r.Peek().Type == numberToken && r.peekAt(1).Value == "-")
 }
 
 // atAllWeek reports whether "24/7" or "24x7" comes next.
 func (r *reader) atAllWeek() bool {
-	return r.is("24x7") || r.is("24") && r.after(1).Value == "/" && r.after(2).Value == "7"
+	return r.is("24x7") || (r.is("24") && r.peekAt(1).Value == "/" && r.peekAt(2).Value == "7")
+}
+
+// A clockTime is a time of day.
+type clockTime struct {
+	text    string  // as it is printed, such as "8:30pm UTC"
+	seconds float64 // since midnight
 }
 
 // clock reads a time of day such as "08:30" or "8:30pm", or a whole hour such as "8". A time zone can follow. It
-// returns the time as text, and in seconds since midnight. It returns an error unless the time is from 00:00 to 24:00.
-func (r *reader) clock() (text string, seconds float64, err error) {
+// returns an error unless the time is from 00:00 to 24:00.
+func (r *reader) clock() (clockTime, error) {
 	invalid := r.mismatch(expectation{text: "a time of day such as `08:00`"})
 	if r.Peek().Type != numberToken {
-		return "", 0, invalid
+		return clockTime{}, invalid
 	}
-	text = r.Next().Value
-	if r.is(":") && r.after(1).Type == numberToken {
-		text += r.Next().Value + r.Next().Value
+	text := r.Next().Value
+	if r.is(":") && r.peekAt(1).Type == numberToken {
+		r.Next()
+		text += ":" + r.Next().Value
 	}
-	if halfOfDay(r.word()) != "" && !r.firstOnLine() { // a separate "am" or "pm"
+	if halfOfDay(r.peekWord()) != "" && !r.firstOnLine() { // a separate "am" or "pm"
 		text += r.Next().Value
 	}
-	// Split the text into hours, minutes and the suffix "am" or "pm", which is called half.
-	hours, minutes, hasMinutes := strings.Cut(text, ":")
-	half := halfOfDay(cmp.Or(minutes, hours))
-	switch {
-	case hasMinutes: // "8:30" or "8:30pm"
-		minutes = minutes[:len(minutes)-len(half)]
-	case half != "": // "8pm"
-		hours = hours[:len(hours)-len(half)]
-		minutes = "00"
-	default: // "8"
-		minutes = "00"
+	if !strings.Contains(text, ":") && halfOfDay(text) == "" { // "8" is printed as "8:00"
 		text += ":00"
+	}
+	seconds, ok := secondsSinceMidnight(text)
+	if !ok {
+		invalid.message = "This is not a valid time of day."
+		invalid.help = "Write a time from `00:00` to `24:00`."
+		return clockTime{}, invalid
+	}
+	if timeZones[r.peekWord()] && !r.firstOnLine() {
+		text += " " + r.Next().Value
+	}
+	return clockTime{text: text, seconds: seconds}, nil
+}
+
+// secondsSinceMidnight converts a time of day such as "08:30", "8:30pm" or "8pm". It returns false if the text is
+// malformed, or if the time is not from 00:00 to 24:00.
+func secondsSinceMidnight(text string) (seconds float64, ok bool) {
+	hours, minutes, hasMinutes := strings.Cut(text, ":")
+	suffix := halfOfDay(cmp.Or(minutes, hours)) // "am", "pm" or ""
+	if hasMinutes {
+		minutes = minutes[:len(minutes)-len(suffix)]
+	} else {
+		hours = hours[:len(hours)-len(suffix)]
+		minutes = "00"
 	}
 	h, hoursErr := strconv.Atoi(hours)
 	m, minutesErr := strconv.Atoi(minutes)
 	wellFormed := hoursErr == nil && minutesErr == nil && len(minutes) == 2
 	inRange := (h < 24 && m <= 59) || (h == 24 && m == 0)
-	if half != "" {
+	if suffix != "" {
 		inRange = m <= 59 && 1 <= h && h <= 12
-	}
-	if !wellFormed || !inRange {
-		invalid.message = "This is not a valid time of day."
-		invalid.help = "Write a time from `00:00` to `24:00`."
-		return "", 0, invalid
-	}
-	if half != "" {
 		h %= 12 // 12am is 00:00, and 12pm is 12:00
 	}
-	if half == "pm" {
+	if suffix == "pm" {
 		h += 12
 	}
-	if timeZones[r.word()] && !r.firstOnLine() {
-		text += " " + r.Next().Value
-	}
-	return text, float64(3600*h + 60*m), nil
+	return float64(3600*h + 60*m), wellFormed && inRange
+}
+
+// A clockRange is a range of times, such as "08:00-18:00".
+type clockRange struct {
+	text     string  // as it is printed
+	from, to float64 // in seconds since the start of the day on which the range begins; to can exceed one day
 }
 
 // noDay is the startDay of a time range that does not begin on one particular day.
 const noDay = -1
 
-// timeRange reads a range such as "08:00-18:00". It returns the range as text, and its ends in seconds since midnight.
-// The end of an overnight range is later than 24 hours. It returns an error for "24-7", and for a range that needs
-// "am" or "pm" to be clear, such as "9-5".
+// timeRange reads a range such as "08:00-18:00". It returns an error for "24-7", and for a range that needs "am" or
+// "pm" to be clear, such as "9-5".
 //
 // startDay is the Weekday on which the range begins, or noDay. Given a start day, the range can end on another day, as
 // in "sun 22:00 - fri 22:00".
-func (r *reader) timeRange(startDay int) (text string, from, to float64, err error) {
+func (r *reader) timeRange(startDay int) (clockRange, error) {
 	start := r.Peek().Pos
-	r.take("from")
-	opens, from, err := r.clock()
-	if err == nil && !r.take("to") {
+	r.accept("from")
+	opens, err := r.clock()
+	if err == nil && !r.accept("to") {
 		err = r.expect("-")
 	}
 	if err != nil {
-		return "", 0, 0, err
+		return clockRange{}, err
 	}
-	if endDay := Weekday(r.Peek().Value); endDay >= 0 && startDay != noDay {
-		word := r.Next().Value
-		closes, to, err := r.clock()
-		to += float64((endDay-startDay+7)%7) * day
-		if to <= from {
-			to += model.Week
-		}
-		return opens + " - " + word + " " + closes, from, to, err
+	if startDay != noDay && Weekday(r.Peek().Value) >= 0 {
+		return r.rangeUntilDay(startDay, opens)
 	}
-	wholeHour := !r.atClock(0)
-	closes, to, err := r.clock()
+	endsOnBareHour := !r.atClock(0) // the end has no colon, "am" or "pm"
+	closes, err := r.clock()
 	if err != nil {
-		return "", 0, 0, err
+		return clockRange{}, err
 	}
+	from, to := opens.seconds, closes.seconds
+
 	// An end that is not after the start usually means overnight, as in "22-6". But "9-5" and "24-7" do not.
-	const noon, midnight = day / 2, day
-	looksLikeDaytime := wholeHour && (from <= noon || from == midnight)
+	const noon, midnight = secondsPerDay / 2, secondsPerDay
+	looksLikeDaytime := endsOnBareHour && (from <= noon || from == midnight)
 	if to <= from && looksLikeDaytime {
 		e := errorAt(r.span(start), codeUnexpected,
 			"These hours end before they begin, because times use the 24-hour clock.")
 		e.Help = "Write nine to five as `9:00-17:00`, or a night as `22:00-6:00`. For 24/7, leave the hours out."
-		return "", 0, 0, e
+		return clockRange{}, e
 	}
 	// In "1-5pm", the start could be in the morning or in the afternoon. In "9-5pm", it cannot be 9pm.
-	endHasPM := strings.Contains(strings.ToLower(closes), "pm")
-	startHasAMOrPM := strings.ContainsAny(opens, "mM")
-	if endHasPM && !startHasAMOrPM && from+noon < to {
+	endHasPM := strings.Contains(strings.ToLower(closes.text), "pm")
+	startHasAMOrPM := strings.ContainsAny(opens.text, "mM")
+	startCouldBePM := from+noon < to
+	if endHasPM && !startHasAMOrPM && startCouldBePM {
 		e := errorAt(r.span(start), codeUnexpected, "It is not clear whether these hours begin before or after noon.")
 		e.Help = "Add `am` or `pm` to both times, as in `1pm-5pm`."
-		return "", 0, 0, e
+		return clockRange{}, e
 	}
-	for to <= from { // overnight; day is the length of a day in seconds
-		to += day
+	for to <= from { // overnight
+		to += secondsPerDay
 	}
-	return opens + "-" + closes, from, to, nil
+	return clockRange{text: opens.text + "-" + closes.text, from: from, to: to}, nil
+}
+
+// rangeUntilDay reads the "fri 22:00" of "sun 22:00 - fri 22:00", and returns the whole range. The range begins on the
+// Weekday startDay, at the time opens.
+func (r *reader) rangeUntilDay(startDay int, opens clockTime) (clockRange, error) {
+	endDay := r.Next().Value
+	closes, err := r.clock()
+	if err != nil {
+		return clockRange{}, err
+	}
+	to := closes.seconds + float64(daysFrom(startDay, Weekday(endDay)))*secondsPerDay
+	if to <= opens.seconds {
+		to += model.Week
+	}
+	return clockRange{text: opens.text + " - " + endDay + " " + closes.text, from: opens.seconds, to: to}, nil
 }
 
 // Parse reads a weekly schedule, if one comes next. It implements participle.Parseable.
@@ -282,43 +316,22 @@ func (h *Hours) read(r *reader) error {
 	var untimed string   // the first item since the last one with times
 	var wholeDays string // see Hours.WholeDays
 	for {
-		var words []string // the days and the times of this item
-		here := r.MakeCheckpoint()
-		first, count := r.days()
-		if count == 0 {
-			r.skipAllWeek()
+		item, err := r.scheduleItem()
+		if err != nil {
+			return err
 		}
-		if typed := r.typedSince(here); typed != "" {
-			words = append(words, typed)
-		}
-		if count == 0 {
-			// No days are given, which means every day.
-			count = len(days)
-		}
-		from, to := 0.0, float64(day)
-		if r.atTimeRange() {
-			var text string
-			var err error
-			startDay := noDay
-			if count == 1 {
-				startDay = first
-			}
-			text, from, to, err = r.timeRange(startDay)
-			if err != nil {
-				return err
-			}
-			words = append(words, text)
-			if len(words) > 1 { // days with times
+		if item.hasTimes {
+			if item.hasDays {
 				wholeDays = cmp.Or(wholeDays, untimed)
 			}
 			untimed = ""
 		} else {
-			untimed = cmp.Or(untimed, strings.Join(words, " "))
+			untimed = cmp.Or(untimed, item.text)
 		}
-		spans = append(spans, dailySpans(first, count, from, to)...)
-		texts = append(texts, strings.Join(words, " "))
+		spans = append(spans, item.spans...)
+		texts = append(texts, item.text)
 		// A comma or "and" belongs to the schedule only if more days or times follow it.
-		if !matches(*r.Peek(), ", and") || !r.atHours(1) {
+		if !r.isAny(",", "and") || !r.atHours(1) {
 			break
 		}
 		r.Next()
@@ -332,14 +345,48 @@ func (h *Hours) read(r *reader) error {
 	return nil
 }
 
+// A scheduleItem is one of the comma-separated items of a weekly schedule, such as "mon-fri 08:00-18:00".
+type scheduleItem struct {
+	text              string // as it is printed
+	hasDays, hasTimes bool   // which of its two parts are written; "24/7" counts as days
+	spans             []model.Span
+}
+
+// scheduleItem reads days, a range of times, or both. It returns an error for an invalid range of times.
+func (r *reader) scheduleItem() (scheduleItem, error) {
+	start := r.MakeCheckpoint()
+	first, count := r.days()
+	if count == 0 { // no days are given, which means every day
+		r.skipAllWeek()
+		count = len(dayNames)
+	}
+	item := scheduleItem{text: r.typedSince(start)}
+	item.hasDays = item.text != ""
+	if !r.atTimeRange() {
+		item.spans = dailySpans(first, count, 0, secondsPerDay)
+		return item, nil
+	}
+	startDay := noDay
+	if count == 1 {
+		startDay = first
+	}
+	times, err := r.timeRange(startDay)
+	if err != nil {
+		return scheduleItem{}, err
+	}
+	item.hasTimes = true
+	if item.hasDays {
+		item.text += " "
+	}
+	item.text += times.text
+	item.spans = dailySpans(first, count, times.from, times.to)
+	return item, nil
+}
+
 // skipAllWeek consumes "24/7" or "24x7", if one of them comes next.
 func (r *reader) skipAllWeek() {
-	if !r.atAllWeek() {
-		return
-	}
-	if r.Next().Value == "24" { // "24/7" has three tokens
-		r.Next()
-		r.Next()
+	if r.atAllWeek() && !r.accept("24x7") {
+		r.skip(3) // "24", "/" and "7"
 	}
 }
 
@@ -348,7 +395,7 @@ func (r *reader) skipAllWeek() {
 func dailySpans(first, count int, from, to float64) []model.Span {
 	var spans []model.Span
 	for d := range count {
-		begin := float64((first+d)%7) * day // the start of this day, in seconds since the start of Monday
+		begin := float64((first+d)%7) * secondsPerDay // the start of this day, in seconds since the start of Monday
 		// A range that starts at 24:00 on Sunday belongs to the start of the week.
 		if begin+from >= model.Week {
 			begin -= model.Week
@@ -364,19 +411,19 @@ func (r *reader) atDate() bool {
 	switch {
 	case r.atBatchSize(): // in "sun at a time", sun is a param that holds a count
 		return false
-	case r.monthlyPrefix() > 0:
+	case r.atDayOfMonth():
 		return true
 	case r.is("on"):
-		return atDays(r.after(1))
+		return namesDays(r.peekAt(1))
 	case r.is("at") || r.is("from"):
 		return r.atClock(1)
 	}
-	return atDays(*r.Peek()) || r.atClock(0)
+	return namesDays(*r.Peek()) || r.atClock(0)
 }
 
-// atDays reports whether t is a day or a range of days, such as "sun" or "weekdays". It rejects "daily", which says how
-// often something happens.
-func atDays(t lexer.Token) bool {
+// namesDays reports whether t is a day or a range of days, such as "sun" or "weekdays". It rejects "daily", which says
+// how often something happens.
+func namesDays(t lexer.Token) bool {
 	_, count := parseDays(t.Value)
 	return count > 0 && t.Value != "daily"
 }
@@ -386,34 +433,37 @@ func atDays(t lexer.Token) bool {
 func (r *reader) dateDays(d *Date) string {
 	start := r.MakeCheckpoint()
 	firstDay, _ := parseDays(r.Peek().Value)
-	d.Since = float64(firstDay) * day
+	d.Since = float64(firstDay) * secondsPerDay
 	for {
 		first, count := r.days()
 		for i := range count {
-			if later := (first + i - firstDay + 7) % 7; later > 0 {
+			if later := daysFrom(firstDay, first+i); later > 0 {
 				d.Later[later] = true
 			}
 		}
-		if !matches(*r.Peek(), ", and") || !atDays(r.after(1)) {
+		if !r.isAny(",", "and") || !namesDays(r.peekAt(1)) {
 			return r.typedSince(start)
 		}
 		r.Next()
 	}
 }
 
-// monthlyPrefix returns the number of tokens before the weekday, if a day of the month such as "second sunday" or "on
-// the last fri" comes next. Otherwise it returns 0.
-func (r *reader) monthlyPrefix() int {
+// atDayOfMonth reports whether a day of the month, such as "second sunday" or "on the last fri", comes next.
+func (r *reader) atDayOfMonth() bool { return r.monthlyPrefixLength() > 0 }
+
+// monthlyPrefixLength returns the number of tokens before the weekday, if a day of the month such as "second sunday" or
+// "on the last fri" comes next. Otherwise it returns 0.
+func (r *reader) monthlyPrefixLength() int {
 	n := 0
-	if matches(*r.Peek(), "on every") {
+	if r.isAny("on", "every") {
 		n++
 	}
-	if r.after(n).Value == "the" {
+	if r.peekAt(n).Value == "the" {
 		n++
 	}
 	// "every second sunday" usually means every two weeks, so it is not read as a day of the month.
-	alternates := r.is("every") && matches(r.after(n), "second third fourth")
-	if ordinals[r.after(n).Value] == 0 || Weekday(r.after(n+1).Value) < 0 || alternates {
+	alternates := r.is("every") && isAnyOf(r.peekAt(n), "second", "third", "fourth")
+	if ordinals[r.peekAt(n).Value] == 0 || Weekday(r.peekAt(n+1).Value) < 0 || alternates {
 		return 0
 	}
 	return n + 1
@@ -426,31 +476,30 @@ func (d *Date) Parse(lex *lexer.PeekingLexer) error {
 	if !r.atDate() {
 		return participle.NextMatch
 	}
-	for range r.monthlyPrefix() {
-		d.Nth = ordinals[r.Next().Value] // the ordinal is the last of these words
+	if prefix := r.monthlyPrefixLength(); prefix > 0 {
+		r.skip(prefix - 1) // words such as "on the"
+		d.Nth = ordinals[r.Next().Value]
 	}
-	r.take("on")
+	r.accept("on")
 	var words []string
-	d.Daily = !atDays(*r.Peek())
+	d.Daily = !namesDays(*r.Peek())
 	if !d.Daily {
 		words = append(words, r.dateDays(d))
 	}
-	if d.Nth > 0 && r.is("of") && matches(r.after(1), "the each every") && r.after(2).Value == "month" {
-		r.Next()
-		r.Next()
-		r.Next()
+	if d.Nth > 0 && r.is("of") && isAnyOf(r.peekAt(1), "the", "each", "every") && r.peekAt(2).Value == "month" {
+		r.skip(3)
 	}
-	if matches(*r.Peek(), "at from") && r.atClock(1) {
+	if r.isAny("at", "from") && r.atClock(1) {
 		r.Next()
 	}
 	d.hasClock = r.atClock(0)
 	if d.hasClock {
-		text, at, err := r.clock()
+		clock, err := r.clock()
 		if err != nil {
 			return err
 		}
-		words = append(words, text)
-		d.Since += at
+		words = append(words, clock.text)
+		d.Since += clock.seconds
 	}
 	d.Span = r.span(start)
 	d.Text = strings.Join(words, " ")
@@ -464,12 +513,12 @@ func (r *reader) hours() (*Hours, error) {
 		return h, h.read(r)
 	}
 	// A word before "hours", as in "working hours", gets its own error unless a schedule follows.
-	if r.word() != "" && r.after(1).Value == "hours" && !r.atHours(2) {
-		at := Span{Pos: r.Peek().Pos, EndPos: extent(r.after(1)).EndPos}
-		e := errorAt(at, codeUnexpected, "%s does not say which days and times are meant.", quote(r.word()+" hours"))
+	if r.peekWord() != "" && r.peekAt(1).Value == "hours" && !r.atHours(2) {
+		at := Span{Pos: r.Peek().Pos, EndPos: spanOf(r.peekAt(1)).EndPos}
+		phrase := quote(r.peekWord() + " hours")
+		e := errorAt(at, codeUnexpected, "%s does not say which days and times are meant.", phrase)
 		e.Help = "Replace it with the days and times, such as `mon-fri 08:00-18:00`."
-		r.Next()
-		r.Next()
+		r.skip(2)
 		return nil, e
 	}
 	return nil, r.mismatch(expectation{text: "days and times such as `mon-fri 08:00-18:00`"})

@@ -20,8 +20,8 @@ var (
 	deploysOptions     = strings.Fields("deploys bad detect rollback drops hits canary downtime")
 	maintenanceOptions = strings.Fields("maintenance takes every from for drops rolling")
 
-	// laws are the names of the distributions, and labels are the names of their parameters.
-	laws, labels = dist.Words()
+	// These are words such as "weibull" and "shape".
+	distributionNames, parameterNames = dist.Words()
 
 	// clauseWords are the keywords that continue a clause or statement after an expression.
 	clauseWords = wordSet(`every at detect repair resync loses data retry bad rollback hits via over elect
@@ -46,10 +46,10 @@ func wordSet(words string) map[string]bool {
 func isFunction(word string) bool { return slices.Contains(functions, word) }
 
 // isDistribution reports whether word is the name of a probability distribution, such as "weibull".
-func isDistribution(word string) bool { return slices.Contains(laws, word) }
+func isDistribution(word string) bool { return slices.Contains(distributionNames, word) }
 
-// isLabel reports whether word is the name of a distribution's parameter, such as "shape".
-func isLabel(word string) bool { return slices.Contains(labels, word) }
+// isParameterName reports whether word is the name of a distribution's parameter, such as "shape".
+func isParameterName(word string) bool { return slices.Contains(parameterNames, word) }
 
 // isTimeUnit reports whether word is an abbreviated unit of time, such as "h".
 func isTimeUnit(word string) bool { return slices.Contains(timeUnits, word) }
@@ -71,7 +71,7 @@ func IsName(text string) bool {
 		return false
 	}
 	isKeyword := isStatement(text) || isClauseWord(text) || operators[text] || reserved[text] ||
-		isFunction(text) || isDistribution(text) || isLabel(text) || isWordUnit(text)
+		isFunction(text) || isDistribution(text) || isParameterName(text) || isWordUnit(text)
 	return !isKeyword
 }
 
@@ -132,20 +132,20 @@ func spelledOutUnit(word string) string {
 //	quarter  "3mo", false
 //	monthly  "mo", true
 func Period(word string) (unit string, rate bool) {
-	if unit, ok := adverbs[word]; ok {
+	if unit, ok := frequencyAdverbs[word]; ok {
 		return unit, true
 	}
-	if slices.Contains(days, word) {
+	if slices.Contains(dayNames, word) {
 		return "w", false
 	}
 	if word == "quarter" {
-		return adverbs["quarterly"], false // "3mo"
+		return frequencyAdverbs["quarterly"], false // "3mo"
 	}
 	return abbreviations[word], false
 }
 
-// adverbs maps words such as "daily" to the unit of time in which the event happens once.
-var adverbs = map[string]string{
+// frequencyAdverbs maps words such as "daily" to the unit of time in which the event happens once.
+var frequencyAdverbs = map[string]string{
 	"hourly":      "h",
 	"daily":       "d",
 	"nightly":     "d",
@@ -158,9 +158,9 @@ var adverbs = map[string]string{
 	"annual":      "y",
 }
 
-// suggest returns the element of words that got is most likely a misspelling of, or "" if none is close.
+// nearestWord returns the element of words that got is most likely a misspelling of, or "" if none is close.
 // It never returns got itself.
-func suggest(got string, words []string) string {
+func nearestWord(got string, words []string) string {
 	return model.Nearest(got, slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == got }))
 }
 
@@ -170,14 +170,14 @@ func Correction(typed string, candidates []string) string {
 	// If several candidates are equally near, suggest returns the first. So ask in both orders, and compare.
 	reversed := slices.Clone(candidates)
 	slices.Reverse(reversed)
-	if word := suggest(typed, candidates); word == suggest(typed, reversed) {
+	if word := nearestWord(typed, candidates); word == nearestWord(typed, reversed) {
 		return word
 	}
 	return ""
 }
 
-// either joins words for a sentence: "a, b or c".
-func either(words []string) string { return joinWords(words, "or") }
+// joinWithOr joins words for a sentence: "a, b or c".
+func joinWithOr(words []string) string { return joinWords(words, "or") }
 
 // joinWords joins words with commas, and with a conjunction before the last one.
 func joinWords(words []string, conjunction string) string {

@@ -13,22 +13,20 @@ import (
 func (w *writer) crewList(c *model.Crew) []*syntax.Ref {
 	serviceOf := w.repairedServices(c)
 	var list []*syntax.Ref
-	var pending []int // consecutive parts outside services, which may form an array
-	listed := map[int]bool{}
+	var pending []int        // consecutive parts outside services, which may form an array
+	listed := map[int]bool{} // by node: the services that are in list
 	for _, part := range c.Parts {
 		service, inService := serviceOf[part]
 		if !inService {
 			pending = append(pending, part)
 		} else if !listed[service] {
-			refs, _ := w.partRefs(pending)
+			list = append(list, w.partRefs(pending)...)
 			pending = nil
-			list = append(list, refs...)
-			list = append(list, reference(w.nodes[service].name))
+			list = append(list, reference(w.nodeLabels[service].name))
 			listed[service] = true
 		}
 	}
-	refs, _ := w.partRefs(pending)
-	return append(list, refs...)
+	return append(list, w.partRefs(pending)...)
 }
 
 // repairedServices finds the services that the crew c repairs. The result maps each part of such a service to the
@@ -49,7 +47,8 @@ func (w *writer) repairedServices(c *model.Crew) map[int]int {
 		if pool := w.instancePool(&w.system.Nodes[p.Owner]); pool != model.None {
 			members = append(members, w.leadingParts(w.system.Nodes[pool].Children)...)
 		}
-		if slices.ContainsFunc(members, func(member int) bool { return !slices.Contains(c.Parts, member) }) {
+		hasOtherCrew := func(member int) bool { return !slices.Contains(c.Parts, member) }
+		if slices.ContainsFunc(members, hasOtherCrew) {
 			w.reportUnwritable(c.Pos,
 				"cannot write crew %s: it repairs service %s but not all of its instances, "+
 					"which a model cannot express", c.Name, p.Name)

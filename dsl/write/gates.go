@@ -20,7 +20,8 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 	case model.Series, model.AtLeast:
 		return w.gateExpr(n)
 	case model.Else:
-		e := &syntax.Else{X: w.childExpr(n.Children[0]), Y: w.childExpr(n.Children[1])}
+		primary, fallback := n.Children[0], n.Children[1]
+		e := &syntax.Else{X: w.childExpr(primary), Y: w.childExpr(fallback)}
 		if n.Covers.Q != 0 { // Q is the complement of P, so the fallback covers less than 100% of the requests
 			e.Covers = probability(n.Covers)
 		}
@@ -28,7 +29,7 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 	case model.Not:
 		return &syntax.Not{X: w.childExpr(n.Children[0])}
 	case model.Connected:
-		x := &syntax.Connected{Over: name(w.networks[n.Over.Network].name)}
+		x := &syntax.Connected{Over: nameNode(w.networkLabels[n.Over.Network].name)}
 		// Without a list of nodes, `connected` means all nodes of the network.
 		if !slices.Equal(n.Children, w.system.Networks[n.Over.Network].Nodes) {
 			for _, leaf := range n.Children {
@@ -38,12 +39,11 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 		return x
 	case model.Mix:
 		m := &syntax.Mix{}
-		list := make([]float64, len(n.Shares))
+		weights := make([]float64, len(n.Shares))
 		for i := range n.Shares {
-			list[i] = n.Shares[i].P
+			weights[i] = n.Shares[i].P
 		}
-		// The function shares writes the numbers so that they add up to exactly 1.
-		for i, p := range shares(list) {
+		for i, p := range sharesSummingToOne(weights) {
 			m.Branches = append(m.Branches, &syntax.Branch{Share: p, X: w.childExpr(n.Children[i])})
 		}
 		return m
@@ -71,32 +71,17 @@ func (w *writer) gateExpr(n *model.Node) syntax.Expr {
 				"which a model cannot express", n.Name, k, len(n.Children))
 		return reference("unknown")
 	}
-	var items []syntax.Expr
-	var array *syntax.Ref // set if the children are exactly the members of one array
-	for i := 0; i < len(n.Children); {
-		// Take consecutive components together, so that a whole array can be written by its name.
-		parts := w.leadingParts(n.Children[i:])
-		if len(parts) == 0 {
-			items = append(items, w.childExpr(n.Children[i]))
-			i++
-			continue
+	if array := w.wholeArrayRef(n.Children); array != nil {
+		switch {
+		case needsAll:
+			return &syntax.Members{Word: "all", Part: array}
+		case k == 1:
+			return &syntax.Members{Word: "any", Part: array}
 		}
-		refs, whole := w.partRefs(parts)
-		for _, ref := range refs {
-			items = append(items, ref)
-		}
-		if whole && len(parts) == len(n.Children) {
-			array = refs[0]
-		}
-		i += len(parts)
+		return &syntax.Members{K: countNode(k), Part: array}
 	}
+	items := w.gateItems(n.Children)
 	switch {
-	case array != nil && needsAll:
-		return &syntax.Members{Word: "all", Part: array}
-	case array != nil && k == 1:
-		return &syntax.Members{Word: "any", Part: array}
-	case array != nil:
-		return &syntax.Members{K: count(k), Part: array}
 	case len(items) == 1:
 		return items[0]
 	case needsAll:
@@ -104,7 +89,39 @@ func (w *writer) gateExpr(n *model.Node) syntax.Expr {
 	case k == 1:
 		return &syntax.Parallel{Items: items}
 	}
-	return &syntax.Members{K: count(k), List: items}
+	return &syntax.Members{K: countNode(k), List: items}
+}
+
+// gateItems returns the expressions for the children of a gate. Where consecutive children are all the members of an
+// array, one reference names the array.
+func (w *writer) gateItems(children []int) []syntax.Expr {
+	var items []syntax.Expr
+	for len(children) > 0 {
+		parts := w.leadingParts(children)
+		if len(parts) == 0 {
+			items = append(items, w.childExpr(children[0]))
+			children = children[1:]
+			continue
+		}
+		for _, ref := range w.partRefs(parts) {
+			items = append(items, ref)
+		}
+		children = children[len(parts):]
+	}
+	return items
+}
+
+// wholeArrayRef returns a reference to an array if nodes are exactly the leaves of its members, in order. Otherwise it
+// returns nil.
+func (w *writer) wholeArrayRef(nodes []int) *syntax.Ref {
+	parts := w.leadingParts(nodes)
+	if len(parts) == 0 || len(parts) < len(nodes) {
+		return nil
+	}
+	if a := w.leadingArray(parts); a != nil && a.count == len(parts) {
+		return reference(a.name)
+	}
+	return nil
 }
 
 // groupMembers returns the member list of the group n, or the name of an array if the members are exactly that array.
@@ -112,13 +129,13 @@ func (w *writer) gateExpr(n *model.Node) syntax.Expr {
 // a quorum or vote. Other kinds of node never get `k of`.
 func (w *writer) groupMembers(n *model.Node) *syntax.Members {
 	m := &syntax.Members{}
-	size := len(n.Children)
-	defaultK := map[model.NodeKind]int{model.Pool: 1, model.Quorum: size/2 + 1, model.Vote: size/2 + 1}
+	majority := len(n.Children)/2 + 1
+	defaultK := map[model.NodeKind]int{model.Pool: 1, model.Quorum: majority, model.Vote: majority}
 	if k, hasDefault := defaultK[n.Kind]; hasDefault && n.K != k {
-		m.K = count(n.K)
+		m.K = countNode(n.K)
 	}
 	if n.Kind == model.Standby && n.K > 1 { // K is the number of active members, 1 by default
-		m.K = count(n.K)
+		m.K = countNode(n.K)
 	}
 	if w.hasCompositeMember(n) {
 		for _, child := range n.Children {
@@ -126,12 +143,11 @@ func (w *writer) groupMembers(n *model.Node) *syntax.Members {
 		}
 		return m
 	}
-	refs, whole := w.partRefs(w.leadingParts(n.Children))
-	if whole { // the members are exactly one array
-		m.Part = refs[0]
+	if array := w.wholeArrayRef(n.Children); array != nil {
+		m.Part = array
 		return m
 	}
-	for _, ref := range refs {
+	for _, ref := range w.partRefs(w.leadingParts(n.Children)) {
 		m.List = append(m.List, ref)
 	}
 	return m
@@ -149,15 +165,15 @@ func (w *writer) groupStatement(n *model.Node, groupName string) syntax.Statemen
 	case model.Pool:
 		return w.poolStatement(n, groupName, m)
 	case model.Quorum:
-		q := &syntax.Quorum{Name: name(groupName), Members: m, Elect: w.timeExpr(n.Elect, n.Pos, n.Name)}
+		q := &syntax.Quorum{Name: nameNode(groupName), Members: m, Elect: w.timeExpr(n.Elect, n.Pos, n.Name)}
 		if n.Over != nil {
-			q.Over = name(w.networks[n.Over.Network].name)
+			q.Over = nameNode(w.networkLabels[n.Over.Network].name)
 		}
 		return q
 	case model.Vote:
-		return &syntax.Vote{Name: name(groupName), Members: m}
+		return &syntax.Vote{Name: nameNode(groupName), Members: m}
 	case model.BFT:
-		return &syntax.BFT{Name: name(groupName), Members: m}
+		return &syntax.BFT{Name: nameNode(groupName), Members: m}
 	}
 	return w.standbyStatement(n, groupName, m)
 }
@@ -166,7 +182,7 @@ func (w *writer) groupStatement(n *model.Node, groupName string) syntax.Statemen
 // out settings that have their default values.
 func (w *writer) standbyStatement(n *model.Node, groupName string, m *syntax.Members) syntax.Statement {
 	wait := n.Waiting // the failover settings
-	s := &syntax.Standby{Name: name(groupName), Members: m, Else: w.timeExpr(wait.Else, n.Pos, n.Name)}
+	s := &syntax.Standby{Name: nameNode(groupName), Members: m, Else: w.timeExpr(wait.Else, n.Pos, n.Name)}
 	// Rate is the failure rate of an idle member relative to an active one. The default is 1, a hot standby.
 	if wait.Rate == 0 {
 		s.Waiting = &syntax.Waiting{Mode: "cold"}
@@ -183,12 +199,12 @@ func (w *writer) standbyStatement(n *model.Node, groupName string, m *syntax.Mem
 	if wait.Switch != noDelay {
 		s.Switch = w.timeExpr(wait.Switch, n.Pos, n.Name)
 	}
-	// Succeeds.Q is the probability that a failover fails. Write it as `fails 2%`, or as `succeeds 98% else 30m` if a
-	// manual failover follows.
-	if wait.Succeeds.Q > 0 && wait.Else == nil {
-		s.Clauses = []*syntax.GroupClause{{Share: probability(wait.Succeeds.Not())}}
-	} else if wait.Succeeds.Q > 0 {
-		s.Succeeds = probability(wait.Succeeds)
+	if canFail := wait.Succeeds.Q > 0; canFail { // Q is the probability that a failover fails
+		if wait.Else == nil { // write "fails 2%"
+			s.Clauses = []*syntax.GroupClause{{Share: probability(wait.Succeeds.Not())}}
+		} else { // a manual failover follows, so write "succeeds 98% else 30m"
+			s.Succeeds = probability(wait.Succeeds)
+		}
 	}
 	for _, node := range wait.Needs {
 		s.Needs = append(s.Needs, w.childExpr(node))
@@ -213,8 +229,8 @@ func (w *writer) standbyDetect(n *model.Node) syntax.Time {
 	detect := w.detectionExpr(delay, detector, n.Pos, n.Name)
 	// In a standby of services, a plain time would be read as fixed, so spell out an exponential distribution.
 	if w.hasCompositeMember(n) && detector == "" && dist.Memoryless(delay) {
-		mean := &syntax.Arg{Label: name("mean"), Value: detect}
-		return &syntax.Law{Name: name("exponential"), Args: []*syntax.Arg{mean}}
+		mean := &syntax.Arg{Label: nameNode("mean"), Value: detect}
+		return &syntax.Law{Name: nameNode("exponential"), Args: []*syntax.Arg{mean}}
 	}
 	return detect
 }

@@ -43,7 +43,7 @@ func (w *writer) hangsClause(m *model.Mode, part string) *syntax.Fails {
 // poolStatement returns the declaration of the pool n with the members m, under the name poolName. It records an error
 // if the ejection of failed members depends on the request rate, which cannot be written.
 func (w *writer) poolStatement(n *model.Node, poolName string, m *syntax.Members) *syntax.Pool {
-	pool := &syntax.Pool{Name: name(poolName), Members: m, Retry: optionalCount(n.Retry)}
+	pool := &syntax.Pool{Name: nameNode(poolName), Members: m, Retry: optionalCount(n.Retry)}
 	h := n.Health
 	if h == nil {
 		return pool
@@ -66,7 +66,7 @@ func healthCheck(h *model.Health) *syntax.HealthCheck {
 	return &syntax.HealthCheck{
 		Every:   duration(h.Check.Every),
 		Timeout: duration(h.Check.Timeout),
-		Fall:    count(h.Check.Fall),
+		Fall:    countNode(h.Check.Fall),
 		Rise:    optionalCount(h.Check.Rise),
 	}
 }

@@ -16,7 +16,7 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		// time is the duration of the work.
 		slot := &w.system.Parts[m.Slots[0]]
 		s := &syntax.Maintenance{
-			Name:  name(w.maintenances[i].name),
+			Name:  nameNode(w.maintenanceLabels[i].name),
 			Every: duration(m.Every),
 			For:   w.timeExpr(slot.Modes[0].Repair, m.Pos, m.Name),
 			Takes: w.takesList(m.Takes), // the parts that it takes out of service
@@ -29,7 +29,7 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		case len(m.Takes): // all at once
 			s.Together = &syntax.Together{}
 		default:
-			s.Together = &syntax.Together{Count: count(m.Together)}
+			s.Together = &syntax.Together{Count: countNode(m.Together)}
 		}
 		if m.Anyway {
 			s.Manner = append(s.Manner, &syntax.Manner{Word: "anyway"})
@@ -49,7 +49,7 @@ func (w *writer) takesList(parts []int) []*syntax.Ref {
 	for start := 0; start < len(parts); {
 		// A ServiceItself part holds the failures of the whole service, whose node is p.Owner.
 		if p := &w.system.Parts[parts[start]]; p.Kind == model.ServiceItself {
-			list = append(list, reference(w.nodes[p.Owner].name))
+			list = append(list, reference(w.nodeLabels[p.Owner].name))
 			start++
 			continue
 		}
@@ -58,8 +58,7 @@ func (w *writer) takesList(parts []int) []*syntax.Ref {
 		for end < len(parts) && w.system.Parts[parts[end]].Kind != model.ServiceItself {
 			end++
 		}
-		refs, _ := w.partRefs(parts[start:end])
-		list = append(list, refs...)
+		list = append(list, w.partRefs(parts[start:end])...)
 		start = end
 	}
 	return list

@@ -16,8 +16,11 @@ type label struct {
 }
 
 // A nameTable holds the names that are taken in the file. The value for a name such as "db" is the last suffix that was
-// used with it: 3 after "db-3" was made, and 1 if no suffix was needed yet.
+// used with it: 3 after "db-3" was made, and noSuffix if no suffix was needed yet.
 type nameTable map[string]int
+
+// noSuffix marks a name that is taken only once. The plain name counts as number 1, so the first suffix is 2.
+const noSuffix = 1
 
 // assign gives each label (the name and title of one declaration) a unique, valid name. Labels whose original names
 // are valid keep them, and take priority.
@@ -28,7 +31,7 @@ func (n nameTable) assign(labels []*label) {
 	for _, l := range labels {
 		if _, taken := n[l.original]; !taken && syntax.IsName(l.original) {
 			l.name = l.original
-			n[l.name] = 1
+			n[l.name] = noSuffix
 		}
 	}
 	for _, l := range labels {
@@ -45,16 +48,17 @@ func (n nameTable) assign(labels []*label) {
 // takeUnique returns base if it is a valid name that is not taken, and otherwise base with a suffix such as "-2". It
 // marks the result as taken.
 func (n nameTable) takeUnique(base string) string {
-	unique := base
-	if n[base] > 0 || !syntax.IsName(base) {
-		i := max(n[base], 1) + 1 // the next suffix; the first is 2
-		for n[base+"-"+strconv.Itoa(i)] > 0 {
-			i++
-		}
-		n[base] = i
-		unique = base + "-" + strconv.Itoa(i)
+	if n[base] == 0 && syntax.IsName(base) {
+		n[base] = noSuffix
+		return base
 	}
-	n[unique] = 1
+	suffix := max(n[base], noSuffix) + 1
+	for n[base+"-"+strconv.Itoa(suffix)] > 0 {
+		suffix++
+	}
+	n[base] = suffix
+	unique := base + "-" + strconv.Itoa(suffix)
+	n[unique] = noSuffix
 	return unique
 }
 
@@ -71,8 +75,8 @@ func oneLine(text string) string {
 	return text
 }
 
-// name returns the syntax node for a name.
-func name(text string) *syntax.Name { return &syntax.Name{Text: text} }
+// nameNode returns the syntax node for a name.
+func nameNode(text string) *syntax.Name { return &syntax.Name{Text: text} }
 
 // quoted returns the syntax node for a string literal with the value text, or nil if text is empty.
 func quoted(text string) *syntax.String {

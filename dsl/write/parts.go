@@ -13,13 +13,13 @@ import (
 // A part is one thing that can fail, and its place is the failure domain that it is in. A static part has only an
 // availability. In a model.Prob, P is the probability and Q is its complement.
 
-// An array is a range of parts that is written as one component or domain: identical parts, or a single part.
-type array struct {
+// A partArray is a range of parts that is written as one component or domain: identical parts, or a single part.
+type partArray struct {
 	label
-	first, count int  // the range of parts
-	indexed      bool // it is declared with a size, as in `disk[3]`
-	checked      bool // checkPlaces has visited it
-	split        bool // no `in` clause can express the places of its members, so each needs its own declaration
+	first, count  int  // the range of parts
+	hasSize       bool // it is declared with a size, as in `disk[3]`
+	placesChecked bool // splitIfMisplaced has visited it
+	mustSplit     bool // no `in` clause can express the places of its members, so each needs its own declaration
 }
 
 // isImplicit reports whether parts of kind k have no declaration of their own, because a service, common cause, network
@@ -53,7 +53,7 @@ func (w *writer) findArrays() {
 	w.groupAlikeParts()
 	w.indexArrays()
 	for i := range w.arrays {
-		w.checkPlaces(&w.arrays[i])
+		w.splitIfMisplaced(&w.arrays[i])
 	}
 	w.splitArrays()
 	w.indexArrays()
@@ -64,32 +64,39 @@ func (w *writer) findArrays() {
 func (w *writer) groupAlikeParts() {
 	parts := w.system.Parts
 	for first := 0; first < len(parts); {
-		a := array{label: label{original: parts[first].Name, title: parts[first].Title}, first: first, count: 1}
+		a := partArray{label: label{original: parts[first].Name, title: parts[first].Title}, first: first, count: 1}
 		if base, ok := strings.CutSuffix(a.original, "[1]"); ok && !isImplicit(parts[first].Kind) {
 			a.original = base
-			a.indexed = true
-			for next := first + 1; next < len(parts); next++ {
-				if parts[next].Name != fmt.Sprintf("%s[%d]", base, a.count+1) || !w.alike(&parts[next], &parts[first]) {
-					break
-				}
-				a.count++
-			}
+			a.hasSize = true
+			a.count = w.arrayLength(first, base)
 		}
 		w.arrays = append(w.arrays, a)
 		first += a.count
 	}
 }
 
-// splitArrays replaces each array that is marked as split with one array for each of its parts.
+// arrayLength returns the number of consecutive alike parts that are named "base[1]", "base[2]" and so on. first is the
+// index of "base[1]".
+func (w *writer) arrayLength(first int, base string) int {
+	parts := w.system.Parts[first:]
+	n := 1
+	for n < len(parts) && parts[n].Name == fmt.Sprintf("%s[%d]", base, n+1) && w.alike(&parts[n], &parts[0]) {
+		n++
+	}
+	return n
+}
+
+// splitArrays replaces each array that has mustSplit set with one array for each of its parts.
 func (w *writer) splitArrays() {
-	var arrays []array
+	var arrays []partArray
 	for _, a := range w.arrays {
-		if !a.split {
+		if !a.mustSplit {
 			arrays = append(arrays, a)
 			continue
 		}
 		for i, p := range w.system.Parts[a.first : a.first+a.count] {
-			arrays = append(arrays, array{label: label{original: p.Name, title: p.Title}, first: a.first + i, count: 1})
+			single := partArray{label: label{original: p.Name, title: p.Title}, first: a.first + i, count: 1}
+			arrays = append(arrays, single)
 		}
 	}
 	w.arrays = arrays
@@ -104,24 +111,15 @@ func (w *writer) indexArrays() {
 	}
 }
 
-// checkPlaces marks the array a as split, so that its parts get separate declarations, unless its members are all in
+// splitIfMisplaced sets a.mustSplit, so that the parts of a get separate declarations, unless its members are all in
 // one domain or are placed round-robin in an array of domains.
-func (w *writer) checkPlaces(a *array) {
-	if a.checked || !a.indexed {
+func (w *writer) splitIfMisplaced(a *partArray) {
+	if a.placesChecked || !a.hasSize {
 		return
 	}
-	a.checked = true
+	a.placesChecked = true
 	place := w.system.Parts[a.first].Place
-	domains := 0 // the size of the array of domains that starts at place, if there is one
-	if place != model.None {
-		if at := &w.arrays[w.arrayOf[place]]; at.first == place {
-			// The array of domains may itself have to be split, so check it first.
-			w.checkPlaces(at)
-			if at.indexed && !at.split {
-				domains = at.count
-			}
-		}
-	}
+	domains := w.arraySizeAt(place)
 	together := true          // all members are in the same domain
 	roundRobin := domains > 0 // member i is in domain i of the array, wrapping around
 	for i := range a.count {
@@ -129,38 +127,65 @@ func (w *writer) checkPlaces(a *array) {
 		together = together && p == place
 		roundRobin = roundRobin && p == place+i%domains
 	}
-	a.split = !together && !roundRobin
+	a.mustSplit = !together && !roundRobin
+}
+
+// arraySizeAt returns the size of the array of domains whose first member is place, or 0 if place starts no array that
+// is declared as a whole. To find that out, it calls splitIfMisplaced for that array. place may be model.None.
+func (w *writer) arraySizeAt(place int) int {
+	if place == model.None {
+		return 0
+	}
+	a := &w.arrays[w.arrayOf[place]]
+	if a.first != place {
+		return 0
+	}
+	w.splitIfMisplaced(a)
+	if !a.hasSize || a.mustSplit {
+		return 0
+	}
+	return a.count
 }
 
 // partRef returns a reference to one part, with an index if it is a member of an array.
 func (w *writer) partRef(part int) *syntax.Ref {
 	a := &w.arrays[w.arrayOf[part]]
 	ref := reference(a.name)
-	if a.indexed {
-		ref.Path[0].Index = count(part - a.first + 1) // indexes start at 1
+	if a.hasSize {
+		ref.Path[0].Index = countNode(part - a.first + 1) // indexes start at 1
 	}
 	return ref
 }
 
-// partRefs returns references to the parts in list. Where all members of an array appear in order, one reference names
-// the array. The result whole reports whether list is exactly one such array.
-func (w *writer) partRefs(list []int) (refs []*syntax.Ref, whole bool) {
-	for i := 0; i < len(list); {
-		a := &w.arrays[w.arrayOf[list[i]]]
-		k := 0 // the number of members of a that appear in order from list[i]
-		for k < a.count && i+k < len(list) && list[i+k] == a.first+k {
-			k++
+// partRefs returns references to the parts. Where all members of an array appear in order, one reference names the
+// array.
+func (w *writer) partRefs(parts []int) []*syntax.Ref {
+	var refs []*syntax.Ref
+	for len(parts) > 0 {
+		if a := w.leadingArray(parts); a != nil {
+			refs = append(refs, reference(a.name))
+			parts = parts[a.count:]
+		} else {
+			refs = append(refs, w.partRef(parts[0]))
+			parts = parts[1:]
 		}
-		if !a.indexed || k < a.count {
-			refs = append(refs, w.partRef(list[i]))
-			i++
-			continue
-		}
-		refs = append(refs, reference(a.name))
-		whole = a.count == len(list)
-		i += a.count
 	}
-	return refs, whole
+	return refs
+}
+
+// leadingArray returns the array, declared with a size, whose members all appear in order at the start of parts. It
+// returns nil if there is none. parts must not be empty.
+func (w *writer) leadingArray(parts []int) *partArray {
+	a := &w.arrays[w.arrayOf[parts[0]]]
+	if !a.hasSize || len(parts) < a.count {
+		return nil
+	}
+	for i := range a.count {
+		if parts[i] != a.first+i {
+			return nil
+		}
+	}
+	return a
 }
 
 // failureClauses returns the clauses that describe how a part fails: an availability, `never fails`, or a `fails`

@@ -13,19 +13,19 @@ import (
 	"nines/model/dist"
 )
 
-// count returns the syntax node for a whole number.
-func count(n int) *syntax.Number { return &syntax.Number{Text: fmt.Sprint(n)} }
+// countNode returns the syntax node for a whole number.
+func countNode(n int) *syntax.Number { return &syntax.Number{Text: fmt.Sprint(n)} }
 
-// optionalCount is like count, but returns nil for 0, so that the setting is left out.
+// optionalCount is like countNode, but returns nil for 0, so that the setting is left out.
 func optionalCount(n int) syntax.Count {
 	if n == 0 {
 		return nil
 	}
-	return count(n)
+	return countNode(n)
 }
 
-// shortest returns the shortest decimal text that parses back to x, and the exact value of that text.
-func shortest(x float64) (string, *big.Rat) {
+// shortestDecimal returns the shortest decimal text that parses back to x, and the exact value of that text.
+func shortestDecimal(x float64) (string, *big.Rat) {
 	text := strconv.FormatFloat(x, 'g', -1, 64)
 	// Drop the plus sign and leading zeros of an exponent, so that "1e+06" becomes "1e6".
 	if mantissa, exponent, found := strings.Cut(text, "e"); found {
@@ -42,7 +42,7 @@ func shortest(x float64) (string, *big.Rat) {
 // number returns x, which must not be negative, followed by unit. If the exponent of x is too large for the language,
 // it returns a product of two numbers.
 func number(x float64, unit string) syntax.Quantity {
-	text, _ := shortest(x)
+	text, _ := shortestDecimal(x)
 	mantissa, exponent, _ := strings.Cut(text, "e")
 	if e, _ := strconv.Atoi(exponent); e > syntax.MaxExponent || e < -syntax.MaxExponent {
 		half := e / 2
@@ -55,11 +55,11 @@ func number(x float64, unit string) syntax.Quantity {
 	return &syntax.Number{Text: text + unit}
 }
 
-// inUnit returns the decimal text of x divided by unit. It returns "" if that is 0, needs an exponent, or does not
+// exactInUnit returns the decimal text of x divided by unit. It returns "" if that is 0, needs an exponent, or does not
 // convert back to exactly x.
-func inUnit(x float64, unit *big.Rat) string {
+func exactInUnit(x float64, unit *big.Rat) string {
 	multiple, _ := new(big.Rat).Quo(new(big.Rat).SetFloat64(x), unit).Float64()
-	text, value := shortest(multiple)
+	text, value := shortestDecimal(multiple)
 	back, _ := value.Mul(value, unit).Float64()
 	if back != x || text == "0" || strings.Contains(text, "e") {
 		return ""
@@ -71,12 +71,12 @@ func inUnit(x float64, unit *big.Rat) string {
 func duration(s float64) syntax.Quantity {
 	best := ""
 	for _, u := range syntax.Units {
-		// A unit whose Time is 1 is a duration.
-		if u.Time != 1 || u.Name == "w" || u.Name == "mo" {
+		isDuration := u.Time == 1 // Time is the exponent of the second
+		if !isDuration || u.Name == "w" || u.Name == "mo" {
 			continue
 		}
 		// Worth is the unit's length in seconds. Units is sorted by length, so on a tie the larger unit wins.
-		text := inUnit(s, u.Worth())
+		text := exactInUnit(s, u.Worth())
 		if text != "" && (best == "" || len(text+u.Name) <= len(best)) {
 			best = text + u.Name
 		}
@@ -90,13 +90,15 @@ func duration(s float64) syntax.Quantity {
 // rate returns a rate given in events per second, such as `5/w`. It uses the first unit of time in which the number is
 // exact and at most six characters long, or else seconds.
 func rate(perSecond float64) syntax.Quantity {
+	const maxLength = 6
 	for _, u := range syntax.Units {
-		text := inUnit(perSecond, new(big.Rat).Inv(u.Worth())) // events per u
-		if u.Time == 1 && text != "" && len(text) <= 6 {
-			return &syntax.Per{X: &syntax.Number{Text: text}, Unit: name(u.Name)}
+		isDuration := u.Time == 1                                   // Time is the exponent of the second
+		text := exactInUnit(perSecond, new(big.Rat).Inv(u.Worth())) // events per u
+		if isDuration && text != "" && len(text) <= maxLength {
+			return &syntax.Per{X: &syntax.Number{Text: text}, Unit: nameNode(u.Name)}
 		}
 	}
-	return &syntax.Per{X: number(perSecond, ""), Unit: name("s")}
+	return &syntax.Per{X: number(perSecond, ""), Unit: nameNode("s")}
 }
 
 // probability returns p.P as a percentage or a plain number. If that would lose the precision of a small complement
@@ -108,26 +110,28 @@ func probability(p model.Prob) syntax.Quantity {
 	if p.P <= p.Q || math.Abs(complement-p.Q) <= 1e-15*p.Q {
 		return direct
 	}
-	return &syntax.Binary{Op: "-", X: count(1), Y: number(p.Q, "")}
+	return &syntax.Binary{Op: "-", X: countNode(1), Y: number(p.Q, "")}
 }
 
 // share returns p as a percentage if that is exact, short and at least 0.1%, and otherwise as a plain number. It also
 // returns the exact value of what it wrote.
 func share(p float64) (syntax.Quantity, *big.Rat) {
-	text, value := shortest(p)
-	percent, percentValue := shortest(100 * p)
+	text, value := shortestDecimal(p)
+	percent, percentValue := shortestDecimal(100 * p)
 	percentValue.Quo(percentValue, big.NewRat(100, 1))
-	if back, _ := percentValue.Float64(); back == p && len(percent) <= len(text) && p >= 0.001 {
+	readBack, _ := percentValue.Float64()
+	isExact := readBack == p
+	if isExact && len(percent) <= len(text) && p >= 0.001 {
 		return &syntax.Number{Text: percent + "%"}, percentValue
 	}
 	return number(p, ""), value
 }
 
-// shares returns quantities for the shares in list that add up to exactly 1. If the written values do not, the largest
-// is written as 1 minus the others.
-func shares(list []float64) []syntax.Quantity {
+// sharesSummingToOne returns quantities for the shares in list that add up to exactly 1. If the written values do not,
+// the largest is written as 1 minus the others.
+func sharesSummingToOne(list []float64) []syntax.Quantity {
 	out := make([]syntax.Quantity, len(list))
-	var left syntax.Quantity = count(1) // the expression "1 - a - b ..." over all shares but the largest
+	var left syntax.Quantity = countNode(1) // the expression "1 - a - b ..." over all shares but the largest
 	sum := new(big.Rat)
 	largest := slices.Index(list, slices.Max(list))
 	for i, p := range list {
@@ -160,13 +164,13 @@ func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time 
 	}
 	family := law.Family()
 	values := law.Parameters()
-	written := &syntax.Law{Name: name(family.Name)}
+	written := &syntax.Law{Name: nameNode(family.Name)}
 	// A family such as weibull can be written in several forms, with different parameters. law.Parameters returns the
 	// values for the last form.
 	for i, p := range family.Forms[len(family.Forms)-1].Parameters {
 		arg := &syntax.Arg{}
 		if p.Label != "" {
-			arg.Label = name(p.Label)
+			arg.Label = nameNode(p.Label)
 		}
 		switch p.Kind {
 		case dist.Number, dist.Count:
@@ -195,7 +199,7 @@ func branchArgs(values []float64) []*syntax.Arg {
 		times = append(times, pair[1])
 	}
 	var args []*syntax.Arg
-	for i, p := range shares(probabilities) {
+	for i, p := range sharesSummingToOne(probabilities) {
 		args = append(args, &syntax.Arg{Share: p, Value: duration(times[i])})
 	}
 	return args
@@ -206,7 +210,7 @@ func branchArgs(values []float64) []*syntax.Arg {
 func (w *writer) detectionExpr(law dist.Law, by string, at model.Pos, owner string) syntax.Time {
 	for i, d := range w.system.Detectors {
 		if by == d.Name {
-			return name(w.detectors[i].name)
+			return nameNode(w.detectorLabels[i].name)
 		}
 	}
 	return w.timeExpr(law, at, owner)

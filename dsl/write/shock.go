@@ -56,13 +56,13 @@ func modesBeforeShocks(s *model.System, part int) []model.Mode {
 	var declared []model.Mode
 	added := map[int]bool{} // by index in p.Modes
 	for _, shock := range s.Shocks {
-		n := slices.Index(shock.Parts, part)
-		if n < 0 {
+		position := slices.Index(shock.Parts, part)
+		if position < 0 {
 			continue
 		}
 		var unshared []model.Mode // the modes of the strikes at their full rates; used only for a common cause
 		for _, strike := range shock.Strikes {
-			index := strike.Modes[n]
+			index := strike.Modes[position] // strike.Modes is indexed like shock.Parts
 			added[index] = true
 			m := p.Modes[index]
 			// The strike has the declared rate times Share. Its mean time times Share is thus the declared mean time.
@@ -94,25 +94,13 @@ func roundTo15Digits(x float64) float64 {
 // have only an availability come first, followed by one statement for each element of w.system.Shocks.
 func (w *writer) shockStatements() []syntax.Statement {
 	var list []syntax.Statement
-	// A common cause among parts that have only an availability is stored as a part. Its share is its unavailability
-	// (Q) divided by the restored unavailability of one of those parts.
 	for i := range w.system.Parts {
-		p := &w.system.Parts[i]
-		if p.Kind != model.CommonCause {
-			continue
+		if w.system.Parts[i].Kind == model.CommonCause {
+			list = append(list, w.staticCommonCause(i))
 		}
-		var parts []int
-		for j := range w.system.Parts {
-			if slices.Contains(w.system.Parts[j].Causes, i) {
-				parts = append(parts, j)
-			}
-		}
-		share := roundTo15Digits(p.Static.Q / w.system.Parts[parts[0]].Static.Q)
-		refs, _ := w.partRefs(parts)
-		list = append(list, &syntax.CommonCause{Share: probability(model.ProbOf(share)), Among: refs})
 	}
 	for _, s := range w.system.Shocks {
-		refs, _ := w.partRefs(s.Parts)
+		refs := w.partRefs(s.Parts)
 		if s.Common { // a common cause among parts with failure rates is stored as a shock
 			list = append(list, &syntax.CommonCause{Share: probability(s.Share), Among: refs})
 		} else {
@@ -125,4 +113,19 @@ func (w *writer) shockStatements() []syntax.Statement {
 		}
 	}
 	return list
+}
+
+// staticCommonCause returns the statement for a common cause among parts that have only an availability. The system
+// stores such a cause as a part of its own, whose index is cause.
+func (w *writer) staticCommonCause(cause int) *syntax.CommonCause {
+	parts := w.system.Parts
+	var affected []int
+	for i := range parts {
+		if slices.Contains(parts[i].Causes, cause) {
+			affected = append(affected, i)
+		}
+	}
+	// The unavailability (Q) of the cause is its share of the declared unavailability of an affected part.
+	share := roundTo15Digits(parts[cause].Static.Q / parts[affected[0]].Static.Q)
+	return &syntax.CommonCause{Share: probability(model.ProbOf(share)), Among: w.partRefs(affected)}
 }

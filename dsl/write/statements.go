@@ -18,9 +18,9 @@ func (w *writer) targetStatements() []syntax.Statement {
 			continue
 		}
 		n := &w.system.Nodes[t.Node]
-		l := w.nodes[t.Node]               // the node's name and title in the file
-		owner, owned := w.owner[t.Node]    // the target whose statement defines the node
-		definesNode := owned && owner == i // otherwise another statement defines the node
+		l := w.nodeLabels[t.Node]                // the node's name and title in the file
+		owner, owned := w.definingTarget[t.Node] // the target whose statement defines the node
+		definesNode := owned && owner == i       // otherwise another statement defines the node
 		definesService := definesNode && n.Kind == model.Service
 		store := w.system.StoreOf(t) // nil unless t is a store
 		switch {
@@ -36,23 +36,29 @@ func (w *writer) targetStatements() []syntax.Statement {
 			w.reportUnwritable(t.Pos, "%s %s cannot be written yet", t.Kind, t.Name)
 		case definesNode:
 			list = append(list, &syntax.System{
-				Name:  name(l.name),
+				Name:  nameNode(l.name),
 				Title: quoted(l.title),
 				Value: w.inlineExpr(t.Node),
 				UpAt:  upAt(t.UpAt),
 			})
-		default:
-			alias := label{original: t.Name, title: t.Title}
-			w.names.assign([]*label{&alias})
-			list = append(list, &syntax.System{
-				Name:  name(alias.name),
-				Title: quoted(alias.title),
-				Value: w.childExpr(t.Node),
-				UpAt:  upAt(t.UpAt),
-			})
+		default: // another statement defines the node
+			list = append(list, w.aliasStatement(&t))
 		}
 	}
 	return list
+}
+
+// aliasStatement returns a `system` statement for the target t that only refers to its node. It takes a new name for
+// the statement from w.names.
+func (w *writer) aliasStatement(t *model.Target) syntax.Statement {
+	alias := label{original: t.Name, title: t.Title}
+	w.names.assign([]*label{&alias})
+	return &syntax.System{
+		Name:  nameNode(alias.name),
+		Title: quoted(alias.title),
+		Value: w.childExpr(t.Node),
+		UpAt:  upAt(t.UpAt),
+	}
 }
 
 // storeStatement returns the declaration of the store st, whose node is n, under the name declaredName. st.K is the
@@ -61,19 +67,19 @@ func (w *writer) targetStatements() []syntax.Statement {
 func (w *writer) storeStatement(st *model.Store, n *model.Node, declaredName string) syntax.Statement {
 	read, write := &w.system.Nodes[n.Children[0]], &w.system.Nodes[n.Children[1]]
 	s := &syntax.Store{
-		Name:      name(declaredName),
+		Name:      nameNode(declaredName),
 		Fragments: st.K > 1, // if one fragment is enough, the store is simply replicated
 		Members:   w.groupMembers(&model.Node{Kind: model.AtLeast, Children: read.Children}),
 	}
 	if s.Fragments {
-		s.Members.K = count(st.K)
+		s.Members.K = countNode(st.K)
 	}
 	// With fragments, `read` and `write` default to st.K and can then be left out.
 	if !s.Fragments || read.K != st.K {
-		s.Read = count(read.K)
+		s.Read = countNode(read.K)
 	}
 	if !s.Fragments || write.K != st.K {
-		s.Write = count(write.K)
+		s.Write = countNode(write.K)
 	}
 	return s
 }
@@ -82,7 +88,7 @@ func (w *writer) storeStatement(st *model.Store, n *model.Node, declaredName str
 // latency and `up at`.
 func (w *writer) serviceStatement(node int) syntax.Statement {
 	n := &w.system.Nodes[node]
-	s := &syntax.Service{Name: name(w.nodes[node].name), Title: quoted(w.nodes[node].title)}
+	s := &syntax.Service{Name: nameNode(w.nodeLabels[node].name), Title: quoted(w.nodeLabels[node].title)}
 	add := func(c ...syntax.Clause) { s.Clauses = append(s.Clauses, c...) }
 	pool := w.instancePool(n)
 	if pool != model.None {
@@ -102,7 +108,7 @@ func (w *writer) serviceStatement(node int) syntax.Statement {
 		case c.Kind == model.Called:
 			calls = append(calls, w.callsClause(child))
 		default:
-			needs = append(needs, w.need(child))
+			needs = append(needs, w.needItem(child))
 		}
 	}
 	if n.Deploys != model.None {
@@ -115,7 +121,7 @@ func (w *writer) serviceStatement(node int) syntax.Statement {
 	if len(n.Uses) > 0 {
 		uses := &syntax.Uses{}
 		for _, used := range n.Uses {
-			uses.Items = append(uses.Items, w.need(used))
+			uses.Items = append(uses.Items, w.needItem(used))
 		}
 		add(uses)
 	}
@@ -133,13 +139,13 @@ func (w *writer) serviceStatement(node int) syntax.Statement {
 // time.
 func (w *writer) callsClause(node int) *syntax.Calls {
 	n := &w.system.Nodes[node]
-	need := w.need(n.Children[0])
+	need := w.needItem(n.Children[0])
 	if need.Recovers != nil {
 		w.reportUnwritable(n.Pos, "a call to %s with a recovery time cannot be written", w.system.NameOf(node))
 	}
 	call := &syntax.Calls{X: need.X, Tolerates: need.Tolerates, Retry: optionalCount(n.Call.Retry)}
 	if n.Call.Network != model.None {
-		call.Over = name(w.networks[n.Call.Network].name)
+		call.Over = nameNode(w.networkLabels[n.Call.Network].name)
 	}
 	if n.Call.Timeout > 0 {
 		call.Timeout = duration(n.Call.Timeout)
@@ -172,9 +178,9 @@ func (w *writer) isOwnFailure(n *model.Node, service int) bool {
 	return p.Kind == model.ServiceItself && p.Owner == service
 }
 
-// need returns the item of a `needs` or `uses` clause for a dependency on node, including any `tolerates` and
+// needItem returns the item of a `needs` or `uses` clause for a dependency on node, including any `tolerates` and
 // `recovers in`.
-func (w *writer) need(node int) *syntax.Need {
+func (w *writer) needItem(node int) *syntax.Need {
 	need := &syntax.Need{}
 	// Each option is a node that wraps the dependency. HasTail identifies the wrapper for `recovers in`.
 	if n := &w.system.Nodes[node]; n.HasTail() {
@@ -192,22 +198,21 @@ func (w *writer) need(node int) *syntax.Need {
 // networkStatement returns the declaration of the network n under the name declaredName. It lists the nodes, links and
 // partitions. The delay, loss and timing are included only if they differ from the defaults.
 func (w *writer) networkStatement(n *model.Network, declaredName string) syntax.Statement {
-	s := &syntax.Network{Name: name(declaredName)}
+	s := &syntax.Network{Name: nameNode(declaredName)}
 	add := func(c syntax.Clause) { s.Clauses = append(s.Clauses, c) }
-	// end returns a reference to the part at a position in n.Nodes, such as one end of a link.
-	end := func(node int) *syntax.Ref { return w.partRef(w.system.Nodes[n.Nodes[node]].Part) }
+	// nodeRef returns a reference to the part at a position in n.Nodes, such as one end of a link.
+	nodeRef := func(position int) *syntax.Ref { return w.partRef(w.system.Nodes[n.Nodes[position]].Part) }
 	if len(n.Nodes) > 0 {
-		nodes, _ := w.partRefs(w.leadingParts(n.Nodes))
-		add(&syntax.Nodes{Items: nodes})
+		add(&syntax.Nodes{Items: w.partRefs(w.leadingParts(n.Nodes))})
 	}
 	for _, l := range n.Links {
 		link := &w.system.Parts[w.system.Nodes[l.Leaf].Part]
-		add(&syntax.Link{From: end(l.From), To: end(l.To), Clauses: w.failureClauses(link)})
+		add(&syntax.Link{From: nodeRef(l.From), To: nodeRef(l.To), Clauses: w.failureClauses(link)})
 	}
 	for _, c := range n.Partitions {
 		// A partition is stored as a part with one failure mode.
 		m := w.failsClause(&w.system.Parts[c.Part].Modes[0], n.Name)
-		add(&syntax.Partition{Node: end(c.Node), Every: m.Every, Repair: m.Repair})
+		add(&syntax.Partition{Node: nodeRef(c.Node), Every: m.Every, Repair: m.Repair})
 	}
 	if n.Delay != nil {
 		add(&syntax.Delay{Law: w.timeExpr(n.Delay, n.Pos, n.Name)})
@@ -236,18 +241,23 @@ func upAt(share float64) syntax.Quantity {
 // componentStatement returns the declaration of a, an array of one or more identical components or domains. It takes
 // the failures and the latency from the first member. The `in` clause names the domain of the members, or the array of
 // domains if they are spread over one.
-func (w *writer) componentStatement(a *array) syntax.Statement {
+func (w *writer) componentStatement(a *partArray) syntax.Statement {
 	s := w.system
 	p := &s.Parts[a.first]
-	c := &syntax.Component{Kind: "component", Name: name(a.name), Title: quoted(a.title), Clauses: w.failureClauses(p)}
+	c := &syntax.Component{
+		Kind:    "component",
+		Name:    nameNode(a.name),
+		Title:   quoted(a.title),
+		Clauses: w.failureClauses(p),
+	}
 	if p.Kind == model.Domain {
 		c.Kind = "domain"
 	}
 	if law := s.Answers[p.Template]; law != nil {
 		c.Clauses = append(c.Clauses, &syntax.AnswersIn{Law: w.timeExpr(law, p.Pos, p.Name)})
 	}
-	if a.indexed {
-		c.Size = count(a.count)
+	if a.hasSize {
+		c.Size = countNode(a.count)
 	}
 	switch {
 	case p.Place == model.None: // in no failure domain

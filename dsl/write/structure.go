@@ -27,7 +27,7 @@ func (w *writer) visit(node int, seen []bool) {
 	}
 	for _, child := range below {
 		w.visit(child, seen)
-		w.uses[child]++
+		w.useCount[child]++
 	}
 	w.order = append(w.order, node)
 }
@@ -39,7 +39,9 @@ func (w *writer) instancePool(n *model.Node) int {
 		return model.None
 	}
 	for _, child := range n.Children {
-		if c := &w.system.Nodes[child]; c.Kind == model.Pool && c.Name == "" && c.Health == nil && w.uses[child] == 1 {
+		c := &w.system.Nodes[child]
+		isPlainPool := c.Kind == model.Pool && c.Name == "" && c.Health == nil
+		if isPlainPool && w.useCount[child] == 1 {
 			return child
 		}
 	}
@@ -61,12 +63,12 @@ func (w *writer) labelTargets() []*label {
 			continue
 		}
 		w.visit(t.Node, seen)
-		w.uses[t.Node]++
-		_, taken := w.owner[t.Node]
+		w.useCount[t.Node]++
+		_, taken := w.definingTarget[t.Node]
 		if kind := s.Nodes[t.Node].Kind; !taken && kind != model.Leaf && !kind.IsGroup() {
-			w.owner[t.Node] = i
-			w.nodes[t.Node] = label{original: t.Name, title: t.Title}
-			labels = append(labels, &w.nodes[t.Node])
+			w.definingTarget[t.Node] = i
+			w.nodeLabels[t.Node] = label{original: t.Name, title: t.Title}
+			labels = append(labels, &w.nodeLabels[t.Node])
 		}
 	}
 	for node, n := range s.Nodes {
@@ -102,16 +104,16 @@ func (w *writer) labelInnerNodes() []*label {
 		if isClause {
 			continue
 		}
-		_, isTarget := w.owner[node]
+		_, isTarget := w.definingTarget[node]
 		needsName := isTarget || n.Kind.IsGroup() || n.Kind == model.Service ||
-			w.uses[node] > 1 || depth[node] >= maxNesting
+			w.useCount[node] > 1 || depth[node] >= maxNesting
 		if !needsName {
 			continue // written inline
 		}
 		depth[node] = 0 // its parents refer to it by name
 		if !isTarget {
-			w.nodes[node] = label{original: n.Name, title: n.Title}
-			labels = append(labels, &w.nodes[node])
+			w.nodeLabels[node] = label{original: n.Name, title: n.Title}
+			labels = append(labels, &w.nodeLabels[node])
 		}
 	}
 	slices.Reverse(labels)
@@ -134,30 +136,44 @@ func (w *writer) nameAll() {
 			labels = append(labels, &a.label)
 		}
 	}
+	labels = append(labels, w.labelOtherStatements()...)
+	w.names.assign(labels)
+	w.nameOperations()
+}
+
+// labelOtherStatements creates and returns the labels of the crews, maintenances, networks and detectors.
+func (w *writer) labelOtherStatements() []*label {
+	s := w.system
 	for _, c := range s.Crews {
-		w.crews = append(w.crews, label{original: c.Name})
+		w.crewLabels = append(w.crewLabels, label{original: c.Name})
 	}
 	for _, m := range s.Maintenances {
-		w.maintenances = append(w.maintenances, label{original: m.Name})
+		w.maintenanceLabels = append(w.maintenanceLabels, label{original: m.Name})
 	}
 	for _, n := range s.Networks {
-		w.networks = append(w.networks, label{original: n.Name})
+		w.networkLabels = append(w.networkLabels, label{original: n.Name})
 	}
 	for _, d := range s.Detectors {
-		w.detectors = append(w.detectors, label{original: d.Name})
+		w.detectorLabels = append(w.detectorLabels, label{original: d.Name})
 	}
-	for _, list := range [][]label{w.crews, w.maintenances, w.networks, w.detectors} {
+	var labels []*label
+	for _, list := range [][]label{w.crewLabels, w.maintenanceLabels, w.networkLabels, w.detectorLabels} {
 		for i := range list {
 			labels = append(labels, &list[i])
 		}
 	}
-	w.names.assign(labels)
-	// The operations of a store are referred to as "orders.read" and "orders.write".
-	suffixes := [...]string{".read", ".write"}
+	return labels
+}
+
+// nameOperations names the read and write nodes of each store after the store, as in "orders.read" and "orders.write".
+// The stores must already have their names.
+func (w *writer) nameOperations() {
+	s := w.system
+	suffixes := [...]string{".read", ".write"} // in the order of the children of a store's node
 	for i := range s.Stores {
 		store := s.Stores[i].Node
 		for k, operation := range s.Nodes[store].Children {
-			w.nodes[operation].name = w.nodes[store].name + suffixes[k]
+			w.nodeLabels[operation].name = w.nodeLabels[store].name + suffixes[k]
 		}
 	}
 }
@@ -167,8 +183,8 @@ func (w *writer) nameAll() {
 // model file has no name for it.
 func (w *writer) childExpr(node int) syntax.Expr {
 	n := &w.system.Nodes[node]
-	if w.nodes[node].name != "" {
-		return reference(w.nodes[node].name)
+	if w.nodeLabels[node].name != "" {
+		return reference(w.nodeLabels[node].name)
 	}
 	if n.Kind != model.Leaf {
 		return w.inlineExpr(node)

@@ -35,12 +35,12 @@ import (
 func System(out io.Writer, s *model.System) error {
 	s = withoutShocks(withDeclaredModes(s))
 	w := &writer{
-		system:      s,
-		uses:        make([]int, len(s.Nodes)),
-		owner:       map[int]int{},
-		isOperation: map[int]bool{},
-		nodes:       make([]label, len(s.Nodes)),
-		names:       nameTable{},
+		system:         s,
+		useCount:       make([]int, len(s.Nodes)),
+		definingTarget: map[int]int{},
+		isOperation:    map[int]bool{},
+		nodeLabels:     make([]label, len(s.Nodes)),
+		names:          nameTable{},
 	}
 	w.checkFeatures()
 	w.findArrays()
@@ -106,7 +106,8 @@ var (
 func suppressNotWarnings(text []byte) []byte {
 	var commented []byte
 	for line := range bytes.Lines(text) {
-		if notPattern.Match(stringPattern.ReplaceAll(line, nil)) { // ignore a "not(" inside a title
+		withoutStrings := stringPattern.ReplaceAll(line, nil) // a "not(" inside a title does not count
+		if notPattern.Match(withoutStrings) {
 			line = append(bytes.TrimRight(line, "\n"), "  # nines: ignore W102 as in the fault tree\n"...)
 		}
 		commented = append(commented, line...)
@@ -121,21 +122,21 @@ func suppressNotWarnings(text []byte) []byte {
 
 // A writer converts a system into statements.
 type writer struct {
-	system      *model.System
-	arrays      []array
-	arrayOf     []int        // by part: its index in arrays
-	order       []int        // the nodes to write, children first
-	uses        []int        // by node: the number of nodes and targets that refer to it
-	owner       map[int]int  // by node: the target whose statement defines it
-	isOperation map[int]bool // the read and write nodes of stores
+	system         *model.System
+	arrays         []partArray
+	arrayOf        []int        // by part: its index in arrays
+	order          []int        // the nodes to write, children first
+	useCount       []int        // by node: the number of nodes and targets that refer to it
+	definingTarget map[int]int  // by node: the target whose statement defines it
+	isOperation    map[int]bool // the read and write nodes of stores
 
 	// The labels are indexed like the corresponding lists in system. A node that is written inline has no name.
-	nodes        []label
-	crews        []label
-	maintenances []label
-	networks     []label
-	detectors    []label
-	names        nameTable
+	nodeLabels        []label
+	crewLabels        []label
+	maintenanceLabels []label
+	networkLabels     []label
+	detectorLabels    []label
+	names             nameTable
 
 	problems []error // features that cannot be written
 }
@@ -167,32 +168,36 @@ func (w *writer) statements() []syntax.Statement {
 		}
 	}
 	for i := range s.Networks {
-		list = append(list, w.networkStatement(&s.Networks[i], w.networks[i].name))
+		list = append(list, w.networkStatement(&s.Networks[i], w.networkLabels[i].name))
 	}
 	for i, d := range s.Detectors {
 		list = append(list, &syntax.Detector{
-			Name:      name(w.detectors[i].name),
+			Name:      nameNode(w.detectorLabels[i].name),
 			Heartbeat: duration(d.Heartbeat),
 			Timeout:   duration(d.Timeout),
-			Over:      name(w.networks[d.Network].name),
+			Over:      nameNode(w.networkLabels[d.Network].name),
 		})
 	}
 	// Groups come first, then the targets, and then a `let` for each other node that has a name.
 	for _, node := range w.order {
 		if n := &s.Nodes[node]; w.hasStatement(node) && n.Kind.IsGroup() {
-			list = append(list, w.groupStatement(n, w.nodes[node].name))
+			list = append(list, w.groupStatement(n, w.nodeLabels[node].name))
 		}
 	}
 	list = append(list, w.targetStatements()...)
 	for _, node := range slices.Backward(w.order) { // parents first
-		l := w.nodes[node]
-		_, isTarget := w.owner[node]
+		l := w.nodeLabels[node]
+		_, isTarget := w.definingTarget[node]
 		if w.hasStatement(node) && !isTarget && !s.Nodes[node].Kind.IsGroup() {
-			list = append(list, &syntax.Let{Name: name(l.name), Title: quoted(l.title), Value: w.inlineExpr(node)})
+			list = append(list, &syntax.Let{Name: nameNode(l.name), Title: quoted(l.title), Value: w.inlineExpr(node)})
 		}
 	}
 	for i, c := range s.Crews {
-		list = append(list, &syntax.Crew{Name: name(w.crews[i].name), Size: count(c.Size), Repairs: w.crewList(&c)})
+		list = append(list, &syntax.Crew{
+			Name:    nameNode(w.crewLabels[i].name),
+			Size:    countNode(c.Size),
+			Repairs: w.crewList(&c),
+		})
 	}
 	return slices.Concat(list, w.maintenanceStatements(), w.shockStatements())
 }
@@ -200,5 +205,5 @@ func (w *writer) statements() []syntax.Statement {
 // hasStatement reports whether a node is declared by a statement of its own. That is true of all named nodes except the
 // read and write nodes of a store.
 func (w *writer) hasStatement(node int) bool {
-	return w.nodes[node].name != "" && !w.isOperation[node]
+	return w.nodeLabels[node].name != "" && !w.isOperation[node]
 }
