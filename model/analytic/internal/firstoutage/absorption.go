@@ -19,12 +19,12 @@ import (
 // however small it is. p.singlePointRate is the total failure rate of the single points of failure.
 
 const (
-	tinyChain       = 20                     // a chain with at most this many states always gets a transient solution
-	maxRareSteps    = 10 * process.MostSteps // the step limit of a transient solution if p.failureIsRare is set
-	asymptoticError = 1e-12                  // an error of the slowest decay that counts as exact
-	maxUsefulError  = 0.5                    // the largest relative error that is still worth reporting
-	oscillation     = 10                     // a safety factor on the error from all decays but the slowest
-	rareChance      = 3e-7                   // above this probability of an outage, 1 - reliability has enough digits
+	tinyChain         = 20                     // a chain with at most this many states always gets a transient solution
+	maxRareSteps      = 10 * process.MostSteps // the step limit of a transient solution if p.failureIsRare is set
+	asymptoticError   = 1e-12                  // an error of the slowest decay that counts as exact
+	maxUsefulError    = 0.5                    // the largest relative error that is still worth reporting
+	otherDecaysMargin = 10                     // a safety factor on the error from all decays but the slowest
+	rareProbability   = 3e-7                   // above this probability of an outage, 1 - reliability has enough digits
 )
 
 // Rounding errors. epsilon is the distance from 1 to the next float64.
@@ -148,7 +148,7 @@ func (p *productChain) survival() (value.Chance, bool) {
 		downHigh = min(downHigh, perAttempt/(1-a.regenerated))
 	}
 	// An outage is so unlikely that the reliability is best derived from it.
-	if downHigh < rareChance {
+	if downHigh < rareProbability {
 		down := value.Bracket(downLow, a.down, downHigh)
 		up := value.Bracket(1-down.High, 1-down.Best, 1-down.Low) // avoids the rounding error of the sum a.up
 		return value.Chance{Up: up, Down: down}, true
@@ -178,7 +178,7 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		return absorption{}, false
 	}
 	logWeight, ok := math.Log(d.Weight), true
-	if d.Rate*p.missionEnd <= rareChance { // an outage is so unlikely that d.Weight rounds to about 1
+	if d.Rate*p.missionEnd <= rareProbability { // an outage is so unlikely that d.Weight rounds to about 1
 		logWeight, ok = p.rareLogWeight(d.Rate, d.Settled)
 	}
 	logUp := logWeight - d.Rate*p.missionEnd
@@ -198,12 +198,13 @@ func (p *productChain) asymptotic() (absorption, bool) {
 	if p.repairs != nil {
 		forgetting = max(forgetting, 1/p.longestRepair())
 	}
-	absorbed := -math.Expm1(logUp)                                   // the probability of any absorption by the end of the mission
+	// absorbed is the probability of any absorption by the end of the mission.
+	absorbed := -math.Expm1(logUp)
 	otherDecays := math.Abs(math.Expm1(logUp + d.Rate*p.missionEnd)) // their total weight, |w - 1|
 	a := absorption{
 		up:       math.Exp(logUp),
 		down:     absorbed,
-		absError: oscillation * otherDecays * math.Exp(-forgetting*p.missionEnd),
+		absError: otherDecaysMargin * otherDecays * math.Exp(-forgetting*p.missionEnd),
 	}
 	eventual := p.absorbed // the probabilities after an infinite time
 	mostAreAbsorbed := d.Rate*p.missionEnd > 1
@@ -248,7 +249,8 @@ func (p *productChain) rareLogWeight(rate float64, settled []float64) (float64, 
 	if err != nil || passage.Miss != 0 {
 		return 0, false
 	}
-	absorbed, _ := p.absorbing.Split(passage.Hit)                              // the probability of an absorption before T
+	absorbed, _ := p.absorbing.Split(passage.Hit) // the probability of an absorption before T
+
 	first := rate * passage.Mean                                               // r E(T)
 	second := rate * rate * (passage.Variance + passage.Mean*passage.Mean) / 2 // r² E(T²)/2
 	// The series can end after these terms if T is short compared with the mission.

@@ -80,22 +80,22 @@ func (s *Solver) firstByDates(rest *Target, singles singlePoints, allowance int)
 // The mean is the integral of the product of the reliabilities. Once the transients have died out, the product falls by
 // the same ratio in each common period, so the remaining integral is a geometric series.
 func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
-	var all []*datedChain
-	var works []model.Maintenance
+	var chains []*datedChain
+	var maintenances []model.Maintenance
 	for _, f := range factors {
 		c, _ := s.chainByDates(f)
 		// Give up if there is no chain, or if it approximates a distribution by exponential phases.
 		if c == nil || len(c.phases) > 0 {
 			return unknownMean()
 		}
-		all = append(all, c)
-		works = append(works, c.works...)
+		chains = append(chains, c)
+		maintenances = append(maintenances, c.maintenances...)
 	}
 
 	// Build a quadrature over one common period, and repeat its times for each of the first maxPeriods periods.
-	calendar, _ := model.NewCalendar(works)
+	calendar, _ := model.NewCalendar(maintenances)
 	var dates []float64
-	for _, c := range all {
+	for _, c := range chains {
 		dates = append(dates, coupled.Dates(c.shifts, c.period, calendar.Period)...)
 	}
 	const noInitialTransient = 0 // the rate of the quickest change, for which NewSchedule would add early times
@@ -111,7 +111,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 	for k, t := range times {
 		reliability[k] = math.Exp(-rate * t)
 	}
-	for _, c := range all {
+	for _, c := range chains {
 		k := 0
 		err := c.Follow(nil, c.period, c.shifts, times, c.opts, func(m markov.Moment) {
 			_, up := c.down.Split(m.Prob)
@@ -162,12 +162,12 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 // The state in which the subsystem is down is absorbing.
 type datedChain struct {
 	*markov.Space[string]
-	down   markov.Set
-	shifts []markov.Shift      // the jumps
-	period float64             // seconds
-	works  []model.Maintenance // the maintenance and inspections that cause the jumps
-	phases []string            // the names of the distributions that are approximated by exponential phases
-	opts   markov.Options
+	down         markov.Set
+	shifts       []markov.Shift      // the jumps
+	period       float64             // seconds
+	maintenances []model.Maintenance // the maintenance and inspections that cause the jumps
+	phases       []string            // the names of the distributions that are approximated by exponential phases
+	opts         markov.Options
 }
 
 // passageByDates finds the first outage of subsystem t from its joint chain. The subsystem is in series with a
@@ -212,12 +212,13 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 		}
 		chain.phases = append(chain.phases, c.Phases...)
 		if c.Dates != nil {
-			chain.works = append(chain.works, c.Dates.Works...)
+			chain.maintenances = append(chain.maintenances, c.Dates.Works...)
 		}
 	}
-	calendar, _ := model.NewCalendar(chain.works)
+	calendar, _ := model.NewCalendar(chain.maintenances)
 	chain.period = calendar.Period
-	chain.Space, chain.shifts, err = markov.ExplorePeriodic(p.start(), p.transitions, p.jumps(chain.period), p.opts)
+	start := p.resetToInitialState()
+	chain.Space, chain.shifts, err = markov.ExplorePeriodic(start, p.transitions, p.jumps(chain.period), p.opts)
 	if err != nil || process.TooStiff(chain.Chain, maxPeriods*chain.period) {
 		return nil, model.DependsOnDates
 	}

@@ -28,11 +28,11 @@ import (
 // noteByOutages is the note on results whose bounds come from this method.
 const noteByOutages = "the solver derived bounds from the expected number of outages"
 
-// hasOtherLaws reports whether t has a process that a plain Markov chain does not describe exactly. That is a single
-// part whose distributions (laws) are not exponential, or a process with maintenance or inspections.
-func (s *Solver) hasOtherLaws(t *Target) bool {
+// hasNonMarkovProcess reports whether t has a process that a plain Markov chain does not describe exactly. That is a
+// single part whose distributions (laws) are not exponential, or a process with maintenance or inspections.
+func (s *Solver) hasNonMarkovProcess(t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
-		c := s.chain(p)
+		c := s.chainOf(p)
 		if c == nil {
 			return false
 		}
@@ -46,7 +46,7 @@ func (s *Solver) hasOtherLaws(t *Target) bool {
 // overlap. It returns nil if the method does not apply.
 func (s *Solver) lifetimeByOutages(t *Target, _ int) (*Lifetime, value.Reason) {
 	anyGap := math.Inf(1)
-	return s.countOutages(t, anyGap), notApplicable
+	return s.boundByOutageCount(t, anyGap), notApplicable
 }
 
 // partProfiles holds bounds on the failures and repairs of the parts of a subsystem during the mission.
@@ -54,23 +54,23 @@ type partProfiles struct {
 	parts      []renewal.Profile // by process; Hazards holds the highest failure rate into each value
 	recoveries [][]renewal.Move  // by process: all moves out of its failed states
 
-	constant    bool    // all failure rates are constant, and there are no inspections
-	failureRate float64 // the sum of the highest failure rates
-	residual    float64 // the sum of the mean residual repair times
-	ownResidual float64 // the sum of each part's failure rate times its own mean residual repair time
-	load        float64 // the sum of each part's failure rate times its mean repair time
-	variance    float64 // the sum of each part's failure rate times the second moment of its repair time
-	operational float64 // the share of time in which all parts are fully operational
+	ratesAreConstant bool    // all failure rates are constant, and there are no inspections
+	failureRate      float64 // the sum of the highest failure rates
+	residual         float64 // the sum of the mean residual repair times
+	ownResidual      float64 // the sum of each part's failure rate times its own mean residual repair time
+	load             float64 // the sum of each part's failure rate times its mean repair time
+	variance         float64 // the sum of each part's failure rate times the second moment of its repair time
+	operational      float64 // the share of time in which all parts are fully operational
 }
 
 // profileParts returns bounds on the failure rates and repair times of each process of t, with their totals. It returns
 // nil if a process is not a single part, or if its failure rate or repair time is unbounded.
 func (s *Solver) profileParts(t *Target) *partProfiles {
 	all := &partProfiles{
-		parts:       make([]renewal.Profile, len(t.Processes)),
-		recoveries:  make([][]renewal.Move, len(t.Processes)),
-		constant:    true,
-		operational: 1,
+		parts:            make([]renewal.Profile, len(t.Processes)),
+		recoveries:       make([][]renewal.Move, len(t.Processes)),
+		ratesAreConstant: true,
+		operational:      1,
 	}
 	for i, p := range t.Processes {
 		part := s.singlePart(p)
@@ -91,7 +91,7 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 		all.parts[i] = profile
 
 		rate := process.Sum(hazards)
-		all.constant = all.constant && profile.Constant && !s.isDated(p)
+		all.ratesAreConstant = all.ratesAreConstant && profile.Constant && !s.isDated(p)
 		all.failureRate += rate
 		all.residual += profile.Residual
 		all.ownResidual += rate * profile.Residual
@@ -107,9 +107,9 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 	return all
 }
 
-// overlapping returns a bound on the expected number of further failures during one recovery. The recovery begins at an
-// outage, and ends when the parts that were failed at that moment are back.
-func (p *partProfiles) overlapping() float64 {
+// overlappingFailures returns a bound on the expected number of further failures during one recovery. The recovery
+// begins at an outage, and ends when the parts that were failed at that moment are back.
+func (p *partProfiles) overlappingFailures() float64 {
 	// Each part's repair overlaps with the failures of all parts but itself.
 	return p.failureRate*p.residual - p.ownResidual
 }
@@ -129,7 +129,7 @@ func (p *partProfiles) worstDistribution(i int) []float64 {
 	return values
 }
 
-// countOutages bounds the lifetime of t by its expected number of outages. It returns nil in any of these cases:
+// boundByOutageCount bounds the lifetime of t by its expected number of outages. It returns nil in any of these cases:
 //
 //   - A process of t is not a single part.
 //   - A repair can take t down.
@@ -138,9 +138,9 @@ func (p *partProfiles) worstDistribution(i int) []float64 {
 //
 // The result has a reliability curve only if all failure rates are constant and there are no inspections. Otherwise it
 // describes just the end of the mission.
-func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
+func (s *Solver) boundByOutageCount(t *Target, maxGap float64) *Lifetime {
 	parts := s.profileParts(t)
-	if parts == nil || parts.overlapping() > maxGap {
+	if parts == nil || parts.overlappingFailures() > maxGap {
 		return nil
 	}
 	// Preserved reports whether none of the given moves can take t down.
@@ -148,13 +148,13 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 		return nil
 	}
 	expected, countKnown := s.expectedOutages(t)
-	if !countKnown && !parts.constant {
+	if !countKnown && !parts.ratesAreConstant {
 		return nil
 	}
 	// laterRate bounds how often later outages begin. Losses gives the frequency with which failures take t down, and
 	// Prob(...).Q is the probability that t is down.
 	laterRate := t.Losses(parts.worstDistribution, parts.hazards) + parts.failureRate*t.Prob(parts.worstDistribution).Q
-	further := min(1, parts.overlapping()+laterRate*s.At) // q in the formula at the top of the file
+	further := min(1, parts.overlappingFailures()+laterRate*s.At) // q in the formula at the top of the file
 
 	// down bounds the probability of an outage. Bracket takes the lower bound, the best estimate and the upper bound.
 	down := value.Bracket(0, 0, 1)
@@ -162,7 +162,7 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 		low := max(expected.peakUnavailability, expected.count*(1-further))
 		down = value.Bracket(low, expected.count*(1-further/2), min(1, expected.count))
 	}
-	if !parts.constant {
+	if !parts.ratesAreConstant {
 		return &Lifetime{Basis: value.Basis{Note: noteByOutages}, End: value.Chance{Up: down.Complement(), Down: down}}
 	}
 	return s.lifetimeByCycles(t, parts, down)
@@ -178,7 +178,7 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 	overlapping := math.Inf(1)
 	if parts.load < 1 {
 		residual = parts.residual / (1 - parts.load)
-		overlapping = parts.overlapping() / (1 - parts.load)
+		overlapping = parts.overlappingFailures() / (1 - parts.load)
 	}
 	// high and low bound the rate of cycles with an outage, per second of being fully operational. The upper bound
 	// assumes that no cycle has a second outage.
@@ -285,13 +285,13 @@ func (s *Solver) expectedOutages(t *Target) (expected outageCount, known bool) {
 		if kinks == nil || !kinksKnown {
 			return outageCount{}, false
 		}
-		fastest += s.chain(p).Fastest
+		fastest += s.chainOf(p).Fastest
 		kinks = append(kinks, more...)
 	}
 	// Integrate the outage frequency over the mission. The schedule holds the times and weights of a quadrature. A
 	// course is the transient solution of one process at those times, with its failure frequencies in Leaving.
 	schedule := renewal.NewSchedule(s.At, fastest, renewal.OscillatingRatio, kinks)
-	courses := s.courses(t, schedule.Times, withFrequencies)
+	courses := s.transientSolutions(t, schedule.Times, withFrequencies)
 	if courses == nil {
 		return outageCount{}, false
 	}

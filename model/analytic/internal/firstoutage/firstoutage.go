@@ -106,7 +106,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	// fully operational again.
 	if len(rest.Processes) > 0 && !s.isNarrow(o) && s.isEnabled("outages") {
 		presentGap := o.Mean.High/o.Mean.Low - 1
-		whole := s.countOutages(rest, presentGap)
+		whole := s.boundByOutageCount(rest, presentGap)
 		if whole != nil && whole.cycles != nil {
 			o.Mean = o.Mean.Intersect(whole.cycles.meanTimeToOutage(singles.rate))
 			o.End = o.End.Intersect(whole.End.And(value.Exponential(singles.rate, s.At)))
@@ -158,15 +158,15 @@ func (t *Target) seriesSubsystems() []*Target {
 	return subsystems
 }
 
-// chain returns the Markov chain of p, or nil if p has none or it cannot be built.
-func (s *Solver) chain(p process.Process) *process.Chain {
+// chainOf returns the Markov chain of p, or nil if p has none or it cannot be built.
+func (s *Solver) chainOf(p process.Process) *process.Chain {
 	c, _ := p.Chain(s.Context)
 	return c
 }
 
 // isDated reports whether scheduled maintenance or inspections affect p.
 func (s *Solver) isDated(p process.Process) bool {
-	c := s.chain(p)
+	c := s.chainOf(p)
 	return c != nil && c.Dates != nil
 }
 
@@ -190,7 +190,7 @@ func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, singles singlePoi
 	removed := make([]bool, len(isSinglePoint))
 	for i, p := range t.Processes {
 		// Leaving is the constant failure rate of the process, or 0 if it has none.
-		if c := s.chain(p); isSinglePoint[i] && c != nil && c.Leaving() > 0 {
+		if c := s.chainOf(p); isSinglePoint[i] && c != nil && c.Leaving() > 0 {
 			singles.rate += c.Leaving()
 			removed[i] = true
 			continue
@@ -210,7 +210,7 @@ func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, singles singlePoi
 // events can change the part's state while it is up.
 func (s *Solver) singlePart(p process.Process) process.Single {
 	one, _ := p.(process.Single)
-	c := s.chain(p)
+	c := s.chainOf(p)
 	if c == nil {
 		return nil
 	}
@@ -264,7 +264,9 @@ func (s *Solver) inSeries(subsystems []*Target, singles singlePoints, allowance 
 // subsystemLifetimes returns the lifetime of each of subsystems. If one of them cannot be solved, it returns the reason
 // and false. Subsystems that behave alike share one cached lifetime. The work allowance is divided among the distinct
 // subsystems that are not solved yet, or whose bounds can still be narrowed.
-func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (lives []*Lifetime, why value.Reason, ok bool) {
+func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (
+	lives []*Lifetime, why value.Reason, ok bool,
+) {
 	keys := make([]string, len(subsystems))
 	open := map[string]bool{}
 	for i, t := range subsystems {
@@ -321,25 +323,25 @@ func (s *Solver) agingLifetime(failures []dist.Law) *Lifetime {
 	return l
 }
 
-// Values for the last argument of courses.
+// Values for the last argument of transientSolutions.
 const (
 	withFrequencies    = true
 	withoutFrequencies = false
 )
 
-// courses returns the transient solution of each process of t at the given times. If rates is set, the solutions
-// include failure frequencies. It returns nil if any solution is unknown.
+// transientSolutions returns the transient solution of each process of t at the given times. If rates is set, the
+// solutions include failure frequencies. It returns nil if any solution is unknown.
 //
 // It also returns nil if exponential phases approximate a single part or any time to failure. Such phases misjudge how
 // rarely a young part fails.
-func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
+func (s *Solver) transientSolutions(t *Target, times []float64, rates bool) []*process.Course {
 	all := process.Courses(s.Context, t.Processes, times, rates)
 	for i, course := range all {
 		if course.Exact {
 			continue
 		}
 		p := t.Processes[i]
-		if s.chain(p).Ageing || s.singlePart(p) != nil {
+		if s.chainOf(p).Ageing || s.singlePart(p) != nil {
 			return nil
 		}
 	}

@@ -79,7 +79,7 @@ func (p *productChain) reliabilityCurve() curve {
 func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*productChain, Outage) {
 	var phases []string // the distributions that are approximated by exponential phases
 	for _, p := range t.Processes {
-		if c := s.chain(p); c != nil {
+		if c := s.chainOf(p); c != nil {
 			if c.Ageing {
 				return nil, Outage{Why: model.Aging}
 			}

@@ -30,7 +30,7 @@ const notApplicable = value.Present
 var methods = []Method{
 	{name: "unrepaired", applies: (*Solver).staysDown, lifetime: (*Solver).lifetimeUnrepaired},
 	{name: "dates", applies: (*Solver).hasDates, lifetime: (*Solver).lifetimeByDates},
-	{name: "outages", applies: (*Solver).hasOtherLaws, lifetime: (*Solver).lifetimeByOutages},
+	{name: "outages", applies: (*Solver).hasNonMarkovProcess, lifetime: (*Solver).lifetimeByOutages},
 	{name: "states", applies: func(*Solver, *Target) bool { return true }, lifetime: (*Solver).lifetimeByStates},
 }
 
@@ -96,7 +96,7 @@ func (s *Solver) behaviorKey(t *Target) string { return t.Key() + s.chainsKey(t.
 // process's Markov chain, or the address of the process itself if it has no chain.
 func (s *Solver) chainsKey(processes []process.Process) (key string) {
 	for _, p := range processes {
-		if c := s.chain(p); c != nil { // processes that behave alike share one chain, so its address identifies them
+		if c := s.chainOf(p); c != nil { // processes that behave alike share one chain, so its address identifies them
 			key += fmt.Sprintf(" %p", c)
 		} else {
 			key += fmt.Sprintf(" %p", p)

@@ -11,21 +11,27 @@ import (
 // A cachedPassage is the first passage of a chain from its initial state to its absorbing states. None of its results
 // depends on the mission time. They are cached, so that a curve over time solves the chain only once.
 type cachedPassage struct {
-	ctx     context.Context // counts the work that is spent on it; see memo.Metered
-	cache   *cache.Cache
-	space   *markov.Space[string]
-	digest  markov.Digest   // a hash of the chain
-	named   map[string]int  // the absorbing states, by name
-	passage *markov.Passage // nil until a result is missing from the cache
+	ctx             context.Context // counts the work that is spent on it; see memo.Metered
+	cache           *cache.Cache
+	space           *markov.Space[string]
+	digest          markov.Digest   // a hash of the chain
+	absorbingByName map[string]int  // the absorbing states, by name
+	passage         *markov.Passage // nil until a result is missing from the cache
 }
 
 // newCachedPassage returns the first passage of a Markov chain to its absorbing states. space holds the chain and the
 // names of its states. It solves nothing yet. Results are computed on demand and kept in c.
 func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[string]) *cachedPassage {
-	p := &cachedPassage{ctx: memo.Metered(ctx), cache: c, space: space, digest: space.Digest(), named: map[string]int{}}
+	p := &cachedPassage{
+		ctx:             memo.Metered(ctx),
+		cache:           c,
+		space:           space,
+		digest:          space.Digest(),
+		absorbingByName: map[string]int{},
+	}
 	for i, name := range space.States {
 		if isAbsorbing(name) {
-			p.named[name] = i
+			p.absorbingByName[name] = i
 		}
 	}
 	return p
@@ -34,7 +40,7 @@ func newCachedPassage(ctx context.Context, c *cache.Cache, space *markov.Space[s
 // key returns the cache key for the first passage of p's chain to its absorbing states. start is the initial state
 // distribution, or nil for the chain's initial state.
 func (p *cachedPassage) key(start []float64) memo.Key {
-	key, _ := memo.KeyOf(nil, "passage", p.digest, p.named, start) // all of these can be encoded
+	key, _ := memo.KeyOf(nil, "passage", p.digest, p.absorbingByName, start) // all of these can be encoded
 	return key
 }
 

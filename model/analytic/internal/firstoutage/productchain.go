@@ -35,7 +35,7 @@ type productChain struct {
 	// such as a module. The field symmetry lists the classes, and each class is a set of interchangeable units.
 	symmetry         coupled.Symmetry
 	firstModuleClass int     // earlier classes hold parts and domains; this and later ones hold modules
-	classes          [][]int // by component: the classes that it is in, inner ones first
+	classesOf        [][]int // by component: the classes that it is in, inner ones first
 	allClasses       []int   // the indexes of all classes
 
 	// The work budget.
@@ -108,7 +108,7 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		failureIsRare:   s.Rare,
 		opts:            markov.Options{Context: s.Context},
 		cache:           s.cache,
-		classes:         make([][]int, n),
+		classesOf:       make([][]int, n),
 		stateCost:       workPerState,
 		currentState:    make([]int, n),
 		multiplicity:    make([]int, n),
@@ -169,7 +169,7 @@ func (s *Solver) findSymmetry(p *productChain, t *Target) {
 	p.allClasses = lists.Range(len(p.symmetry))
 	for k, units := range p.symmetry {
 		for _, i := range slices.Concat(units...) {
-			p.classes[i] = append(p.classes[i], k)
+			p.classesOf[i] = append(p.classesOf[i], k)
 		}
 	}
 }
@@ -196,19 +196,19 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	return symmetry
 }
 
-// value returns the value that component i has in p.currentState. A value is a class of the component's states that
-// look the same to the structure function, which decides whether the target is up.
-func (p *productChain) value(i int) int { return p.components[i].Values[p.currentState[i]] }
+// currentValue returns the value that component i has in p.currentState. A value is a class of the component's states
+// that look the same to the structure function, which decides whether the target is up.
+func (p *productChain) currentValue(i int) int { return p.components[i].Values[p.currentState[i]] }
 
-// start resets the current state so that every component is new, and returns the name of that state.
-func (p *productChain) start() string {
+// resetToInitialState resets the current state so that every component is new, and returns the name of that state.
+func (p *productChain) resetToInitialState() string {
 	p.setState("") // the empty name lists no component, so all are in state 0
 	return p.stateName()
 }
 
 // stateName returns the name of the current state, or stateDown if the target is down in it.
 func (p *productChain) stateName() string {
-	if !p.structure.Holds(p.value) {
+	if !p.structure.Holds(p.currentValue) {
 		return stateDown
 	}
 	return p.lumpedName(p.allClasses)
@@ -218,7 +218,7 @@ func (p *productChain) stateName() string {
 // states. It stores the results in p. It returns markov.ErrWork if the allowed work is exceeded.
 func (p *productChain) explore(limit int) error {
 	p.failureLimit = limit
-	space, err := markov.Explore(p.start(), p.transitions, p.opts)
+	space, err := markov.Explore(p.resetToInitialState(), p.transitions, p.opts)
 	if err != nil {
 		return err
 	}
@@ -245,7 +245,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 		return
 	}
 	p.setState(name)
-	p.structure.Holds(p.value) // records the path through the diagram, which p.move needs
+	p.structure.Holds(p.currentValue) // records the path through the diagram, for p.nameAfterMove
 	p.workSpent += p.stateCost
 	p.findMultiplicities()
 	down := p.singlePointRate // the total rates into the absorbing states
@@ -256,7 +256,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 		}
 		for to, rate := range c.From(p.currentState[i]) {
 			rate *= float64(p.multiplicity[i])
-			switch next := p.move(i, to); next {
+			switch next := p.nameAfterMove(i, to); next {
 			case stateDown:
 				down += rate
 			case stateTruncated:
@@ -310,7 +310,7 @@ func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 		// Each unit takes over the multiplicities of an equal unit before it. So the last one ends up with the total.
 		for k := 1; k < len(units); k++ {
 			before, unit := units[k-1], units[k]
-			if p.compare(before, unit) == 0 {
+			if p.compareUnits(before, unit) == 0 {
 				for x, i := range before {
 					p.multiplicity[unit[x]] += p.multiplicity[i]
 					p.multiplicity[i] = 0
@@ -335,13 +335,13 @@ func (p *productChain) setState(name string) {
 	}
 }
 
-// move returns the name of the joint state that is reached if component i enters the given state. That is stateDown if
-// the move takes the target down, and otherwise stateTruncated if it exceeds p.failureLimit. The current state is left
-// unchanged.
-func (p *productChain) move(i, to int) string {
+// nameAfterMove returns the name of the joint state that is reached if component i enters the given state. That is
+// stateDown if the move takes the target down, and otherwise stateTruncated if it exceeds p.failureLimit. The current
+// state is left unchanged.
+func (p *productChain) nameAfterMove(i, to int) string {
 	c, from := p.components[i], p.currentState[i]
 	changesValue := c.Values[to] != c.Values[from]
-	if changesValue && !p.structure.HoldsAfter(i, c.Values[to], p.value) {
+	if changesValue && !p.structure.HoldsAfter(i, c.Values[to], p.currentValue) {
 		return stateDown
 	}
 	if p.failureLimit > 0 {
@@ -351,15 +351,15 @@ func (p *productChain) move(i, to int) string {
 		}
 	}
 	p.currentState[i] = to
-	name := p.lumpedName(p.classes[i])
+	name := p.lumpedName(p.classesOf[i])
 	p.currentState[i] = from
 	return name
 }
 
-// sort permutes the current states of the interchangeable units so that they are in ascending order.
-func (p *productChain) sort(units coupled.Class) {
+// sortUnits permutes the current states of the interchangeable units so that they are in ascending order.
+func (p *productChain) sortUnits(units coupled.Class) {
 	for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
-		for j := i; j > 0 && p.compare(units[j], units[j-1]) < 0; j-- {
+		for j := i; j > 0 && p.compareUnits(units[j], units[j-1]) < 0; j-- {
 			for k, a := range units[j] {
 				b := units[j-1][k]
 				p.currentState[a], p.currentState[b] = p.currentState[b], p.currentState[a]
@@ -368,9 +368,9 @@ func (p *productChain) sort(units coupled.Class) {
 	}
 }
 
-// compare compares the current states of units a and b lexicographically, and returns a negative number, 0 or a
+// compareUnits compares the current states of units a and b lexicographically, and returns a negative number, 0 or a
 // positive number. A unit is a list of component indexes.
-func (p *productChain) compare(a, b []int) int {
+func (p *productChain) compareUnits(a, b []int) int {
 	for k := range a {
 		if x, y := p.currentState[a[k]], p.currentState[b[k]]; x != y {
 			return x - y
@@ -387,7 +387,7 @@ func (p *productChain) lumpedName(classes []int) string {
 		defer copy(p.currentState, p.unsorted) // restores the current state on return
 	}
 	for _, k := range classes {
-		p.sort(p.symmetry[k])
+		p.sortUnits(p.symmetry[k])
 	}
 	p.nameBuffer = p.nameBuffer[:0]
 	for i, state := range p.currentState {

@@ -49,7 +49,7 @@ func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 // It also notes a warning if t mixes repairable parts with parts that have only a failure probability. If q asks only
 // to decide requirements, Add may stop at wider bounds.
 func (r *Reporter) Add(t *structure.Target, q result.Request) {
-	o, decides := r.firstToDecide(t, q)
+	o, decides := r.quickOutage(t, q)
 	if !decides {
 		o = r.meanOverStaticParts(t)
 	}
@@ -59,11 +59,11 @@ func (r *Reporter) Add(t *structure.Target, q result.Request) {
 	}
 }
 
-// firstToDecide tries to bound the first outage of t with a small part of the work budget. It starts with little work
+// quickOutage tries to bound the first outage of t with a small part of the work budget. It starts with little work
 // and adds more until the bounds are within 10 % of each other and decide the requirements of q. decides reports
 // whether it succeeded. It does not try if q.Deciding is nil. Nor does it try if the system is divided into submodels,
 // since their error is added later.
-func (r *Reporter) firstToDecide(t *structure.Target, q result.Request) (o Outage, decides bool) {
+func (r *Reporter) quickOutage(t *structure.Target, q result.Request) (o Outage, decides bool) {
 	// Deciding lists the requirements to decide, and is nil if full precision is wanted. Division is set for
 	// submodels.
 	if q.Deciding == nil || r.Division != nil {
@@ -190,7 +190,8 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 		return Outage{Known: true, HasEnd: true, End: value.Certainly(0, 1)}
 	}
 	if rate := r.seriesRate(up); rate > 0 {
-		return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: value.Exponential(rate, r.solver.At)}
+		end := value.Exponential(rate, r.solver.At)
+		return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: end}
 	}
 	blocks := r.Support(up)
 	fairShare := r.solver.Work / max(r.solver.Waiting+1, 1) // Waiting no longer counts this target

@@ -18,7 +18,7 @@ func (s *Solver) staysDown(t *Target) bool {
 	// No move brings t up if no reversed move takes it down. So collect the reversed moves of each process.
 	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
-		c := s.chain(p)
+		c := s.chainOf(p)
 		if c == nil || s.isRepairedInTime(p) {
 			return false
 		}
@@ -42,7 +42,7 @@ func (s *Solver) isRepairedInTime(p process.Process) bool {
 		// Returns is the earliest time at which a repair can begin, and s.At is the end of the mission.
 		return part == nil || part.Returns() < s.At
 	}
-	return s.chain(p).Repaired
+	return s.chainOf(p).Repaired
 }
 
 // lifetimeUnrepaired returns the lifetime of a target for which staysDown holds. The reliability of such a target
@@ -55,7 +55,7 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		if !known {
 			return nil, notApplicable
 		}
-		l.Fastest += s.chain(p).Fastest // the rate of its quickest change
+		l.Fastest += s.chainOf(p).Fastest // the rate of its quickest change
 		l.Kinks = append(l.Kinks, kinks...)
 	}
 	l.Scale = 1 / l.Fastest // a rough estimate of the lifetime
@@ -81,14 +81,14 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 // pointAvailability returns the probability that t is up at each of the given times, or nil if a process has no usable
 // transient solution. On success it sets basis.Phases to the distributions that exponential phases approximate.
 func (s *Solver) pointAvailability(t *Target, times []float64, basis *value.Basis) []model.Prob {
-	courses := s.courses(t, times, withoutFrequencies) // the transient solution of each process
+	courses := s.transientSolutions(t, times, withoutFrequencies) // the transient solution of each process
 	if courses == nil {
 		return nil
 	}
 	basis.Phases = nil
 	for i, course := range courses {
 		if !course.Exact {
-			basis.Phases = append(basis.Phases, s.chain(t.Processes[i]).Phases...)
+			basis.Phases = append(basis.Phases, s.chainOf(t.Processes[i]).Phases...)
 		}
 	}
 	up := make([]model.Prob, len(times))

@@ -58,7 +58,9 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		up.Best = up.Low
 		return value.Chance{Up: up, Down: worst(p.Q)}
 	}
-	t.Basis = value.Basis{Note: "components that age also interact, so the solver only bounded the effect of their repairs"}
+	t.Basis = value.Basis{
+		Note: "components that age also interact, so the solver only bounded the effect of their repairs",
+	}
 	// Right is true when a request succeeds, and Wrong when it gets a wrong answer.
 	t.AddShares(bounds(t.Right), bounds(t.Up), bounds(t.Wrong.Not()).Down)
 	if l.Request.Wants(model.Degraded) {

@@ -53,7 +53,8 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	tolerance := maxMergeTolerance
 	for _, t := range open {
 		if len(l.datedBlocks(t.Up, t.Right)) > 1 { // they would need scenarios of their own
-			return nil, fmt.Errorf("%w (scheduled dates are combined with groups that share failure domains)", markov.ErrWork)
+			return nil, fmt.Errorf("%w (scheduled dates are combined with groups that share failure domains)",
+				markov.ErrWork)
 		}
 		// Q is the probability that a request fails. Rarer failures need a tighter tolerance.
 		if down := l.Weights.Prob(t.Right).Q; down > 0 {
@@ -82,7 +83,7 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 // from rough, which holds the same results with one event less.
 func (x *scenarioMeans) addOlderEventsError(rough *scenarioMeans) {
 	x.olderEventsError = math.Abs(x.Right.Q - rough.Right.Q)
-	x.error += x.olderEventsError
+	x.failedShareError += x.olderEventsError
 	x.rateError += 2 * math.Abs(x.Outages-rough.Outages)
 	if x.olderEventsError > 0 {
 		// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
@@ -95,7 +96,7 @@ func (l *Solution) addDroppedStatesError(x *scenarioMeans, t *structure.Target) 
 	for _, b := range l.Support(t.Up, t.Right) {
 		if b.IsCell() {
 			kind := &l.sharedDomains.kinds[b.Group.Kind]
-			x.error += kind.droppedProbability
+			x.failedShareError += kind.droppedProbability
 			x.rateError += kind.droppedRate
 		}
 	}
@@ -154,7 +155,7 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 		}
 	})
 	for i := range situation.means {
-		situation.means[i].error = mergeError + max(0, omitted)
+		situation.means[i].failedShareError = mergeError + max(0, omitted)
 	}
 	if wantsFrequency {
 		l.addDownAfterDomainFailures(situation, events)

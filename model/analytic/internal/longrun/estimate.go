@@ -16,7 +16,7 @@ import (
 // (cells.Image) replaces a repair crew or maintenance that cells share. Each surrogate has a relative error, which
 // applies to the share of a result that is due to the surrogate's cells.
 //
-// The code calls a surrogate an image. A block is a variable of the decision diagram, such as a component or a cell.
+// A block is a variable of the decision diagram, such as a component or a cell.
 // Its values are the classes of states that look the same from outside, and Pi holds their steady-state probabilities.
 
 // estimateNote is the note on results that come from cells.
@@ -32,19 +32,18 @@ const (
 	overlapError         = 0.08 // of failures during maintenance, if exponential phases approximate its fixed length
 )
 
-// addImageErrors adds the errors of the surrogates (see cells.Image) to x, the results of t. It sets t.Vague if they
-// add a relative error above maxRelativeError to the share of time down. It returns false if they add that much to the
-// share of failed requests.
-func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
+// addSurrogateErrors adds the errors of the surrogates (see cells.Image) to x, the results of t. It sets t.Vague if
+// they add a relative error above maxRelativeError to the share of time down. It returns false if they add that much to
+// the share of failed requests.
+func (l *Solution) addSurrogateErrors(t *structure.Target, x *scenarioMeans) bool {
 	// Right is true when a request succeeds, and Up while the target is up. Q is the probability of the opposite.
-	ofRequests := l.imageErrors(t.Right, x.Right.Q)
+	ofRequests := l.surrogateErrors(t.Right, x.Right.Q)
 	ofTime := ofRequests
 	if t.Up != t.Right {
-		ofTime = l.imageErrors(t.Up, x.Up.Q)
+		ofTime = l.surrogateErrors(t.Up, x.Up.Q)
 	}
-	// x.upError is the absolute error of the share of time down, and x.error that of the share of failed requests.
-	x.upError = x.error + (minRelativeError+ofTime.share)*x.Up.Q
-	x.error += (minRelativeError + ofRequests.share) * x.Right.Q
+	x.downtimeError = x.failedShareError + (minRelativeError+ofTime.share)*x.Up.Q
+	x.failedShareError += (minRelativeError + ofRequests.share) * x.Right.Q
 	x.relativeRateError = minRelativeRateError + ofTime.rate
 	t.Vague = ofTime.share > maxRelativeError
 	return ofRequests.share <= maxRelativeError
@@ -56,13 +55,13 @@ type relativeErrors struct {
 	rate  float64 // of the frequency with which it turns false
 }
 
-// imageErrors returns the relative errors that surrogates add to the results for f. The argument down is the
+// surrogateErrors returns the relative errors that surrogates add to the results for f. The argument down is the
 // probability that f is false. Both errors are 0 if f is never false.
 //
 // Each surrogate whose cells f depends on adds its own error, and an error for outages in which several of its cells
 // are down at once. For the probability, the surrogate's own error is weighted by the fraction that its cells cause.
 // The error of the probability also allows for failures during maintenance.
-func (l *Solution) imageErrors(f bdd.Ref, down float64) relativeErrors {
+func (l *Solution) surrogateErrors(f bdd.Ref, down float64) relativeErrors {
 	whole := l.Weights.Prob(f).Q // the probability that f is false if the cells are independent
 	if whole == 0 || down == 0 {
 		return relativeErrors{}
@@ -90,7 +89,7 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) relativeErrors {
 		share += image.Error*causedByTheseCells/whole + together
 		rate += image.RateError + together
 	}
-	withoutMaintenanceFailures := l.weightsWithoutOverlap().Prob(f).Q
+	withoutMaintenanceFailures := l.weightsWithoutFailuresInMaintenance().Prob(f).Q
 	dueToMaintenanceFailures := min(1, math.Abs(whole-withoutMaintenanceFailures)/min(whole, down))
 	return relativeErrors{share: share + overlapError*dueToMaintenanceFailures, rate: rate}
 }
@@ -169,9 +168,9 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 	})
 }
 
-// withoutOverlapOfWork returns the distribution of the values of b if nothing failed during maintenance; see
+// withoutFailuresInMaintenance returns the distribution of the values of b if nothing failed during maintenance; see
 // coupled.Chain.Coincides. It changes only groups whose chains approximate some distribution by exponential phases.
-func withoutOverlapOfWork(b *structure.Block) []float64 {
+func withoutFailuresInMaintenance(b *structure.Block) []float64 {
 	if g := b.Group; g != nil && g.Chain.HasPhases() {
 		return g.WithoutStates(g.Chain.Coincides)
 	}

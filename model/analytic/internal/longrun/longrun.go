@@ -54,9 +54,9 @@ type Solution struct {
 	Targets    []*structure.Target // in the order of Roots
 	Situations []*Situation
 
-	sharedDomains         *sharedDomains                   // nil if cells share no domains
-	weightsWithoutOverlap func() *bdd.Weights              // the cached weights for withoutOverlapOfWork
-	untilRepaired         func(*structure.Block) []float64 // probabilitiesUntilRepaired, cached
+	sharedDomains                       *sharedDomains                   // nil if cells share no domains
+	weightsWithoutFailuresInMaintenance func() *bdd.Weights              // see withoutFailuresInMaintenance
+	untilRepaired                       func(*structure.Block) []float64 // probabilitiesUntilRepaired, cached
 }
 
 // Solve computes the steady-state measures that q asks for, and adds them to the reports of the targets of s. It
@@ -65,7 +65,9 @@ type Solution struct {
 func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	l := &Solution{Structure: s, Request: q}
 	l.untilRepaired = memo.Func(l.probabilitiesUntilRepaired)
-	l.weightsWithoutOverlap = sync.OnceValue(func() *bdd.Weights { return l.Weigh(withoutOverlapOfWork) })
+	l.weightsWithoutFailuresInMaintenance = sync.OnceValue(func() *bdd.Weights {
+		return l.Weigh(withoutFailuresInMaintenance)
+	})
 	if q.Wants(model.Degraded) {
 		// Find the states in which each node is up and not degraded.
 		if err := s.FindFull(); err != nil {
@@ -126,7 +128,7 @@ func (l *Solution) report() error {
 			// Division is set if the system is divided into cells. Surrogates then approximate the interactions that
 			// the division has cut, such as a shared repair crew, so they add errors.
 			if l.Division != nil {
-				accurateEnough := l.addImageErrors(t, means)
+				accurateEnough := l.addSurrogateErrors(t, means)
 				if !accurateEnough {
 					return fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
 				}
@@ -301,11 +303,11 @@ type scenarioMeans struct {
 	Sums
 	withinTruncation Sums // like Sums, without the states of many failures that a truncated Markov chain omits
 
-	error             float64 // the absolute error of the share of requests that fail
-	upError           float64 // the absolute error of the share of time down
+	failedShareError  float64 // the absolute error of the share of requests that fail
+	downtimeError     float64 // the absolute error of the share of time down
 	rateError         float64 // the absolute error of frequencies
 	relativeRateError float64 // a further relative error of frequencies
-	olderEventsError  float64 // the part of the field error that is due to domain events before the last one
+	olderEventsError  float64 // the part of failedShareError that is due to domain events before the last one
 }
 
 // averageOverScenarios computes the measures of each of situation.Targets, such as its availability, as a weighted

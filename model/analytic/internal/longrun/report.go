@@ -37,18 +37,20 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	}
 
 	// Other shares have the same relative error as the unavailability.
-	share := func(p float64) value.Interval { return l.withError(t, p, p*relativeError(x.error, x.Right.Q)) }
+	share := func(p float64) value.Interval {
+		return l.withError(t, p, p*relativeError(x.failedShareError, x.Right.Q))
+	}
 	// BoundRate and Bound widen an interval for the states that truncated chains leave out. Truncation may be nil.
 	frequency := func(rate, kept float64) value.Interval {
 		return t.Truncation.BoundRate(l.withError(t, rate, x.rateError+x.relativeRateError*rate), kept)
 	}
 	kept := &x.withinTruncation // the sums over only those states that truncated chains keep
-	up := l.boundChance(t, x.Up, kept.Up, x.upError)
+	up := l.boundChance(t, x.Up, kept.Up, x.downtimeError)
 	wrong := share(x.Wrong)
 	if t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target) {
 		wrong = t.Truncation.Bound(wrong, kept.Wrong)
 	}
-	t.AddShares(l.boundChance(t, x.Right, kept.Right, x.error), up, wrong)
+	t.AddShares(l.boundChance(t, x.Right, kept.Right, x.failedShareError), up, wrong)
 	if l.Request.Wants(model.Degraded) {
 		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), kept.Degraded), t.Basis)
 	}
@@ -84,7 +86,8 @@ func (l *Solution) basisOf(t *structure.Target, phases []string) value.Basis {
 	case t.Truncation != nil:
 		return value.Basis{Note: structure.TruncationNote, Phases: phases}
 	}
-	return value.Basis{Note: "too many scheduled events fall on the same date to follow each combination", Phases: phases}
+	const note = "too many scheduled events fall on the same date to follow each combination"
+	return value.Basis{Note: note, Phases: phases}
 }
 
 // withError returns the interval from x-err to x+err for a measure of t that cannot be negative. If x is 0, the result

@@ -46,7 +46,9 @@ type jointMatrix = [][]float64
 // holds the part of each probability that comes from such cases.
 //
 // The error is markov.ErrWork if there are too many combinations of states.
-func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
+func twoTimeFunction(
+	l *longrun.Solution, f bdd.Ref, times []float64, scale float64,
+) (down, rough []float64, err error) {
 	least := 1e-5 * scale // the smallest probability that is followed
 	blocks := l.Support(f)
 	scenarios := onlySteadyState()
@@ -318,7 +320,9 @@ func givenLaterDomains(joint [][]float64, classes []stateClass) matrixByDomainSt
 
 // singleJointProbs returns, by block and for each of times, the joint distribution of the block's value now and that
 // many seconds later. It skips the blocks that are dependence groups. Identical replicas share their matrices.
-func singleJointProbs(sys *model.System, blocks []*structure.Block, times []float64) map[*structure.Block][]jointMatrix {
+func singleJointProbs(
+	sys *model.System, blocks []*structure.Block, times []float64,
+) map[*structure.Block][]jointMatrix {
 	all := map[*structure.Block][]jointMatrix{}
 	byKind := map[memo.Key][]jointMatrix{}
 	for _, b := range blocks {
@@ -379,7 +383,8 @@ func residualRateFactor(s *model.State, t float64) float64 {
 	mean := dist.Race(laws).Mean // the mean time until the first of the transitions occurs
 	// spent/mean is the probability that the residual time is at most t. The result is the solution of
 	// exp(-factor*t/mean) = 1 - spent/mean.
-	spent, _ := dist.Integrate(func(x float64) float64 { return dist.RaceSurvival(laws, x) }, 0, t, dist.Breaks(laws[0]))
+	survival := func(x float64) float64 { return dist.RaceSurvival(laws, x) }
+	spent, _ := dist.Integrate(survival, 0, t, dist.Breaks(laws[0]))
 	const minSurvival = 1e-15 // keeps the logarithm finite
 	return -math.Log(max(1-spent/mean, minSurvival)) * mean / t
 }

@@ -72,7 +72,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	transitions := func(h headcount, emit func(headcount, float64)) {
 		for from := range single.Len() {
 			for to, rate := range single.From(from) {
-				emit(h.moved(from, to), float64(h.in(from, n))*rate)
+				emit(h.moved(from, to), float64(h.membersIn(from, n))*rate)
 			}
 		}
 	}
@@ -85,10 +85,10 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 		failed, working := 0, 0
 		for state := range single.Len() {
 			if single.Values[state] == 0 {
-				working += h.in(state, n)
+				working += h.membersIn(state, n)
 			}
 			// The level of a state is its number of failed components.
-			failed += h.in(state, n) * single.Levels[state]
+			failed += h.membersIn(state, n) * single.Levels[state]
 		}
 		c.Values = append(c.Values, p.missedThresholds(working))
 		c.Levels = append(c.Levels, failed)
@@ -127,8 +127,8 @@ func (h headcount) moved(from, to int) headcount {
 	return h
 }
 
-// in returns how many members are in state. n is the total number of members.
-func (h headcount) in(state, n int) int {
+// membersIn returns how many members are in state. n is the total number of members.
+func (h headcount) membersIn(state, n int) int {
 	if state > 0 {
 		return int(h[state-1])
 	}

@@ -24,7 +24,7 @@ func NewInspected(g *Group, part *model.Part, valueOfState []int, solution *rene
 	worstCase := worstCaseAutomaton(part.Modes)
 	return &Inspected{
 		Group:           g,
-		onePart:         onePart{part: part, behaviour: &worstCase, valueOfState: valueOfState},
+		onePart:         onePart{part: part, automaton: &worstCase, valueOfState: valueOfState},
 		renewalSolution: solution,
 	}
 }
@@ -53,7 +53,7 @@ func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*C
 	at := p.renewalSolution.FromStart(p.part.Modes[0].Inspection.First)
 	for _, t := range times {
 		states, fails := at(t, rates)
-		p.extend(course, len(p.longRun.Pi), states[:], []float64{fails})
+		p.appendTimePoint(course, len(p.longRun.Pi), states[:], []float64{fails})
 	}
 	return course, nil
 }

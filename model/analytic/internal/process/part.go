@@ -30,18 +30,18 @@ type sharedProcess struct {
 
 // Kinds lets the components and standbys of a system that behave alike share one solution.
 type Kinds struct {
-	behaviours     map[string]*sharedProcess         // keyed by a description of the component; see NewPart
-	spareSolvers   map[string]func() *renewal.Spares // the same for standbys; see NewSpares
-	automata       map[*model.State]string           // the text of each automaton, by its first state; replicas share their states
-	renewalsSolved int                               // calls of renewal.Solve so far
+	sharedProcesses map[string]*sharedProcess         // keyed by a description of the component; see NewPart
+	spareSolvers    map[string]func() *renewal.Spares // the same for standbys; see NewSpares
+	automata        map[*model.State]string           // the results of describe, by first state
+	renewalsSolved  int                               // calls of renewal.Solve so far
 }
 
 // NewKinds returns an empty Kinds, a cache that lets components and standbys that behave alike share one solution.
 func NewKinds() *Kinds {
 	return &Kinds{
-		behaviours:   map[string]*sharedProcess{},
-		spareSolvers: map[string]func() *renewal.Spares{},
-		automata:     map[*model.State]string{},
+		sharedProcesses: map[string]*sharedProcess{},
+		spareSolvers:    map[string]func() *renewal.Spares{},
+		automata:        map[*model.State]string{},
 	}
 }
 
@@ -69,7 +69,7 @@ func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRu
 	p := &sys.Parts[index]
 	// Components behave alike if they have the same failure probability (Static), values and automaton.
 	key := fmt.Sprintf("%v %v %s", p.Static, valueOfState, k.describe(p.Automaton))
-	if k.behaviours[key] == nil {
+	if k.sharedProcesses[key] == nil {
 		build := func(ctx context.Context) (*Chain, error) {
 			chain, err := coupled.New(model.Alone(sys, index), nil, markov.Options{Context: ctx})
 			if err != nil {
@@ -80,13 +80,13 @@ func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRu
 			c.Single = true
 			return c, nil
 		}
-		k.behaviours[key] = &sharedProcess{
+		k.sharedProcesses[key] = &sharedProcess{
 			markovian: markovian{longRun: longRun, build: build},
-			onePart:   onePart{part: p, behaviour: &p.Automaton, valueOfState: valueOfState},
+			onePart:   onePart{part: p, automaton: &p.Automaton, valueOfState: valueOfState},
 			kinds:     k,
 		}
 	}
-	return &Part{k.behaviours[key]}
+	return &Part{k.sharedProcesses[key]}
 }
 
 // Course returns the probability of each value of the component at each of times, starting from new (see
@@ -126,7 +126,7 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 		if states == nil {
 			return nil
 		}
-		p.extend(course, len(p.longRun.Pi), states, intensities)
+		p.appendTimePoint(course, len(p.longRun.Pi), states, intensities)
 	}
 	return course
 }

@@ -23,14 +23,14 @@ type Single interface {
 // A onePart implements the methods that Single adds to Process.
 type onePart struct {
 	part         *model.Part
-	behaviour    *model.Automaton // the result of Behaviour
+	automaton    *model.Automaton // the result of Behaviour
 	valueOfState []int            // by state of the automaton: the value of the process
 }
 
 // Behaviour returns the automaton of the component and the value of each of its states. For an inspected component it
 // is the worst case, in which every failure waits a whole interval for its inspection.
 func (p *onePart) Behaviour() (a *model.Automaton, valueOfState []int) {
-	return p.behaviour, p.valueOfState
+	return p.automaton, p.valueOfState
 }
 
 // Failures returns the distributions of the competing times to failure by which the component leaves value 0. It
@@ -61,12 +61,12 @@ func (p *onePart) Returns() float64 {
 	return first
 }
 
-// extend appends one more point in time to course, a transient solution. It adds the probability of each value, and the
-// frequency of the moves from value 0 to each value.
+// appendTimePoint appends one more point in time to course, a transient solution. It adds the probability of each
+// value, and the frequency of the moves from value 0 to each value.
 //
 // The argument values is the number of values of the process. states[i] is the probability of state i of the automaton,
 // and intensities[m] is the failure intensity of mode m.
-func (p *onePart) extend(course *Course, values int, states, intensities []float64) {
+func (p *onePart) appendTimePoint(course *Course, values int, states, intensities []float64) {
 	pi := make([]float64, values)
 	leaving := make([]float64, values)
 	for i, v := range p.valueOfState {

@@ -16,9 +16,9 @@ import (
 
 // A loadCase is the load on a node, in requests per second, in a set of system states. The field when is that set.
 type loadCase struct {
-	load  float64
-	ahead float64 // the load of higher priorities, which the node serves first
-	when  bdd.Ref
+	load         float64
+	priorityLoad float64 // the load of higher priorities, which the node serves first
+	when         bdd.Ref
 }
 
 // A servedShare gives the fractions of requests that succeed, get a wrong answer or get none, in a set of system
@@ -39,7 +39,7 @@ const errManyLoads = notApplicable("the load behind a fallback or cache takes to
 
 // loadCases partitions the system states by the load on n. The load depends on how many requests pass its fronts: the
 // caches before it, and the first sides of the fallbacks that lead to it. The loads that n serves first are summed
-// separately, in the field ahead. If there are more than maxLoadCases cases, it sets s.err and returns nil.
+// separately, in priorityLoad. If there are more than maxLoadCases cases, it sets s.err and returns nil.
 func (s *Structure) loadCases(n *model.Node) []loadCase {
 	if !slices.ContainsFunc(n.Loads, n.ServesFirst) {
 		return s.sumCases(n.Loads)
@@ -57,7 +57,7 @@ func (s *Structure) loadCases(n *model.Node) []loadCase {
 	for _, ahead := range s.sumCases(first) {
 		for _, c := range ownCases {
 			if when := s.M.And(ahead.when, c.when); when != bdd.False {
-				all = append(all, loadCase{load: c.load, ahead: ahead.load, when: when})
+				all = append(all, loadCase{load: c.load, priorityLoad: ahead.load, when: when})
 			}
 		}
 		if len(all) > maxLoadCases {
@@ -266,9 +266,9 @@ func (s *Structure) servedWithinCapacity(node int, unlimited []servedShare) (lev
 				shares := l.shares
 				when := s.M.And(d.when, c.when, l.when)
 				// n.Loads is nil for a node without a capacity limit. ShedAfter first gives capacity to the load of
-				// higher priorities (d.ahead). It then rejects the part of d.load that does not fit in the rest.
+				// higher priorities. It then rejects the part of d.load that does not fit in the rest.
 				if n.Loads != nil {
-					shares = shares.ShedAfter(c.capacity, d.ahead, d.load)
+					shares = shares.ShedAfter(c.capacity, d.priorityLoad, d.load)
 				}
 				levels = append(levels, servedShare{shares: shares, when: when})
 				if shares != l.shares {

@@ -50,9 +50,9 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 				return err
 			}
 		case s.isConjunction(node) && !slices.ContainsFunc(n.Children, s.canBeWrong):
-			// s.right stores the success function as a list of operands. The method OK builds their AND on demand.
+			// s.success stores the function as a list of operands. The method OK builds their AND on demand.
 			// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
-			s.right.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
+			s.success.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
 			if isTarget[node] {
 				s.OK(node) // build the function now, so that it counts toward s.EnoughNodes
 			}
@@ -61,7 +61,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 			if s.isPlainFallback(node) {
 				// Record both sides, so that a conjunction above can remove the operands that it needs anyway.
 				first, second := n.Children[0], n.Children[1]
-				s.right.addFallback(node, first, second, s.coinOf(node))
+				s.success.addFallback(node, first, second, s.coinOf(node))
 			}
 		}
 	}
@@ -123,7 +123,7 @@ func (s *Structure) isPlainFallback(node int) bool {
 func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != bdd.False }
 
 // OK returns the Boolean function "a request to node succeeds".
-func (s *Structure) OK(node int) bdd.Ref { return s.right.of(node) }
+func (s *Structure) OK(node int) bdd.Ref { return s.success.of(node) }
 
 // answerOf returns the functions for a successful and for a wrong answer of node, which must have been composed.
 func (s *Structure) answerOf(node int) answer {
@@ -184,7 +184,8 @@ type cycleRound struct {
 // evaluate returns the answer of a node on the cycle, from the answers of its children.
 func (r *cycleRound) evaluate(node int) answer { return r.s.applyGate(node, r.answerOfChild) }
 
-// answerOfChild looks up a service on the cycle, evaluates any other node on the cycle, and asks r.outside for the rest.
+// answerOfChild looks up a service on the cycle, evaluates any other node on the cycle, and asks r.outside for the
+// rest.
 func (r *cycleRound) answerOfChild(child int) answer {
 	if a, isService := r.services[child]; isService {
 		return a

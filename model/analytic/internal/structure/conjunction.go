@@ -13,10 +13,10 @@ import (
 // In a deep chain of services, the diagram of each service is as large as all diagrams below it together, and most
 // factors are reached by many paths. So a diagram is built only on demand, with each factor once.
 type conjunctions struct {
-	m       *bdd.Manager
-	factors map[int][]factor       // by node, in the order of the variables, from the bottom up
-	built   map[int]bdd.Ref        // by node: the diagrams built so far
-	other   func(node int) bdd.Ref // returns the function of a node that is not a conjunction
+	m              *bdd.Manager
+	factors        map[int][]factor       // by node, in the order of the variables, from the bottom up
+	built          map[int]bdd.Ref        // by node: the diagrams built so far
+	nonConjunction func(node int) bdd.Ref // returns the function of a node that is not a conjunction
 
 	seen      map[factor]bool     // all factors so far
 	fallbacks map[factor]fallback // the factors of the form "a, or else b"; see addFallback
@@ -26,12 +26,12 @@ type conjunctions struct {
 // the function of any node that is not added as a conjunction.
 func newConjunctions(m *bdd.Manager, other func(node int) bdd.Ref) *conjunctions {
 	return &conjunctions{
-		m:         m,
-		factors:   map[int][]factor{},
-		built:     map[int]bdd.Ref{},
-		other:     other,
-		seen:      map[factor]bool{},
-		fallbacks: map[factor]fallback{},
+		m:              m,
+		factors:        map[int][]factor{},
+		built:          map[int]bdd.Ref{},
+		nonConjunction: other,
+		seen:           map[factor]bool{},
+		fallbacks:      map[factor]fallback{},
 	}
 }
 
@@ -56,7 +56,7 @@ func (f factor) function() bdd.Ref { return bdd.Ref(f) }
 func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	var all []factor
 	for _, f := range own {
-		all = append(all, c.factor(f)...)
+		all = append(all, c.asFactors(f)...)
 	}
 	for _, child := range children {
 		all = append(all, c.factorsOf(child)...)
@@ -65,7 +65,7 @@ func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	all = slices.Compact(all)
 	c.factors[node] = all
 	if len(all) > maxFactors {
-		c.factors[node] = c.factor(c.of(node)) // c.of builds the diagram from the list that was just stored
+		c.factors[node] = c.asFactors(c.of(node)) // c.of builds the diagram from the list that was just stored
 	}
 }
 
@@ -73,17 +73,17 @@ func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 // added as a conjunction has its whole function as its only factor, or no factor if that function is always true.
 func (c *conjunctions) factorsOf(node int) []factor {
 	if _, known := c.factors[node]; !known {
-		c.factors[node] = c.factor(c.other(node))
+		c.factors[node] = c.asFactors(c.nonConjunction(node))
 	}
 	return c.factors[node]
 }
 
 // of returns the Boolean function of node. For a node that was added as a conjunction, that is the AND of its factors,
-// which is built on first use. For any other node, it comes from c.other.
+// which is built on first use. For any other node, it comes from c.nonConjunction.
 func (c *conjunctions) of(node int) bdd.Ref {
 	all, known := c.factors[node]
 	if !known {
-		return c.other(node)
+		return c.nonConjunction(node)
 	}
 	if _, built := c.built[node]; !built {
 		c.built[node] = c.conjoin(c.withSimplerFallbacks(all))
@@ -101,8 +101,9 @@ func (c *conjunctions) conjoin(factors []factor) bdd.Ref {
 	return c.m.Chain(operands...)
 }
 
-// factor returns a list whose only factor is f, and records that factor in c.seen. The list is empty if f is bdd.True.
-func (c *conjunctions) factor(f bdd.Ref) []factor {
+// asFactors returns a list whose only factor is f, and records that factor in c.seen. The list is empty if f is
+// bdd.True.
+func (c *conjunctions) asFactors(f bdd.Ref) []factor {
 	if f == bdd.True {
 		return nil
 	}

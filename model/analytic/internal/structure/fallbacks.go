@@ -26,8 +26,8 @@ type fallback struct {
 }
 
 // addFallback records that node is a fallback. The arguments first and second are the nodes of its two sides. The
-// function covered is true for the requests that the second side may serve. c.other must already return the function of
-// node.
+// function covered is true for the requests that the second side may serve. c.nonConjunction must already return the
+// function of node.
 func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	sides := fallback{first: c.factorsOf(first), second: c.factorsOf(second), covered: covered}
 	seenBefore := len(c.seen)
@@ -90,7 +90,7 @@ func (s *simplifier) simplify(f factor) []factor {
 	simple := []factor{f}
 	if !slices.Equal(first, sides.first) || !slices.Equal(second, sides.second) {
 		// Rebuild the fallback from its simpler sides: first OR (covered AND second).
-		simple = s.factor(s.m.Or(s.conjoin(first), s.m.And(sides.covered, s.conjoin(second))))
+		simple = s.asFactors(s.m.Or(s.conjoin(first), s.m.And(sides.covered, s.conjoin(second))))
 	}
 	s.done[f] = simple
 	return simple

@@ -41,10 +41,10 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		return err
 	}
 	s.Modules = conditional.New(s.M, limits)
-	s.rightByModules = memo.Func(func(node int) bdd.Ref { return s.combineModules(node, own[node]) })
+	s.successByModules = memo.Func(func(node int) bdd.Ref { return s.combineModules(node, own[node]) })
 	// Build the functions of all targets now, so that all modules exist.
 	for _, t := range slices.Backward(s.Roots) {
-		s.rightByModules(t.Node)
+		s.successByModules(t.Node)
 	}
 	// Share finds the variables that several modules depend on.
 	if fewShared := s.Modules.Share(); !fewShared {
@@ -63,13 +63,13 @@ func (s *Structure) combineModules(node int, own bdd.Ref) bdd.Ref {
 	module := s.Modules.Module(own)
 	switch n.Kind {
 	case model.Else: // the module is "the fallback covers the request"
-		first := s.rightByModules(n.Children[0])
-		second := s.rightByModules(n.Children[1])
+		first := s.successByModules(n.Children[0])
+		second := s.successByModules(n.Children[1])
 		return s.Modules.Or(first, s.Modules.And(module, second))
 	case model.AtLeast:
-		return s.Modules.And(module, s.Modules.AtLeast(n.K, functionsOf(n.Children, s.rightByModules)))
+		return s.Modules.And(module, s.Modules.AtLeast(n.K, functionsOf(n.Children, s.successByModules)))
 	case model.Series, model.Service:
-		return s.Modules.And(append(functionsOf(n.Children, s.rightByModules), module)...)
+		return s.Modules.And(append(functionsOf(n.Children, s.successByModules), module)...)
 	}
 	return module
 }
@@ -97,8 +97,8 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		case s.nodeGraph.Cyclic(c):
 			return nil, ErrDependent
 		case n.Kind == model.Series || n.Kind == model.Service:
-			// s.right.add records s.OK(node) as the AND of the given functions and those of the children.
-			s.right.add(node, []bdd.Ref{forAllRequests(own[node])}, n.Children)
+			// s.success.add records s.OK(node) as the AND of the given functions and those of the children.
+			s.success.add(node, []bdd.Ref{forAllRequests(own[node])}, n.Children)
 			// A leaf or group that nothing else depends on joins the module of this node.
 			for _, child := range n.Children {
 				kind := s.Sys.Nodes[child].Kind
@@ -117,7 +117,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			// If the fallback adds no state in which all requests are served, the node's function equals that of the
 			// first side. Reuse the first side's list of AND operands, so that duplicates can be dropped above it.
 			if s.answers[node].ok == first {
-				s.right.add(node, nil, n.Children[:1])
+				s.success.add(node, nil, n.Children[:1])
 			}
 		case n.Kind == model.Leaf, n.Kind.IsGroup() && n.Kind != model.Standby:
 			// A leaf, or a group of components such as a pool or quorum, is one module.
@@ -182,7 +182,7 @@ func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
 	for i, t := range targets {
 		functions[i] = t.Right
 		if s.Modules != nil {
-			functions[i] = s.rightByModules(t.Target.Node)
+			functions[i] = s.successByModules(t.Target.Node)
 		}
 	}
 	return functions

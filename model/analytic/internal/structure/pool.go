@@ -88,7 +88,7 @@ func (s *Structure) possibleShares(n *model.Node, load loadCase) (all []model.Sh
 
 // whenPool returns the states in which enough members of pool n answer, and what the pool then does under load meets
 // the condition. The arguments of condition are those of a poolOutcome.
-func (s *Structure) whenPool(n *model.Node, load loadCase, condition func(shares model.Shares, shed bool) bool) bdd.Ref {
+func (s *Structure) whenPool(n *model.Node, load loadCase, condition func(model.Shares, bool) bool) bdd.Ref {
 	okIfMet := func(shares model.Shares, shed bool) answer { return answer{ok: Constant(condition(shares, shed))} }
 	return s.countPoolMembers(n, load, okIfMet).ok
 }
@@ -143,8 +143,8 @@ func (p *poolCounter) answerOfAll(c memberCount) answer {
 		const shed = false
 		return p.outcome(unlimited, shed)
 	}
-	// The load of higher priorities (ahead) gets capacity first. Requests that do not fit in the rest are shed.
-	shares := unlimited.ShedAfter(c.capacity, p.load.ahead, p.load.load)
+	// The load of higher priorities gets capacity first. Requests that do not fit in the rest are shed.
+	shares := unlimited.ShedAfter(c.capacity, p.load.priorityLoad, p.load.load)
 	return p.outcome(shares, shares != unlimited)
 }
 

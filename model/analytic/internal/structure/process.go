@@ -72,15 +72,15 @@ func (s *Structure) groupProcess(g *Group) process.Process {
 		}
 		return process.NewInspected(p, &s.Sys.Parts[part], valueOf, g.Inspected)
 	}
-	if lives, speed := g.ageingSpares(); lives != nil {
+	if lives, speed := g.agingSpares(); lives != nil {
 		return s.processKinds.NewSpares(p, lives, speed)
 	}
 	return p
 }
 
-// ageingSpares returns the lifetime distributions of the members of g, and how fast the members age while they wait.
+// agingSpares returns the lifetime distributions of the members of g, and how fast the members age while they wait.
 // It returns nil unless g is nothing but a standby with instant failover whose members age and are never repaired.
-func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
+func (g *Group) agingSpares() (lives [][]dist.Law, speed float64) {
 	// ages is true if the chain approximates a time to failure that is not exponential.
 	_, ages := g.Chain.Approximated()
 	// Only the outcome of a single standby or quorum must matter outside g, and not the condition of any member.

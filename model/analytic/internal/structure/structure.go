@@ -88,7 +88,7 @@ type Structure struct {
 	Domains  []int                   // the failure domains that several cells share, as indexes into Sys.Parts
 	HasCells bool                    // some groups share failure domains or shocks (common causes)
 	Reached  []bool                  // by node: whether the targets depend on it
-	Admitted []bdd.Ref               // by node: neither a bad deploy nor an overload of the node itself fails the request
+	Admitted []bdd.Ref               // by node: neither its bad deploys nor its overload fail the request
 	Shedding []bdd.Ref               // by node: the states in which it is overloaded and sheds requests
 
 	Average []bdd.Prob   // by variable: its steady-state probability
@@ -98,8 +98,8 @@ type Structure struct {
 	// ProcessOf returns the stochastic process that describes how a block behaves over time.
 	ProcessOf func(*Block) process.Process
 
-	Modules        *conditional.Diagram   // holds the success functions if Plan.ByModules is set, and is nil otherwise
-	rightByModules func(node int) bdd.Ref // returns the success function of a node in Modules
+	Modules          *conditional.Diagram   // holds the success functions if Plan.ByModules is set, else nil
+	successByModules func(node int) bdd.Ref // returns the success function of a node in Modules
 
 	nodeGraph  *model.Structure
 	err        error          // the first error in creating variables
@@ -123,10 +123,10 @@ type Structure struct {
 	badDeploy    map[int]bdd.Ref            // by node: a bad deploy of the service is live
 	networkOrder func(*model.Network) []int // memoizes network.Order
 	nodeCoins    [][]bdd.Ref                // by node: the coins that its gate uses
-	answers      []answer                   // by node; the ok function of a series or service is in right instead
-	right        *conjunctions              // for each node: a request succeeds
+	answers      []answer                   // by node; the ok function of a series or service is in success instead
+	success      *conjunctions              // for each node: a request succeeds
 	full         *conjunctions              // for each node: it is up and not degraded; nil until FindFull is called
-	up           func(upKey) bdd.Ref        // memoizes findUp
+	cachedUp     func(upKey) bdd.Ref        // memoizes findUp
 
 	// Lossy calls.
 	callChance *bdd.Chance // like Chance, but removes only the coins of lossy calls from a function
@@ -165,7 +165,7 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 		answers:              make([]answer, nodes),
 	}
 	s.ProcessOf = memo.Func(s.newProcess)
-	s.up = memo.Func(s.findUp)
+	s.cachedUp = memo.Func(s.findUp)
 	for _, t := range targets {
 		s.trackLowestUpAt(t.UpAt)
 		s.markReached(t.Node)
@@ -208,7 +208,7 @@ func (s *Structure) buildFunctions() (err error) {
 	} else {
 		s.M = bdd.New(limits)
 	}
-	s.right = newConjunctions(s.M, func(node int) bdd.Ref { return s.answers[node].ok })
+	s.success = newConjunctions(s.M, func(node int) bdd.Ref { return s.answers[node].ok })
 	s.addAllVariables(order)
 	if s.err != nil {
 		return s.err

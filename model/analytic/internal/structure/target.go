@@ -24,7 +24,7 @@ type Target struct {
 	Right, Wrong bdd.Ref
 
 	Up         bdd.Ref     // the states in which the target is up
-	Full       bdd.Ref     // the states in which it is up and not degraded; equals Up unless Structure.FindFull was called
+	Full       bdd.Ref     // the states in which it is up and not degraded; equals Up before Structure.FindFull
 	Serving    bdd.Ref     // the states in which some requests succeed; see CountOutages
 	Counted    bool        // its outage frequencies are to be computed
 	Deciding   []*Block    // the blocks that Up depends on; see FindBlocks
@@ -56,7 +56,7 @@ func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
 		// Take the modules that the success function depends on.
-		functions = lists.Pick(s.Modules.Modules, s.Modules.Support(s.rightByModules(t.Target.Node)))
+		functions = lists.Pick(s.Modules.Modules, s.Modules.Support(s.successByModules(t.Target.Node)))
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))

@@ -23,10 +23,10 @@ type TwoTimes struct {
 	joint [][][]float64 // by the first variable of a block: its joint distribution
 
 	// Each call of Probability is a round. The probability of a pair is still valid if it was calculated in the round
-	// since[rank] or later.
-	round   int   // counts the calls of Probability
-	since   []int // by rank: the first round after the latest Set of a block with that rank or a higher one
-	lastSet int   // the highest rank of any block that was passed to Set since the last round
+	// validSince[rank] or later.
+	round          int   // counts the calls of Probability
+	validSince     []int // by rank: the first round after the latest Set of a block with that rank or a higher one
+	highestRankSet int   // the highest rank of any block that was passed to Set since the last round
 }
 
 // A pairKey holds the function that must be true now and the function that must be false later.
@@ -50,15 +50,15 @@ type functionPair struct {
 func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi func(*Block) []float64) *TwoTimes {
 	support := s.M.Support(now, then)
 	t := &TwoTimes{
-		s:       s,
-		changes: changes,
-		pi:      pi,
-		rank:    make([]int, s.M.Vars()),
-		pairs:   map[pairKey]*functionPair{},
-		always:  functionPair{probability: 1},
-		joint:   make([][][]float64, s.M.Vars()),
-		since:   make([]int, len(support)+1),
-		lastSet: len(support),
+		s:              s,
+		changes:        changes,
+		pi:             pi,
+		rank:           make([]int, s.M.Vars()),
+		pairs:          map[pairKey]*functionPair{},
+		always:         functionPair{probability: 1},
+		joint:          make([][][]float64, s.M.Vars()),
+		validSince:     make([]int, len(support)+1),
+		highestRankSet: len(support),
 	}
 	for i, v := range support {
 		t.rank[v] = i + 1
@@ -74,7 +74,7 @@ func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi
 func (t *TwoTimes) Set(b *Block, joint [][]float64) {
 	t.joint[b.First] = joint
 	for i := range b.bits {
-		t.lastSet = max(t.lastSet, t.rank[b.First+i])
+		t.highestRankSet = max(t.highestRankSet, t.rank[b.First+i])
 	}
 }
 
@@ -83,11 +83,11 @@ func (t *TwoTimes) Set(b *Block, joint [][]float64) {
 // decrements it. This result and all later ones are invalid if it reaches 0.
 func (t *TwoTimes) Probability(left *int) float64 {
 	t.round++
-	// A pair depends only on blocks of its own rank or higher, so the pairs beyond lastSet stay valid.
-	for rank := range t.lastSet + 1 {
-		t.since[rank] = t.round
+	// A pair depends only on blocks of its own rank or higher, so the pairs beyond highestRankSet stay valid.
+	for rank := range t.highestRankSet + 1 {
+		t.validSince[rank] = t.round
 	}
-	t.lastSet = 0
+	t.highestRankSet = 0
 	return t.probabilityOf(t.root, left)
 }
 
@@ -139,7 +139,7 @@ func (t *TwoTimes) earlier(a, b int) int {
 // reuses the result stored in p if that is still valid, and otherwise decrements *left and calculates it.
 func (t *TwoTimes) probabilityOf(p *functionPair, left *int) float64 {
 	isConstant := p.block == nil
-	if isConstant || p.round >= t.since[p.rank] || *left <= 0 {
+	if isConstant || p.round >= t.validSince[p.rank] || *left <= 0 {
 		return p.probability
 	}
 	*left--

@@ -16,8 +16,8 @@ func (s *Structure) Delivered(node int) bdd.Ref {
 	if s.noCallLost == bdd.True {
 		return s.OK(node)
 	}
-	// Each call that can be lost has a coin, and noCallLost is true if all these coins are "gets through". The And keeps
-	// only that case. callChance.Possible then removes these coins, by asking whether any values of them make the
+	// Each call that can be lost has a coin, and noCallLost is true if all these coins are "gets through". The And
+	// keeps only that case. callChance.Possible then removes these coins, by asking whether any values of them make the
 	// function true. All other variables remain.
 	return s.callChance.Possible(s.M.And(s.OK(node), s.noCallLost))
 }
@@ -34,7 +34,7 @@ type upKey struct {
 // Up returns the states in which at least the share upAt of the requests to node succeed. An upAt of 0 means all
 // requests. Calls that are lost in transit do not count as failures.
 func (s *Structure) Up(node int, upAt float64) bdd.Ref {
-	return s.up(upKey{node: node, threshold: upAt})
+	return s.cachedUp(upKey{node: node, threshold: upAt})
 }
 
 // findUp returns the states in which at least the share key.threshold of the requests to key.node succeed, where 0
@@ -58,7 +58,8 @@ func (s *Structure) findUp(key upKey) bdd.Ref {
 // On a dependency cycle that is the greatest fixed point.
 func (s *Structure) FindFull() error {
 	// A conjunction is a series or a service, which needs all its children. The loop below adds some conjunctions
-	// directly to s.full, and their entries in the slice full stay unused. For every other node, s.full reads the slice.
+	// directly to s.full, and their entries in the slice full stay unused. For every other node, s.full reads the
+	// slice.
 	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes))
 	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
 	// The nodes of s.faultTree are either up or down, and are never degraded.

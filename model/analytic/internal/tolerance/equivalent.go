@@ -29,7 +29,7 @@ type equivalentPart struct {
 
 	parts           []int         // by outageKind: the index of the new part; there may be none for partial outages
 	outages         outageSplit   // the downtime and outage rate of each of parts
-	error           outside.Spell // by how much outages.complete may be too small
+	underestimate   outside.Spell // by how much outages.complete may be too small
 	overlap         outside.Spell // upper bound on the outages that are counted twice; see boundOverlaps
 	settlingTime    float64       // seconds until the subsystem reaches its steady state; +Inf if unknown
 	clusteringError float64       // relative error of the time to the first outage, since outages come in clusters
@@ -39,7 +39,7 @@ type equivalentPart struct {
 func (x *equivalentPart) hasPartialOutages() bool { return len(x.parts) > 1 }
 
 // totalError returns the sum of the errors of x's outages.
-func (x *equivalentPart) totalError() outside.Spell { return sum(x.error, x.overlap) }
+func (x *equivalentPart) totalError() outside.Spell { return sum(x.underestimate, x.overlap) }
 
 // sum adds the shares of time and the frequencies of a and b.
 func sum(a, b outside.Spell) outside.Spell { return a.Plus(1, b) }
@@ -82,7 +82,7 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 	x := &equivalentPart{node: node, name: t.Name}
 	// left is what remains of the outages after the tolerated time. It has one Spell for all outages (Any), one for
 	// complete outages, one weighted by the share of failed requests (Lost), and one for the error.
-	s, left, err := w.solve(x, t, tolerated)
+	s, left, err := w.solveSubsystem(x, t, tolerated)
 	w.equivalentByNode[node] = x
 	if err != nil {
 		x.refused = err
@@ -96,7 +96,7 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 	}
 	var hits float64 // the share of requests that fail in a partial outage
 	x.outages, hits = splitCompleteAndPartial(left)
-	x.error = left.Error
+	x.underestimate = left.Error
 	children := []int{w.addPart(x, t.Name, recoveryOf(s, completeOutages, tolerated))}
 	if partial := x.outages.partial; partial.Share > 0 {
 		// One mean share cannot describe partial outages that never end. Nor is it enough if only long outages count
@@ -104,7 +104,8 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 		neverEnds := partial.Rate <= 0
 		exactShareMatters := t.Over > 0 && (t.UpAt > 0 || s.Sheds())
 		if neverEnds || exactShareMatters {
-			x.refused = structure.Refusef("the share of the requests to %s that fail changes within its outages", t.Name)
+			x.refused = structure.Refusef(
+				"the share of the requests to %s that fail changes within its outages", t.Name)
 			return
 		}
 		partialLeaf := w.addPart(x, t.Name+", in part", recoveryOf(s, partialOutages, tolerated))
@@ -142,13 +143,13 @@ func (w *Rewriting) changesOverTime(t model.Target) bool {
 	return false
 }
 
-// solve builds the subsystem for t. It returns the subsystem, and what remains of its outages after the tolerated time,
-// which is in seconds. It also sets the failure sources, settling time and clustering error of x, the equivalent part
-// of t.
+// solveSubsystem builds the subsystem for t. It returns the subsystem, and what remains of its outages after the
+// tolerated time, which is in seconds. It also sets the failure sources, settling time and clustering error of x, the
+// equivalent part of t.
 //
 // It returns an error if t reaches a limit or the method does not apply, for example because t has failures that are
 // never repaired or is down for most of the time.
-func (w *Rewriting) solve(x *equivalentPart, t model.Target,
+func (w *Rewriting) solveSubsystem(x *equivalentPart, t model.Target,
 	tolerated float64) (s *outside.Subsystem, left outside.Remainder, err error) {
 	s, inner, err := w.buildSubsystem(t)
 	if err != nil {
@@ -181,7 +182,7 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 		}
 	}
 	for _, y := range inner {
-		left.Error = sum(left.Error, y.error)
+		left.Error = sum(left.Error, y.underestimate)
 		x.settlingTime += y.settlingTime
 	}
 	neverEnds := left.Any.Share > 0 && (left.Any.Rate <= 0 || math.IsNaN(left.Any.Rate))
@@ -327,8 +328,8 @@ func (x *equivalentPart) setFailures(sys *model.System, errorFactor float64) {
 	const tooSmall = 1e-200 // a share or rate whose mean time to failure or to repair might overflow
 	outages := x.outages
 	// Even the best estimate is at least half the error, so that outages that may exist are not taken to be absent.
-	outages.complete.Share = max(outages.complete.Share, x.error.Share/2)
-	outages.complete.Rate = max(outages.complete.Rate, x.error.Rate/2)
+	outages.complete.Share = max(outages.complete.Share, x.underestimate.Share/2)
+	outages.complete.Rate = max(outages.complete.Rate, x.underestimate.Rate/2)
 	outages.complete = outages.complete.Plus(errorFactor, x.totalError())
 	for kind, part := range x.parts {
 		s := outages.of(outageKind(kind))

@@ -12,7 +12,7 @@ import (
 
 // An equivalent part is a single component that replaces a subsystem whose short outages are tolerated. An
 // outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. An equivalent part has Spells
-// for its complete and partial outages (outages), for their possible underestimate (error), and for outages that may
+// for its complete and partial outages (outages), for a possible underestimate, and for outages that may
 // be counted twice (overlap). A target is a service or system that gets results.
 
 const (
@@ -126,7 +126,7 @@ type outageTotals struct {
 // totalOutages adds up the outages of the equivalent parts of t, including their errors.
 func (t *Target) totalOutages() (totals outageTotals) {
 	for _, x := range t.equivalents {
-		outages := sum(x.outages.total(), x.error)
+		outages := sum(x.outages.total(), x.underestimate)
 		totals.share += outages.Share
 		totals.earlyDowntime += x.settlingTime * outages.Share
 		totals.earlyOutages += x.settlingTime * outages.Rate
