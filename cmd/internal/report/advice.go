@@ -25,14 +25,14 @@ const (
 	minSofteningGain = 0.05 // the share of the downtime that such a fix must save to be listed
 )
 
-// changes returns the table of the fixes that save at least minGain of the downtime, with at most maxChanges rows
+// fixesTable returns the table of the fixes that save at least minGain of the downtime, with at most maxFixRows rows
 // unless --all is given. Fixes with the same effect share a row. Sentences below the table mention assumptions, and
 // the fixes that are harmful, within the noise of a simulation, or not calculated. If there is no fix to list, the
 // table has only sentences.
-func (v targetView) changes() table {
+func (v targetView) fixesTable() table {
 	fixes := v.classifyFixes()
 	if len(fixes.helpful) == 0 {
-		reason := withoutEmpty(v.noFixes())
+		reason := withoutEmpty(v.noFixesReason())
 		return textBlock(append(reason, v.fixFootnotes(fixes)...)...)
 	}
 
@@ -44,20 +44,20 @@ func (v targetView) changes() table {
 		fix := alike[0]
 		share := v.savedShare(fix)
 		t.rows = append(t.rows, []string{
-			v.action(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gain(fix), v.ifPerfect(fix),
+			v.actionText(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix), v.ifPerfect(fix),
 		})
 	}
-	t.after = v.fixFootnotes(fixes)
+	t.footnotes = v.fixFootnotes(fixes)
 	if v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
-		t.after = append(t.after, "Some other fixes were not tried, to keep the answer quick.")
+		t.footnotes = append(t.footnotes, "Some other fixes were not tried, to keep the answer quick.")
 	}
 	if _, losesData := v.Find(model.DataLoss); losesData {
-		t.after = append(t.after, "These numbers are about availability, not durability.")
+		t.footnotes = append(t.footnotes, "These numbers are about availability, not durability.")
 	}
 	if v.FaultTree {
-		return t.inline("Effect of each event")
+		return t.withInlineCaption("Effect of each event")
 	}
-	return t.inline("Best fixes, each on its own")
+	return t.withInlineCaption("Best fixes, each on its own")
 }
 
 // classifiedFixes holds the fixes of a service that are worth mentioning, by their effect on the downtime.
@@ -68,18 +68,18 @@ type classifiedFixes struct {
 }
 
 // classifyFixes sorts the fixes of the service by their effect. It drops those that change the downtime by less than
-// the share minGain. Without --all, it keeps only the first maxChanges groups of helpful fixes.
+// the share minGain. Without --all, it keeps only the first maxFixRows groups of helpful fixes.
 func (v targetView) classifyFixes() classifiedFixes {
 	var fixes classifiedFixes
 	for _, alike := range v.groupImprovements() {
 		fix := alike[0]
 		share := v.savedShare(fix)
-		hasRoom := len(fixes.helpful) < maxChanges || v.Complete // Complete is set by --all
+		hasRoom := len(fixes.helpful) < maxFixRows || v.Complete // Complete is set by --all
 		switch {
 		case fix.WithinNoise():
 			fixes.unclear = append(fixes.unclear, alike...)
 		case share < -minGain && fix.Change != model.Perfect: // Perfect, "never fails", is only hypothetical
-			fixes.harmful = append(fixes.harmful, v.action(alike)+v.harm(fix, -share))
+			fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share))
 		case share >= minGain && hasRoom:
 			fixes.helpful = append(fixes.helpful, alike)
 		}
@@ -96,7 +96,7 @@ func (v targetView) fixFootnotes(fixes classifiedFixes) []string {
 	}
 	lines := adviceAssumptions(listed, noFlagHint)
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
-	if slices.ContainsFunc(listed, isSimulated) && quantity.FormOf(v.total()) != quantity.Simulated {
+	if slices.ContainsFunc(listed, isSimulated) && quantity.FormOf(v.totalDowntime()) != quantity.Simulated {
 		lines = append(lines, "A saving with ± or a range was simulated, because the solver has no precise value.")
 	}
 	if fixes.unclear != nil {
@@ -127,7 +127,7 @@ func (v targetView) softenings() table {
 			continue
 		}
 		t.rows = append(t.rows, []string{
-			chart.Clean(fix.String()), v.effectText(fix, share), v.effectShare(fix, share), v.gain(fix),
+			chart.Clean(fix.String()), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix),
 		})
 		if fix.Change == model.Optional {
 			assumed = append(assumed, "requests can succeed without an optional dependency")
@@ -139,8 +139,8 @@ func (v targetView) softenings() table {
 	if t.rows == nil {
 		return table{}
 	}
-	t.after = []string{"Assumes that " + strings.Join(lists.Unique(assumed), ", and that ") + "."}
-	return t.inline("If your product allows it")
+	t.footnotes = []string{"Assumes that " + strings.Join(lists.Unique(assumed), ", and that ") + "."}
+	return t.withInlineCaption("If your product allows it")
 }
 
 // isSimulated reports whether the effect of a fix comes from a simulation.
@@ -199,10 +199,10 @@ func (v targetView) effectShare(i model.Improvement, share float64) string {
 	return v.shareText(share)
 }
 
-// noFixes returns the text that explains an empty list of fixes, such as that none clearly helps or that the search
-// was stopped. It is "" if the service is never down, for a fault tree, and if some fixes could not be calculated,
-// which another sentence reports.
-func (v targetView) noFixes() string {
+// noFixesReason returns the text that explains an empty list of fixes, such as that none clearly helps or that the
+// search was stopped. It is "" if the service is never down, for a fault tree, and if some fixes could not be
+// calculated, which another sentence reports.
+func (v targetView) noFixesReason() string {
 	switch {
 	case v.Down == 0 || v.FaultTree || len(v.Open) > 0:
 		return ""
@@ -210,7 +210,7 @@ func (v targetView) noFixes() string {
 		return "No fix clearly helps."
 	case math.IsNaN(v.Down): // the probability of being down is unknown
 		return "Fixes were not calculated, because some failure rates change with age."
-	case v.endsDown():
+	case v.endsDownForGood():
 		return "Fixes were not calculated. For components that interact, as in a standby, nines compares only long-run " +
 			"downtime, and without repair this model ends up down for good."
 	case v.Stopped: // by an interrupt or the time limit
@@ -226,9 +226,9 @@ func (v targetView) noFixes() string {
 	return text
 }
 
-// harm returns a clause such as ", which adds 5 min of downtime per year" for a change that adds the given share of the
-// downtime.
-func (v targetView) harm(i model.Improvement, share float64) string {
+// harmText returns a clause such as ", which adds 5 min of downtime per year" for a change that adds the given share of
+// the downtime.
+func (v targetView) harmText(i model.Improvement, share float64) string {
 	amount := v.effectText(i, share)
 	switch {
 	case amount == "":
@@ -341,9 +341,9 @@ func equallyGood(a, b model.Improvement) bool {
 	return !isSimulated(a) && !isSimulated(b) && sameChange && a.Subject.Cause == b.Subject.Cause && sameEffect
 }
 
-// gain formats the nines of availability after a change, or "never down". If the amounts are probabilities, it instead
-// formats the factor by which the change makes a failure less likely.
-func (v targetView) gain(i model.Improvement) string {
+// gainText formats the nines of availability after a change, or "never down". If the amounts are probabilities, it
+// instead formats the factor by which the change makes a failure less likely.
+func (v targetView) gainText(i model.Improvement) string {
 	switch {
 	case math.IsInf(i.Nines, 1):
 		return "never down"
@@ -355,9 +355,9 @@ func (v targetView) gain(i model.Improvement) string {
 	return quantity.Nines(-math.Log10(i.Unavailability))
 }
 
-// action returns the first fix in alike as an instruction. The other fixes have the same effect, and their components
-// follow, as in " (same for db, cache)".
-func (v targetView) action(alike []model.Improvement) string {
+// actionText returns the first fix in alike as an instruction. The other fixes have the same effect, and their
+// components follow, as in " (same for db, cache)".
+func (v targetView) actionText(alike []model.Improvement) string {
 	text := chart.Clean(alike[0].String())
 	var others []string
 	for _, fix := range alike[1:] {

@@ -22,11 +22,11 @@ const (
 	nextKind               // a suggestion of what to run next
 )
 
-// inlineBar is the length in columns of the longest bar in a block of inlineKind.
-const inlineBar = 20
+// maxInlineBar is the length in columns of the longest bar in a block of inlineKind.
+const maxInlineBar = 20
 
 // textBlock returns a block that has only some lines of text. They are laid out like the footnotes of a table.
-func textBlock(lines ...string) table { return table{after: lines} }
+func textBlock(lines ...string) table { return table{footnotes: lines} }
 
 // legendBlock returns a block that adds a line to the header, or an empty block if text is "". It must be the first
 // block of its document.
@@ -34,7 +34,7 @@ func legendBlock(text string) table {
 	if text == "" {
 		return table{}
 	}
-	return table{kind: legendKind, after: []string{text}} // the only footnote holds the line
+	return table{kind: legendKind, footnotes: []string{text}} // the only footnote holds the line
 }
 
 // notesBlock returns a block with all the given notes. The block is empty if there are none.
@@ -53,12 +53,12 @@ func shortNotesBlock(notes []model.Diagnostic) table {
 		return notesBlock(notes)
 	}
 	t := notesBlock(notes[:maxNotes])
-	t.after = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+	t.footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
 	return t
 }
 
 // nextBlock returns the last line of an output, which suggests what to run next.
-func nextBlock(text string) table { return table{kind: nextKind, after: []string{"Next: " + text}} }
+func nextBlock(text string) table { return table{kind: nextKind, footnotes: []string{"Next: " + text}} }
 
 // blockText writes a block of any kind to b in the text format.
 func (t table) blockText(b *strings.Builder, style Style) {
@@ -73,7 +73,7 @@ func (t table) blockText(b *strings.Builder, style Style) {
 		b.WriteString("\n")
 		style.caption(b, t.caption)
 		style.requirements(b, margin, margin+"    ", t.verdicts)
-		for _, text := range t.after {
+		for _, text := range t.footnotes {
 			style.paragraph(b, margin, text, style.dim)
 		}
 	case notesKind:
@@ -81,14 +81,14 @@ func (t table) blockText(b *strings.Builder, style Style) {
 		for _, note := range t.notes {
 			style.noteText(b, note)
 		}
-		for _, text := range t.after {
+		for _, text := range t.footnotes {
 			style.paragraph(b, " ", text, style.dim)
 		}
 	case legendKind:
-		style.paragraph(b, "", t.after[0], style.dim)
+		style.paragraph(b, "", t.footnotes[0], style.dim)
 	case nextKind:
 		b.WriteString("\n")
-		style.paragraph(b, " ", t.after[0], style.dim)
+		style.paragraph(b, " ", t.footnotes[0], style.dim)
 	}
 }
 
@@ -98,7 +98,7 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 	room := style.width - 1 // every line starts with a space
 	merged, widths := t.withFirstHeading(caption).fitted(room)
 	b.WriteString("\n")
-	for i, line := range merged.lines(merged.head, widths) {
+	for i, line := range merged.rowLines(merged.head, widths) {
 		// Style the caption as a title, and the rest of its line as headings. A caption that wraps gets no style.
 		if headings, hasWholeCaption := strings.CutPrefix(line, caption); i == 0 && hasWholeCaption {
 			line = style.title.Render(caption) + style.head.Render(headings)
@@ -106,18 +106,18 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 		fmt.Fprintf(b, " %s\n", line)
 	}
 	barColumn := lineWidth(widths) + gap
-	longestBar := min(inlineBar, room-barColumn)
+	longestBar := min(maxInlineBar, room-barColumn)
 	for i, row := range merged.rows {
 		hasBar := t.bars != nil && t.bars[i] > 0 && longestBar > 0
-		for k, line := range merged.lines(row, widths) {
+		for k, line := range merged.rowLines(row, widths) {
 			// A row can wrap onto several lines. The bar goes on the first.
 			if k == 0 && hasBar {
-				line = padRight(line, barColumn) + style.bars.Render(bar(t.bars[i], longestBar))
+				line = padRight(line, barColumn) + style.bars.Render(barText(t.bars[i], longestBar))
 			}
 			fmt.Fprintf(b, " %s\n", line)
 		}
 	}
-	for _, text := range t.after {
+	for _, text := range t.footnotes {
 		style.paragraph(b, margin, text, style.dim)
 	}
 }
@@ -178,7 +178,7 @@ func fillPhrases(phrases []string, width int) []string {
 			pieces = append(pieces, phrase)
 		}
 	}
-	return fill(pieces, " ", width)
+	return fillLines(pieces, " ", width)
 }
 
 // noteLead returns the prefix of a note, such as "note[N201]:".

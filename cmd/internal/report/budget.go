@@ -39,22 +39,22 @@ func shortened(text string, width int) string {
 	return string(kept) + mark
 }
 
-// budgets returns a table of the causes of downtime for each result that is shown in full (see detailed).
+// causeTables returns a table of the causes of downtime for each result that is shown in full (see isShownInFull).
 // A result needs at least two causes to get a table. leftOut reports whether a result with enough causes was skipped.
 // If some component is never repaired, there are no tables.
-func (r *Report) budgets() (all []table, leftOut bool) {
+func (r *Report) causeTables() (all []table, leftOut bool) {
 	if r.Unrepaired {
 		return nil, false
 	}
 	for i := range r.Results {
 		res := &r.Results[i]
 		// Unless r.Each is set, causes of the same kind share a row. rest sums up those that get no row.
-		rows, rest := summary.Causes(res.costs(), r.Each)
+		rows, rest := summary.Causes(res.causes(), r.Each)
 		if len(rows) < 2 { // nothing to compare
 			continue
 		}
-		if r.detailed(res) {
-			all = append(all, r.budget(res, rows, rest))
+		if r.isShownInFull(res) {
+			all = append(all, r.causeTable(res, rows, rest))
 		} else {
 			leftOut = true
 		}
@@ -62,10 +62,10 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 	return all, leftOut
 }
 
-// budget returns the table of the causes of downtime of one result. Each row has the downtime per year (in a fault
+// causeTable returns the table of the causes of downtime of one result. Each row has the downtime per year (in a fault
 // tree, the probability), the share and a bar. For a service, it also says whether the cause is its own or inherited.
 // rest sums up the causes that have no row, and becomes a footnote.
-func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) table {
+func (r *Report) causeTable(res *Result, rows []summary.Cause, rest summary.Cause) table {
 	total, _ := res.Measures.Find(model.Downtime)
 	topic := "causes of downtime"
 	amountHead := "DOWN/YEAR"
@@ -76,10 +76,10 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 		topic = fmt.Sprintf("causes of the %s of downtime per year", quantity.InProse(total))
 	}
 	t := table{
-		caption: []string{res.label() + ":", topic},
-		head:    []string{"CAUSE", amountHead, "SHARE", "ORIGIN"},
-		align:   "lrrl", // left or right, for each column
-		plain:   true,
+		caption:        []string{res.label() + ":", topic},
+		head:           []string{"CAUSE", amountHead, "SHARE", "ORIGIN"},
+		align:          "lrrl", // left or right, for each column
+		hideHeadInText: true,
 	}
 	for _, c := range rows {
 		amount, share := r.causeAmounts(c, total)
@@ -97,7 +97,7 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 		if amount != "" {
 			text = amount + ", " + share
 		}
-		t.after = []string{fmt.Sprintf("%d more: %s", len(rest.Entries), text)}
+		t.footnotes = []string{fmt.Sprintf("%d more: %s", len(rest.Entries), text)}
 	}
 	return t.dropEmptyColumns()
 }
@@ -119,16 +119,18 @@ func originOf(c summary.Cause) string {
 	return "inherited"
 }
 
-// detailed reports whether a result is shown in full. A system always is. A service is shown in full in these cases:
+// isShownInFull reports whether a result is shown in full. A system always is. A service is shown in full in these
+// cases:
 //   - The user selected the report's services by name (r.Selected).
 //   - The report has at most maxDetailed results.
 //   - The summary at the top of the report is about this service alone.
-func (r *Report) detailed(res *Result) bool {
+func (r *Report) isShownInFull(res *Result) bool {
 	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || r.isOnlyHeadline(res.Name)
 }
 
-// titled returns the name of a service followed by its title in parentheses, if it has one. The result is safe to print.
-func titled(t model.Target) string {
+// nameWithTitle returns the name of a service followed by its title in parentheses, if it has one. The result is safe
+// to print.
+func nameWithTitle(t model.Target) string {
 	if t.Title == "" {
 		return chart.Clean(t.Name)
 	}

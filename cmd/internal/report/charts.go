@@ -40,7 +40,7 @@ func variantNames(list []Variant) []string {
 // sourceNote returns the last line of a chart. It names the variants' model files and the method of calculation.
 func sourceNote(list []Variant, method string) string {
 	if len(list) == 1 {
-		return list[0].source(method)
+		return list[0].chartSource(method)
 	}
 	var files []string
 	for _, v := range list {
@@ -49,9 +49,9 @@ func sourceNote(list []Variant, method string) string {
 	return strings.Join(append(lists.Unique(files), method), " · ")
 }
 
-// source returns the last line of a chart of one model: its title, file, scenario and params, and then method.
-func (in Input) source(method string) string {
-	phrases := slices.Concat([]string{chart.Clean(in.Model)}, in.words(), []string{method})
+// chartSource returns the last line of a chart of one model: its title, file, scenario and params, and then method.
+func (in Input) chartSource(method string) string {
+	phrases := slices.Concat([]string{chart.Clean(in.Model)}, in.inputPhrases(), []string{method})
 	return strings.Join(withoutEmpty(phrases...), " · ")
 }
 
@@ -127,7 +127,7 @@ func NinesChart(list []Variant) *chart.Dots {
 		g.Rows = slices.Insert(slices.Delete(g.Rows, i, i+1), 0, first)
 	}
 	// Merge rows such as region[1].shop and region[2].shop if they have the same dots and the same requirement.
-	g.Rows = fold(g.Rows, func(r *chart.DotRow) (name *string, key string) {
+	g.Rows = mergeCopies(g.Rows, func(r *chart.DotRow) (name *string, key string) {
 		return &r.Name, fmt.Sprintf("%.9g %g", r.Dots, r.Required)
 	})
 	return g
@@ -160,7 +160,7 @@ func availabilityRows(list []Variant) []chart.DotRow {
 			}
 			availability := model.ProbOf(unavailability.Value).Not()
 			row := &rows[rowOf[r.Name]]
-			row.Dots[variant] = dot(unavailability)
+			row.Dots[variant] = dotOf(unavailability)
 			row.Texts[variant] = quantity.Share(availability)
 			if len(list) == 1 { // a single variant gets a second column
 				downtime := unavailability.Value * model.Year
@@ -279,8 +279,8 @@ func unavailabilityLimit(q *model.Requirement) float64 {
 	return 0
 }
 
-// dot converts a value to a dot of a chart, with its interval if that can be shown.
-func dot(v model.Value) chart.Dot {
+// dotOf converts a value to a dot of a chart, with its interval if that can be shown.
+func dotOf(v model.Value) chart.Dot {
 	d := chart.Dot{Value: v.Value}
 	if quantity.Bounded(v) {
 		d.Low, d.High = v.Low, v.High
@@ -299,9 +299,9 @@ func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 		More:    func(rows []chart.DotRow) string { return notShown("param", "params")(len(rows)) },
 	}
 	u, _ := r.Find(model.Unavailability)
-	g.Head = titled(r.Target) + ": effect of uncertain inputs"
+	g.Head = nameWithTitle(r.Target) + ": effect of uncertain inputs"
 	g.Below = "Likely range of availability (90 % interval), for all params together and for each one alone."
-	g.Source = v.source("the combined range is estimated by sampling")
+	g.Source = v.chartSource("the combined range is estimated by sampling")
 	if u.Range != nil {
 		g.Rows = append(g.Rows, rangeRow("all params together", u.Value, u.Range.Low, u.Range.High))
 	}
@@ -406,7 +406,7 @@ func (v targetView) chartAmount(p float64) string {
 // budgetCaption returns the caption of a chart of causes. A model without yearly downtime has probabilities instead.
 func budgetCaption(list []Variant) chart.Caption {
 	first := list[0].firstView()
-	k := chart.Caption{Head: titled(first.Target) + ": causes of failure", Source: longRunSource(list)}
+	k := chart.Caption{Head: nameWithTitle(first.Target) + ": causes of failure", Source: longRunSource(list)}
 	var measure string
 	// At is the length of the mission if nothing is repaired, and otherwise 0.
 	switch {
@@ -417,7 +417,7 @@ func budgetCaption(list []Variant) chart.Caption {
 	case first.FaultTree:
 		measure = "Probability of failure"
 	default:
-		k.Head = titled(first.Target) + ": causes of downtime"
+		k.Head = nameWithTitle(first.Target) + ": causes of downtime"
 		measure = "Expected downtime per year"
 	}
 	k.Below = measure + ", by cause."
@@ -473,14 +473,14 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 		Calm:   combinedLegend,
 		More:   notShown("component", "components"),
 	}
-	b.Head = titled(list[0].Explanations[0].Target) + ": most important components"
+	b.Head = nameWithTitle(list[0].Explanations[0].Target) + ": most important components"
 	b.Below = importanceSubtitles[measure]
 	b.Source = longRunSource(list)
 	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
 	for variant, v := range list {
 		service := v.firstView()
 		for _, event := range service.Importance {
-			worth := importanceOf(measure).of(&event)
+			worth := importanceOf(measure).valueIn(&event)
 			isFailureMode := event.Mode // the entry is for one failure mode, not for the whole component
 			if isFailureMode || !quantity.Finite(worth) || worth <= 0 {
 				continue
@@ -519,7 +519,7 @@ const survivalSubtitle = "Probability of no outage from the start until each poi
 // service. With several, it is named after its variant, and also after its service if some variant has several.
 func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curves {
 	g := &chart.Curves{X: chart.Axis{Label: "time since start", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
-	service := titled(courses[0].Target) // for the title; "" if the chart has several services
+	service := nameWithTitle(courses[0].Target) // for the title; "" if the chart has several services
 	var values []model.Value
 	for _, c := range courses {
 		if c.Target.Name != courses[0].Target.Name {
@@ -556,7 +556,7 @@ func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curve
 
 // pointAt converts a value to a point of a curve over time, with its interval if that can be shown.
 func pointAt(v model.Value) chart.Point {
-	d := dot(v)
+	d := dotOf(v)
 	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
 }
 
@@ -565,7 +565,7 @@ func pointAt(v model.Value) chart.Point {
 // marks for the median, if the course reaches it, and for mttf, if it is finite and positive.
 func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	const stepsPerBin = 3
-	g := newLifetimeChart(v, titled(c.Target), methodOf(c.Values))
+	g := newLifetimeChart(v, nameWithTitle(c.Target), methodOf(c.Values))
 	for i, value := range c.Values {
 		g.Above = append(g.Above, pointAt(value))
 		if i > 0 && i%stepsPerBin == 0 {
@@ -594,7 +594,11 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 // of v, followed by method, which says how the values were found.
 func newLifetimeChart(v Variant, name string, method string) *chart.Distribution {
 	return &chart.Distribution{
-		Caption: chart.Caption{Head: name + ": time to failure", Below: survivalSubtitle, Source: v.source(method)},
+		Caption: chart.Caption{
+			Head:   name + ": time to failure",
+			Below:  survivalSubtitle,
+			Source: v.chartSource(method),
+		},
 		X:       chart.Axis{Label: "time since start", Of: chart.Time},
 		BinNote: "Probability that the first outage begins in each period",
 	}

@@ -116,7 +116,7 @@ func (c *Checks) json() string {
 // A tally counts requirements by their status, the models with errors, and the warnings.
 type tally struct {
 	pass, fail, undecided int // requirements
-	wrong                 int // models
+	invalidModels         int // models
 	warnings              int
 }
 
@@ -141,7 +141,7 @@ func (c *Checks) tally() tally {
 			}
 		}
 		if m.Wrong {
-			t.wrong++
+			t.invalidModels++
 		}
 	}
 	return t
@@ -170,7 +170,7 @@ func sentenceOf(d model.Diagnostic) string {
 func (c *Checks) strict() bool { return len(c.Reports) > 0 && c.Reports[0].Strict }
 
 // Wrong reports whether some model has errors and could not be checked.
-func (c *Checks) Wrong() bool { return c.tally().wrong > 0 }
+func (c *Checks) Wrong() bool { return c.tally().invalidModels > 0 }
 
 // Partial reports whether the check of some model was interrupted.
 func (c *Checks) Partial() bool {
@@ -212,14 +212,14 @@ func (t tally) text(strict bool) string {
 		parts = append(parts, fmt.Sprintf("%d of %s missed", t.fail, total))
 	case n > 0:
 		parts = append(parts, fmt.Sprintf("%d of %s met", t.pass, total))
-	case t.wrong == 0:
+	case t.invalidModels == 0:
 		parts = append(parts, "No requirements to check")
 	}
 	if t.undecided > 0 {
 		parts = append(parts, fmt.Sprintf("%d undecided", t.undecided))
 	}
-	if t.wrong > 0 {
-		parts = append(parts, plural(t.wrong, "1 model has errors", "%d models have errors"))
+	if t.invalidModels > 0 {
+		parts = append(parts, plural(t.invalidModels, "1 model has errors", "%d models have errors"))
 	}
 	if t.warnings > 0 {
 		text := plural(t.warnings, "1 warning", "%d warnings")

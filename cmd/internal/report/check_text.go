@@ -16,7 +16,7 @@ import (
 func (c *Check) shownValues() []summary.Shown {
 	var values []summary.Shown
 	for i := range c.Requirements {
-		if v, shown := c.Requirements[i].shown(); shown {
+		if v, shown := c.Requirements[i].shownValue(); shown {
 			values = append(values, v)
 		}
 	}
@@ -39,7 +39,7 @@ func (c *Check) mixesMethods() bool {
 func (c *Check) headerParts() (words []string, legend string) {
 	values := c.shownValues()
 	if c.Wrong || len(values) == 0 {
-		return c.words(), ""
+		return c.inputPhrases(), ""
 	}
 	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
 	words, legend = c.heading(values, approximate)
@@ -51,13 +51,13 @@ func (c *Check) headerParts() (words []string, legend string) {
 	if c.mixesMethods() || approximate {
 		meaning = fmt.Sprintf("simulated (%s, seed %d)", plural(s.Runs, "1 run", "%d runs"), s.Seed)
 	}
-	level := confidence(s.Confidence)
+	level := confidenceText(s.Confidence)
 	return words, fmt.Sprintf("%s is %s; verdicts have %s confidence", quantity.SimulatedSign, meaning, level)
 }
 
-// headline returns the header of the check's output, as phrases to join with " · ". They name the input, say how exact
-// the values are, and explain the mark of any simulated values.
-func (c *Check) headline() []string {
+// headerPhrases returns the header of the check's output, as phrases to join with " · ". They name the input, say how
+// exact the values are, and explain the mark of any simulated values.
+func (c *Check) headerPhrases() []string {
 	words, legend := c.headerParts()
 	if legend != "" {
 		words = append(words, legend)
@@ -67,8 +67,8 @@ func (c *Check) headline() []string {
 
 // methods returns the part of the header that says how the requirements were decided, or nil if there is none.
 func (c *Check) methods() []string {
-	inputPhrases := len(c.words()) // the header starts with these
-	if how := c.headline()[inputPhrases:]; len(how) > 0 {
+	skipped := len(c.inputPhrases()) // the header starts with these
+	if how := c.headerPhrases()[skipped:]; len(how) > 0 {
 		return how
 	}
 	return nil
@@ -97,7 +97,7 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 	var assumed []summary.Shown
 	for i := range c.Requirements {
 		r := &c.Requirements[i]
-		v, shown := r.shown()
+		v, shown := r.shownValue()
 		// NoteCode identifies the note on how the value was approximated. BoundsCode marks guaranteed bounds.
 		restsOnAssumption := r.NoteCode != "" && r.NoteCode != model.BoundsCode
 		if shown && restsOnAssumption && v.Measure != model.Met {
@@ -150,14 +150,14 @@ func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow
 			details = append(details[:len(details)-1], q.Fix.lines(noScope, width)...)
 		}
 		list = append(list, requirementRow{
-			Mark:   sign(q.Status),
-			Text:   q.required(),
+			Mark:   statusSymbol(q.Status),
+			Text:   q.displayText(),
 			Answer: append([]string{value}, details...),
 			Status: string(q.Status),
 			Line:   q.Line,
 		})
 	}
-	return foldRequirements(list)
+	return mergeCopyRequirements(list)
 }
 
 // text returns the result for a terminal. Each model gets a header, its requirements with their details, the
@@ -188,11 +188,11 @@ func (c *Checks) text(style Style) string {
 	}
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
-	if len(c.Reports) > 0 && t.wrong == 0 && t.requirements() == 0 {
+	if len(c.Reports) > 0 && t.invalidModels == 0 && t.requirements() == 0 {
 		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
 	}
 	b.WriteString("\n")
-	style.paragraph(&b, "", c.summary(), style.mark(sign(c.status())))
+	style.paragraph(&b, "", c.summary(), style.symbolColor(statusSymbol(c.status())))
 	return b.String()
 }
 
@@ -201,14 +201,14 @@ func (c *Checks) text(style Style) string {
 func (c *Checks) markdown() string {
 	const maxMet = 8 // met requirements that are shown without collapsing
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(sign(c.status())), escape(c.summary()))
+	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(statusSymbol(c.status())), escape(c.summary()))
 	for i := range c.Reports {
 		m := &c.Reports[i]
 		b.WriteString("\n")
 		if m.Model != "" {
 			fmt.Fprintf(&b, "**%s** · ", escape(m.Model))
 		}
-		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headline(), " · ")))
+		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headerPhrases(), " · ")))
 		if caveat := m.caveat(); caveat != "" {
 			fmt.Fprintf(&b, "\n**%s**\n", escape(caveat))
 		}

@@ -89,7 +89,7 @@ func (r *requirement) finding(scenario string) finding {
 //
 // Code scanners have stored hashes of these texts (see fingerprints), so the texts must not change.
 func (r *requirement) findingSubject(scenario string) string {
-	text := r.required()
+	text := r.displayText()
 	if scenario != "" {
 		text = "in scenario " + chart.Clean(scenario)
 	}

@@ -9,13 +9,13 @@ import (
 	"nines/model"
 )
 
-// fold merges the elements of list that differ only in the indexes of their names, so that region[1].shop and
+// mergeCopies merges the elements of list that differ only in the indexes of their names, so that region[1].shop and
 // region[2].shop become region[1..2].shop. It merges elements only if their indexes fill a whole range.
 // The first element of such a group gets the joint name, and the others are removed.
 //
 // split returns a pointer to an element's name, and a key for the rest of the element. Only elements with equal keys
-// are merged. fold modifies list and returns the shortened slice.
-func fold[T any](list []T, split func(*T) (name *string, rest string)) []T {
+// are merged. mergeCopies modifies list and returns the shortened slice.
+func mergeCopies[T any](list []T, split func(*T) (name *string, rest string)) []T {
 	names := make([]*string, len(list))
 	copies := map[string][]int{} // indexes of the elements that may be merged
 	for i := range list {
@@ -49,24 +49,24 @@ func fold[T any](list []T, split func(*T) (name *string, rest string)) []T {
 	return kept
 }
 
-// foldRows merges the table rows that are equal except for the indexes in their first cell. See fold.
-func foldRows(rows [][]string) [][]string {
-	return fold(rows, func(row *[]string) (name *string, rest string) {
+// mergeCopyRows merges the table rows that are equal except for the indexes in their first cell. See mergeCopies.
+func mergeCopyRows(rows [][]string) [][]string {
+	return mergeCopies(rows, func(row *[]string) (name *string, rest string) {
 		cells := *row
 		return &cells[0], strings.Join(cells[1:], "\n")
 	})
 }
 
-// foldRequirements merges the rows of a requirement that has the same outcome for several copies of a service.
-func foldRequirements(list []requirementRow) []requirementRow {
-	return fold(list, func(r *requirementRow) (name *string, rest string) {
+// mergeCopyRequirements merges the rows of a requirement that has the same outcome for several copies of a service.
+func mergeCopyRequirements(list []requirementRow) []requirementRow {
+	return mergeCopies(list, func(r *requirementRow) (name *string, rest string) {
 		return &r.Text, fmt.Sprint(r.Mark, r.Line, strings.Join(r.Answer, "\n"))
 	})
 }
 
-// foldCopies returns a copy of r in which instances of a service, such as shop[1] and shop[2], appear only once if they
-// have the same explanation. The title of the remaining explanation names the others.
-func (r *Explained) foldCopies() *Explained {
+// withCopiesMerged returns a copy of r in which instances of a service, such as shop[1] and shop[2], appear only once
+// if they have the same explanation. The title of the remaining explanation names the others.
+func (r *Explained) withCopiesMerged() *Explained {
 	folded := *r
 	folded.Explanations = nil
 	keptAt := map[string]int{}         // for each key, the index of its first explanation in folded.Explanations

@@ -126,7 +126,7 @@ type estimateRows struct {
 
 // add appends the row for one estimate. measure, unit and at fill the columns with those names.
 func (r *estimateRows) add(measure, unit, at string, simulated estimate) {
-	e := simulated.numbers()
+	e := simulated.toModel()
 	r.rows = append(r.rows, []string{
 		r.target.Name, r.target.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
 		finiteNumber(e.Low), finiteNumber(e.High), number(r.simulation.Confidence), at,

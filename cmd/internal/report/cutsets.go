@@ -38,12 +38,12 @@ func (v targetView) jointCutSets() table {
 	switch limitedBySize := c.Order > 0; {
 	case v.wantsCutSets() || limitedBySize || v.FaultTree:
 		caption = v.cutSetCount()
-	case v.combinations().Sign() > 0:
+	case v.jointCutSetCount().Sign() > 0:
 		caption = v.combinationsText()
 	default:
 		return table{}
 	}
-	return table{caption: []string{caption}, after: v.approximationNotes()}
+	return table{caption: []string{caption}, footnotes: v.approximationNotes()}
 }
 
 // cutGroupTable returns the table "Combinations of failures", with a row for each of the groups.
@@ -62,18 +62,18 @@ func (v targetView) cutGroupTable(groups []cutGroup) table {
 		probability, amount := v.cutGroupAmounts(k)
 		t.rows = append(t.rows, []string{k.text(), probability, amount, impact})
 	}
-	t.after = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
-	return t.inline("Combinations of failures")
+	t.footnotes = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+	return t.withInlineCaption("Combinations of failures")
 }
 
 // combinationsText counts the cut sets of several events, as in "3 combinations of failures also make requests fail".
 // The word "also" appears if the service has single points of failure.
 func (v targetView) combinationsText() string {
-	text := countOf(v.combinations(), "combination") + " of failures"
+	text := countOf(v.jointCutSetCount(), "combination") + " of failures"
 	if len(v.Singles) > 0 {
 		text += " also"
 	}
-	if isOne(v.combinations()) {
+	if isOne(v.jointCutSetCount()) {
 		return text + " makes requests fail"
 	}
 	return text + " make requests fail"
@@ -90,7 +90,7 @@ func (v targetView) listedCutGroups() []cutGroup {
 	if v.inProbabilities() {
 		minListed = minCutShare
 	}
-	truncated := v.combinations().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
+	truncated := v.jointCutSetCount().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
 	var listed []cutGroup
 	for _, k := range groupCuts(joint) {
 		if len(listed) == v.Rows {
@@ -102,14 +102,14 @@ func (v targetView) listedCutGroups() []cutGroup {
 		}
 		// If the list was cut off at the probability of this group, the group may have lost some of its sets.
 		last := joint[len(joint)-1]
-		k.more = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
+		k.mayHaveMore = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
 		listed = append(listed, k)
 	}
 	return listed
 }
 
-// combinations returns the number of minimal cut sets that have two or more events.
-func (v targetView) combinations() *big.Int {
+// jointCutSetCount returns the number of minimal cut sets that have two or more events.
+func (v targetView) jointCutSetCount() *big.Int {
 	return new(big.Int).Sub(v.Cuts.Count, big.NewInt(int64(len(v.Singles))))
 }
 
@@ -126,22 +126,22 @@ func (v targetView) amountOf(k cutGroup) float64 {
 // whole group and its downtime per year. For a fault tree or a mission, they are the probability of each set and of the
 // whole group. Both are "" if the probability is unknown or the service ends up down for good.
 func (v targetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
-	if math.IsNaN(k.probability) || v.endsDown() {
+	if math.IsNaN(k.probability) || v.endsDownForGood() {
 		return "", ""
 	}
 	// atLeast marks an exact amount as a lower bound if the group may be incomplete.
 	atLeast := func(text string) string {
-		if k.more && text != "" && !v.isRough() {
+		if k.mayHaveMore && text != "" && !v.isRough() {
 			return "> " + text
 		}
 		return text
 	}
 	const digits = 2
 	if v.inProbabilities() {
-		probability = v.marked(quantity.Significant(k.probability, digits))
+		probability = v.markIfRough(quantity.Significant(k.probability, digits))
 	} else {
 		together := k.probability * float64(k.count)
-		probability = atLeast(v.marked(quantity.Significant(together, digits)))
+		probability = atLeast(v.markIfRough(quantity.Significant(together, digits)))
 	}
 	return probability, atLeast(v.downText(v.amountOf(k)))
 }
@@ -160,8 +160,8 @@ func (v targetView) cutSetCount() string {
 	}
 	if len(v.Singles) > 0 {
 		text += ": " + plural(len(v.Singles), "1 single failure", "%d single failures")
-		if v.combinations().Sign() > 0 {
-			text += " and " + countOf(v.combinations(), "combination")
+		if v.jointCutSetCount().Sign() > 0 {
+			text += " and " + countOf(v.jointCutSetCount(), "combination")
 		}
 	}
 	return text
@@ -184,14 +184,14 @@ func countOf(n *big.Int, what string) string {
 // down for good, or if there is only one cut set.
 func (v targetView) approximationNotes() (lines []string) {
 	c := &v.Cuts
-	if math.IsNaN(v.Down) || v.endsDown() {
+	if math.IsNaN(v.Down) || v.endsDownForGood() {
 		return nil
 	}
 	hasSingleCutSet := c.Coherent && c.Order == 0 && isOne(c.Count)
 	if hasSingleCutSet { // the approximations are then exact
 		return nil
 	}
-	digits := func(p float64) string { return v.marked(quantity.Significant(p, 4)) }
+	digits := func(p float64) string { return v.markIfRough(quantity.Significant(p, 4)) }
 	if v.wantsCutSets() && !math.IsNaN(c.Sum) {
 		text := "Their probabilities add up to " + digits(c.Sum) + " (the rare-event approximation)."
 		if !math.IsNaN(c.Bound) {
@@ -225,16 +225,16 @@ func (v targetView) paths() table {
 	t := table{align: "lr", head: []string{"COMPONENTS", "ALL WORKING"}}
 	for _, path := range c.Works {
 		components := strings.Join(eventLabels(path.Parts), " + ")
-		t.rows = append(t.rows, []string{components, v.marked(shareIfKnown(path.Probability))})
+		t.rows = append(t.rows, []string{components, v.markIfRough(shareIfKnown(path.Probability))})
 	}
 	count := countOf(c.Paths, "minimal path set")
 	if t.rows == nil {
 		return table{caption: []string{count}}
 	}
-	t.after = []string{
+	t.footnotes = []string{
 		chart.Clean(v.Target.Name) + " is up as long as nothing in one of these sets has failed. It has " + count + ".",
 	}
-	return t.inline("Likeliest path sets")
+	return t.withInlineCaption("Likeliest path sets")
 }
 
 // A cutGroup holds cut sets that differ only in the indexes of their components.
@@ -247,13 +247,13 @@ type cutGroup struct {
 	probability float64         // of each set
 	failing     float64         // share of the requests that each set makes fail
 	count       int             // the number of sets
-	more        bool            // the list was truncated, so there may be more sets
+	mayHaveMore bool            // the list was truncated, so there may be more sets
 }
 
 // text names the cut sets of the group, as in "any 2 of db x 3" or "db + cache (4 combinations)".
 func (k cutGroup) text() string {
 	switch {
-	case k.more:
+	case k.mayHaveMore:
 		return fmt.Sprintf("%s (%d or more combinations)", k.unindexed, k.count)
 	case k.count == 1:
 		return k.first

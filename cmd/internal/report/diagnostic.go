@@ -107,13 +107,17 @@ func (p *printer) summaryLines(d model.Diagnostic, color lipgloss.Style) {
 
 // severityColor returns the color for errors, warnings or notes.
 func (p *printer) severityColor(s model.Severity) lipgloss.Style {
-	colors := [...]lipgloss.Style{model.Error: p.style.failure, model.Warning: p.style.warning, model.Note: p.style.note}
+	colors := [...]lipgloss.Style{
+		model.Error:   p.style.failure,
+		model.Warning: p.style.warning,
+		model.Note:    p.style.note,
+	}
 	return colors[s]
 }
 
 // emptyGutter returns blanks in place of a line number that is gutter columns wide, followed by border.
 func (p *printer) emptyGutter(gutter int, border string) string {
-	return strings.Repeat(" ", gutter+1) + p.style.link.Render(border)
+	return strings.Repeat(" ", gutter+1) + p.style.excerptMargin.Render(border)
 }
 
 // excerpt appends the numbered source lines that the underlines refer to, each followed by its underlines. The line
@@ -127,13 +131,13 @@ func (p *printer) excerpt(underlines []underline, gutter int, primaryColor lipgl
 			continue
 		}
 		const borderWidth = 3 // of " │ "
-		view := newView(text, u.pos, p.style.width-gutter-borderWidth)
+		view := newSourceView(text, u.pos, p.style.width-gutter-borderWidth)
 		if u.pos.Line != lastLine {
-			number := p.style.link.Render(fmt.Sprintf("%*d │", gutter, u.pos.Line))
+			number := p.style.excerptMargin.Render(fmt.Sprintf("%*d │", gutter, u.pos.Line))
 			fmt.Fprintln(&p.out, strings.TrimRight(number+" "+view.text, " "))
 			lastLine = u.pos.Line
 		}
-		color := p.style.link
+		color := p.style.excerptMargin
 		symbol := "-"
 		if u.primary {
 			color = primaryColor
@@ -162,8 +166,8 @@ func (p *printer) line(pos model.Pos) ([]rune, bool) {
 	return lines[pos.Line-1], true
 }
 
-// A view is a source line prepared for display.
-type view struct {
+// A sourceView is a source line prepared for display.
+type sourceView struct {
 	text           string
 	offset, length int // the range to underline, in terminal columns
 }
@@ -173,9 +177,9 @@ const (
 	leadColumns = 20 // columns kept before the underlined range when a long line is cut
 )
 
-// newView prepares a source line for display in at most room columns. It expands tabs, and cuts a long line with
+// newSourceView prepares a source line for display in at most room columns. It expands tabs, and cuts a long line with
 // ellipses so that the range pos stays visible. A range that continues on later lines is underlined to the line's end.
-func newView(runes []rune, pos model.Pos, room int) view {
+func newSourceView(runes []rune, pos model.Pos, room int) sourceView {
 	// from and to are the range as indexes into runes. Columns in pos count from 1.
 	from := min(max(pos.Column-1, 0), len(runes))
 	to := len(runes)
@@ -201,7 +205,7 @@ func newView(runes []rune, pos model.Pos, room int) view {
 	text := lead + expandTabs(string(slices.Concat(before, marked, after))) + tail
 	start := textWidth(lead + expandTabs(string(before)))
 	end := textWidth(lead + expandTabs(string(before)+string(marked)))
-	return view{text: strings.TrimRight(text, " "), offset: start, length: max(1, end-start)}
+	return sourceView{text: strings.TrimRight(text, " "), offset: start, length: max(1, end-start)}
 }
 
 // runesWidth returns the number of columns that the parts take up when they are joined and their tabs are expanded.

@@ -154,7 +154,7 @@ func FuzzView(f *testing.F) {
 		}
 		// Map any int to a width of 20 to 219 columns.
 		room = 20 + (room&0x7fffffff)%200
-		v := newView([]rune(line), model.Pos{Line: 1, Column: column, EndLine: 1, EndColumn: end}, room)
+		v := newSourceView([]rune(line), model.Pos{Line: 1, Column: column, EndLine: 1, EndColumn: end}, room)
 		if w := lipgloss.Width(v.text); w > room {
 			t.Errorf("%d columns wide, room for %d: %q", w, room, v.text)
 		}

@@ -276,7 +276,7 @@ func valuesDiffer(a, b model.Value) bool {
 		a, b = WithBounds(a), WithBounds(b)
 		return a.Low > b.High || b.Low > a.High
 	}
-	return differ(a.Value, b.Value)
+	return exceedsTolerance(a.Value, b.Value)
 }
 
 // WithBounds returns v with Low and High set. If v has no bounds, both are its value.
@@ -287,8 +287,8 @@ func WithBounds(v model.Value) model.Value {
 	return v
 }
 
-// differ reports whether the relative difference of x and y exceeds sameTolerance.
-func differ(x, y float64) bool {
+// exceedsTolerance reports whether the relative difference of x and y exceeds sameTolerance.
+func exceedsTolerance(x, y float64) bool {
 	return math.Abs(x-y) > sameTolerance*max(math.Abs(x), math.Abs(y))
 }
 
@@ -311,7 +311,8 @@ func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 		return false
 	}
 	steadyState := !m.TakesTime() && m != model.MTTF // TakesTime is true for a measure such as reliability(30d)
-	anyDiffers := differ(a.Low, b.Low) || differ(a.Value, b.Value) || differ(a.High, b.High)
+	anyDiffers := exceedsTolerance(a.Low, b.Low) || exceedsTolerance(a.Value, b.Value) ||
+		exceedsTolerance(a.High, b.High)
 	return anyDiffers || (edited && steadyState)
 }
 
@@ -326,15 +327,15 @@ func (d *Diff) addRequirements(before, after []requirement) {
 	var gone []*requirement          // the old requirements that have not been found in the new version so far
 	for i := range before {
 		was := &before[i]
-		if old[was.required()] == nil { // a repeated requirement counts once
-			old[was.required()] = was
+		if old[was.displayText()] == nil { // a repeated requirement counts once
+			old[was.displayText()] = was
 			gone = append(gone, was)
 		}
 	}
 	for i := range after {
 		is := &after[i]
 		c := requirementChange{Text: is.Text, Name: is.Name, How: howAdded, After: is}
-		if was := old[is.required()]; was != nil {
+		if was := old[is.displayText()]; was != nil {
 			c.Before = was
 			c.How = howUnchanged
 			if was.Status == model.Pass && is.Status != model.Pass {

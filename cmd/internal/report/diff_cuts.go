@@ -56,10 +56,10 @@ func (d *Diff) changedSinglePoints() []cutChange {
 	return singles
 }
 
-// singlePoints returns a block with a sentence for each single point of failure that appears, disappears or changes,
-// and for requests that fail with everything up. Changes for the worse come first. Services with the same change share
-// a sentence. Without --all, a long list is cut to maxCutChanges sentences and a count.
-func (d *Diff) singlePoints() table {
+// singlePointsBlock returns a block with a sentence for each single point of failure that appears, disappears or
+// changes, and for requests that fail with everything up. Changes for the worse come first. Services with the same
+// change share a sentence. Without --all, a long list is cut to maxCutChanges sentences and a count.
+func (d *Diff) singlePointsBlock() table {
 	var bad, good []string
 	textWithoutServices := func(c cutChange) string { return d.singlePointText(c, noScope) }
 	for _, same := range lists.Group(d.changedSinglePoints(), textWithoutServices) {
@@ -124,10 +124,10 @@ func (c cutChange) failingChange() string {
 	return quantity.ShortShare(model.ProbOf(*c.Before)) + " → " + quantity.ShortShare(model.ProbOf(c.Failing))
 }
 
-// combinations returns a table of the cut sets of several events that appear, disappear or change. Without --all it
-// leaves out those that cause less than minShare of the service's unavailability, except in a fault tree.
-// Without --all it also lists at most maxCutChanges sets for each service and kind of change.
-func (d *Diff) combinations() table {
+// combinationsTable returns a table of the cut sets of several events that appear, disappear or change. Without --all
+// it leaves out those that cause less than minShare of the service's unavailability, except in a fault tree. Without
+// --all it also lists at most maxCutChanges sets for each service and kind of change.
+func (d *Diff) combinationsTable() table {
 	t := table{align: "lllrr", head: []string{"SERVICE", "CHANGE", "FAILURES", "PROBABILITY", "DOWN/YEAR"}}
 	unavailability := map[string]float64{} // by service, the higher of the old and new values
 	for _, c := range d.Results {
@@ -155,13 +155,18 @@ func (d *Diff) combinations() table {
 		t.rows = append(t.rows, d.combinationRow(c))
 	}
 	if omitted > 0 {
-		t.after = []string{fmt.Sprintf("%d more: see --all", omitted)}
+		t.footnotes = []string{fmt.Sprintf("%d more: see --all", omitted)}
 	}
 	return t.withCaption("Combinations of failures that make requests fail (cut sets)")
 }
 
 // cutChangeWords has the word in the CHANGE column for each kind of change of a cut set.
-var cutChangeWords = map[string]string{howAppears: "new", howVanishes: "gone", howWorsens: "worse", howImproves: "better"}
+var cutChangeWords = map[string]string{
+	howAppears:  "new",
+	howVanishes: "gone",
+	howWorsens:  "worse",
+	howImproves: "better",
+}
 
 // combinationRow returns the table row for a changed cut set. Cells without a value are "".
 func (d *Diff) combinationRow(c cutChange) []string {

@@ -26,9 +26,9 @@ const (
 
 // A sharedEffect is a change of results that one or more services have in common.
 type sharedEffect struct {
-	services []*resultChange
-	rows     []measureRow
-	spread   string // a sentence with the likely range of the change of downtime, or ""
+	services    []*resultChange
+	rows        []measureRow
+	likelyRange string // a sentence with the likely range of the change of downtime, or ""
 }
 
 // A measureRow compares the old and the new value of one measure, as text.
@@ -86,7 +86,7 @@ func (d *Diff) effects() sortedEffects {
 			continue
 		}
 		effect := d.effectOn(c)
-		key := fmt.Sprint(effect.rows, effect.spread)
+		key := fmt.Sprint(effect.rows, effect.likelyRange)
 		hasRoom := d.Complete || len(e.blocks) < maxEffectBlocks
 		switch same := byText[key]; {
 		case same != nil:
@@ -177,7 +177,7 @@ func (c *resultChange) shownMeasures() (was, is Measures) {
 
 // changesVisibly reports whether one of the main measures of a service changes, or may change, by enough to show.
 func (d *Diff) changesVisibly(c *resultChange) bool {
-	if d.loss(c) != 0 { // the headline measure gets noticeably worse or better
+	if d.worsening(c) != 0 { // the headline measure gets noticeably worse or better
 		return true
 	}
 	was, is := c.shownMeasures()
@@ -207,7 +207,7 @@ func (d *Diff) effectOn(c *resultChange) *sharedEffect {
 	if r := c.Range; r != nil {
 		low := signOf(r.P5) + quantity.ProseDuration(math.Abs(r.P5))
 		high := signOf(r.P95) + quantity.ProseDuration(math.Abs(r.P95))
-		e.spread = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s", low, high)
+		e.likelyRange = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s", low, high)
 	}
 	return e
 }
@@ -273,7 +273,7 @@ func cellText(measures Measures, m model.Measure) string {
 func (c *resultChange) changeCell(m model.Measure) string {
 	const minNines = 0.005 // the smallest change that shows in two decimals
 	hasKnownChange := c.How == howChanged && c.Downtime != nil && *c.Downtime != 0
-	if !hasKnownChange || !c.notable() {
+	if !hasKnownChange || !c.isNotable() {
 		return ""
 	}
 	switch {
@@ -378,7 +378,7 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	slight := footnote("Almost unchanged", e.slight)
 	unchanged := footnote("Unchanged", e.unchanged)
 	last := &blocks[len(blocks)-1]
-	last.after = append(last.after, withoutEmpty(minor, unknown, slight, unchanged)...)
+	last.footnotes = append(last.footnotes, withoutEmpty(minor, unknown, slight, unchanged)...)
 	return blocks
 }
 
@@ -400,10 +400,10 @@ func (e *sharedEffect) block(limit, width int) table {
 	tooWide := len(names) > 1 && textWidth(subject) > widestNames
 	if len(names) > mostNames || tooWide {
 		subject = names[0]
-		t.after = append(t.after, "The same for: "+lists.Join(names[1:], limit))
+		t.footnotes = append(t.footnotes, "The same for: "+lists.Join(names[1:], limit))
 	}
-	if e.spread != "" {
-		t.after = append(t.after, e.spread)
+	if e.likelyRange != "" {
+		t.footnotes = append(t.footnotes, e.likelyRange)
 	}
 	caption := "Effect on " + subject
 	widths := t.widths()
@@ -425,7 +425,7 @@ func (d *Diff) restBlock(list []*resultChange) table {
 	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", "DOWN/YEAR"}, align: "lrrr"}
 	more := len(list) - maxEffectRows
 	if more > 0 && !d.Complete {
-		t.after = []string{plural(more, "1 more service: see --all", "%d more services: see --all")}
+		t.footnotes = []string{plural(more, "1 more service: see --all", "%d more services: see --all")}
 		list = list[:maxEffectRows]
 	}
 	for _, c := range list {

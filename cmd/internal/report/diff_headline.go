@@ -29,22 +29,23 @@ func (d *Diff) headline(width int) (lines []string, overall trend) {
 		lines = append(lines, cost)
 	}
 	v := d.verdictChanges()
-	for _, kind := range []struct {
-		count     int
-		trend     trend
-		one, many string
-	}{
-		{len(v.missed), worse,
-			"1 requirement was met and is now missed", "%d requirements were met and are now missed"},
-		{len(v.undecided), worse,
-			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"},
-		{len(v.addedUnmet), worse, "1 new requirement is not met", "%d new requirements are not met"},
-		{len(v.met), better, "1 more requirement is now met", "%d more requirements are now met"},
-	} {
-		if kind.count > 0 {
-			lines = append(lines, plural(kind.count, kind.one, kind.many))
-			overall = max(overall, kind.trend)
-		}
+	if n := len(v.missed); n > 0 {
+		lines = append(lines, plural(n,
+			"1 requirement was met and is now missed", "%d requirements were met and are now missed"))
+		overall = worse
+	}
+	if n := len(v.undecided); n > 0 {
+		lines = append(lines, plural(n,
+			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"))
+		overall = worse
+	}
+	if n := len(v.addedUnmet); n > 0 {
+		lines = append(lines, plural(n, "1 new requirement is not met", "%d new requirements are not met"))
+		overall = worse
+	}
+	if n := len(v.met); n > 0 {
+		lines = append(lines, plural(n, "1 more requirement is now met", "%d more requirements are now met"))
+		overall = max(overall, better) // worse takes precedence
 	}
 	return lines, overall
 }
@@ -117,17 +118,17 @@ func (d *Diff) newModelText(main []*resultChange) string {
 	return fmt.Sprintf("New model: %s is %s available", chart.Clean(main[0].Name), availability)
 }
 
-// loss returns how much worse a service gets: the added seconds of downtime per year, or the added probability of
+// worsening returns how much worse a service gets: the added seconds of downtime per year, or the added probability of
 // failure if the headline is about durability or reliability. It is negative for a gain, and 0 if the change is unknown
 // or too small to show.
-func (d *Diff) loss(c *resultChange) float64 {
+func (d *Diff) worsening(c *resultChange) float64 {
 	if c.How != howChanged {
 		return 0
 	}
 	if m := d.headlineMeasure(); m == model.Durability || m == model.Reliability {
 		return c.addedRisk(m)
 	}
-	if c.Downtime == nil || !c.notable() {
+	if c.Downtime == nil || !c.isNotable() {
 		return 0
 	}
 	return *c.Downtime // the new downtime minus the old
@@ -152,10 +153,10 @@ func (c *resultChange) addedRisk(m model.Measure) float64 {
 // largestChange returns the service with the largest loss or, if none gets worse, the largest gain. Among nearly equal
 // changes it prefers the first. It returns nil if nothing changes noticeably.
 func (d *Diff) largestChange(list []*resultChange) (*resultChange, trend) {
-	if c := firstOfLargest(list, d.loss); c != nil {
+	if c := firstOfLargest(list, d.worsening); c != nil {
 		return c, worse
 	}
-	gain := func(c *resultChange) float64 { return -d.loss(c) }
+	gain := func(c *resultChange) float64 { return -d.worsening(c) }
 	if c := firstOfLargest(list, gain); c != nil {
 		return c, better
 	}
@@ -177,9 +178,9 @@ func firstOfLargest(list []*resultChange, size func(*resultChange) float64) *res
 	return nil
 }
 
-// notable reports whether the change of the downtime is large enough to show in three significant digits. An unknown
+// isNotable reports whether the change of the downtime is large enough to show in three significant digits. An unknown
 // change counts as notable.
-func (c *resultChange) notable() bool {
+func (c *resultChange) isNotable() bool {
 	if c.Before == nil || c.After == nil || c.Downtime == nil {
 		return true
 	}
@@ -211,7 +212,7 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 		change = amount + pick(" more", " less") + " downtime per year"
 	}
 	values := fmt.Sprintf("(%s → %s)", cellText(c.Before, m), cellText(c.After, m))
-	return fill([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
+	return fillLines([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
 }
 
 // noChangeText returns the headline of a diff in which no service has a change of known and noticeable size. It says

@@ -93,11 +93,11 @@ func verdictBlock(caption string, changes []requirementChange, width int) table 
 			listed = append(listed, c.After)
 		}
 	}
-	t.verdicts = foldRequirements(t.verdicts) // copies of a service with the same outcome share a row
+	t.verdicts = mergeCopyRequirements(t.verdicts) // copies of a service with the same outcome share a row
 	rowForEach := len(t.verdicts) == len(listed)
-	t.after = sharedFixes(listed, rowForEach, width)
+	t.footnotes = sharedFixes(listed, rowForEach, width)
 	if text := fixAssumptions(listed...); text != "" {
-		t.after = append(t.after, text)
+		t.footnotes = append(t.footnotes, text)
 	}
 	return t
 }
@@ -126,7 +126,7 @@ func (c requirementChange) row() requirementRow {
 	if wasSimulated || is.Method == model.Simulated {
 		text += simulatedLabel
 	}
-	row.Mark = sign(is.Status)
+	row.Mark = statusSymbol(is.Status)
 	row.Answer = []string{chart.Clean(text)}
 	// Results that an earlier version of nines saved have a Remedy instead of a Fix. Their advice is in the details.
 	adviceInDetails := is.Fix == nil && is.Remedy != nil
@@ -203,24 +203,24 @@ func fixScope(group, listed []*requirement, rowForEach bool) string {
 	// Use the short name of a requirement, unless another listed requirement has the same one.
 	uses := map[string]int{}
 	for _, r := range listed {
-		uses[r.subject()]++
+		uses[r.shortName()]++
 	}
 	var names []string
 	for _, r := range group {
-		if uses[r.subject()] == 1 {
-			names = append(names, r.subject())
+		if uses[r.shortName()] == 1 {
+			names = append(names, r.shortName())
 		} else {
-			names = append(names, r.required())
+			names = append(names, r.displayText())
 		}
 	}
 	return " for " + model.JoinNames(names)
 }
 
-// subject returns a short name for a requirement, such as "shop.mttf". It returns the whole text for a requirement
+// shortName returns a short name for a requirement, such as "shop.mttf". It returns the whole text for a requirement
 // without a measure, or one that does not start with `require`.
-func (r *requirement) subject() string {
+func (r *requirement) shortName() string {
 	if r.Measure == "" || !strings.HasPrefix(r.Text, "require ") {
-		return r.required()
+		return r.displayText()
 	}
 	return r.Name + "." + r.Measure
 }

@@ -16,16 +16,16 @@ import (
 // the requirements.
 func (d *Diff) text(style Style) string {
 	var b strings.Builder
-	style.paragraph(&b, "", d.names(), style.title)
+	style.paragraph(&b, "", d.versionsLine(), style.title)
 	lines, overall := d.headline(style.width)
 	color := map[trend]lipgloss.Style{neutral: style.dim, better: style.success, worse: style.failure}[overall]
 	for _, line := range lines {
 		style.paragraph(&b, "", line, color)
 	}
 	d.writeChanges(&b, style)
-	blocks := append(d.effectBlocks(d.effects(), style.width), d.singlePoints())
+	blocks := append(d.effectBlocks(d.effects(), style.width), d.singlePointsBlock())
 	if d.Complete || d.New.FaultTree { // Complete is set by --all
-		blocks = append(blocks, d.combinations())
+		blocks = append(blocks, d.combinationsTable())
 	}
 	requirements := d.requirementBlocks(style.width - len(margin))
 	for _, t := range slices.Concat(blocks, requirements, []table{d.noteBlock(), d.nextStep()}) {
@@ -40,14 +40,14 @@ func (d *Diff) text(style Style) string {
 	return b.String()
 }
 
-// names returns the line that says which versions are compared. For a new model, it names only that model.
-func (d *Diff) names() string {
-	after := strings.Join(d.New.words(), ", ")
+// versionsLine returns the line that says which versions are compared. For a new model, it names only that model.
+func (d *Diff) versionsLine() string {
+	after := strings.Join(d.New.inputPhrases(), ", ")
 	if d.Old.File == "" {
 		return after
 	}
 	before := Input{File: d.Old.File, Scenario: d.Old.Scenario} // the params are shown only for the new version
-	return strings.Join(before.words(), ", ") + " → " + after
+	return strings.Join(before.inputPhrases(), ", ") + " → " + after
 }
 
 // failedText returns the line that reports a true condition of --fail-if.
@@ -129,17 +129,17 @@ func (d *Diff) markdown() string {
 	for _, line := range lines[1:] {
 		fmt.Fprintf(&b, "\n**%s**\n", escape(line))
 	}
-	fmt.Fprintf(&b, "\n%s\n", escape(d.names()))
+	fmt.Fprintf(&b, "\n%s\n", escape(d.versionsLine()))
 	for _, condition := range d.Failed {
 		fmt.Fprintf(&b, "\n**%s**\n", escape(failedText(condition)))
 	}
 	e := d.effects()
-	blocks := append(d.effectBlocks(e, math.MaxInt), d.singlePoints())
+	blocks := append(d.effectBlocks(e, math.MaxInt), d.singlePointsBlock())
 	for _, t := range slices.Concat(blocks, d.requirementBlocks(math.MaxInt), []table{d.noteBlock()}) {
 		t.blockMarkdown(&b)
 	}
 	d.markdownChanges(&b)
-	for _, t := range []table{d.otherMeasures(e), d.combinations()} {
+	for _, t := range []table{d.otherMeasures(e), d.combinationsTable()} {
 		if t.caption == nil {
 			continue
 		}
@@ -159,10 +159,10 @@ func (d *Diff) markdownChanges(b *strings.Builder) {
 	b.WriteString("\n<details><summary>Changes to the model</summary>\n\n```diff\n")
 	for _, c := range d.Changes {
 		if c.How == howChanged {
-			fmt.Fprintf(b, "@@ %s @@\n", fenced(c.heading()))
+			fmt.Fprintf(b, "@@ %s @@\n", escapeFence(c.heading()))
 		}
 		for _, line := range c.Lines {
-			fmt.Fprintln(b, fenced(line))
+			fmt.Fprintln(b, escapeFence(line))
 		}
 	}
 	b.WriteString("```\n\n</details>\n")

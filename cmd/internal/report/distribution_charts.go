@@ -36,7 +36,7 @@ func OutageChart(v Variant, r *Result) *chart.Distribution {
 	}
 	g.Head = r.label() + ": how long outages last"
 	g.Below = "Share of outages that last longer than each length."
-	g.Source = v.source(simulationNote(v))
+	g.Source = v.chartSource(simulationNote(v))
 	fillDistribution(g, r.Spread.Outage)
 	return g
 }
@@ -52,7 +52,7 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	}
 	g.Head = r.label() + ": downtime per " + window + " window"
 	g.Below = "Share of windows with more than each amount of downtime."
-	g.Source = v.source(simulationNote(v))
+	g.Source = v.chartSource(simulationNote(v))
 	fillDistribution(g, &w.Downtime)
 	if none := shareOfZeros(w.Downtime.curve); none > 0 {
 		g.Finding = fmt.Sprintf("About %.3g %% have no downtime.", 100*none)

@@ -74,8 +74,8 @@ type estimate struct {
 	High  *float64 `json:"high,omitempty" schema:"amount"`  // the upper bound of the confidence interval; absent if it is unknown
 }
 
-// numbers converts e back to a model.Estimate. An unknown value or upper bound becomes +Inf.
-func (e estimate) numbers() model.Estimate {
+// toModel converts e back to a model.Estimate. An unknown value or upper bound becomes +Inf.
+func (e estimate) toModel() model.Estimate {
 	return model.Estimate{Value: orElse(e.Value, math.Inf(1)), Low: e.Low, High: orElse(e.High, math.Inf(1))}
 }
 
@@ -145,14 +145,16 @@ func newDistributions(d *model.Distributions) *distributions {
 	return out
 }
 
-// spreads returns the distribution tables for the results that are shown in full (see detailed). leftOut reports
-// whether other results have distributions too.
-func (r *Report) spreads() (all []table, leftOut bool) { return r.spreadsOf(r.detailed) }
+// distributionTables returns the distribution tables for the results that are shown in full (see isShownInFull).
+// leftOut reports whether other results have distributions too.
+func (r *Report) distributionTables() (all []table, leftOut bool) {
+	return r.distributionTablesOf(r.isShownInFull)
+}
 
-// spreadsOf returns the distribution tables for each result that wanted accepts: its means and percentiles, its error
-// budgets for each window length, and the causes that start and end its outages. leftOut reports whether other results
-// have distributions too.
-func (r *Report) spreadsOf(wanted func(*Result) bool) (all []table, leftOut bool) {
+// distributionTablesOf returns the distribution tables for each result that wanted accepts: its means and percentiles,
+// its error budgets for each window length, and the causes that start and end its outages. leftOut reports whether
+// other results have distributions too.
+func (r *Report) distributionTablesOf(wanted func(*Result) bool) (all []table, leftOut bool) {
 	for i := range r.Results {
 		res := &r.Results[i]
 		if res.Spread == nil {
@@ -219,7 +221,7 @@ func byFrequency(causes []cause) []cause {
 // seenShare returns an estimated share of the outages. If its lower bound is 0, no such outage was seen and the
 // estimate is only an upper bound, so seenShare returns 0.
 func seenShare(p estimate) float64 {
-	if e := p.numbers(); e.Low > 0 {
+	if e := p.toModel(); e.Low > 0 {
 		return e.Value
 	}
 	return 0
@@ -258,7 +260,7 @@ func statisticsTable(caption string, d *distributions) table {
 func (t *table) addStatisticsColumn(head string, s *spread, format func(model.Estimate) string) {
 	t.head = append(t.head, head)
 	for i, e := range s.statistics() {
-		t.rows[i] = append(t.rows[i], format(e.numbers()))
+		t.rows[i] = append(t.rows[i], format(e.toModel()))
 	}
 }
 
@@ -312,7 +314,7 @@ func withoutInterval(e model.Estimate, write func(float64) string) (string, bool
 
 // shareEstimate formats a simulated probability, which is usually near 0, with its confidence interval.
 func shareEstimate(p estimate) string {
-	e := p.numbers()
+	e := p.toModel()
 	// quantity.Low is the formatter for low probabilities.
 	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
 }

@@ -30,7 +30,7 @@ type Explained struct {
 
 // Limits on the lists in a text.
 const (
-	maxChanges  = 8     // rows in the table of fixes
+	maxFixRows  = 8     // rows in the table of fixes
 	minGain     = 0.001 // share of the downtime that a fix must save to be listed
 	minCutShare = 1e-5  // share of the probability of failure that a cut set must have to be listed
 	maxNames    = 5     // names in one sentence or cell
@@ -40,8 +40,8 @@ const (
 // requirements, the notes and a suggested next command follow. A service with the same results as an earlier one only
 // refers to that one. The layout does not depend on the width, so the argument is unused.
 func (r *Explained) document(int) *document {
-	shown, hidden := r.shown()
-	shown = shown.foldCopies() // identical instances of a service appear once
+	shown, hidden := r.splitByShown()
+	shown = shown.withCopiesMerged() // identical instances of a service appear once
 	var blocks []table
 	var values, missing []summary.Shown // the values that the text shows, and those that it reports as unknown
 	approximate := false                // the header must mention approximations
@@ -51,7 +51,7 @@ func (r *Explained) document(int) *document {
 		keepName := func(name string) string { return name }
 		key := fingerprint(v.Explanation, keepName) // covers the results, causes and fixes
 		if first, repeated := explainedAs[key]; repeated {
-			blocks = append(blocks, table{caption: []string{titled(v.Target) + ":", "same results as " + first}})
+			blocks = append(blocks, table{caption: []string{nameWithTitle(v.Target) + ":", "same results as " + first}})
 			continue
 		}
 		explainedAs[key] = chart.Clean(v.Target.Name)
@@ -66,9 +66,9 @@ func (r *Explained) document(int) *document {
 	notes := shown.explanationNotes(hidden, values, missing)
 	blocks = append(blocks, r.limitedNotes(notes), nextBlock(shown.nextStep()))
 
-	about, legend := r.heading(values, approximate)
+	header, legend := r.heading(values, approximate)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
-	d := &document{title: r.Model, file: r.File, about: about, tables: blocks}
+	d := &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 	if r.Stopped {
 		d.caveat = "PARTIAL: stopped early"
 	}
@@ -79,7 +79,7 @@ func (r *Explained) document(int) *document {
 // An amount has that mark if it derives from an approximate total downtime, or from a simulated fix. If the total
 // itself is simulated, the header needs no such remark.
 func (v targetView) marksApproximations() bool {
-	if quantity.FormOf(v.total()) == quantity.Simulated {
+	if quantity.FormOf(v.totalDowntime()) == quantity.Simulated {
 		return false
 	}
 	roughAmounts := v.hasDerivedValues() && v.isRough()
@@ -94,9 +94,9 @@ func (r *Report) limitedNotes(notes []model.Diagnostic) table {
 	return shortNotesBlock(notes)
 }
 
-// shown returns r with only the explanations that the text shows, and the services that it leaves out.
+// splitByShown returns r with only the explanations that the text shows, and the services that it leaves out.
 // It shows the services in r.Chosen, or all of them if that is nil or --all is given.
-func (r *Explained) shown() (shown *Explained, hidden []model.Target) {
+func (r *Explained) splitByShown() (shown *Explained, hidden []model.Target) {
 	chosen := *r
 	chosen.Explanations = nil
 	for _, x := range r.Explanations {
@@ -223,7 +223,7 @@ func (v targetView) improveSuggestion() string {
 	switch {
 	case v.MissesSLO:
 		return command + " finds the changes that meet the SLO."
-	case v.Down > minGoal:
+	case v.Down > nineNines:
 		return command + " --to " + nextNine(v.Down) + purpose
 	}
 	return ""
@@ -237,8 +237,8 @@ func shellWord(name string) string {
 	return name
 }
 
-// minGoal is the unavailability of nine nines. Below it, no further nine is suggested.
-const minGoal = 1e-9
+// nineNines is the unavailability of nine nines. Below it, no further nine is suggested.
+const nineNines = 1e-9
 
 // nextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
 func nextNine(down float64) string {
@@ -267,15 +267,15 @@ func (r *Explained) requirements() table {
 		case model.Fail:
 			answer = survivalFailure(v)
 		}
-		t.rows = append(t.rows, []string{sign(v.Status) + " " + text, answer, r.place(v.Requirement.Pos)})
+		t.rows = append(t.rows, []string{statusSymbol(v.Status) + " " + text, answer, r.placeText(v.Requirement.Pos)})
 	}
-	t.rows = foldRows(t.rows)
+	t.rows = mergeCopyRows(t.rows)
 	return t.withCaption("Requirements")
 }
 
-// place returns the line of a position, with the name of the file if that is not the model itself. It returns "" for
-// a position without a line.
-func (r *Report) place(pos model.Pos) string {
+// placeText returns the line of a position, with the name of the file if that is not the model itself. It returns ""
+// for a position without a line.
+func (r *Report) placeText(pos model.Pos) string {
 	switch {
 	case pos.Line == 0:
 		return ""
@@ -297,10 +297,10 @@ type targetView struct {
 // importance measures. The caller supplies the tables of causes and of cut sets. Empty tables are left out.
 func (v targetView) tablesWith(causes, cutSets table) []table {
 	list := []table{
-		v.summary(), causes, v.outageCauses(), v.sensitivity(), cutSets, v.paths(), v.losses(), v.overloads(),
-		v.changes(), v.softenings(), v.importance(), v.importanceLegend(),
+		v.summary(), causes, v.outageCauses(), v.sensitivity(), cutSets, v.paths(), v.domainLossTable(), v.overloads(),
+		v.fixesTable(), v.softenings(), v.importance(), v.importanceLegend(),
 	}
-	return slices.DeleteFunc(list, func(t table) bool { return t.caption == nil && t.after == nil })
+	return slices.DeleteFunc(list, func(t table) bool { return t.caption == nil && t.footnotes == nil })
 }
 
 // blocks returns the tables that explain the service on the command line. If all cut sets are too rare to list, one
@@ -314,7 +314,7 @@ func (v targetView) blocks() []table {
 		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
 			text += " (--cuts 20 lists some)"
 		}
-		causes.after = slices.Concat(causes.after, []string{text + "."}, cutSets.after)
+		causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
 		cutSets = table{}
 	}
 	return v.tablesWith(causes, cutSets)
@@ -338,7 +338,7 @@ func (v targetView) describe() summary.Summary {
 	probability := v.probabilityText(v.Down) // "" if it is unknown
 	oneLine := func(answer string) summary.Summary {
 		// The total is not printed. It only tells the header how exact the answer is.
-		shown := []summary.Shown{{Service: v.Target.Name, Value: v.total()}}
+		shown := []summary.Shown{{Service: v.Target.Name, Value: v.totalDowntime()}}
 		return summary.Summary{Subject: service.Label(), Answer: answer, Shown: shown}
 	}
 	neverDown := v.Down == 0 && v.Spread == nil && !v.isRough() // calculated exactly, not simulated
@@ -384,17 +384,17 @@ func (v targetView) addCompleteOutages(s *summary.Summary) {
 // tree, and at the end of a mission.
 func (v targetView) inProbabilities() bool { return v.FaultTree || v.At > 0 }
 
-// endsDown reports whether the explanation describes a steady state in which the service is down for good, because
-// some components are never repaired. Its amounts say nothing then.
-func (v targetView) endsDown() bool {
+// endsDownForGood reports whether the explanation describes a steady state in which the service is down for good,
+// because some components are never repaired. Its amounts say nothing then.
+func (v targetView) endsDownForGood() bool {
 	steadyStateWithoutRepair := v.Unrepaired && !v.inProbabilities()
 	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors
 	return steadyStateWithoutRepair && certainlyDown && !v.alwaysDown()
 }
 
-// total returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it. The
-// result is an exact zero if the downtime is unknown, or if the explanation is for the end of a mission.
-func (v targetView) total() model.Value {
+// totalDowntime returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it.
+// The result is an exact zero if the downtime is unknown, or if the explanation is for the end of a mission.
+func (v targetView) totalDowntime() model.Value {
 	if down, known := v.Find(model.Downtime); known && v.At == 0 {
 		return down
 	}
@@ -403,7 +403,7 @@ func (v targetView) total() model.Value {
 
 // isRough reports whether the service's yearly downtime is approximate or simulated, so that the amounts derived from
 // it are too.
-func (v targetView) isRough() bool { return quantity.FormOf(v.total()) != quantity.Plain }
+func (v targetView) isRough() bool { return quantity.FormOf(v.totalDowntime()) != quantity.Plain }
 
 // hasDerivedValues reports whether the explanation has amounts that are derived from the total downtime. It does if it
 // has a calculated probability of being down, or a list of causes.
@@ -412,9 +412,9 @@ func (v targetView) hasDerivedValues() bool {
 	return calculated || v.Budget != nil
 }
 
-// marked puts "≈" before text, a formatted amount, if the service's yearly downtime is approximate or simulated.
+// markIfRough puts "≈" before text, a formatted amount, if the service's yearly downtime is approximate or simulated.
 // Otherwise, or if text is "", it returns text unchanged.
-func (v targetView) marked(text string) string {
+func (v targetView) markIfRough(text string) string {
 	if text == "" || !v.isRough() {
 		return text
 	}
@@ -432,7 +432,7 @@ func (v targetView) numberText(x float64) string {
 
 // probabilityText formats a probability, marked as approximate if the total downtime is. It returns "" for NaN.
 func (v targetView) probabilityText(p float64) string {
-	return v.marked(shareIfKnown(model.ProbOf(p)))
+	return v.markIfRough(shareIfKnown(model.ProbOf(p)))
 }
 
 // shareIfKnown writes a probability, or returns "" if it is unknown.
@@ -448,13 +448,13 @@ func shareIfKnown(p model.Prob) string {
 // good.
 func (v targetView) downText(p float64) string {
 	switch {
-	case v.endsDown():
+	case v.endsDownForGood():
 		return ""
 	case v.inProbabilities() || math.IsNaN(p):
 		return v.probabilityText(p)
 	}
 	// Borrow the formatting of a cause of downtime. Amounts returns its time and its share.
-	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.total())
+	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.totalDowntime())
 	return text
 }
 
@@ -462,7 +462,7 @@ func (v targetView) downText(p float64) string {
 // depends on how exact the total downtime is.
 func (v targetView) shareText(share float64) string {
 	// Down is only a placeholder, because the time that Amounts returns is not used.
-	_, text := summary.Cause{Cost: model.Cost{Share: share, Down: 1}}.Amounts(v.total())
+	_, text := summary.Cause{Cost: model.Cost{Share: share, Down: 1}}.Amounts(v.totalDowntime())
 	return text
 }
 
@@ -475,8 +475,9 @@ func (v targetView) downHead() string {
 	return "DOWN/YEAR"
 }
 
-// inline returns t as a block whose caption shares a line with its headings. A table without rows becomes empty.
-func (t table) inline(caption string) table {
+// withInlineCaption returns t as a block whose caption shares a line with its headings. A table without rows becomes
+// empty.
+func (t table) withInlineCaption(caption string) table {
 	t.kind = inlineKind
 	return t.withCaption(caption)
 }

@@ -28,13 +28,13 @@ const moduleCause = "module"
 // among causes, it lists only the single points of failure.
 func (v targetView) causes() table {
 	var t table
-	if len(v.Budget) > 0 && !v.endsDown() { // Budget lists the causes of downtime
+	if len(v.Budget) > 0 && !v.endsDownForGood() { // Budget lists the causes of downtime
 		t = v.dividedCauses()
 	} else {
 		t = v.singlePointTable()
 	}
-	if remark := v.singlePoints(); remark != "" {
-		t.after = append(t.after, remark)
+	if remark := v.singlePointsRemark(); remark != "" {
+		t.footnotes = append(t.footnotes, remark)
 	}
 	return t
 }
@@ -95,11 +95,11 @@ func (v targetView) dividedCauses() table {
 		t.rows = append(t.rows, []string{label, down, "", v.shareText(rest.Share), "", "", "", ""})
 		t.bars = append(t.bars, rest.Share/largest)
 	}
-	t.after = causeFootnotes(anySingle, anyPartial, v.unlisted(rows))
+	t.footnotes = causeFootnotes(anySingle, anyPartial, v.unlistedSinglePoints(rows))
 	if v.inProbabilities() {
-		return t.inline("Causes of failure")
+		return t.withInlineCaption("Causes of failure")
 	}
-	return t.inline("Causes of downtime")
+	return t.withInlineCaption("Causes of downtime")
 }
 
 // causeFootnotes returns the lines below a table of causes. anySingle says that some row is marked as a single point of
@@ -166,11 +166,12 @@ func (v targetView) placeOf(c summary.Cause) string {
 	if slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return entry.Pos.Line != c.Pos.Line }) {
 		return ""
 	}
-	return v.place(c.Pos)
+	return v.placeText(c.Pos)
 }
 
-// unlisted returns the labels of the service's single points of failure that none of the given rows of causes covers.
-func (v targetView) unlisted(rows []summary.Cause) []string {
+// unlistedSinglePoints returns the labels of the service's single points of failure that none of the given rows of
+// causes covers.
+func (v targetView) unlistedSinglePoints(rows []summary.Cause) []string {
 	type causeKey struct{ name, kind string }
 	listed := map[causeKey]bool{}
 	for _, c := range rows {
@@ -198,7 +199,7 @@ func (v targetView) singlePointTable() table {
 	listed := v.Singles
 	if v.shortensList(len(listed)) {
 		listed = listed[:summary.MaxCauses]
-		t.after = append(t.after, fmt.Sprintf("and %d more", len(v.Singles)-len(listed)))
+		t.footnotes = append(t.footnotes, fmt.Sprintf("and %d more", len(v.Singles)-len(listed)))
 	}
 	anyPartial := slices.ContainsFunc(listed, func(s model.Single) bool { return partialShare(s.Failing) != "" })
 	for _, s := range listed {
@@ -207,12 +208,12 @@ func (v targetView) singlePointTable() table {
 			impact = impactText(s.Failing)
 		}
 		label := singleMark + " " + chart.Clean(s.Label())
-		t.rows = append(t.rows, []string{label, v.downText(s.Probability * s.Failing), impact, v.place(s.Pos)})
+		t.rows = append(t.rows, []string{label, v.downText(s.Probability * s.Failing), impact, v.placeText(s.Pos)})
 	}
 	if anyPartial {
-		t.after = append(t.after, impactLegend)
+		t.footnotes = append(t.footnotes, impactLegend)
 	}
-	return t.inline("Single points of failure")
+	return t.withInlineCaption("Single points of failure")
 }
 
 // shortensList reports whether a list of n causes is cut to summary.MaxCauses rows. It is never cut with --all, or if
@@ -221,10 +222,10 @@ func (v targetView) shortensList(n int) bool {
 	return !v.Complete && !v.Each && n > summary.MaxCauses+1
 }
 
-// singlePoints returns a remark on the single points of failure, or "" if none is needed. The remark says that requests
-// fail with everything up, that there is no single point of failure, or that some could not be calculated.
+// singlePointsRemark returns a remark on the single points of failure, or "" if none is needed. The remark says that
+// requests fail with everything up, that there is no single point of failure, or that some could not be calculated.
 // There is no remark if the service is never down, or if it was simulated and has too many cut sets to count.
-func (v targetView) singlePoints() string {
+func (v targetView) singlePointsRemark() string {
 	cutSetsUnknown := v.Spread != nil && v.Cuts.Count == nil
 	switch {
 	case v.Down == 0 || cutSetsUnknown:
@@ -280,9 +281,9 @@ func (v targetView) alwaysDown() bool {
 	return len(v.Cuts.Listed) == 1 && len(v.Cuts.Listed[0].Events) == 0
 }
 
-// failing looks up the event with the given name and kind of cause among the single points of failure. It returns the
-// share of requests that fail in its worst failure mode, and whether it was found.
-func (v targetView) failing(name, cause string) (share float64, single bool) {
+// singlePointImpact looks up the event with the given name and kind of cause among the single points of failure. It
+// returns the share of requests that fail in its worst failure mode, and whether it was found.
+func (v targetView) singlePointImpact(name, cause string) (share float64, single bool) {
 	for _, s := range v.Singles {
 		if strings.TrimSuffix(s.Name, model.DetectionSuffix) == name && s.Cause == cause {
 			share = max(share, s.Failing)
@@ -294,7 +295,7 @@ func (v targetView) failing(name, cause string) (share float64, single bool) {
 
 // isSinglePoint reports whether the event with the given name and kind of cause is a single point of failure.
 func (v targetView) isSinglePoint(name, cause string) bool {
-	_, single := v.failing(name, cause)
+	_, single := v.singlePointImpact(name, cause)
 	return single
 }
 
@@ -302,7 +303,7 @@ func (v targetView) isSinglePoint(name, cause string) bool {
 // largest share of requests that one of them makes fail. Otherwise it is 0.
 func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
 	for _, entry := range c.Entries {
-		failing, single := v.failing(entry.Subject(), entry.Cause)
+		failing, single := v.singlePointImpact(entry.Subject(), entry.Cause)
 		if !single {
 			return 0, false
 		}
@@ -322,21 +323,21 @@ func (v targetView) outageCauses() table {
 	t := table{align: "lrr", head: []string{"CAUSE", "STARTS", "ENDS"}}
 	causes := byFrequency(newDistributions(v.Spread).Causes)
 	if v.shortensList(len(causes)) {
-		t.after = append(t.after, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
+		t.footnotes = append(t.footnotes, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
 		causes = causes[:summary.MaxCauses]
 	}
 	for _, c := range causes {
 		label := chart.Clean(model.Event{Name: c.Name, Cause: c.Cause}.Label())
 		t.rows = append(t.rows, []string{label, shareOfOutages(c.Begins), shareOfOutages(c.Ends)})
 	}
-	t.after = append(t.after, "STARTS is the share of outages that begin with this failure. "+
+	t.footnotes = append(t.footnotes, "STARTS is the share of outages that begin with this failure. "+
 		"ENDS is the share that end with its recovery, or with the end of this failover.")
-	return t.inline("Causes of outages")
+	return t.withInlineCaption("Causes of outages")
 }
 
-// losses says what happens while each failure domain is down. Consecutive members of an array share a row if their
-// outcome is the same.
-func (v targetView) losses() table {
+// domainLossTable says what happens while each failure domain is down. Consecutive members of an array share a row if
+// their outcome is the same.
+func (v targetView) domainLossTable() table {
 	t := table{align: "ll"}
 	var first model.Loss // of the current row
 	for _, l := range v.Losses {
@@ -413,10 +414,11 @@ func domainNoun(name string) string {
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
-		// Alone lists the failures that are enough on their own. fold merges web[1] and web[2] into web[1..2].
-		labels := fold(eventLabels(o.Alone), func(label *string) (name *string, rest string) { return label, "" })
+		// Alone lists the failures that are enough on their own. Merge web[1] and web[2] into web[1..2].
+		wholeLabel := func(label *string) (name *string, rest string) { return label, "" }
+		labels := mergeCopies(eventLabels(o.Alone), wholeLabel)
 		alone := lists.Join(labels, maxNames)
 		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), alone})
 	}
-	return t.inline("Over capacity")
+	return t.withInlineCaption("Over capacity")
 }

@@ -37,8 +37,8 @@ func (r *Explained) calls() table {
 	if anyTimeout {
 		legend += " TIMED OUT is the share of responses that come too late."
 	}
-	t.after = []string{legend}
-	return t.inline("Calls and retries")
+	t.footnotes = []string{legend}
+	return t.withInlineCaption("Calls and retries")
 }
 
 // detectors lists how fast and how accurate each failure detector is.
@@ -52,16 +52,17 @@ func (r *Explained) detectors() table {
 		q := &d.Quality
 		mean := quantity.ProseDuration(q.Detection.Mean())
 		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
-		// Rate, Lasting and Wrong are the frequency of false positives, their mean duration and their share of the time.
+		// Rate, Lasting and Wrong are the frequency of false positives, their mean duration and their share of the
+		// time.
 		howOften := "never"
 		var lasts, accuracy string
 		if q.Rate > 0 {
 			howOften = "every " + quantity.Duration(1/q.Rate)
 			lasts = quantity.ProseDuration(q.Lasting)
 			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong})
-			t.after = []string{"A false positive is when a healthy component is declared dead."}
+			t.footnotes = []string{"A false positive is when a healthy component is declared dead."}
 		}
 		t.rows = append(t.rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
 	}
-	return t.inline("Detectors")
+	return t.withInlineCaption("Detectors")
 }

@@ -350,7 +350,7 @@ func TestExplainWidth(t *testing.T) {
 
 // TestLongWord checks that a word that is wider than its column pushes the next column to the right.
 func TestLongWord(t *testing.T) {
-	got := table{align: "lrr"}.lines([]string{"everything", "1", "23"}, []int{4, 3, 2})
+	got := table{align: "lrr"}.rowLines([]string{"everything", "1", "23"}, []int{4, 3, 2})
 	if want := "everything    1  23"; len(got) != 1 || got[0] != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

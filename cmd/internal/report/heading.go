@@ -86,18 +86,18 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	s := r.resultSimulation() // nil if all results come from the solver
 	if s != nil && (r.Command == "simulate" || onlySimulated) {
 		how := fmt.Sprintf("simulated, %s, seed %d", plural(s.Runs, "1 run", "%d runs"), s.Seed)
-		return append(r.words(), how), intervalLegend(s.Confidence)
+		return append(r.inputPhrases(), how), intervalLegend(s.Confidence)
 	}
 	if anySimulated {
 		legend = r.simulationLegend(forms.simulated)
 	}
 	hasServices := len(r.Results) > 0
-	return append(r.words(), forms.exactness(hasServices)), legend
+	return append(r.inputPhrases(), forms.exactness(hasServices)), legend
 }
 
 // intervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
 func intervalLegend(level float64) string {
-	return quantity.SimulatedSign + " is a " + confidence(level) + " confidence interval"
+	return quantity.SimulatedSign + " is a " + confidenceText(level) + " confidence interval"
 }
 
 // simulationLegend explains the mark of simulated values among calculated ones, as in "± is a 95 % confidence interval
@@ -126,21 +126,21 @@ func joinOr(words []string) string {
 	return strings.Join(words[:last], ", ") + " or " + words[last]
 }
 
-// confidence formats a confidence level from 0 to 1 as a percentage.
-func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
+// confidenceText formats a confidence level from 0 to 1 as a percentage.
+func confidenceText(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
 
-// headline returns the header for the complete tables of r, as phrases to join with " · ". They name the input, say
-// how exact the values are, and explain the mark of any simulated values.
-func (r *Report) headline() []string {
-	about, legend := r.heading(r.tabulated(), false /* nothing else is approximate */)
+// headerPhrases returns the header for the complete tables of r, as phrases to join with " · ". They name the input,
+// say how exact the values are, and explain the mark of any simulated values.
+func (r *Report) headerPhrases() []string {
+	header, legend := r.heading(r.tabulatedValues(), false /* nothing else is approximate */)
 	if legend != "" {
-		about = append(about, legend)
+		header = append(header, legend)
 	}
-	return about
+	return header
 }
 
-// tabulated returns the values in the complete tables of r.
-func (r *Report) tabulated() []summary.Shown {
+// tabulatedValues returns the values in the complete tables of r.
+func (r *Report) tabulatedValues() []summary.Shown {
 	// Join the columns of all tables, drop those that tell nothing about any result, and collect the values.
 	return r.valuesIn(r.informativeColumns(slices.Concat(r.columnGroups()...)))
 }

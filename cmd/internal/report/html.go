@@ -72,7 +72,7 @@ var pageStyle string
 // HTML writes the page. The same content always gives the same bytes.
 func (p *Page) HTML(w io.Writer) error {
 	v := &pageData{Page: p, source: sourceLines(p.Source), shades: map[chart.Shade]bool{}}
-	v.fill()
+	v.layOut()
 	b := markup{sourceLines: len(v.source)}
 	b.page(v)
 	_, err := io.WriteString(w, b.String())
@@ -147,28 +147,28 @@ type pageNote struct {
 	Line                 int // of the model, or 0
 }
 
-// fill builds the title, the summary and all sections of the page.
-func (v *pageData) fill() {
-	v.explained = v.Explained.foldCopies()
+// layOut builds the title, the summary and all sections of the page.
+func (v *pageData) layOut() {
+	v.explained = v.Explained.withCopiesMerged()
 	v.setTitle()
 	v.Summary = v.firstScreen()
-	v.add("requirements", "Requirements", v.requirements())
-	v.add("causes", v.causesTitle(), v.perService(v.causes))
-	v.add("plan", v.planTitle(), v.perService(v.plan))
-	v.add("architecture", "Architecture", v.figures(v.Graphs))
-	resultTables := tableBlocks(v.Answer.results(pageWidth)...)
-	v.add("services", v.servicesTitle(), append(resultTables, v.figures(v.Overview)...))
+	v.addSection("requirements", "Requirements", v.requirements())
+	v.addSection("causes", v.causesTitle(), v.perService(v.causes))
+	v.addSection("plan", v.planTitle(), v.perService(v.plan))
+	v.addSection("architecture", "Architecture", v.figures(v.Graphs))
+	resultTables := tableBlocks(v.Answer.resultTables(pageWidth)...)
+	v.addSection("services", v.servicesTitle(), append(resultTables, v.figures(v.Overview)...))
 	timeCharts := v.figures(v.TimeCharts)
-	v.add("risk", "Risk over time", append(timeCharts, v.perService(v.distributions)...))
-	v.add("inputs", "Inputs and assumptions", v.inputs())
-	v.add("appendix", "Appendix", v.appendix())
+	v.addSection("risk", "Risk over time", append(timeCharts, v.perService(v.distributions)...))
+	v.addSection("inputs", "Inputs and assumptions", v.inputs())
+	v.addSection("appendix", "Appendix", v.appendix())
 }
 
 // setTitle names the page "Model: service", after the model's title and its only headline service. If one of the two is
 // missing, it uses the other. If both are, the title is "Reliability report". The subtitle names the file, the scenario
 // and the params that were set.
 func (v *pageData) setTitle() {
-	v.Subtitle = strings.Join(v.Answer.words(), " · ")
+	v.Subtitle = strings.Join(v.Answer.inputPhrases(), " · ")
 	title := chart.Clean(v.Answer.Model)
 	service := ""
 	if len(v.Answer.Headline) == 1 {
@@ -187,14 +187,14 @@ func (v *pageData) setTitle() {
 	}
 }
 
-// add appends a section with the given id, title and blocks to the HTML page, unless there are no blocks.
-func (v *pageData) add(id, title string, blocks []block) {
+// addSection appends a section with the given id, title and blocks to the HTML page, unless there are no blocks.
+func (v *pageData) addSection(id, title string, blocks []block) {
 	if len(blocks) > 0 {
 		v.Sections = append(v.Sections, section{ID: id, Title: title, Blocks: blocks})
 	}
 }
 
-// style returns the style sheet of the page, with the dark colors of its pictures. Call it after fill.
+// style returns the style sheet of the page, with the dark colors of its pictures. Call it after layOut.
 func (v *pageData) style() raw {
 	var b strings.Builder
 	b.WriteString(pageStyle)

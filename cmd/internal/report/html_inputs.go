@@ -38,7 +38,7 @@ func (v *pageData) params() table {
 		if i := slices.IndexFunc(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); i >= 0 {
 			value = fmt.Sprintf("%s (from --set, instead of %s)", v.Answer.Set[i].Value, value)
 		}
-		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.place(d.Pos)})
+		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.placeText(d.Pos)})
 	}
 	return t.withCaption("Params")
 }
@@ -59,7 +59,7 @@ func (v *pageData) statements() table {
 		ownAvailability := d.Alone
 		comments := chart.Clean(d.Said)
 		t.rows = append(t.rows, []string{
-			head, strings.Join(settings, "\n"), ownAvailability, comments, v.Answer.place(d.Pos),
+			head, strings.Join(settings, "\n"), ownAvailability, comments, v.Answer.placeText(d.Pos),
 		})
 	}
 	return t.withCaption("Failure data and dependencies")
@@ -87,7 +87,8 @@ func (v *pageData) basicEvents() table {
 	parts := v.Answer.System.Parts
 	for i := range parts {
 		if i == maxEvents {
-			t.after = []string{plural(len(parts)-i, "1 more event is not listed.", "%d more events are not listed.")}
+			more := len(parts) - maxEvents
+			t.footnotes = []string{plural(more, "1 more event is not listed.", "%d more events are not listed.")}
 			break
 		}
 		if p := &parts[i]; p.Static != nil { // the event has a fixed probability, Static.Q

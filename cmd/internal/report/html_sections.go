@@ -42,9 +42,9 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 		case namedInTitle:
 			all = blocks
 		case len(all) == 0: // the first service with blocks stays open
-			all = append([]block{{Head: titled(x.Target)}}, blocks...)
+			all = append([]block{{Head: nameWithTitle(x.Target)}}, blocks...)
 		default:
-			all = append(all, folded(titled(x.Target), blocks)...)
+			all = append(all, folded(nameWithTitle(x.Target), blocks)...)
 		}
 	}
 	return all
@@ -76,7 +76,7 @@ func (v *pageData) causes(t targetView) []block {
 	if len(t.Budget) > 0 { // the downtime is divided among causes
 		causes.caption = nil // it would repeat the title of the section
 	}
-	return append(blocks, tableBlocks(causes, t.outageCauses(), t.losses(), t.overloads())...)
+	return append(blocks, tableBlocks(causes, t.outageCauses(), t.domainLossTable(), t.overloads())...)
 }
 
 // countSinglePoints says how many single points of failure a service has, and how much of its downtime they cause. It
@@ -89,7 +89,7 @@ func countSinglePoints(t targetView) string {
 		}
 	}
 	// There is a remark in the special cases, such as a list that could not be calculated. A count would mislead then.
-	if share == 0 || t.singlePoints() != "" {
+	if share == 0 || t.singlePointsRemark() != "" {
 		return ""
 	}
 	whole := "downtime"
@@ -137,7 +137,7 @@ func (v *pageData) plan(t targetView) []block {
 		blocks = tableBlocks(v.Improved.summary(p), v.Improved.steps(p))
 		blocks = append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
 	}
-	return append(blocks, tableBlocks(t.changes(), t.softenings())...) // softenings are fixes that relax a dependency
+	return append(blocks, tableBlocks(t.fixesTable(), t.softenings())...) // softenings relax a dependency
 }
 
 // servicesTitle returns the title of the section with all results: "All results" for a fault tree, and otherwise
@@ -179,7 +179,7 @@ func (v *pageData) distributions(t targetView) []block {
 			blocks = append(blocks, v.figures([]chart.Picture{g})...)
 		}
 	}
-	tables, _ := single.spreads()
+	tables, _ := single.distributionTables()
 	return append(blocks, tableBlocks(tables...)...)
 }
 
@@ -193,7 +193,7 @@ func (v *pageData) appendix() []block {
 			continue
 		}
 		if blocks := tableBlocks(t.jointCutSets()); len(blocks) > 0 {
-			cutSets = append(cutSets, block{Head: titled(t.Target)})
+			cutSets = append(cutSets, block{Head: nameWithTitle(t.Target)})
 			cutSets = append(cutSets, blocks...)
 		}
 	}
@@ -215,7 +215,7 @@ func (v *pageData) appendix() []block {
 
 // solverDetails gives the method behind each value of the explained services, and the notes about the solver.
 func (v *pageData) solverDetails() []block {
-	text := []string{"Results: " + strings.Join(v.Answer.headline(), " · ")}
+	text := []string{"Results: " + strings.Join(v.Answer.headerPhrases(), " · ")}
 	if methods := v.Required.Reports[0].methods(); len(methods) > 0 {
 		text = append(text, "Requirements: "+strings.Join(methods, " · "))
 	}
@@ -260,7 +260,8 @@ func (v *pageData) notes() (onModel, onSolver []pageNote) {
 		}
 	}
 	for _, text := range v.Omitted {
-		onModel = append(onModel, v.linkedNote(model.Diagnostic{Severity: model.Note, Code: omittedCode, Summary: text}))
+		omitted := model.Diagnostic{Severity: model.Note, Code: omittedCode, Summary: text}
+		onModel = append(onModel, v.linkedNote(omitted))
 	}
 	return onModel, onSolver
 }

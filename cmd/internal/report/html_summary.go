@@ -89,7 +89,7 @@ func (s *firstScreen) explainMarks() []string {
 	var sentences []string
 	if level > 0 {
 		const format = "Simulated values show their %s confidence interval, with %s or as a range."
-		sentences = append(sentences, fmt.Sprintf(format, confidence(level), quantity.SimulatedSign))
+		sentences = append(sentences, fmt.Sprintf(format, confidenceText(level), quantity.SimulatedSign))
 	}
 	if approximate {
 		sentences = append(sentences, "Values marked "+quantity.ApproxSign+" are approximate.")
@@ -121,8 +121,9 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 	if measure == model.Reliability && !explainsMission {
 		return
 	}
+	// Use the first source of causes that is available. Budget lists the causes of downtime, and Spread holds the
+	// results of a simulation.
 	var causes *htmlTable
-	// The field Budget lists the causes of downtime. The field Spread holds the results of a simulation.
 	switch {
 	case explainsMission:
 		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil /* no yearly downtime */)
@@ -444,7 +445,7 @@ func (v *pageData) requirementsTile(services []summary.Service) (tile, bool) {
 			details = append(details, describeSLO(q))
 		}
 	}
-	t.Value = sign(t.Status) + " " + t.Value
+	t.Value = statusSymbol(t.Status) + " " + t.Value
 	t.Detail = strings.Join(details, ", ")
 	return t, len(list) > 0
 }

@@ -50,7 +50,7 @@ func tableBlocks(tables ...table) []block {
 		switch {
 		case t.kind == listKind: // labeled lines, such as those of a summary
 			facts := block{Text: withoutEmpty(caption), Facts: factsOfRows(t.rows)}
-			blocks = append(blocks, facts, block{Text: t.after})
+			blocks = append(blocks, facts, block{Text: t.footnotes})
 		case t.kind == notesKind:
 			var notes []pageNote
 			for _, d := range t.notes {
@@ -61,8 +61,8 @@ func tableBlocks(tables ...table) []block {
 			blocks = append(blocks, block{Head: caption, Requirements: t.verdicts})
 		case len(t.rows) > 0:
 			blocks = append(blocks, block{Table: newHTMLTable(t)})
-		case caption != "" || len(t.after) > 0:
-			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.after...)...)})
+		case caption != "" || len(t.footnotes) > 0:
+			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.footnotes...)...)})
 		}
 	}
 	return blocks
@@ -108,8 +108,8 @@ func newFact(line summary.Line) fact {
 // Bars become a last column, a row with a single cell becomes a subheading, and a cell such as "line 12" becomes a
 // link.
 func newHTMLTable(t table) *htmlTable {
-	columns := len(t.aligned())
-	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.after...)}
+	columns := len(t.alignment())
+	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.footnotes...)}
 	if columns > 2 { // too wide for a phone, so stack the cells of each row there
 		out.Class = "stacks"
 	}
@@ -134,7 +134,7 @@ func newHTMLTable(t table) *htmlTable {
 
 // htmlCells converts a row of t, or its headings, to cells for the page.
 func (t table) htmlCells(row []string) []cell {
-	align := t.aligned() // a letter for each column: l (left), r (right) or c (code)
+	align := t.alignment() // a letter for each column: l (left), r (right) or c (code)
 	cells := make([]cell, len(row))
 	for i, text := range row {
 		c := &cells[i]
@@ -156,7 +156,7 @@ func (t table) htmlCells(row []string) []cell {
 // linePrefix starts a cell that refers to a line of the model file.
 const linePrefix = "line "
 
-// lineOfPlace returns the number in a cell such as "line 12", which Report.place writes. It returns 0 for any other
+// lineOfPlace returns the number in a cell such as "line 12", which Report.placeText writes. It returns 0 for any other
 // text. The page has to parse the cell, because a table of the text output holds only strings.
 func lineOfPlace(text string) int {
 	number, isPlace := strings.CutPrefix(text, linePrefix)

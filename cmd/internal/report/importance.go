@@ -13,38 +13,38 @@ import (
 type importance struct {
 	name    string // the value for --importance
 	meaning string // follows the name below the table
-	of      func(*model.Importance) float64
+	valueIn func(*model.Importance) float64
 }
 
 // importances lists all the measures.
 var importances = []importance{{
 	name:    "birnbaum",
 	meaning: "how much more likely an outage is while the component is down.",
-	of:      func(i *model.Importance) float64 { return i.Birnbaum },
+	valueIn: func(i *model.Importance) float64 { return i.Birnbaum },
 }, {
 	name:    "criticality",
 	meaning: "the chance that repairing the component ends an outage.",
-	of:      func(i *model.Importance) float64 { return i.Criticality },
+	valueIn: func(i *model.Importance) float64 { return i.Criticality },
 }, {
 	name:    "fv",
 	meaning: "the share of the downtime saved if it never failed (Fussell-Vesely).",
-	of:      func(i *model.Importance) float64 { return i.FussellVesely },
+	valueIn: func(i *model.Importance) float64 { return i.FussellVesely },
 }, {
 	name:    "raw",
 	meaning: "the factor by which the risk rises while it is down (risk achievement worth).",
-	of:      func(i *model.Importance) float64 { return i.RAW },
+	valueIn: func(i *model.Importance) float64 { return i.RAW },
 }, {
 	name:    "rrw",
 	meaning: "the factor by which the risk falls if it never fails (risk reduction worth).",
-	of:      func(i *model.Importance) float64 { return i.RRW },
+	valueIn: func(i *model.Importance) float64 { return i.RRW },
 }, {
 	name:    "dif",
 	meaning: "the chance that it is down during an outage (diagnostic importance).",
-	of:      func(i *model.Importance) float64 { return i.DIF },
+	valueIn: func(i *model.Importance) float64 { return i.DIF },
 }, {
 	name:    "outages",
 	meaning: "the share of outages that start with its failure.",
-	of:      func(i *model.Importance) float64 { return i.Outages },
+	valueIn: func(i *model.Importance) float64 { return i.Outages },
 }}
 
 // ImportanceMeasures returns the names that --importance accepts.
@@ -82,7 +82,7 @@ func (v targetView) importance() table {
 			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
 		}
 		for _, name := range v.Columns {
-			switch x := importanceOf(name).of(&i); {
+			switch x := importanceOf(name).valueIn(&i); {
 			case math.IsInf(x, 1):
 				row = append(row, "∞")
 			case math.IsNaN(x):
@@ -102,7 +102,7 @@ func (v targetView) importanceLegend() table {
 	var t table
 	if len(v.Importance) > 0 {
 		for _, name := range v.Columns {
-			t.after = append(t.after, strings.ToUpper(name)+": "+importanceOf(name).meaning)
+			t.footnotes = append(t.footnotes, strings.ToUpper(name)+": "+importanceOf(name).meaning)
 		}
 	}
 	return t

@@ -40,7 +40,8 @@ func (r *Improved) document(int) *document {
 	}
 	methods := methodsOfPlans(r.Plans)
 	blocks = append(blocks, r.limitedNotes(r.planNotes(methods)), nextBlock(r.nextStep()))
-	return &document{title: r.Model, file: r.File, about: append(r.words(), methods.exactness()), tables: blocks}
+	header := append(r.inputPhrases(), methods.exactness())
+	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 }
 
 // planBlocks returns the summary of a plan, the table of its steps, and a separate block with that table's footnotes.
@@ -50,8 +51,8 @@ func (r *Improved) planBlocks(p *model.Plan) []table {
 		headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
 	}
 	steps := r.steps(p)
-	legend := textBlock(steps.after...)
-	steps.after = nil
+	legend := textBlock(steps.footnotes...)
+	steps.footnotes = nil
 	return []table{headline, steps, legend}
 }
 
@@ -104,8 +105,8 @@ func (r *Improved) planNotes(m planMethods) []model.Diagnostic {
 	return append(notes, model.Diagnostic{
 		Severity: model.Note,
 		Code:     summary.SimulatedCode,
-		Summary: "The plan for " + model.JoinNames(m.simulated) + " may miss small savings: the solver has no reliable " +
-			"result for it, so the downtimes come from short simulations.",
+		Summary: "The plan for " + model.JoinNames(m.simulated) + " may miss small savings: " +
+			"the solver has no reliable result for it, so the downtimes come from short simulations.",
 		Help: r.confirmationHelp(),
 	})
 }
@@ -149,7 +150,7 @@ func (r *Improved) nextStep() string {
 		return "--system NAME --write FILE saves the model with one of these plans."
 	case changing == 1:
 		return "--write FILE saves the model with these changes."
-	case len(r.Plans) > 0 && r.Plans[0].Before.Most() > minGoal: // the goal is met, and a higher one makes sense
+	case len(r.Plans) > 0 && r.Plans[0].Before.Most() > nineNines: // the goal is met, and a higher one makes sense
 		return "--to " + nextNine(r.Plans[0].Before.Most()) + " finds the changes for a higher target."
 	}
 	return "nines explain shows the causes of downtime."
@@ -230,7 +231,7 @@ func (r *Improved) summary(p *model.Plan) table {
 	if hint := softenHint(p); hint != "" && r.Command == "improve" { // the hint names a flag of that command
 		sentences = append(sentences, hint)
 	}
-	return table{caption: []string{titled(p.Target) + ":", r.outcome(p)}, after: sentences}
+	return table{caption: []string{nameWithTitle(p.Target) + ":", r.outcome(p)}, footnotes: sentences}
 }
 
 // downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
@@ -402,10 +403,10 @@ func (r *Improved) steps(p *model.Plan) table {
 			yearlyDowntime(p, s.Unavailability),
 			cost,
 			breakEven,
-			r.place(s.Subject.Pos),
+			r.placeText(s.Subject.Pos),
 		})
 	}
-	t.after = r.stepFootnotes(p, anyBreakEven)
+	t.footnotes = r.stepFootnotes(p, anyBreakEven)
 	return t.dropEmptyColumns()
 }
 
@@ -469,9 +470,9 @@ func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 		To:   chart.Bar{Length: p.After.Most(), Text: yearlyDowntime(p, p.After.Most())},
 		Goal: chart.Bar{Length: p.Allowed, Text: goalText(p) + " allows " + errorBudgetText(p)},
 	}
-	g.Head = titled(p.Target) + ": " + r.outcome(p)
+	g.Head = nameWithTitle(p.Target) + ": " + r.outcome(p)
 	g.Below = "Downtime per year. Each change is applied on top of the ones above it."
-	g.Source = r.source(methodOf([]model.Value{p.Before, p.After}))
+	g.Source = r.chartSource(methodOf([]model.Value{p.Before, p.After}))
 	for _, s := range p.Steps {
 		text := planDuration(p, s.Saved)
 		if p.Priced {

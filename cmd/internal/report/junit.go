@@ -66,7 +66,7 @@ func (c *Checks) junit() string {
 // junit returns the test suite for one model, with a test case for each requirement. Errors become test cases too, as
 // do warnings with --strict. Other warnings go to the suite's system-err.
 func (c *Check) junit() junitSuite {
-	s := junitSuite{Name: strings.Join(c.words(), ", "), Out: strings.Join(c.headline(), " · ")}
+	s := junitSuite{Name: strings.Join(c.inputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
 	if c.File != "-" { // "-" is the standard input
 		s.File = chart.Clean(c.File)
 	}
@@ -96,9 +96,9 @@ func (c *Check) junit() junitSuite {
 // junit returns the test case for a requirement in the given suite.
 // A missed requirement is a failure, and an undecided one is an error. A met one passes, with its value as the output.
 func (r *requirement) junit(suite string) junitCase {
-	test := junitCase{Name: r.required(), Class: suite}
+	test := junitCase{Name: r.displayText(), Class: suite}
 	// The text has the statement, the measured value with its details, and the position in the model.
-	lines := slices.Concat([]string{chart.Clean(r.Text)}, r.answer())
+	lines := slices.Concat([]string{chart.Clean(r.Text)}, r.valueAndDetails())
 	lines = append(lines, chart.Clean(model.Pos(r.position).String()))
 	problem := &junitProblem{Message: r.message(), Text: strings.Join(lines, "\n")}
 	switch r.Status {

@@ -11,11 +11,11 @@ import (
 // markdown returns the document as Markdown, suitable for a pull request comment.
 func (d *document) markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s\n\n%s\n", escape(cmp.Or(d.title, d.file)), escape(strings.Join(d.about, " · ")))
+	fmt.Fprintf(&b, "### %s\n\n%s\n", escape(cmp.Or(d.title, d.file)), escape(strings.Join(d.header, " · ")))
 	if d.caveat != "" {
 		fmt.Fprintf(&b, "\n**%s**\n", escape(d.caveat))
 	}
-	for _, t := range d.tables {
+	for _, t := range d.blocks {
 		t.blockMarkdown(&b)
 	}
 	return b.String()
@@ -27,7 +27,7 @@ func (t table) markdown(b *strings.Builder) {
 		fmt.Fprintf(b, "\n**%s**\n", escape(strings.Join(t.caption, " ")))
 	}
 	if len(t.rows) > 0 {
-		align := t.aligned() // a letter for each column, such as l for left or r for right
+		align := t.alignment() // a letter for each column, such as l for left or r for right
 		b.WriteString("\n")
 		markdownRow(b, t.head, len(align))
 		// The line below the headings sets the alignment, so "lr" becomes "|:--|--:|".
@@ -53,7 +53,7 @@ func markdownRow(b *strings.Builder, row []string, columns int) {
 
 // markdownFootnotes writes each footnote of the table to b as a paragraph.
 func (t table) markdownFootnotes(b *strings.Builder) {
-	for _, line := range t.after {
+	for _, line := range t.footnotes {
 		fmt.Fprintf(b, "\n%s\n", escape(line))
 	}
 }
@@ -71,7 +71,7 @@ func markdownRequirements(b *strings.Builder, list []requirementRow) {
 		for _, detail := range r.details() {
 			text += "<br>" + escape(detail)
 		}
-		fmt.Fprintf(b, "| %s | %s | %s |\n", emoji.Replace(r.Mark), code(r.Text), text)
+		fmt.Fprintf(b, "| %s | %s | %s |\n", emoji.Replace(r.Mark), codeSpan(r.Text), text)
 	}
 }
 
@@ -87,9 +87,9 @@ func escape(s string) string {
 	return markdownEscaper.Replace(chart.Clean(strings.Join(strings.Fields(s), " ")))
 }
 
-// code returns text as a Markdown code span on one line. It uses enough backticks to enclose any in the text, and
+// codeSpan returns text as a Markdown code span on one line. It uses enough backticks to enclose any in the text, and
 // escapes "|" so that the span can appear in a table.
-func code(text string) string {
+func codeSpan(text string) string {
 	ticks := "`"
 	for strings.Contains(text, ticks) {
 		ticks += "`"
@@ -101,5 +101,7 @@ func code(text string) string {
 	return ticks + strings.ReplaceAll(text, "|", "\\|") + ticks
 }
 
-// fenced makes a line safe inside a fenced code block. It breaks up triple backticks with a zero-width space.
-func fenced(line string) string { return strings.ReplaceAll(chart.Clean(line), "```", "`\u200b``") }
+// escapeFence makes a line safe inside a fenced code block. It breaks up triple backticks with a zero-width space.
+func escapeFence(line string) string {
+	return strings.ReplaceAll(chart.Clean(line), "```", "`\u200b``")
+}

@@ -59,7 +59,7 @@ func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
 		measures := res.shownMeasures()
 		for _, v := range measures.values() {
 			// Skip a share of wrong or degraded responses that is 0 except for a numerical error.
-			if shown(v.Measure) && !negligible(v, measures) {
+			if shown(v.Measure) && !isNegligibleShare(v, measures) {
 				values = append(values, summary.Shown{Service: res.Name, Value: v})
 			}
 		}

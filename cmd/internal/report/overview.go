@@ -87,11 +87,11 @@ func (r *Report) isOnlyHeadline(name string) bool { return len(r.Headline) == 1 
 // the requirements, the causes of downtime, the table of services, the notes and the next step.
 type overview struct {
 	*Report
-	width    int
-	terminal bool // rows and columns may be left out of the table of services
-	services []summary.Service
-	summary  summary.Summary
-	values   []summary.Shown // all the values that appear
+	width       int
+	terminal    bool // rows and columns may be left out of the table of services
+	services    []summary.Service
+	summary     summary.Summary
+	shownValues []summary.Shown // all the values that appear
 }
 
 // overview returns the default output of a report that has a headline: the summary, the requirements, the causes of
@@ -101,19 +101,19 @@ func (r *Report) overview(width int, terminal bool) *document {
 	o := &overview{Report: r, width: width, terminal: terminal, services: r.headlineServices()}
 	opts := summary.Options{Timed: r.Timed || r.Mission, UncertainParams: r.UncertainParams}
 	o.summary = summary.Of(o.services, opts)
-	o.values = o.summary.Shown
+	o.shownValues = o.summary.Shown
 
 	blocks := []table{summaryBlock(o.summary, r.Diagnostics), o.requirements()}
 	blocks = append(blocks, o.causes()...)
 	blocks = append(blocks, o.serviceTables()...)
-	blocks = append(blocks, r.verified()...)
+	blocks = append(blocks, r.verificationBlocks()...)
 	blocks = append(blocks, o.distributions()...)
 	blocks = append(blocks, shortNotesBlock(o.notes()), nextBlock(o.nextStep()))
 
 	// o.summary.Sampled is true if the summary shows a likely range, which is approximate.
-	about, legend := r.heading(o.values, o.summary.Sampled)
+	header, legend := r.heading(o.shownValues, o.summary.Sampled)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
-	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
+	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }
 
 // summaryBlock returns the block for a summary. Its headline warns if one of the diagnostics says that the result may
@@ -148,21 +148,21 @@ func (o *overview) requirements() table {
 	var missed, slo []requirementRow
 	for i := range o.Requirements {
 		q := &o.Requirements[i]
-		row := requirementRow{Mark: sign(q.Status), Text: q.required(), Line: q.Line}
+		row := requirementRow{Mark: statusSymbol(q.Status), Text: q.displayText(), Line: q.Line}
 		_, isSLO := o.errorBudget(q)
 		switch {
 		case q.Status == model.Fail:
-			row.Answer = []string{o.outcome(q)}
+			row.Answer = []string{o.showOutcome(q)}
 			missed = append(missed, row)
 		case isSLO && o.isOnlyHeadline(q.Name) && slo == nil: // list only the first SLO
-			row.Answer = []string{o.outcome(q)}
+			row.Answer = []string{o.showOutcome(q)}
 			slo = append(slo, row)
 		}
 	}
-	missed = foldRequirements(missed) // merges the equal rows of replicas
+	missed = mergeCopyRequirements(missed) // merges the equal rows of replicas
 	t := table{kind: verdictsKind, caption: []string{"Requirements:", countVerdicts(o.Requirements)}}
 	if more := len(missed) - maxMissed; more > 0 {
-		t.after = []string{fmt.Sprintf("and %d more missed", more)}
+		t.footnotes = []string{fmt.Sprintf("and %d more missed", more)}
 		missed = missed[:maxMissed]
 	}
 	t.verdicts = append(missed, slo...)
@@ -218,9 +218,9 @@ func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
 	return q.allowedDowntime(year)
 }
 
-// outcome returns a short description of a requirement's result, such as how much of the error budget is used. It adds
-// the value that it mentions to o.values.
-func (o *overview) outcome(q *requirement) string {
+// showOutcome returns a short description of a requirement's result, such as how much of the error budget is used. It
+// adds the value that it mentions to o.shownValues.
+func (o *overview) showOutcome(q *requirement) string {
 	res := o.ResultOf(q.Name)
 	if q.Status == model.Undecided {
 		return "too close to tell, or not calculated"
@@ -230,7 +230,7 @@ func (o *overview) outcome(q *requirement) string {
 	}
 	// At is the time that a measure such as reliability(30d) refers to. Only a value for the same time is shown.
 	if v, known := res.Measures.Find(model.Measure(q.Measure)); known && v.At == q.At {
-		o.values = append(o.values, summary.Shown{Service: q.Name, Value: v})
+		o.shownValues = append(o.shownValues, summary.Shown{Service: q.Name, Value: v})
 	}
 	allowed, isSLO := o.errorBudget(q)
 	if !isSLO {
@@ -312,7 +312,7 @@ func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total
 // distributions returns the tables of simulate --window for the headline services. If more than maxCompared services
 // are compared, it returns them only if they were asked for by name.
 func (o *overview) distributions() []table {
-	tables, _ := o.spreadsOf(func(res *Result) bool {
+	tables, _ := o.distributionTablesOf(func(res *Result) bool {
 		return o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)
 	})
 	return tables
@@ -327,7 +327,7 @@ func (o *overview) notes() []model.Diagnostic {
 		}
 		return containsMeasure(o.summary.Missing, service, m)
 	}
-	return o.notesAbout(o.values, absenceNeedsNote)
+	return o.notesAbout(o.shownValues, absenceNeedsNote)
 }
 
 // nextStep suggests the command to run next: nines improve if an SLO is missed, --system NAME in a comparison, or

@@ -16,9 +16,10 @@ func (r *Report) rangeSummary() (t table) {
 	const format = "%s: %s of downtime per year, likely between %s and %s " +
 		"(90 %% interval, from the ranges of the params)"
 	for _, res := range r.Results {
-		if down := res.Measures[model.Downtime]; down.Range != nil && r.detailed(&res) {
+		if down := res.Measures[model.Downtime]; down.Range != nil && r.isShownInFull(&res) {
 			low, high := quantity.Duration(down.Range.P5), quantity.Duration(down.Range.P95)
-			t.after = append(t.after, fmt.Sprintf(format, res.label(), quantity.Duration(down.Value), low, high))
+			sentence := fmt.Sprintf(format, res.label(), quantity.Duration(down.Value), low, high)
+			t.footnotes = append(t.footnotes, sentence)
 		}
 	}
 	return t
@@ -45,6 +46,6 @@ func (v targetView) sensitivity() table {
 	if v.inProbabilities() {
 		amount = "probability of failure"
 	}
-	t.after = []string{"Each row shows the " + amount + " with one param at the ends of its range."}
-	return t.inline("Uncertain inputs")
+	t.footnotes = []string{"Each row shows the " + amount + " with one param at the ends of its range."}
+	return t.withInlineCaption("Uncertain inputs")
 }

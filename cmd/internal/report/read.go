@@ -129,7 +129,7 @@ func errorAt(text []byte, offset int, reason string) error {
 type readable interface {
 	Output
 	upgrade()        // converts the output from version 1 of the format
-	validate() error // rejects content that an output format could not render
+	validate() error // rejects content that cannot be rendered, and restores fields that the JSON omits
 }
 
 // validateAll calls validate on each element of list, and returns the first error.
@@ -164,7 +164,7 @@ func (r *Result) validate() error {
 
 // validate returns an error if the requirement has an unknown status. A nil requirement is valid.
 func (r *requirement) validate() error {
-	if r != nil && sign(r.Status) == "" { // only the known statuses have a symbol
+	if r != nil && statusSymbol(r.Status) == "" { // only the known statuses have a symbol
 		return fmt.Errorf("%s has the invalid status %q", r.Text, r.Status)
 	}
 	return nil

@@ -97,9 +97,9 @@ const listedOutages = 6
 func (r *Replay) document(int) *document {
 	res := &r.Results[0]
 	faults := plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
-	about := append(r.words(), chart.Clean(res.Name), faults, plural(r.Runs, "1 run", "%d runs"))
+	header := append(r.inputPhrases(), chart.Clean(res.Name), faults, plural(r.Runs, "1 run", "%d runs"))
 	if _, offset := r.From.Zone(); offset != 0 {
-		about = append(about, "times in UTC"+r.From.Format("-07:00"))
+		header = append(header, "times in UTC"+r.From.Format("-07:00"))
 	}
 	blocks := append([]table{res.totals()}, r.outageBlocks(res)...)
 	involvesLeader := func(o ReplayOutage) bool { return o.LeaderUnknown }
@@ -117,7 +117,7 @@ func (r *Replay) document(int) *document {
 		blocks = append(blocks, nextBlock(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
 			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))
 	}
-	return &document{title: r.Model, file: r.File, about: about, tables: blocks}
+	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 }
 
 // outageBlocks returns a block with the outages that nearly all runs predict, if there are no observations. Otherwise
@@ -167,7 +167,7 @@ func (res *ReplayResult) totals() table {
 	rangeText := ""
 	if low != mean || high != mean {
 		rangeText = fmt.Sprintf(" (%s to %s)", low, high)
-		t.after = []string{"The prediction is the mean of the runs. 90 % of the runs are within its range."}
+		t.footnotes = []string{"The prediction is the mean of the runs. 90 % of the runs are within its range."}
 	}
 	t.rows = append(t.rows, row("predicted", &p.ReplayTotals, rangeText))
 	if res.Observed != nil {
@@ -193,7 +193,7 @@ func (r *Replay) outages(all []ReplayOutage, one, many string) table {
 		slices.SortStableFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(b.Downtime, a.Downtime) })
 		shown = shown[:listedOutages]
 		slices.SortFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(a.Start, b.Start) })
-		t.after = []string{plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
+		t.footnotes = []string{plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
 	}
 	t.head = []string{"START", "LENGTH", "DOWNTIME", "FAULTS"}
 	for _, o := range shown {

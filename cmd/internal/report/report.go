@@ -139,8 +139,8 @@ func NewInput(file, scenario string, set map[string]string, sys *model.System) I
 	return in
 }
 
-// words returns the phrases for a header line: the file name, the scenario, and each param that was set.
-func (in Input) words() []string {
+// inputPhrases returns the phrases for a header line: the file name, the scenario, and each param that was set.
+func (in Input) inputPhrases() []string {
 	words := []string{fileName(in.File)}
 	if in.Scenario != "" {
 		words = append(words, "scenario "+chart.Clean(in.Scenario))
@@ -161,24 +161,26 @@ func (r *Report) document(width int) *document { return r.layout(width, false /*
 // given or the report has no headline service to summarize.
 func (r *Report) layout(width int, terminal bool) *document {
 	if r.Complete || len(r.Headline) == 0 {
-		return r.complete(width)
+		return r.completeDocument(width)
 	}
 	return r.overview(width, terminal)
 }
 
-// complete returns a document with every table and note of the report, as shown by --all.
-func (r *Report) complete(width int) *document {
-	// about holds the phrases of the header, and legend explains the marks beside the values in the tables.
-	about, legend := r.heading(r.tabulated(), false /* nothing else is approximate */)
-	blocks := slices.Concat([]table{legendBlock(legend)}, r.results(width), []table{r.rangeSummary()}, r.verified())
+// completeDocument returns a document with every table and note of the report, as shown by --all.
+func (r *Report) completeDocument(width int) *document {
+	header, legend := r.heading(r.tabulatedValues(), false /* nothing else is approximate */)
+	blocks := []table{legendBlock(legend)}
+	blocks = append(blocks, r.resultTables(width)...)
+	blocks = append(blocks, r.rangeSummary())
+	blocks = append(blocks, r.verificationBlocks()...)
 	o := &overview{Report: r} // the requirements look the same as in the short output
 	blocks = append(blocks, o.requirements())
-	spreads, moreSpreads := r.spreads()
+	spreads, moreSpreads := r.distributionTables()
 	blocks = append(blocks, spreads...)
 	if moreSpreads {
 		blocks = append(blocks, textBlock("--system NAME shows the distributions for one service."))
 	}
-	budgets, moreBudgets := r.budgets() // the tables of the causes of downtime
+	budgets, moreBudgets := r.causeTables()
 	blocks = append(blocks, budgets...)
 	if moreBudgets {
 		blocks = append(blocks, textBlock("--system NAME shows the causes of downtime for one service."))
@@ -189,11 +191,11 @@ func (r *Report) complete(width int) *document {
 		blocks = append(blocks, textBlock(chart.Clean(text)))
 	}
 	// Explain every missing measure, except that a fault tree has only an unavailability and nines.
-	notes := r.notesAbout(r.tabulated(), func(_ string, m model.Measure) bool {
+	notes := r.notesAbout(r.tabulatedValues(), func(_ string, m model.Measure) bool {
 		return !r.FaultTree || m == model.Unavailability || m == model.Nines
 	})
 	blocks = append(blocks, notesBlock(notes))
-	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
+	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }
 
 // A Simulation describes the runs behind simulated results, or behind a verification.

@@ -129,7 +129,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 		Fix:      w.fix(),
 	}
 	r.Measured, r.Amount = w.measured()
-	r.Approximate = w.approximate // details, fix and measured have set it if they wrote an approximate number
+	r.Approximate = w.wroteApproximation // details, fix and measured have set it if they wrote an approximate number
 	if r.Fix != nil {
 		r.Details = append(r.Details, r.Fix.String())
 	}
@@ -240,10 +240,10 @@ func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool
 	return summary.AllowedDowntime(model.Measure(r.Measure), atLeast, *r.Bound, year)
 }
 
-// shown returns the value that appears beside the requirement, and whether there is one. An answer in words, such as
-// "stays up" or "at least 99 % of months", counts as an exact value. Only an undecided requirement without a value
+// shownValue returns the value that appears beside the requirement, and whether there is one. An answer in words, such
+// as "stays up" or "at least 99 % of months", counts as an exact value. Only an undecided requirement without a value
 // returns false.
-func (r *requirement) shown() (summary.Shown, bool) {
+func (r *requirement) shownValue() (summary.Shown, bool) {
 	m := r.measure()
 	// The answer is in words if there is no value, the measure is unknown, or a share of windows has only bounds.
 	onlyBounds := m == model.Met && r.Method == model.Approximate
@@ -272,7 +272,7 @@ func (r *requirement) shown() (summary.Shown, bool) {
 		v.ComplementLow = ifFinite(1 - *r.High)
 		v.ComplementHigh = ifFinite(1 - *r.Low)
 	}
-	return summary.Shown{Service: r.Name, Value: v.of(m)}, true
+	return summary.Shown{Service: r.Name, Value: v.toModel(m)}, true
 }
 
 // knownMeasure reports whether this version of nines knows m. A saved result may come from a newer version.
@@ -280,8 +280,8 @@ func knownMeasure(m model.Measure) bool {
 	return m == model.Met || slices.Contains(model.Measures(), m)
 }
 
-// required returns the requirement for display, without the keyword `require` and with the target's full name.
-func (r *requirement) required() string { return requirementText(r.Text, r.Name) }
+// displayText returns the requirement for display, without the keyword `require` and with the target's full name.
+func (r *requirement) displayText() string { return requirementText(r.Text, r.Name) }
 
 // requirementText returns the text of a requirement without its keyword, and with its subject replaced by the target's
 // full name. The two differ for copies of a service and for requirements in imported files.
@@ -309,9 +309,9 @@ func writtenSubject(text string) string {
 	return subjectAndMeasure[:dot]
 }
 
-// answer returns the lines to print beside the requirement: its measured value, and then its details. The lines are
-// safe to display.
-func (r *requirement) answer() []string {
+// valueAndDetails returns the lines to print beside the requirement: its measured value, and then its details. The
+// lines are safe to display.
+func (r *requirement) valueAndDetails() []string {
 	return append([]string{chart.Clean(r.Measured)}, r.cleanDetails()...)
 }
 
@@ -327,7 +327,7 @@ func (r *requirement) cleanDetails() []string {
 // message joins the measured value, the details and the assumptions of the fix into sentences on one line, for formats
 // that have a single message.
 func (r *requirement) message() string {
-	lines := r.answer()
+	lines := r.valueAndDetails()
 	if assumptions := fixAssumptions(r); assumptions != "" {
 		lines = append(lines, assumptions)
 	}
@@ -345,7 +345,7 @@ func (r *requirement) message() string {
 // sentence returns the requirement with its verdict and its message, as in "shop.mttf >= 1y is missed: ...". It names
 // the scenario after the verdict, unless that is "".
 func (r *requirement) sentence(scenario string) string {
-	text := r.required() + " is " + statusWord(r.Status)
+	text := r.displayText() + " is " + statusWord(r.Status)
 	if scenario != "" {
 		text += " in scenario " + chart.Clean(scenario)
 	}

@@ -63,7 +63,7 @@ func (r *Result) toModel() model.Result {
 	out := model.Result{
 		Target: model.Target{Name: r.Name, Title: r.Title, Kind: r.Kind},
 		Values: measures.values(),
-		Budget: r.costs(),
+		Budget: r.causes(),
 	}
 	for _, a := range r.Absent {
 		if a.Reason.Code() == "" { // a reason from a newer version
@@ -86,8 +86,8 @@ func (r *Result) toModel() model.Result {
 	return out
 }
 
-// costs returns the causes of the downtime of r.
-func (r *Result) costs() []model.Cost {
+// causes returns the causes of the downtime of r.
+func (r *Result) causes() []model.Cost {
 	var costs []model.Cost
 	for _, c := range r.Budget {
 		costs = append(costs, model.Cost{
@@ -122,7 +122,7 @@ type target struct {
 }
 
 // label returns the target's name for display, followed by its title if it has one.
-func (t target) label() string { return titled(model.Target{Name: t.Name, Title: t.Title}) }
+func (t target) label() string { return nameWithTitle(model.Target{Name: t.Name, Title: t.Title}) }
 
 // A cost is one cause of downtime with its share of the total.
 type cost struct {
@@ -189,13 +189,13 @@ func newMeasures(values []model.Value) Measures {
 // Find returns the value of a measure, and whether there is one.
 func (m Measures) Find(measure model.Measure) (model.Value, bool) {
 	v, known := m[measure]
-	return v.of(measure), known
+	return v.toModel(measure), known
 }
 
 // text formats the value of a measure with its interval or mark. It returns "" if the value is unknown or infinite.
 func (m Measures) text(measure model.Measure) string {
 	if v, known := m[measure]; known && v.finite() {
-		return quantity.Shown(v.of(measure))
+		return quantity.Shown(v.toModel(measure))
 	}
 	return ""
 }
@@ -205,7 +205,7 @@ func (m Measures) values() []model.Value {
 	list := make([]model.Value, 0, len(m))
 	for _, measure := range model.Measures() {
 		if v, known := m[measure]; known {
-			list = append(list, v.of(measure))
+			list = append(list, v.toModel(measure))
 		}
 	}
 	return list
@@ -287,8 +287,8 @@ func newValue(v model.Value) value {
 // finite reports whether the value is neither infinite nor NaN.
 func (v value) finite() bool { return quantity.Finite(v.Value) }
 
-// of converts v back to a model.Value of measure m. It is the inverse of newValue.
-func (v value) of(m model.Measure) model.Value {
+// toModel converts v back to a model.Value of measure m. It is the inverse of newValue.
+func (v value) toModel(m model.Measure) model.Value {
 	out := model.Value{
 		Measure:    m,
 		Value:      v.Value,

@@ -17,7 +17,7 @@ const (
 )
 
 // serviceTables returns the overview's tables of results for all services and stores. It adds the values that it shows
-// to o.values.
+// to o.shownValues.
 //
 // The headline services (o.Headline) are the ones that the summary is about. If there are several, the overview is a
 // comparison. If there is only one and the output is for a terminal, a long list is shortened.
@@ -33,11 +33,11 @@ func (o *overview) serviceTables() []table {
 	}
 	var tables []table
 	for _, columns := range o.columnGroups(&listed) {
-		t := listed.table(columns)
+		t := listed.resultTable(columns)
 		if len(t.rows) == 0 {
 			continue
 		}
-		o.values = append(o.values, listed.valuesIn(columns)...)
+		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 		if leftOut != "" && slices.Contains(columns, columnOf(model.Availability)) {
 			t = t.withRemarkAfterFirstKind(leftOut)
 		}
@@ -54,7 +54,9 @@ func (o *overview) serviceTables() []table {
 }
 
 // availabilityTable returns a table with only the name and the availability of each result that has one.
-func (r *Report) availabilityTable() table { return r.table([]column{columnOf(model.Availability)}) }
+func (r *Report) availabilityTable() table {
+	return r.resultTable([]column{columnOf(model.Availability)})
+}
 
 // listedResults returns the results that get a row in the overview's tables of services. That is all of them, except
 // that output for a terminal leaves out the reads and writes of stores, unless the summary is about them.
@@ -85,7 +87,7 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 		return groups
 	}
 	together := slices.Concat(steady, mttf)
-	fits := func(columns []column) bool { return lineWidth(listed.table(columns).widths()) <= o.width }
+	fits := func(columns []column) bool { return lineWidth(listed.resultTable(columns).widths()) <= o.width }
 	summaryShowsMTTF := o.terminal && len(o.Headline) <= 1
 	var groups [][]column
 	switch {
@@ -144,10 +146,10 @@ func (o *overview) keepWorst(listed *Report) string {
 	return fmt.Sprintf("(%d more services, from %s to %s)", len(removed), lowest, highest)
 }
 
-// showAvailability formats the availability of res, and records in o.values that it appears in the output.
+// showAvailability formats the availability of res, and records in o.shownValues that it appears in the output.
 func (o *overview) showAvailability(res Result) string {
 	v, _ := res.Measures.Find(model.Availability)
-	o.values = append(o.values, summary.Shown{Service: res.Name, Value: v})
+	o.shownValues = append(o.shownValues, summary.Shown{Service: res.Name, Value: v})
 	return res.Measures.text(model.Availability)
 }
 
@@ -166,7 +168,7 @@ func (t table) withRemarkAfterFirstKind(remark string) table {
 // withTitles adds a column with the titles of the results to a table, if there are any and they fit.
 func (r *Report) withTitles(t table, width int) table {
 	// The alignment has one letter for each column, and "l" means left.
-	titled := table{head: append(slices.Clone(t.head), "TITLE"), align: t.aligned() + "l"}
+	titled := table{head: append(slices.Clone(t.head), "TITLE"), align: t.alignment() + "l"}
 	hasTitles := false
 	for _, row := range t.rows {
 		if res := r.ResultOf(row[0]); res != nil && len(row) > 1 && res.Title != "" {

@@ -71,7 +71,7 @@ func NewStory(file, title string, seed uint64, run *model.Story) *Story {
 			Kind:     sum.Target.Kind,
 			Outages:  sum.Outages,
 			Downtime: sum.Downtime,
-			label:    titled(sum.Target),
+			label:    nameWithTitle(sum.Target),
 		})
 	}
 	for _, h := range run.Happenings {
@@ -101,8 +101,8 @@ func newEffect(e model.Effect) effect {
 	return out
 }
 
-// headline returns the phrases of the header: the file, the length of the run, which run it is, and the seed.
-func (r *Story) headline() []string {
+// headerPhrases returns the phrases of the header: the file, the length of the run, which run it is, and the seed.
+func (r *Story) headerPhrases() []string {
 	words := []string{fileName(r.File), quantity.Period(r.Length) + " from a fresh start"}
 	if r.Runs > 1 {
 		words = append(words, fmt.Sprintf("run %d, the worst of %d", r.Run, r.Runs))
@@ -191,7 +191,7 @@ func (r *Story) totals() (lines []string) {
 // Events that made no requests fail are only counted.
 func (r *Story) text(style Style) string {
 	var b strings.Builder
-	style.heading(&b, r.Model, r.headline(), "" /* no caveat */)
+	style.heading(&b, r.Model, r.headerPhrases(), "" /* no caveat */)
 	b.WriteString("\n")
 	others := 0 // events that made no requests fail
 	for i := range r.Happenings {
@@ -248,7 +248,8 @@ func (r *Story) document(int) *document {
 			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), effectsText(h)})
 		}
 	}
-	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t, textBlock(r.totals()...)}}
+	blocks := []table{t, textBlock(r.totals()...)}
+	return &document{title: r.Model, file: r.File, header: r.headerPhrases(), blocks: blocks}
 }
 
 // csv returns the story as CSV, with a row for every event, including those that caused no outage.

@@ -157,9 +157,8 @@ func (s *Sweep) document(int) *document {
 			shown = append(shown, summary.Shown{Service: r.Name, Value: v})
 		}
 	}
-	// about holds the phrases of the header. The legend explains the "±" beside simulated values.
 	const hasOtherApproximations = false
-	about, legend := all.heading(shown, hasOtherApproximations)
+	header, legend := all.heading(shown, hasOtherApproximations)
 	simulated := func(v summary.Shown) bool { return quantity.FormOf(v.Value) == quantity.Simulated }
 	if i := slices.IndexFunc(shown, simulated); i >= 0 {
 		// The usual legend gives the number of runs, but that differs from point to point.
@@ -170,8 +169,8 @@ func (s *Sweep) document(int) *document {
 	return &document{
 		title:  s.Model,
 		file:   s.File,
-		about:  about,
-		tables: []table{legendBlock(legend), s.table(), notesBlock(notes)},
+		header: header,
+		blocks: []table{legendBlock(legend), s.table(), notesBlock(notes)},
 	}
 }
 

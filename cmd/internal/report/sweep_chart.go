@@ -66,7 +66,7 @@ func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 	}
 	g.Head = chartTitle(service, chartWords[m].name+" by "+strings.Join(s.paramNames(), " and "))
 	g.Below = s.subtitle(values[0])
-	g.Source = s.source(methodOf(values))
+	g.Source = s.chartSource(methodOf(values))
 	s.limitLines(g)
 	return g
 }
@@ -213,5 +213,5 @@ func onAxis(v model.Value) chart.Dot {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return dot(v)
+	return dotOf(v)
 }

@@ -15,22 +15,22 @@ import (
 // A document is the content of an output, ready to be written as text or Markdown.
 type document struct {
 	title, file string   // of the model
-	about       []string // phrases of the header, which name the input and the method
+	header      []string // phrases of the header, which name the input and the method
 	caveat      string   // a warning that the result is incomplete, or ""
-	tables      []table
+	blocks      []table
 }
 
 // A table is one block of a document: a caption, rows with optional bars, and footnotes. Any of these may be missing.
 // See blockKind for the blocks that are laid out differently.
 type table struct {
-	kind    blockKind
-	caption []string   // phrases between which lines may break
-	head    []string   // column headings, or nil
-	plain   bool       // the text format omits the column headings
-	align   string     // a letter for each column: l (left), r (right) or c (code); see aligned for the default
-	rows    [][]string // a row with a single cell is a subheading
-	bars    []float64  // the relative length of the bar beside each row, or nil
-	after   []string   // lines of text below the rows
+	kind           blockKind
+	caption        []string   // phrases between which lines may break
+	head           []string   // column headings, or nil
+	hideHeadInText bool       // the text format omits the column headings
+	align          string     // a letter for each column: l (left), r (right) or c (code); for "", see alignment
+	rows           [][]string // a row with a single cell is a subheading
+	bars           []float64  // the relative length of the bar beside each row, or nil
+	footnotes      []string   // lines of text below the rows
 
 	remark       string // a line among the rows that spans all columns
 	remarkBefore int    // the index of the row that it precedes
@@ -65,9 +65,9 @@ func (t table) dropEmptyColumns() table {
 	return t
 }
 
-// aligned returns the alignment letter of every column. By default, the first is left-aligned and the others are
+// alignment returns the alignment letter of every column. By default, the first is left-aligned and the others are
 // right-aligned.
-func (t table) aligned() string {
+func (t table) alignment() string {
 	return cmp.Or(t.align, "l"+strings.Repeat("r", max(len(t.head), 1)-1))
 }
 
@@ -122,7 +122,8 @@ func (r *Report) valuesIn(columns []column) []summary.Shown {
 	for i := range r.Results {
 		measures := r.Results[i].shownMeasures()
 		for _, c := range columns {
-			if v, known := measures.Find(c.measure); known && quantity.Finite(v.Value) && !negligible(v, measures) {
+			v, known := measures.Find(c.measure)
+			if known && quantity.Finite(v.Value) && !isNegligibleShare(v, measures) {
 				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v})
 			}
 		}
@@ -130,9 +131,9 @@ func (r *Report) valuesIn(columns []column) []summary.Shown {
 	return shown
 }
 
-// results returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit into
-// width columns.
-func (r *Report) results(width int) []table {
+// resultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
+// into width columns.
+func (r *Report) resultTables(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
 	}
@@ -151,12 +152,12 @@ func (r *Report) results(width int) []table {
 		startsSteadyState := steadyStateLast && i == firstSteadyState
 		if previous != nil && !startsSteadyState {
 			merged := slices.Concat(previous, columns)
-			if lineWidth(r.table(merged).widths()) <= width {
+			if lineWidth(r.resultTable(merged).widths()) <= width {
 				tables = tables[:len(tables)-1] // the merged table replaces the last one
 				columns = merged
 			}
 		}
-		t := r.table(columns)
+		t := r.resultTable(columns)
 		if needsCaption {
 			t.caption = []string{"in the steady state (the long-run average)"}
 		}
@@ -173,7 +174,7 @@ func (c column) cell(measures Measures) string {
 	switch {
 	case !known:
 		return ""
-	case negligible(v, measures):
+	case isNegligibleShare(v, measures):
 		return "0 %"
 	case c.measure != model.DataLoss:
 		return measures.text(c.measure)
@@ -214,20 +215,20 @@ func (r *Report) informative(res Measures, m model.Measure) bool {
 	v, _ := res.Find(m)
 	switch m {
 	case model.TimeUp:
-		return differs(v, res, model.Availability)
+		return differsVisibly(v, res, model.Availability)
 	case model.PointAvailability:
-		return differs(v, res, model.Reliability) && (r.Timed || differs(v, res, model.Availability))
+		return differsVisibly(v, res, model.Reliability) && (r.Timed || differsVisibly(v, res, model.Availability))
 	case model.IntervalAvailability:
-		return r.Timed || differs(v, res, model.Availability)
+		return r.Timed || differsVisibly(v, res, model.Availability)
 	case model.WrongShare, model.Degraded:
-		return !negligible(v, res) && (v.Value != 0 || quantity.Bounded(v))
+		return !isNegligibleShare(v, res) && (v.Value != 0 || quantity.Bounded(v))
 	}
 	return true
 }
 
-// negligible reports whether v is a share of wrong or degraded responses that can be shown as 0. Its lower bound must
-// be 0, and its upper bound must be at most a millionth of the unavailability in res.
-func negligible(v model.Value, res Measures) bool {
+// isNegligibleShare reports whether v is a share of wrong or degraded responses that can be shown as 0. Its lower bound
+// must be 0, and its upper bound must be at most a millionth of the unavailability in res.
+func isNegligibleShare(v model.Value, res Measures) bool {
 	const maxError = 1e-6 // relative to the unavailability
 	if v.Measure != model.WrongShare && v.Measure != model.Degraded {
 		return false
@@ -236,9 +237,9 @@ func negligible(v model.Value, res Measures) bool {
 	return quantity.Bounded(v) && v.Low == 0 && v.High <= maxError*down.Value
 }
 
-// differs reports whether probability v differs visibly from measure m in res, or m has no value. Two values differ if
-// their intervals do not overlap or, without intervals, if their complements are more than 0.1 % apart.
-func differs(v model.Value, res Measures, m model.Measure) bool {
+// differsVisibly reports whether probability v differs visibly from measure m in res, or m has no value. Two values
+// differ if their intervals do not overlap or, without intervals, if their complements are more than 0.1 % apart.
+func differsVisibly(v model.Value, res Measures, m model.Measure) bool {
 	w, ok := res.Find(m)
 	if !ok {
 		return true
@@ -250,9 +251,9 @@ func differs(v model.Value, res Measures, m model.Measure) bool {
 	return math.Abs(v.Value-w.Value) > 0.001*max(v.Value, w.Value)
 }
 
-// table returns a table with the given columns and a row for each result that has a value in them. The first heading is
-// the kind of the first result, such as SERVICE. A subheading marks each change of kind.
-func (r *Report) table(columns []column) (t table) {
+// resultTable returns a table with the given columns and a row for each result that has a value in them. The first
+// heading is the kind of the first result, such as SERVICE. A subheading marks each change of kind.
+func (r *Report) resultTable(columns []column) (t table) {
 	previousKind := ""
 	for i := range r.Results {
 		res := &r.Results[i]
@@ -274,7 +275,7 @@ func (r *Report) table(columns []column) (t table) {
 		}
 		t.rows = append(t.rows, row)
 	}
-	t.rows = foldRows(t.rows) // merges the equal rows of replicas, such as web[1] and web[2]
+	t.rows = mergeCopyRows(t.rows) // merges the equal rows of replicas, such as web[1] and web[2]
 	for _, c := range columns {
 		t.head = append(t.head, c.head)
 	}

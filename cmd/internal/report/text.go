@@ -20,7 +20,7 @@ type Style struct {
 	width                           int // in columns
 	text, title, head, dim          lipgloss.Style
 	bars                            lipgloss.Style // the bars beside a table
-	link                            lipgloss.Style // the margin of a source excerpt
+	excerptMargin                   lipgloss.Style // the margin of a source excerpt
 	success, failure, warning, note lipgloss.Style
 }
 
@@ -42,17 +42,17 @@ func NewStyle(columns int, color bool) Style {
 	const red, green, yellow, blue, cyan = "1", "2", "3", "4", "6" // ANSI color numbers
 	colored := func(c string) lipgloss.Style { return r.NewStyle().Foreground(lipgloss.Color(c)) }
 	return Style{
-		width:   min(max(columns, minWidth), maxWidth),
-		text:    r.NewStyle(),
-		title:   r.NewStyle().Bold(true),
-		head:    r.NewStyle().Faint(true),
-		dim:     r.NewStyle().Faint(true),
-		bars:    colored(cyan),
-		link:    colored(blue),
-		success: colored(green).Bold(true),
-		failure: colored(red).Bold(true),
-		warning: colored(yellow).Bold(true),
-		note:    colored(cyan).Bold(true),
+		width:         min(max(columns, minWidth), maxWidth),
+		text:          r.NewStyle(),
+		title:         r.NewStyle().Bold(true),
+		head:          r.NewStyle().Faint(true),
+		dim:           r.NewStyle().Faint(true),
+		bars:          colored(cyan),
+		excerptMargin: colored(blue),
+		success:       colored(green).Bold(true),
+		failure:       colored(red).Bold(true),
+		warning:       colored(yellow).Bold(true),
+		note:          colored(cyan).Bold(true),
 	}
 }
 
@@ -62,7 +62,7 @@ func (s Style) heading(b *strings.Builder, title string, words []string, caveat 
 	if title != "" {
 		s.paragraph(b, "", chart.Clean(title), s.title)
 	}
-	for _, line := range fill(words, " · ", s.width) {
+	for _, line := range fillLines(words, " · ", s.width) {
 		fmt.Fprintln(b, s.dim.Render(line))
 	}
 	if caveat != "" {
@@ -89,8 +89,8 @@ func (s Style) paragraph(b *strings.Builder, margin, text string, color lipgloss
 // textWidth returns the number of terminal columns that text takes.
 func textWidth(text string) int { return lipgloss.Width(text) }
 
-// fill joins pieces with a separator into lines of at most width columns. It never breaks a piece.
-func fill(pieces []string, separator string, width int) []string {
+// fillLines joins pieces with a separator into lines of at most width columns. It never breaks a piece.
+func fillLines(pieces []string, separator string, width int) []string {
 	var lines []string
 	line := ""
 	for _, piece := range pieces {
@@ -117,9 +117,9 @@ func padLeft(s string, width int) string {
 	return strings.Repeat(" ", max(0, width-textWidth(s))) + s
 }
 
-// bar returns block characters that fill a fraction of width columns, to the nearest eighth of a column. Any positive
-// fraction gives a visible bar.
-func bar(fraction float64, width int) string {
+// barText returns block characters that fill a fraction of width columns, to the nearest eighth of a column. Any
+// positive fraction gives a visible bar.
+func barText(fraction float64, width int) string {
 	if !(fraction > 0) || width <= 0 { // unlike fraction <= 0, this is also true for NaN
 		return ""
 	}
@@ -132,14 +132,15 @@ func bar(fraction float64, width int) string {
 	return b
 }
 
-// sign returns the symbol for the status of a requirement: "✓", "✗" or "?". It returns "" for an invalid status.
-func sign(s model.Status) string {
+// statusSymbol returns the symbol for the status of a requirement: "✓", "✗" or "?". It returns "" for an invalid
+// status.
+func statusSymbol(s model.Status) string {
 	return map[model.Status]string{model.Pass: "✓", model.Fail: "✗", model.Undecided: "?"}[s]
 }
 
-// mark returns the color for the symbol before a requirement: success for "✓" and "+", failure for "✗", and warning
-// for any other.
-func (s Style) mark(sign string) lipgloss.Style {
+// symbolColor returns the color for the symbol before a requirement: success for "✓" and "+", failure for "✗", and
+// warning for any other.
+func (s Style) symbolColor(sign string) lipgloss.Style {
 	switch sign {
 	case "✓", "+":
 		return s.success
@@ -173,9 +174,9 @@ func (s Style) requirements(b *strings.Builder, margin, detailMargin string, lis
 	}
 	t, widths := t.fitted(s.width - len(margin))
 	for i, r := range list {
-		for _, line := range t.lines(t.rows[i], widths) {
+		for _, line := range t.rowLines(t.rows[i], widths) {
 			if rest, hasMark := strings.CutPrefix(line, r.Mark); hasMark {
-				line = s.mark(r.Mark).Render(r.Mark) + rest
+				line = s.symbolColor(r.Mark).Render(r.Mark) + rest
 			}
 			fmt.Fprintf(b, "%s%s\n", margin, line)
 		}
@@ -188,8 +189,8 @@ func (s Style) requirements(b *strings.Builder, margin, detailMargin string, lis
 // text returns the document in the text format.
 func (d *document) text(style Style) string {
 	var b strings.Builder
-	style.heading(&b, d.title, d.about, d.caveat)
-	for _, t := range d.tables {
+	style.heading(&b, d.title, d.header, d.caveat)
+	for _, t := range d.blocks {
 		t.blockText(&b, style)
 	}
 	return b.String()
@@ -204,7 +205,7 @@ const (
 // text writes the table to b with its caption, bars and footnotes. A table of numbers that is too wide continues in a
 // second table, which repeats the first column.
 func (t table) text(b *strings.Builder, style Style) {
-	if t.caption == nil && t.rows == nil && t.after == nil {
+	if t.caption == nil && t.rows == nil && t.footnotes == nil {
 		return
 	}
 	b.WriteString("\n")
@@ -215,16 +216,16 @@ func (t table) text(b *strings.Builder, style Style) {
 		indent = margin
 		nameColor = style.text
 	}
-	if t.plain {
+	if t.hideHeadInText {
 		t.head = nil // a plain table has no column headings in the text format
 	}
 	room := style.width - len(indent)
-	t, rest := t.split(room)
+	t, rest := t.splitColumns(room)
 	t, widths := t.fitted(room)
 
 	if strings.Join(t.head, "") != "" && len(t.rows) > 0 {
 		// Only the first line of headings that wrap is shown.
-		fmt.Fprintf(b, "%s%s\n", indent, style.head.Render(t.lines(t.head, widths)[0]))
+		fmt.Fprintf(b, "%s%s\n", indent, style.head.Render(t.rowLines(t.head, widths)[0]))
 	}
 	for i := range t.rows {
 		if t.remark != "" && i == t.remarkBefore {
@@ -235,7 +236,7 @@ func (t table) text(b *strings.Builder, style Style) {
 	if t.remark != "" && t.remarkBefore == len(t.rows) {
 		style.paragraph(b, indent, t.remark, style.dim)
 	}
-	for _, text := range t.after {
+	for _, text := range t.footnotes {
 		style.paragraph(b, indent, text, style.dim)
 	}
 	if rest != nil {
@@ -248,7 +249,7 @@ func (t table) text(b *strings.Builder, style Style) {
 func (t table) writeRow(b *strings.Builder, style Style, i int, widths []int, indent string, nameColor lipgloss.Style) {
 	row := t.rows[i]
 	isSubheading := len(row) == 1 && len(widths) > 1
-	for k, line := range t.lines(row, widths) {
+	for k, line := range t.rowLines(row, widths) {
 		isFirstLine := k == 0
 		afterName, hasName := strings.CutPrefix(line, row[0])
 		if isSubheading {
@@ -260,15 +261,15 @@ func (t table) writeRow(b *strings.Builder, style Style, i int, widths []int, in
 			// Bars start after the last column, and end one column before the right edge.
 			line = padRight(line, lineWidth(widths)+gap)
 			barWidth := style.width - len(indent) - textWidth(line) - 1
-			line += style.bars.Render(bar(t.bars[i], barWidth))
+			line += style.bars.Render(barText(t.bars[i], barWidth))
 		}
 		fmt.Fprintf(b, "%s%s\n", indent, strings.TrimRight(line, " "))
 	}
 }
 
-// split divides a table of numbers that is wider than room into the columns that fit and the rest. Both keep the first
-// column. If t fits, has at most two columns or has an explicit alignment, split returns t and nil.
-func (t table) split(room int) (first table, rest *table) {
+// splitColumns divides a table of numbers that is wider than room into the columns that fit and the rest. Both keep the
+// first column. If t fits, has at most two columns or has an explicit alignment, split returns t and nil.
+func (t table) splitColumns(room int) (first table, rest *table) {
 	columns := len(t.head)
 	if t.align != "" || columns <= 2 || lineWidth(t.widths()) <= room {
 		return t, nil
@@ -277,12 +278,12 @@ func (t table) split(room int) (first table, rest *table) {
 	for n > 2 && lineWidth(t.widths()[:n]) > room {
 		n--
 	}
-	more := t.columns(n, columns)
-	return t.columns(1, n), &more
+	more := t.selectColumns(n, columns)
+	return t.selectColumns(1, n), &more
 }
 
-// columns returns a table with the first column of t, followed by the columns with indexes in [from, to).
-func (t table) columns(from, to int) table {
+// selectColumns returns a table with the first column of t, followed by the columns with indexes in [from, to).
+func (t table) selectColumns(from, to int) table {
 	cut := func(row []string) []string {
 		n := len(row) // a subheading has fewer cells than the other rows
 		return append([]string{row[0]}, row[min(from, n):min(to, n)]...)
@@ -300,7 +301,7 @@ func (t table) columns(from, to int) table {
 //  1. While the last column is text that is too narrow to wrap, such as "line 12", it is dropped. Two columns remain.
 //  2. If the table is still too wide, the widest text column is narrowed, so that its cells wrap.
 func (t table) fitted(room int) (table, []int) {
-	t.align = t.aligned()
+	t.align = t.alignment()
 	widths := t.widths()
 	for len(widths) > 2 && lineWidth(widths) > room {
 		last := len(widths) - 1
@@ -325,7 +326,7 @@ func (t table) fitted(room int) (table, []int) {
 
 // widths returns the width of the widest cell in each column, including the heading.
 func (t table) widths() []int {
-	widths := make([]int, len(t.aligned()))
+	widths := make([]int, len(t.alignment()))
 	for _, row := range append([][]string{t.head}, t.rows...) {
 		for i, cell := range row {
 			widths[i] = max(widths[i], textWidth(cell))
@@ -343,8 +344,8 @@ func lineWidth(widths []int) int {
 	return sum
 }
 
-// lines aligns the cells of a row in columns of the given widths. It returns several lines if a cell has to wrap.
-func (t table) lines(row []string, widths []int) []string {
+// rowLines aligns the cells of a row in columns of the given widths. It returns several lines if a cell has to wrap.
+func (t table) rowLines(row []string, widths []int) []string {
 	var lines []string
 	start := 0 // where the current column starts
 	// A row may have fewer cells than there are columns, or more if fitted has dropped columns.

@@ -321,7 +321,7 @@ func TestCode(t *testing.T) {
 		"`<b>|\nc":     "`` `<b>\\| c ``",
 		"``x`y":        "``` ``x`y ```",
 	} {
-		if got := code(text); got != want {
+		if got := codeSpan(text); got != want {
 			t.Errorf("code(%q) = %s, want %s", text, got, want)
 		}
 	}
@@ -334,7 +334,7 @@ func TestBar(t *testing.T) {
 		want string
 	}{{1, "████"}, {0.5, "██"}, {0.53, "██▏"}, {1e-9, "▏"}, {0, ""}, {math.NaN(), ""}, {2, "████"}}
 	for _, test := range tests {
-		if got := bar(test.part, 4); got != test.want {
+		if got := barText(test.part, 4); got != test.want {
 			t.Errorf("bar(%g) = %q, want %q", test.part, got, test.want)
 		}
 	}

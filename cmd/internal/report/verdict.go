@@ -26,8 +26,8 @@ const (
 // A verdictWriter puts the values of one verdict into words.
 type verdictWriter struct {
 	*model.Verdict
-	target      *model.Target
-	approximate bool // at least one value written so far is marked as approximate
+	target             *model.Target
+	wroteApproximation bool // at least one value written so far is marked as approximate
 }
 
 // measured describes the value that the requirement was compared with, as in "43 min per month". amount is the number
@@ -60,7 +60,7 @@ func (w *verdictWriter) describe(v model.Value) (text, amount string) {
 	case v.Measure == model.Met && v.Method == model.Approximate:
 		amount = w.windowBounds(v)
 	case v.Measure.Unit() == moneyPerMonthUnit:
-		amount = w.withCurrency(w.write(v))
+		amount = w.withCurrency(w.formatValue(v))
 	default:
 		amount = w.distinctValue(v)
 	}
@@ -93,9 +93,9 @@ func (w *verdictWriter) withCurrency(amount string) string {
 	return strings.TrimSpace(amount + " " + w.target.Money.Currency)
 }
 
-// write formats a value for a sentence, and sets w.approximate if the text is marked as approximate.
-func (w *verdictWriter) write(v model.Value) string {
-	w.approximate = w.approximate || quantity.FormOf(v).IsApproximate()
+// formatValue formats a value for a sentence, and sets w.wroteApproximation if the text is marked as approximate.
+func (w *verdictWriter) formatValue(v model.Value) string {
+	w.wroteApproximation = w.wroteApproximation || quantity.FormOf(v).IsApproximate()
 	return valueText(v)
 }
 
@@ -175,12 +175,12 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 		bound = quantity.InNines(bound)
 		unit = " nines"
 	}
-	text := w.write(x)
+	text := w.formatValue(x)
 	switch {
 	case x.Method == model.Approximate && x.Bounded:
 		if extra := extraDigits(x, bound); extra > 0 {
 			text = quantity.Between(x, extra)
-			w.approximate = w.approximate || quantity.FormBetween(x, extra).IsApproximate()
+			w.wroteApproximation = w.wroteApproximation || quantity.FormBetween(x, extra).IsApproximate()
 		}
 	case x.Method == model.Exact && text == valueText(bound):
 		if longer, differs := distinctFrom(x, bound); differs {

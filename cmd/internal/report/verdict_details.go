@@ -48,6 +48,15 @@ func (w *verdictWriter) details() []string {
 // A conversion calculates an amount from a value x. complement is 1 - x with all its digits, if x is a probability.
 type conversion func(x, complement float64) float64
 
+// distanceFrom returns the conversion x - bound for values of the measure m.
+func distanceFrom(bound model.Value, m model.Measure) conversion {
+	if m.NearOne() && bound.Value > 0.5 {
+		// x - bound = (1 - bound) - (1 - x). Near 1, the right side has less rounding error.
+		return func(_, complement float64) float64 { return bound.Complement.Value - complement }
+	}
+	return func(x, _ float64) float64 { return x - bound.Value }
+}
+
 // shortfall returns a phrase that says by how much a requirement is missed, such as "12 min over the error budget".
 // The phrase is in the unit of the measure, with three exceptions. An availability is converted to yearly downtime, a
 // small risk is compared as a factor, and for a share of time windows the phrase only states the required share.
@@ -61,11 +70,7 @@ func (w *verdictWriter) shortfall() string {
 		return w.downtimeShortfall()
 	}
 	bound := w.threshold(m)
-	distance := func(x, _ float64) float64 { return x - bound.Value }
-	// Near 1, subtracting the complements gives the same distance with less rounding error.
-	if m.NearOne() && bound.Value > 0.5 {
-		distance = func(_, complement float64) float64 { return bound.Complement.Value - complement }
-	}
+	distance := distanceFrom(bound, m)
 	// direction chooses the words for the side of the threshold on which the requirement is missed.
 	direction := func(above, below string) string {
 		if q.AtLeast {
@@ -75,15 +80,15 @@ func (w *verdictWriter) shortfall() string {
 	}
 	switch m.Unit() {
 	case secondsPerYearUnit:
-		return w.derived(m, distance) + direction("over the error budget", "less than required")
+		return w.derivedText(m, distance) + direction("over the error budget", "less than required")
 	case secondsUnit:
-		return w.derived(m, distance) + direction("too long", "too short")
+		return w.derivedText(m, distance) + direction("too long", "too short")
 	case eventsPerYearUnit:
 		return w.derivedNumber(distance) + direction("too many", "too few") + " per year"
 	case outagesUnit:
 		return w.derivedNumber(distance) + direction("too many", "too few")
 	case moneyPerMonthUnit:
-		amount := w.withCurrency(w.derived(m, distance))
+		amount := w.withCurrency(w.derivedText(m, distance))
 		return amount + " per month" + direction("over the limit", "less than required")
 	}
 	// The remaining measures are probabilities.
@@ -117,8 +122,8 @@ func (w *verdictWriter) downtimeShortfall() string {
 	if asksForDowntime {
 		comparison = " less than required"
 	}
-	total := w.derived(model.Downtime, downtime)
-	return total + " of downtime per year, " + w.derived(model.Downtime, excess) + comparison
+	total := w.derivedText(model.Downtime, downtime)
+	return total + " of downtime per year, " + w.derivedText(model.Downtime, excess) + comparison
 }
 
 // riskShortfall compares a small risk with its limit as a factor, because their difference is too small to mean much.
@@ -159,19 +164,20 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 // derivedNumber applies convert to the verdict's value, and formats the absolute result as a plain number without a
 // unit. The text is marked as approximate unless the verdict's value is exact.
 func (w *verdictWriter) derivedNumber(convert conversion) string {
-	return w.derived(model.Outages, convert) // a count of outages is written as a plain number
+	const plainNumber = model.Outages // any measure would do whose values are written without a unit
+	return w.derivedText(plainNumber, convert)
 }
 
-// derived applies convert to the verdict's value, and formats the absolute result as a value of the measure formatAs.
-// The text is marked as approximate unless the verdict's value is exact.
-func (w *verdictWriter) derived(formatAs model.Measure, convert conversion) string {
+// derivedText applies convert to the verdict's value, and formats the absolute result as a value of the measure
+// formatAs. The text is marked as approximate unless the verdict's value is exact.
+func (w *verdictWriter) derivedText(formatAs model.Measure, convert conversion) string {
 	x := w.inUnitOfBound(*w.Value)
 	amount := model.Value{Measure: formatAs, Method: model.Exact, Value: math.Abs(convert(x.Value, x.Complement.Value))}
 	switch {
 	case x.Method == model.Exact:
-		return w.write(amount)
+		return w.formatValue(amount)
 	case x.Method == model.Simulated || !x.Bounded:
-		return "about " + w.write(amount)
+		return "about " + w.formatValue(amount)
 	}
 	// The lower bound of a value goes with the upper bound of its complement. The conversion may reverse their order.
 	low := math.Abs(convert(x.Low, x.Complement.High))
@@ -180,7 +186,7 @@ func (w *verdictWriter) derived(formatAs model.Measure, convert conversion) stri
 	amount.Bounded = true
 	amount.Low = min(low, high)
 	amount.High = max(low, high)
-	return w.write(amount)
+	return w.formatValue(amount)
 }
 
 // survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". Such a requirement

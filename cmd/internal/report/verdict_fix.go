@@ -161,7 +161,7 @@ func (f *fix) lines(scope string, width int) []string {
 	if f.Result == "" {
 		return []string{change}
 	}
-	return fill([]string{change, chart.Clean(f.outcome())}, " ", width)
+	return fillLines([]string{change, chart.Clean(f.outcome())}, " ", width)
 }
 
 // String returns the label, action and result of the fix on one line.

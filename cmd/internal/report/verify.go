@@ -74,9 +74,9 @@ func (r *Report) Disagreements() (all, approximate int) {
 	return all, approximate
 }
 
-// verified returns a table of calculated and simulated values for each result that was verified, followed by a
-// description of the simulation.
-func (r *Report) verified() (all []table) {
+// verificationBlocks returns a table of calculated and simulated values for each result that was verified, followed by
+// a description of the simulation.
+func (r *Report) verificationBlocks() (all []table) {
 	for _, res := range r.Results {
 		t := table{
 			caption: []string{res.label() + ": cross-check by simulation"},

@@ -29,7 +29,8 @@ func belongTogether(words []string, n int) bool {
 	before := words[n-1]
 	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open
 	// "≈" stays with the word after it, and "±" with the words on both sides.
-	besideMark := before == quantity.ApproxSign || before == quantity.SimulatedSign || words[n] == quantity.SimulatedSign
+	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign
+	besideMark := afterMark || words[n] == quantity.SimulatedSign
 	unitOfNumber := endsInDigit(before) && isUnit(words[n])
 	nextIsUnit := n+1 < len(words) && isUnit(words[n+1])
 	continuesDuration := isUnit(before) && endsInDigit(words[n]) && nextIsUnit // the "25" in "4 h 25 m"
