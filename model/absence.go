@@ -68,8 +68,8 @@ const (
 // A verbPhrase holds the singular and the plural form of the words between a subject and an object.
 type verbPhrase struct{ singular, plural string }
 
-// predicates has the verb for each kind of absence. noAnswer has none, because its note has a fixed wording.
-var predicates = [...]verbPhrase{
+// absenceVerbs has the verb for each kind of absence. noAnswer has none, because its note has a fixed wording.
+var absenceVerbs = [...]verbPhrase{
 	unknown:       {singular: "is unknown for", plural: "are unknown for"},
 	notCalculated: {singular: "was not calculated for", plural: "were not calculated for"},
 	notApplicable: {singular: "does not apply to", plural: "do not apply to"},
@@ -315,7 +315,7 @@ func consequence(a Absence, targets []string) string {
 	if a.Limit || len(names) == 0 {
 		return "There is no result for " + JoinNames(targets)
 	}
-	verb := predicates[reasons[a.Reason].kind]
+	verb := absenceVerbs[reasons[a.Reason].kind]
 	predicate := verb.singular
 	if len(names) > 1 {
 		predicate = verb.plural

@@ -21,25 +21,25 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	}
 	if startChance, failedState := c.startOf(i); startChance != nil && int(s[i]) == failedState {
 		s = slices.Clone(s)
-		c.move(s, i, upState) // it has started after all
+		c.movePart(s, i, upState) // it has started after all
 	}
 	// Collect the possible results in three lists, by what the slot was doing before the part took it.
 	var wasPromotingPart, wasFailingOver, wasRunning []Joint
 	for _, role := range c.Ties[i].Roles {
 		m := uint16(role.Member)
-		for _, p := range c.slotsOf[role.Group] {
-			if c.slotNode(p).Kind != Standby || !c.condition(s, p, m).Answers() {
+		for _, slot := range c.slotsOf[role.Group] {
+			if c.slotNode(slot).Kind != Standby || !c.memberCondition(s, slot, m).Answers() {
 				continue
 			}
-			before := c.slotState(s, p)
+			before := c.slotState(s, slot)
 			next := slices.Clone(s)
-			setHolder(c.slotState(next, p), running, m)
+			setHolder(c.slotState(next, slot), running, m)
 			switch {
 			case holdsCandidate(before) && before[candidateWord] == m:
 				wasPromotingPart = append(wasPromotingPart, next)
 			case before[phaseWord] != running:
 				wasFailingOver = append(wasFailingOver, next)
-			case !c.wouldFailBack(next, p):
+			case !c.wouldFailBack(next, slot):
 				wasRunning = append(wasRunning, next)
 			}
 		}
@@ -53,10 +53,10 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	return nil
 }
 
-// wouldFailBack reports whether a standby would at once begin to switch slot p back to a preferred member, in state s.
-// A slot is the role of one active member. Slot p must be in normal operation. s is not changed.
-func (c *Coupled) wouldFailBack(s Joint, p int) bool {
+// wouldFailBack reports whether a standby would at once begin to switch the slot back to a preferred member, in state
+// s. A slot is the role of one active member. The slot must be in normal operation. s is not changed.
+func (c *Coupled) wouldFailBack(s Joint, slot int) bool {
 	next := slices.Clone(s)
-	c.failBack(next, p)
-	return c.slotState(next, p)[phaseWord] == returning
+	c.failBackIfWanted(next, slot)
+	return c.slotState(next, slot)[phaseWord] == failingBack
 }

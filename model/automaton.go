@@ -206,19 +206,20 @@ func (a *Automaton) Renews() bool {
 func (s *System) Effective(own, dst []Condition) []Condition {
 	dst = append(dst[:0], own...)
 	for i := range s.Parts {
-		dst[i] = s.effective(own, i)
+		dst[i] = s.effectiveCondition(own, i)
 	}
 	return dst
 }
 
-// effective returns the condition of one part after its domains and causes are taken into account. See Effective.
-func (s *System) effective(own []Condition, part int) Condition {
+// effectiveCondition returns the condition of one part after its domains and causes are taken into account. See
+// Effective.
+func (s *System) effectiveCondition(own []Condition, part int) Condition {
 	var surroundings Surroundings
 	if place := s.Parts[part].Place; place != None {
-		surroundings.Add(Domain, s.effective(own, place))
+		surroundings.Add(Domain, s.effectiveCondition(own, place))
 	}
 	for _, cause := range s.Parts[part].Causes {
-		surroundings.Add(s.Parts[cause].Kind, s.effective(own, cause))
+		surroundings.Add(s.Parts[cause].Kind, s.effectiveCondition(own, cause))
 	}
 	return surroundings.Apply(own[part])
 }
@@ -246,8 +247,8 @@ type KindInfo = struct {
 	About   string    // what callers see during the failure, for the language reference
 }
 
-// ModeKinds describes each kind of failure that can follow `fails`, which is every kind but FailHang. Its length is part
-// of the released API. Use ModeKind.Info to look up any kind.
+// ModeKinds describes each kind of failure that can follow `fails`, which is every kind but FailHang. Its length is
+// part of the released API. Use ModeKind.Info to look up any kind.
 var ModeKinds = [...]KindInfo{
 	FailStop: {
 		Name:  "stop",

@@ -71,14 +71,14 @@ func (s *System) backlogs(work []int, rare float64, countRepairs bool) []backlog
 	}
 	maintenances := make([]Maintenance, len(work))
 	jobs := make([]maintenanceJob, len(work))
-	queues := s.crewQueues()
+	slowdowns := s.estimateCrewSlowdowns()
 	rareEach := rare / float64(len(work)) // each maintenance gets an equal share of the probability
 	utilization := 0.0                    // the share of the time in which a round is under way
 	for i, k := range work {
 		m := &s.Maintenances[k]
 		length := s.roundLength(m, rareEach)
 		if countRepairs && m.waitsForRepairs() {
-			length = s.withRepairs(length, s.awaitedParts(m), queues, rareEach)
+			length = s.withRepairs(length, s.awaitedParts(m), slowdowns, rareEach)
 		}
 		maintenances[i] = *m
 		jobs[i] = maintenanceJob{maintenance: k, every: m.Every, length: length}
@@ -180,14 +180,14 @@ func (s *System) awaitedParts(m *Maintenance) []int {
 
 // withRepairs returns the length of a maintenance round plus the time that the round waits while any of the given parts
 // is down. The argument rare is roughly the probability that the result is exceeded. The result is infinite if a part
-// is never repaired or has start dependencies. queues is the result of crewQueues.
-func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRow, rare float64) roundLength {
-	down, longestMean, bounded := s.repairLoad(parts, queues)
+// is never repaired or has start dependencies. slowdowns is the result of estimateCrewSlowdowns.
+func (s *System) withRepairs(length roundLength, parts []int, slowdowns crewSlowdowns, rare float64) roundLength {
+	down, longestMean, bounded := s.repairLoad(parts, slowdowns)
 	if !bounded {
 		return roundLength{usual: math.Inf(1)}
 	}
 	// A round meets a failure that begins during the round, or up to one repair time before it.
-	longest := s.longestRepairWait(parts, queues, length.usual+longestMean, rare)
+	longest := s.longestRepairWait(parts, slowdowns, length.usual+longestMean, rare)
 	// The number of parts that are down is roughly Poisson, so all are up for the share exp(-down) of the time. The
 	// round advances only then, which stretches both the work and a long wait.
 	stretch := math.Exp(down)
@@ -200,7 +200,7 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 
 // repairLoad returns the mean number of the given parts that are down, and the longest mean time for which one failure
 // keeps a part down. bounded is false if a part is never repaired or has start dependencies.
-func (s *System) repairLoad(parts []int, queues repairsInRow) (down, longestMean float64, bounded bool) {
+func (s *System) repairLoad(parts []int, slowdowns crewSlowdowns) (down, longestMean float64, bounded bool) {
 	for _, p := range parts {
 		if s.Parts[p].StartNeeds != nil { // it cannot restart until other nodes are up, which may take any time
 			return 0, 0, false
@@ -212,7 +212,7 @@ func (s *System) repairLoad(parts []int, queues repairsInRow) (down, longestMean
 			}
 			if m.Repair != nil {
 				// The time down per failure includes the wait for the crew and for its working hours.
-				mean := m.Shift.maxElapsed(queues.at(p) * m.Repair.Mean())
+				mean := m.Shift.maxElapsed(slowdowns.at(p) * m.Repair.Mean())
 				down += mean / m.Every.Mean()
 				longestMean = max(longestMean, mean)
 			}
@@ -223,12 +223,12 @@ func (s *System) repairLoad(parts []int, queues repairsInRow) (down, longestMean
 
 // longestRepairWait returns the longest time that a round may wait for one repair of the given parts. It ignores waits
 // whose probability is below rare. The round meets the failures that begin within a period of exposure seconds.
-func (s *System) longestRepairWait(parts []int, queues repairsInRow, exposure, rare float64) float64 {
+func (s *System) longestRepairWait(parts []int, slowdowns crewSlowdowns, exposure, rare float64) float64 {
 	longest := 0.0
 	for n, p := range parts {
 		modes := s.Parts[p].Modes
 		// A part that is identical to the previous part adds nothing.
-		if n > 0 && sameModes(modes, s.Parts[parts[n-1]].Modes) && queues.at(p) == queues.at(parts[n-1]) {
+		if n > 0 && sameModes(modes, s.Parts[parts[n-1]].Modes) && slowdowns.at(p) == slowdowns.at(parts[n-1]) {
 			continue
 		}
 		for i := range modes {
@@ -240,7 +240,7 @@ func (s *System) longestRepairWait(parts []int, queues repairsInRow, exposure, r
 			// exposure. Estimate that number as if all the parts had this failure mode.
 			meetChance := float64(len(parts)) * exposure / m.Every.Mean()
 			if meetChance > rare {
-				waitForCrew := (queues.at(p) - 1) * m.Repair.Mean()
+				waitForCrew := (slowdowns.at(p) - 1) * m.Repair.Mean()
 				// P(long wait) = meetChance * P(slow repair). So that is rare if P(slow repair) is rare/meetChance.
 				slowRepair := m.Repair.SurvivalQuantile(rare / meetChance)
 				longest = max(longest, m.Shift.maxElapsed(waitForCrew+slowRepair))
@@ -272,19 +272,20 @@ func (s *Shift) maxElapsed(length float64) float64 {
 	return longest
 }
 
-// repairsInRow holds, by part, how long a failure lasts if the part's crew is busy. The unit is the part's own mean
+// crewSlowdowns holds, by part, how long a failure lasts if the part's crew is busy. The unit is the part's own mean
 // repair time.
-type repairsInRow map[int]float64
+type crewSlowdowns map[int]float64
 
 // at returns how long a failure of the part lasts if its repair crew is busy, as a multiple of the part's own mean
 // repair time. It is at least 1, and is 1 for a part that never waits for a crew.
-func (r repairsInRow) at(part int) float64 { return max(1, r[part]) }
+func (r crewSlowdowns) at(part int) float64 { return max(1, r[part]) }
 
-// crewQueues estimates, for each part with a shared crew, how long a failure lasts if the crew is busy. A part waits
-// for the longest repair that its crew does, and for several such repairs as the crew's utilization approaches 1.
-// Each result is a multiple of the part's own longest mean repair time. Parts that never wait have no entry.
-func (s *System) crewQueues() repairsInRow {
-	queues := repairsInRow{}
+// estimateCrewSlowdowns estimates, for each part with a shared crew, how long a failure lasts if the crew is busy. A
+// part waits for the longest repair that its crew does, and for several such repairs as the crew's utilization
+// approaches 1. Each result is a multiple of the part's own longest mean repair time. Parts that never wait have no
+// entry.
+func (s *System) estimateCrewSlowdowns() crewSlowdowns {
+	slowdowns := crewSlowdowns{}
 	for k, crew := range s.Crews {
 		utilization := 0.0
 		longestRepair := 0.0                     // the longest mean repair time of all its parts
@@ -308,9 +309,9 @@ func (s *System) crewQueues() repairsInRow {
 		}
 		for n, p := range queue {
 			if ownRepair[n] > 0 {
-				queues[p] = 1 + repairsAhead*longestRepair/ownRepair[n] // its own repair plus the wait
+				slowdowns[p] = 1 + repairsAhead*longestRepair/ownRepair[n] // its own repair plus the wait
 			}
 		}
 	}
-	return queues
+	return slowdowns
 }

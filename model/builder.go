@@ -51,15 +51,15 @@ type Element struct {
 	node    int
 }
 
-// fail records an error for System to return.
-func (b *Builder) fail(format string, args ...any) {
+// recordError records an error for System to return.
+func (b *Builder) recordError(format string, args ...any) {
 	b.errs = append(b.errs, fmt.Errorf(format, args...))
 }
 
-// part adds a part and a leaf for it, and returns the leaf. It records an error if the name is empty or not unique.
-func (b *Builder) part(p Part) Element {
+// addPart adds a part and a leaf for it, and returns the leaf. It records an error if the name is empty or not unique.
+func (b *Builder) addPart(p Part) Element {
 	if p.Name == "" || b.names[p.Name] {
-		b.fail("%q: the name is empty or already in use", p.Name)
+		b.recordError("%q: the name is empty or already in use", p.Name)
 	}
 	if b.names == nil {
 		b.names = map[string]bool{}
@@ -69,11 +69,11 @@ func (b *Builder) part(p Part) Element {
 	n := NewNode(Leaf)
 	n.Part = len(b.system.Parts)
 	b.system.Parts = append(b.system.Parts, p)
-	return b.add(n)
+	return b.addNode(n)
 }
 
-// add appends a node to the system, and returns it as an Element.
-func (b *Builder) add(n Node) Element {
+// addNode appends a node to the system, and returns it as an Element.
+func (b *Builder) addNode(n Node) Element {
 	b.system.Nodes = append(b.system.Nodes, n)
 	return Element{builder: b, node: len(b.system.Nodes) - 1}
 }
@@ -85,15 +85,15 @@ func (b *Builder) Component(name string, modes ...Mode) Element {
 	for _, m := range modes {
 		lacksDetect := m.Kind.Hidden() && m.Detect == nil
 		if m.Every == nil || lacksDetect {
-			b.fail("%q: a failure mode must set Every, and also Detect if the failure is hidden", name)
+			b.recordError("%q: a failure mode must set Every, and also Detect if the failure is hidden", name)
 			return Element{}
 		}
 	}
-	return b.part(NewPart(name, modes...))
+	return b.addPart(NewPart(name, modes...))
 }
 
 // Static adds a component that has only a probability of being up.
-func (b *Builder) Static(name string, up Prob) Element { return b.part(NewStaticPart(name, up)) }
+func (b *Builder) Static(name string, up Prob) Element { return b.addPart(NewStaticPart(name, up)) }
 
 // Domain adds a failure domain. While it is down, so is everything that you Place in it. The modes have the same
 // requirements as for Component.
@@ -108,23 +108,23 @@ func (b *Builder) Domain(name string, modes ...Mode) Element {
 // Place puts components or other failure domains into a failure domain, in place of any domain that they were in. It
 // records an error for an element that is a gate or belongs to another Builder.
 func (b *Builder) Place(domain Element, holds ...Element) {
-	outer := b.parts("a domain", []Element{domain})
+	outer := b.partIndexes("a domain", []Element{domain})
 	if len(outer) == 0 { // domain is not valid, and the error is recorded
 		return
 	}
 	domainPart := outer[0]
-	for _, part := range b.parts(b.system.Parts[domainPart].Name, holds) {
+	for _, part := range b.partIndexes(b.system.Parts[domainPart].Name, holds) {
 		b.system.Parts[part].Place = domainPart
 	}
 }
 
-// nodes returns the node indexes of the elements. It skips an element of another builder, and records an error. owner
-// is the name with which that error begins.
-func (b *Builder) nodes(owner string, elements []Element) []int {
+// nodeIndexes returns the node indexes of the elements. It skips an element of another builder, and records an error.
+// owner is the name with which that error begins.
+func (b *Builder) nodeIndexes(owner string, elements []Element) []int {
 	var nodes []int
 	for _, e := range elements {
 		if e.builder != b {
-			b.fail("%q: an element was not created by this builder", owner)
+			b.recordError("%q: an element was not created by this builder", owner)
 			continue
 		}
 		nodes = append(nodes, e.node)
@@ -132,15 +132,15 @@ func (b *Builder) nodes(owner string, elements []Element) []int {
 	return nodes
 }
 
-// parts returns the part indexes of the elements. It skips an element that is not a part of this builder, and records
-// an error. owner is the name with which that error begins.
-func (b *Builder) parts(owner string, elements []Element) []int {
+// partIndexes returns the part indexes of the elements. It skips an element that is not a part of this builder, and
+// records an error. owner is the name with which that error begins.
+func (b *Builder) partIndexes(owner string, elements []Element) []int {
 	var parts []int
-	for _, node := range b.nodes(owner, elements) {
+	for _, node := range b.nodeIndexes(owner, elements) {
 		if n := &b.system.Nodes[node]; n.Kind == Leaf {
 			parts = append(parts, n.Part)
 		} else {
-			b.fail("%q: only components and domains are allowed here", owner)
+			b.recordError("%q: only components and domains are allowed here", owner)
 		}
 	}
 	return parts
@@ -159,7 +159,7 @@ func (b *Builder) AtLeast(k int, of ...Element) Element {
 // detects failures and fails over instantly and always succeeds.
 func (b *Builder) Gate(rule Node, children ...Element) Element {
 	n := rule
-	n.Children = b.nodes(rule.Name, children)
+	n.Children = b.nodeIndexes(rule.Name, children)
 	// Clear the fields that hold indexes, which the caller cannot know.
 	n.Uses = nil
 	n.Part = None
@@ -170,7 +170,7 @@ func (b *Builder) Gate(rule Node, children ...Element) Element {
 	if n.Kind == Standby {
 		n.Waiting = withDefaultFailover(n.Waiting)
 	}
-	return b.add(n)
+	return b.addNode(n)
 }
 
 // withDefaultFailover returns a copy of the failover settings of a standby, which may be nil. In the copy, times that
@@ -204,14 +204,14 @@ func (b *Builder) Uses(service Element, on ...Element) {
 // resolveDependencies returns the node of a service, and the node indexes of the elements that it is to depend on. If
 // service is not a service of this builder, it records an error and returns nil.
 func (b *Builder) resolveDependencies(service Element, on []Element) (*Node, []int) {
-	serviceNodes := b.nodes("a service", []Element{service})
+	serviceNodes := b.nodeIndexes("a service", []Element{service})
 	if len(serviceNodes) == 0 { // service is not valid, and the error is recorded
 		return nil, nil
 	}
 	n := &b.system.Nodes[serviceNodes[0]]
-	dependencies := b.nodes(n.Name, on)
+	dependencies := b.nodeIndexes(n.Name, on)
 	if n.Kind != Service {
-		b.fail("%q: dependencies can only be added to a service", n.Name)
+		b.recordError("%q: dependencies can only be added to a service", n.Name)
 		return nil, nil
 	}
 	return n, dependencies
@@ -219,12 +219,12 @@ func (b *Builder) resolveDependencies(service Element, on []Element) (*Node, []i
 
 // Crew adds a repair crew with size repairers, which the given parts share.
 func (b *Builder) Crew(name string, size int, repairs ...Element) {
-	b.system.Crews = append(b.system.Crews, Crew{Name: name, Size: size, Parts: b.parts(name, repairs)})
+	b.system.Crews = append(b.system.Crews, Crew{Name: name, Size: size, Parts: b.partIndexes(name, repairs)})
 }
 
 // Report makes an element a target with the given name, so that results are calculated for it.
 func (b *Builder) Report(name string, of Element) {
-	for _, node := range b.nodes(name, []Element{of}) {
+	for _, node := range b.nodeIndexes(name, []Element{of}) {
 		b.system.Targets = append(b.system.Targets, Target{Name: name, Kind: "system", Node: node})
 	}
 }

@@ -61,17 +61,9 @@ func MaintenanceEvent(name string, pos Pos) Event {
 // MaintenanceIn returns the Mode (failure mode) that has led to the given state of p's state machine, if that mode
 // represents maintenance at random times. Otherwise it returns nil.
 func (p *Part) MaintenanceIn(state int) *Mode {
-	if mode := p.modeOfState(state); mode != nil && mode.isMaintenance() {
-		return mode
-	}
-	return nil
-}
-
-// modeOfState returns the failure mode that leads to the given state of p's state machine. It returns nil for the up
-// state, and for a state whose mode is not listed in p.Modes.
-func (p *Part) modeOfState(state int) *Mode {
 	mode := p.Automaton.States[state].Mode
-	if mode == None || mode >= len(p.Modes) {
+	isListed := mode != None && mode < len(p.Modes) // a state can have a mode that p.Modes does not list
+	if !isListed || !p.Modes[mode].isMaintenance() {
 		return nil
 	}
 	return &p.Modes[mode]

@@ -31,36 +31,36 @@ type Coupled struct {
 	Ties  []Tie // by local index: the failure domain, crew and groups of each part
 	Risky bool  // some failures destroy copies of data with a probability between 0 and 1
 
-	parts       partIndex
-	plannedWork maintenanceIndex
-	startups    startupIndex
-	start       Joint       // the state at time 0
-	wordCount   int         // the length of a Joint
-	behaviour   []Part      // the parts with their real failures: System.Behaviour if set, else System.Parts
-	local       map[int]int // from an index of System.Parts to the local index
-	slots       []slot      // the slots of all groups
-	strikes     []strike    // the event streams of all shocks
+	partTables   partIndex
+	plannedWork  maintenanceIndex
+	startups     startupIndex
+	initialState Joint       // the state at time 0
+	wordCount    int         // the length of a Joint
+	behaviour    []Part      // the parts with their real failures: System.Behaviour if set, else System.Parts
+	localIndex   map[int]int // from an index of System.Parts to the local index
+	slots        []slotInfo  // the slots of all groups
+	strikes      []strike    // the event streams of all shocks
 
 	// By group.
 	slotsOf         [][]int // indexes of slots
 	members         [][]member
 	memberNumbers   [][]int       // 0, 1, ... for all its members
-	switchNeeds     [][]*stack    // for a standby: the nodes that must be up for a failover, with their dependencies
+	failoverNeeds   [][]*stack    // for a standby: the nodes that must be up for a failover, with their dependencies
 	suspicions      [][]suspicion // for a standby: the false positives about each member
 	sharesSpares    []bool        // some of its members also belong to other standbys
 	startsOnDemand  []bool        // some of its members can fail to start
-	countsTakeovers []bool        // it is a target, so its failovers are counted
+	countsFailovers []bool        // it is a target, so its failovers are counted
 
 	// reducedTimers has an entry for each standby that serves only some requests for a while after a failover. It is
 	// the local index of the part that times this "reduced service".
 	reducedTimers map[int]int
 
 	// By local index.
-	risks     [][]int  // the local indexes of the parts whose copies of data its failures may destroy
-	triggered [][]bool // for each failure mode: a shock or the calendar triggers it, and not its own clock
+	copiesAtRisk [][]int  // the local indexes of the parts whose copies of data its failures may destroy
+	isTriggered  [][]bool // for each failure mode: a shock or the calendar triggers it, and not its own clock
 
 	slotsCompete    bool // several slots can want the same member
-	groupsLinked    bool // the end of one slot's phase can cause further changes at the same moment
+	changesCascade  bool // the end of one slot's phase can cause further changes at the same moment
 	nothingRecovers bool // nothing is ever repaired, so a slot that finds no member never will
 }
 
@@ -82,7 +82,7 @@ type Membership struct {
 // Local returns the local index of a part, which is its position in c.Parts. part is an index of System.Parts. The
 // result is None if c.Parts does not have the part.
 func (c *Coupled) Local(part int) int {
-	if i, ok := c.local[part]; ok {
+	if i, ok := c.localIndex[part]; ok {
 		return i
 	}
 	return None
@@ -123,7 +123,7 @@ func couplings(s *System, targets []Target, inspections inspectionRule) []*Coupl
 		ties.tie(s.Queue(k))
 	}
 	for i := range s.Shocks {
-		struck := r.relevant(s.Shocks[i].Parts)
+		struck := r.onlyRelevant(s.Shocks[i].Parts)
 		actsLikeOwnFailure := len(struck) == 1 && s.Shocks[i].memoryless()
 		if !actsLikeOwnFailure {
 			ties.tie(struck)
@@ -131,25 +131,25 @@ func couplings(s *System, targets []Target, inspections inspectionRule) []*Coupl
 	}
 	for _, node := range groups {
 		parts := s.Around(node)
-		if timer := s.ReducedTimer(node); timer != None && r.parts[timer] {
+		if timer := s.ReducedTimer(node); timer != None && r.hasPart[timer] {
 			parts = append(parts, timer) // the part that times the reduced service after a failover
 		}
 		ties.tie(parts)
 	}
 	for _, part := range r.partList {
 		if s.Parts[part].StartNeeds != nil {
-			ties.tie(s.startSet(part))
+			ties.tie(s.partsDecidingStart(part))
 		}
 	}
 	ties.tieMaintenance(r, inspections)
 	for part := range s.Parts {
-		if copiesAtRisk := r.relevant(s.Parts[part].Risks); len(copiesAtRisk) > 0 {
+		if copiesAtRisk := r.onlyRelevant(s.Parts[part].Risks); len(copiesAtRisk) > 0 {
 			ties.tie(append(copiesAtRisk, part))
 		}
 	}
 	sets := setsOfParts(s, ties)
 	for _, c := range sets {
-		c.index(groups, targets)
+		c.buildIndexes(groups, targets)
 	}
 	return sets
 }
@@ -189,8 +189,8 @@ func (t partTies) tieMaintenance(r *relevance, inspections inspectionRule) {
 	t.tie(scheduled)
 
 	// Maintenance at random times couples the parts that it works on, if it has more than one.
-	for _, parts := range r.randomRounds() {
-		parts = r.relevant(parts)
+	for _, parts := range r.partsByRandomRound() {
+		parts = r.onlyRelevant(parts)
 		if len(parts) > 1 {
 			t.tie(r.withDomainsAndCauses(parts))
 		}
@@ -219,7 +219,7 @@ func setsOfParts(s *System, ties partTies) []*Coupled {
 // tracks the joint state of its parts over time.
 func Together(s *System, targets []Target) *Coupled {
 	c := &Coupled{System: s, Parts: s.Relevant(targets)}
-	c.index(newRelevance(s, targets).groups(), targets)
+	c.buildIndexes(newRelevance(s, targets).groups(), targets)
 	return c
 }
 
@@ -227,7 +227,7 @@ func Together(s *System, targets []Target) *Coupled {
 // domain. part is an index of s.Parts.
 func Alone(s *System, part int) *Coupled {
 	c := &Coupled{System: s, Parts: []int{part}}
-	c.index(nil, nil) // it has no groups and no targets
+	c.buildIndexes(nil, nil) // it has no groups and no targets
 	return c
 }
 
@@ -250,8 +250,9 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	// A crew with enough repairers has no effect. That may stop being true if Crew gets a new field, such as a priority.
-	// To be safe, the crew is kept if it sets a field that the solver and the simulator have not been reviewed for.
+	// A crew with enough repairers has no effect. That may stop being true if Crew gets a new field, such as a
+	// priority. To be safe, the crew is kept if it sets a field that the solver and the simulator have not been
+	// reviewed for.
 	enoughRepairers := len(parts) <= s.Crews[k].Size
 	if enoughRepairers && !setsUnreviewedField(&s.Crews[k]) {
 		return nil
@@ -308,16 +309,16 @@ func (s *System) appendPartsBelow(parts, nodes []int, seen map[int]bool) []int {
 	return parts
 }
 
-// index fills in all fields of c from System and Parts. Of the given group nodes, it adopts those whose members are in
-// the set. If a target is a standby, its failovers will be counted.
-func (c *Coupled) index(groups []int, targets []Target) {
+// buildIndexes fills in all fields of c from System and Parts. Of the given group nodes, it adopts those whose members
+// are in the set. If a target is a standby, its failovers will be counted.
+func (c *Coupled) buildIndexes(groups []int, targets []Target) {
 	c.behaviour = c.System.Behaviour
 	if c.behaviour == nil {
 		c.behaviour = c.System.Parts
 	}
-	c.local = make(map[int]int, len(c.Parts))
+	c.localIndex = make(map[int]int, len(c.Parts))
 	for i, p := range c.Parts {
-		c.local[p] = i
+		c.localIndex[p] = i
 	}
 	c.Ties = make([]Tie, len(c.Parts))
 	for i, p := range c.Parts {
@@ -335,7 +336,7 @@ func (c *Coupled) index(groups []int, targets []Target) {
 	c.indexOwnFailures()
 	c.nothingRecovers = c.neverRecovers()
 	c.layOutWords()
-	c.start = c.newStart()
+	c.initialState = c.newInitialState()
 }
 
 // indexCrews records the crews that repair parts of the set, and the crew and rank of each part. It ignores a crew
@@ -344,7 +345,7 @@ func (c *Coupled) indexCrews() {
 	for k := range c.System.Crews {
 		used := false
 		for rank, p := range c.System.Queue(k) {
-			if i, ok := c.local[p]; ok {
+			if i, ok := c.localIndex[p]; ok {
 				c.Ties[i].Crew = k
 				c.Ties[i].Rank = rank
 				used = true
@@ -359,11 +360,11 @@ func (c *Coupled) indexCrews() {
 // indexRisks records, for each part, the copies of data in the set that its failures may destroy. It sets c.Risky if
 // there are any.
 func (c *Coupled) indexRisks() {
-	c.risks = make([][]int, len(c.Parts))
+	c.copiesAtRisk = make([][]int, len(c.Parts))
 	for i, p := range c.Parts {
 		for _, holder := range c.System.Parts[p].Risks {
 			if k := c.Local(holder); k != None {
-				c.risks[i] = append(c.risks[i], k)
+				c.copiesAtRisk[i] = append(c.copiesAtRisk[i], k)
 				c.Risky = true
 			}
 		}
@@ -383,8 +384,8 @@ func (c *Coupled) neverRecovers() bool {
 		if c.System.Nodes[node].Kind != Standby || c.System.Stacked(node) { // Stacked: a standby of services
 			return false
 		}
-		hasFalsePositives := slices.ContainsFunc(c.suspicions[g], func(x suspicion) bool { return x.every != nil })
-		if c.startsOnDemand[g] || hasFalsePositives || len(c.switchNeeds[g]) > 0 {
+		hasFalsePositives := slices.ContainsFunc(c.suspicions[g], func(x suspicion) bool { return x.interval != nil })
+		if c.startsOnDemand[g] || hasFalsePositives || len(c.failoverNeeds[g]) > 0 {
 			return false
 		}
 	}
@@ -413,20 +414,20 @@ func (c *Coupled) indexGroups(groups []int, targets []Target) {
 			c.sharesSpares[r.Group] = true
 		}
 		c.slotsCompete = true
-		c.groupsLinked = true
+		c.changesCascade = true
 	}
-	c.countsTakeovers = make([]bool, len(c.Groups))
+	c.countsFailovers = make([]bool, len(c.Groups))
 	for _, t := range targets {
 		// StandbyOf returns None unless the target is a standby.
 		if g := slices.Index(c.Groups, c.System.StandbyOf(t)); g >= 0 {
-			c.countsTakeovers[g] = true
+			c.countsFailovers[g] = true
 		}
 	}
 }
 
 // indexMembers records the members of group g, and adds the group to the Roles of their parts. Call it for the groups
-// in order. A member that is a whole service has no part of its own, and sets c.groupsLinked. indexMembers also records
-// whether any member can fail to start.
+// in order. A member that is a whole service has no part of its own, and sets c.changesCascade. indexMembers also
+// records whether any member can fail to start.
 func (c *Coupled) indexMembers(g int) {
 	var members []member
 	var numbers []int
@@ -435,10 +436,10 @@ func (c *Coupled) indexMembers(g int) {
 		numbers = append(numbers, m)
 		if c.System.Nodes[child].Kind != Leaf { // the member is a whole service, called a stack
 			members = append(members, member{part: None, stack: c.newStack(child)})
-			c.groupsLinked = true
+			c.changesCascade = true
 			continue
 		}
-		i := c.local[c.System.Nodes[child].Part]
+		i := c.localIndex[c.System.Nodes[child].Part]
 		members = append(members, member{part: i})
 		c.Ties[i].Roles = append(c.Ties[i].Roles, Membership{Group: g, Member: m})
 		if starts, _ := c.startOf(i); starts != nil { // the member can fail to start
@@ -452,7 +453,7 @@ func (c *Coupled) indexMembers(g int) {
 
 // indexSlots creates the slots of group g: one for the leader of a quorum, or one for each active member of a standby.
 // For a standby it also records the false positives of its detectors, and what its failover depends on. It sets
-// c.slotsCompete and c.groupsLinked where the standby requires them. Call it for the groups in order, after
+// c.slotsCompete and c.changesCascade where the standby requires them. Call it for the groups in order, after
 // indexMembers.
 func (c *Coupled) indexSlots(g int) {
 	n := c.groupNode(g)
@@ -460,7 +461,7 @@ func (c *Coupled) indexSlots(g int) {
 	var needs []*stack
 	// Every group has one slot. A standby with K active members gets K-1 more.
 	slots := []int{len(c.slots)}
-	c.slots = append(c.slots, slot{group: g})
+	c.slots = append(c.slots, slotInfo{group: g})
 	if n.Kind == Standby {
 		suspicions = c.newSuspicions(n)
 		for _, node := range n.Waiting.Needs {
@@ -468,17 +469,17 @@ func (c *Coupled) indexSlots(g int) {
 		}
 		for k := 1; k < n.K; k++ {
 			slots = append(slots, len(c.slots))
-			c.slots = append(c.slots, slot{group: g, number: k})
+			c.slots = append(c.slots, slotInfo{group: g, number: k})
 			c.slotsCompete = true
 		}
 		// In these standbys, the end of one step of a failover can start another change at once, so the slots must
 		// react again.
 		failsBack := n.Waiting.Returns
 		if len(needs) > 0 || n.K > 1 || failsBack || c.startsOnDemand[g] {
-			c.groupsLinked = true
+			c.changesCascade = true
 		}
 	}
 	c.slotsOf = append(c.slotsOf, slots)
 	c.suspicions = append(c.suspicions, suspicions)
-	c.switchNeeds = append(c.switchNeeds, needs)
+	c.failoverNeeds = append(c.failoverNeeds, needs)
 }

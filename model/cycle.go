@@ -7,11 +7,11 @@ package model
 // An Evaluation e calculates the outcomes of requests (ok, wrong or no answer) in one state of the system. Its value
 // for a node holds the Shares of requests with each outcome.
 
-// cycle returns the outcome distribution of a node in the dependency cycle e.st.Components[component]. It averages over
-// the values of every coin (a per-request random variable) that can affect the cycle. With all coins fixed, each node
-// has a single outcome, which is the greatest fixed point of the cycle.
-func (e *Evaluation) cycle(component, node int) value {
-	if coin, open := e.openCoin(component); open {
+// valueInCycle returns the outcome distribution of a node in the dependency cycle e.structure.Components[component]. It
+// averages over the values of every coin (a per-request random variable) that can affect the cycle. With all coins
+// fixed, each node has a single outcome, which is the greatest fixed point of the cycle.
+func (e *Evaluation) valueInCycle(component, node int) value {
+	if coin, open := e.findUnfixedCoin(component); open {
 		return e.conditionOn(node, coin) // calls cycle again for each value of the coin
 	}
 	for n, o := range e.fixedPoint(component) {
@@ -20,20 +20,20 @@ func (e *Evaluation) cycle(component, node int) value {
 	return e.values[node]
 }
 
-// openCoin returns a node whose coin (its per-request random variable) is not fixed in e and can affect the dependency
-// cycle e.st.Components[component]. The node is in the cycle or among its dependencies.
-func (e *Evaluation) openCoin(component int) (owner int, found bool) {
-	for _, node := range e.st.Components[component] {
-		n := &e.st.System.Nodes[node]
-		_, drawn := e.drawnCoins[node]
-		if !drawn && e.hasCoin(node) {
+// findUnfixedCoin returns a node whose coin (its per-request random variable) is not fixed in e and can affect the
+// dependency cycle e.structure.Components[component]. The node is in the cycle or among its dependencies.
+func (e *Evaluation) findUnfixedCoin(component int) (owner int, found bool) {
+	for _, node := range e.structure.Components[component] {
+		n := &e.structure.System.Nodes[node]
+		_, drawn := e.fixedCoins[node]
+		if !drawn && e.hasRandomCoin(node) {
 			return node, true
 		}
 		for _, child := range n.Children {
-			if e.st.Component[child] == component { // in the cycle, so the outer loop visits it
+			if e.structure.Component[child] == component { // in the cycle, so the outer loop visits it
 				continue
 			}
-			if v := e.value(child); len(v.coins) > 0 { // the child's outcome depends on coins that are still random
+			if v := e.nodeValue(child); len(v.coins) > 0 { // the child's outcome depends on coins that are still random
 				return v.coins[0], true
 			}
 		}
@@ -44,19 +44,19 @@ func (e *Evaluation) openCoin(component int) (owner int, found bool) {
 // fixedPoint returns the outcome of each node in a dependency cycle. It starts with every service ok, and reevaluates
 // all services together until nothing changes. If that does not happen, it sets e.err to ErrUnsettled.
 func (e *Evaluation) fixedPoint(component int) map[int]Outcome {
-	nodes := e.st.Components[component]
+	nodes := e.structure.Components[component]
 	now := map[int]Outcome{} // the current outcome of each service; other nodes have no entry
 	for _, node := range nodes {
-		if e.st.System.Nodes[node].Kind == Service {
+		if e.structure.System.Nodes[node].Kind == Service {
 			now[node] = OK
 		}
 	}
-	for range e.st.Rounds() {
+	for range e.structure.Rounds() {
 		next := map[int]Outcome{}
 		changed := false
 		for _, node := range nodes {
 			if old, isService := now[node]; isService {
-				next[node] = e.step(component, node, now)
+				next[node] = e.stepOutcome(component, node, now)
 				changed = changed || next[node] != old
 			}
 		}
@@ -81,8 +81,9 @@ func (st *Structure) Rounds() int {
 	return 3*services + 1 // allow three changes for each service, and a last round that finds no change
 }
 
-// step returns the outcome of one node in a dependency cycle, assuming the given outcomes for the cycle's services.
-func (e *Evaluation) step(component, node int, services map[int]Outcome) Outcome {
+// stepOutcome returns the outcome of one node in a dependency cycle, assuming the given outcomes for the cycle's
+// services.
+func (e *Evaluation) stepOutcome(component, node int, services map[int]Outcome) Outcome {
 	outcome, _ := e.stepValue(component, node, services).Outcome() // all coins are fixed, so there is a single outcome
 	return outcome
 }
@@ -90,9 +91,9 @@ func (e *Evaluation) step(component, node int, services map[int]Outcome) Outcome
 // stepValue applies the rule of one node in a dependency cycle, assuming the given outcomes for the cycle's services.
 // Every cycle contains a service, so the recursion through the other nodes ends.
 func (e *Evaluation) stepValue(component, node int, services map[int]Outcome) value {
-	return e.node(node, func(child int) value {
-		if e.st.Component[child] != component { // the child is outside the cycle
-			return e.value(child)
+	return e.applyRule(node, func(child int) value {
+		if e.structure.Component[child] != component { // the child is outside the cycle
+			return e.nodeValue(child)
 		}
 		if outcome, isService := services[child]; isService {
 			return value{Shares: Always(outcome)}
@@ -104,11 +105,11 @@ func (e *Evaluation) stepValue(component, node int, services map[int]Outcome) va
 // withInnerNodes returns the outcomes of all nodes in a dependency cycle, given the outcomes of its services.
 func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map[int]Outcome {
 	all := map[int]Outcome{}
-	for _, node := range e.st.Components[component] {
+	for _, node := range e.structure.Components[component] {
 		if o, ok := services[node]; ok {
 			all[node] = o
 		} else {
-			all[node] = e.step(component, node, services)
+			all[node] = e.stepOutcome(component, node, services)
 		}
 	}
 	return all
@@ -118,48 +119,48 @@ func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map
 // must be fully working, with no fallback in use, no bad deploy live and no load shed. The error wraps ErrUnsettled if
 // a dependency cycle has no stable state.
 func (e *Evaluation) Full(node int) (bool, error) {
-	lossless := e.allDelivered() // calls that fail at random do not count as degradation
-	full := lossless.isFull(node)
+	lossless := e.withoutCallFailures() // calls that fail at random do not count as degradation
+	full := lossless.isFullyWorking(node)
 	return full, lossless.err
 }
 
-// isFull reports whether a node is neither down nor degraded, and caches the result. The node may be in a dependency
-// cycle.
-func (e *Evaluation) isFull(node int) bool {
-	if full, ok := e.full[node]; ok {
+// isFullyWorking reports whether a node is neither down nor degraded, and caches the result. The node may be in a
+// dependency cycle.
+func (e *Evaluation) isFullyWorking(node int) bool {
+	if full, ok := e.fullyWorking[node]; ok {
 		return full
 	}
-	if c := e.st.Component[node]; e.st.Cyclic(c) {
-		e.fullFixedPoint(c)
+	if c := e.structure.Component[node]; e.structure.Cyclic(c) {
+		e.markFullyWorkingInCycle(c)
 	} else {
-		e.full[node] = e.fullOf(node)
+		e.fullyWorking[node] = e.applyFullyWorkingRule(node)
 	}
-	return e.full[node]
+	return e.fullyWorking[node]
 }
 
-// fullFixedPoint records in e.full which nodes of a dependency cycle are fully working. It starts with all of them, and
-// removes nodes until nothing changes. The rule is monotone, so this finds the greatest fixed point.
-func (e *Evaluation) fullFixedPoint(component int) {
-	nodes := e.st.Components[component]
+// markFullyWorkingInCycle records in e.fullyWorking which nodes of a dependency cycle are fully working. It starts with
+// all of them, and removes nodes until nothing changes. The rule is monotone, so this finds the greatest fixed point.
+func (e *Evaluation) markFullyWorkingInCycle(component int) {
+	nodes := e.structure.Components[component]
 	for _, node := range nodes {
-		e.full[node] = true
+		e.fullyWorking[node] = true
 	}
 	for changed := true; changed; {
 		changed = false
 		for _, node := range nodes {
-			if e.full[node] && !e.fullOf(node) {
-				e.full[node] = false
+			if e.fullyWorking[node] && !e.applyFullyWorkingRule(node) {
+				e.fullyWorking[node] = false
 				changed = true
 			}
 		}
 	}
 }
 
-// countFull returns how many of the nodes are neither down nor degraded.
-func (e *Evaluation) countFull(nodes []int) int {
+// countFullyWorking returns how many of the nodes are neither down nor degraded.
+func (e *Evaluation) countFullyWorking(nodes []int) int {
 	full := 0
 	for _, node := range nodes {
-		if e.isFull(node) {
+		if e.isFullyWorking(node) {
 			full++
 		}
 	}

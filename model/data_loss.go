@@ -48,7 +48,7 @@ func (c *Coupled) lossBit(holder, part int) uint16 {
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
 	// s[i] is the state of part i. holders are the parts whose data it can destroy.
-	for i, holders := range c.risks {
+	for i, holders := range c.copiesAtRisk {
 		wasUp := s[i] == upState
 		isUp := next[i] == upState
 		switch {
@@ -71,7 +71,7 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 		return nil
 	}
 	var hits []Hit
-	for _, holder := range c.risks[i] {
+	for _, holder := range c.copiesAtRisk[i] {
 		hits = append(hits, Hit{Part: holder, Chance: chance, lossBit: c.lossBit(holder, i)})
 	}
 	return hits
@@ -83,14 +83,14 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
 	eachOutcome(groups, func(p float64, lost []Hit) {
 		next := slices.Clone(s)
-		c.lose(next, lost)
+		c.recordLosses(next, lost)
 		visit(p, next)
 	})
 }
 
-// lose records in s that the part of each hit in lost has lost its copy of the data. s is the joint state of the parts
-// of c.
-func (c *Coupled) lose(s Joint, lost []Hit) {
+// recordLosses records in s that the part of each hit in lost has lost its copy of the data. s is the joint state of
+// the parts of c.
+func (c *Coupled) recordLosses(s Joint, lost []Hit) {
 	for _, h := range lost {
 		*c.lossWord(s, h.Part) |= h.lossBit
 	}

@@ -33,7 +33,7 @@ func (r *relevance) addDelayingWork() bool {
 		for len(rounds) > 0 && r.isIrrelevantWork(rounds[len(rounds)-1].maintenance) {
 			rounds = rounds[:len(rounds)-1]
 		}
-		if d.changeResults(rounds) {
+		if d.affectResults(rounds) {
 			for _, round := range rounds {
 				delaying = append(delaying, round.maintenance)
 			}
@@ -48,7 +48,7 @@ func (r *relevance) addDelayingWork() bool {
 // isRelevantWork reports whether the maintenance with the given index is relevant to the targets. A maintenance has
 // auxiliary parts that represent its work. It is relevant if the first of them is.
 func (r *relevance) isRelevantWork(maintenance int) bool {
-	return r.parts[r.Maintenances[maintenance].firstWorkPart()]
+	return r.hasPart[r.Maintenances[maintenance].firstWorkPart()]
 }
 
 // isIrrelevantWork reports whether the maintenance with the given index is not relevant to the targets.
@@ -91,7 +91,7 @@ func (r *relevance) dependsOnTime() bool {
 		}
 	}
 	for _, part := range r.partList {
-		k := r.planned[part] // the maintenance whose work the part represents, or None
+		k := r.maintenanceOf[part] // the maintenance whose work the part represents, or None
 		isInspection := k != None && r.Maintenances[k].Inspects
 		hasRepairHours := r.Parts[part].Weekly()
 		if hasRepairHours || isInspection {
@@ -115,14 +115,14 @@ func (r *relevance) essentialParts() map[int]bool {
 	return essential
 }
 
-// changeResults reports whether the irrelevant maintenance rounds in a backlog change the targets' steady-state
+// affectResults reports whether the irrelevant maintenance rounds in a backlog change the targets' steady-state
 // measures by delaying the relevant rounds. The backlog must be empty or end with a relevant round.
 // They do if a relevant round comes after an irrelevant one, and any of these holds:
 //
 //   - The delay can make the relevant maintenance skip a round, or the results depend on the time.
 //   - The delay decides whether two rounds cause one outage or two.
 //   - The delay makes the round less likely to coincide with the failure of a redundant part.
-func (d *delays) changeResults(rounds backlog) bool {
+func (d *delays) affectResults(rounds backlog) bool {
 	var earlier earlierRounds
 	for i := range rounds {
 		round := &rounds[i]
@@ -182,7 +182,7 @@ func (d *delays) waitsForRelevant(maintenance int) bool {
 	waits, known := d.waitsCache[maintenance]
 	if !known {
 		awaited := d.awaitedParts(&d.Maintenances[maintenance])
-		waits = slices.ContainsFunc(awaited, func(p int) bool { return d.parts[p] })
+		waits = slices.ContainsFunc(awaited, func(p int) bool { return d.hasPart[p] })
 		d.waitsCache[maintenance] = waits
 	}
 	return waits
@@ -214,7 +214,7 @@ func (d *delays) mayCauseOutage(m *Maintenance) bool {
 
 // isRelevantPart reports whether an entry of Maintenance.Takes is relevant to the targets. An entry is None if its part
 // was left out of this system.
-func (d *delays) isRelevantPart(part int) bool { return part != None && d.parts[part] }
+func (d *delays) isRelevantPart(part int) bool { return part != None && d.hasPart[part] }
 
 // takesOnlyEssential reports whether each relevant part that m takes out is a single point of failure for all targets.
 func (d *delays) takesOnlyEssential(m *Maintenance) bool {

@@ -60,16 +60,16 @@ func (d *Detector) Judge(n *Network) Quality {
 	// A failure happens at a random point of a heartbeat period, and is detected when the next heartbeat times out.
 	q := Quality{Detection: dist.Uniform{Low: wait, High: wait + d.Heartbeat}}
 	if n.Timing == Asynchronous {
-		h := heartbeats{eta: d.Heartbeat, delta: d.Timeout, Network: n}
+		h := heartbeats{period: d.Heartbeat, timeout: d.Timeout, Network: n}
 		h.setFalsePositives(&q)
 	}
 	return q
 }
 
-// heartbeats describes a detector and its network, with the symbols of Chen, Toueg and Aguilera.
+// heartbeats describes a detector and its network.
 type heartbeats struct {
-	eta   float64 // seconds between two heartbeats
-	delta float64 // the timeout in seconds
+	period  float64 // seconds between two heartbeats; eta in the paper of Chen, Toueg and Aguilera
+	timeout float64 // seconds; delta in the paper
 	*Network
 }
 
@@ -86,42 +86,42 @@ func (d *Detector) Heard(n *Network) float64 {
 // setFalsePositives fills in the rate and duration of the detector's false positives in q. It leaves them 0 if false
 // positives are impossible or too rare to represent, or if no heartbeat ever arrives in time. Let
 //
-//	p(j, x) = loss + (1 - loss) P(delay > delta + x - j eta)
-//	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(delta / eta)
+//	p(j, x) = loss + (1 - loss) P(delay > timeout + x - j period)
+//	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(timeout / period)
 //
 // Then u(x) is the probability that, x seconds after the timeout of a heartbeat, neither it nor a later one has
 // arrived. Let heard be the result of Detector.Heard. Then
 //
-//	rate = heard u(0) / eta
-//	mean duration = (the integral of u from 0 to eta) / (heard u(0))
+//	rate = heard u(0) / period
+//	mean duration = (the integral of u over one period) / (heard u(0))
 func (h heartbeats) setFalsePositives(q *Quality) {
-	d := Detector{Heartbeat: h.eta, Timeout: h.delta}
+	d := Detector{Heartbeat: h.period, Timeout: h.timeout}
 	heard := d.Heard(h.Network)
-	logU0 := h.logU(0)
+	logU0 := h.logNoneArrived(0)
 	if math.IsInf(logU0, -1) || heard == 0 {
 		return
 	}
 	// Integrate u(x) / u(0), which does not underflow.
-	relative := func(x float64) float64 { return math.Exp(h.logU(x) - logU0) }
-	integral, absError := dist.Integrate(relative, 0, h.eta, h.breaks())
+	relative := func(x float64) float64 { return math.Exp(h.logNoneArrived(x) - logU0) }
+	integral, absError := dist.Integrate(relative, 0, h.period, h.breaks())
 	const leastRate = 1e-300 // per second; lower rates count as 0
-	q.Rate = heard * math.Exp(logU0) / h.eta
+	q.Rate = heard * math.Exp(logU0) / h.period
 	if q.Rate < leastRate {
 		q.Rate = 0
 		return
 	}
 	q.Lasting = integral / heard // the factor u(0) cancels
-	q.Wrong = math.Exp(logU0) * integral / h.eta
+	q.Wrong = math.Exp(logU0) * integral / h.period
 	q.Error = absError / integral
 }
 
-// logU returns the logarithm of the probability that, x seconds after the timeout of a heartbeat, neither it nor a
-// later heartbeat has arrived.
-func (h heartbeats) logU(x float64) float64 {
+// logNoneArrived returns the logarithm of the probability that, x seconds after the timeout of a heartbeat, neither it
+// nor a later heartbeat has arrived.
+func (h heartbeats) logNoneArrived(x float64) float64 {
 	sum := 0.0
 	// Heartbeat j was sent j periods after the one that has timed out.
-	for j := range int(math.Ceil(h.delta/h.eta)) + 1 {
-		sum += h.logNotArrived(h.delta + x - float64(j)*h.eta)
+	for j := range int(math.Ceil(h.timeout/h.period)) + 1 {
+		sum += h.logNotArrived(h.timeout + x - float64(j)*h.period)
 	}
 	return sum
 }
@@ -152,11 +152,11 @@ func (h heartbeats) breaks() []float64 {
 	}
 	var all []float64
 	for _, delay := range delays {
-		// A heartbeat has the age delta at its timeout, and each later one is a period younger. Find the first time x
-		// after the timeout at which one of them has an age equal to delay.
-		periodsLater := max(0, math.Ceil((h.delta-delay)/h.eta))
-		x := delay - h.delta + h.eta*periodsLater
-		if x > 0 && x < h.eta {
+		// A heartbeat has the age h.timeout when it times out, and each later one is a period younger. Find the first
+		// time x after the timeout at which one of them has an age equal to delay.
+		periodsLater := max(0, math.Ceil((h.timeout-delay)/h.period))
+		x := delay - h.timeout + h.period*periodsLater
+		if x > 0 && x < h.period {
 			all = append(all, x)
 		}
 	}

@@ -98,13 +98,13 @@ type beats struct{ mistakes, wrong []float64 }
 // of the paper by Chen, Toueg and Aguilera, and not the formulas.
 func simulate(h heartbeats, r *rand.Rand, batches, size int) beats {
 	var b beats
-	ahead := int(h.delta/h.eta) + 2 // later ones cannot come in time
+	ahead := int(h.timeout/h.period) + 2 // later ones cannot come in time
 	coming := make([]float64, ahead)
 	sent := 0
 	send := func() {
 		at := math.Inf(1)
 		if r.Float64() >= h.Loss.P {
-			at = float64(sent)*h.eta + h.Delay.Sample(r)
+			at = float64(sent)*h.period + h.Delay.Sample(r)
 		}
 		coming[sent%ahead] = at
 		sent++
@@ -116,7 +116,7 @@ func simulate(h heartbeats, r *rand.Rand, batches, size int) beats {
 			for sent < i+ahead {
 				send()
 			}
-			due := float64(i)*h.eta + h.delta
+			due := float64(i)*h.period + h.timeout
 			first := math.Inf(1)
 			for _, at := range coming {
 				first = min(first, at)
@@ -125,13 +125,13 @@ func simulate(h heartbeats, r *rand.Rand, batches, size int) beats {
 				if trusted {
 					mistakes++
 				}
-				wrong += min(first-due, h.eta)
+				wrong += min(first-due, h.period)
 			}
-			trusted = first < due+h.eta
+			trusted = first < due+h.period
 			coming[i%ahead] = math.Inf(1)
 			i++
 		}
-		duration := float64(size) * h.eta
+		duration := float64(size) * h.period
 		b.mistakes = append(b.mistakes, mistakes/duration)
 		b.wrong = append(b.wrong, wrong/duration)
 	}
@@ -163,7 +163,7 @@ func TestHeartbeats(t *testing.T) {
 		"longer than a period": dist.Exponential{MeanTime: 1.5},
 	} {
 		for _, delta := range []float64{0.8, 1, 1.6, 2.3} {
-			h := heartbeats{eta: 1, delta: delta, Network: &Network{Delay: law, Loss: ProbOf(0.1)}}
+			h := heartbeats{period: 1, timeout: delta, Network: &Network{Delay: law, Loss: ProbOf(0.1)}}
 			d := Detector{Heartbeat: 1, Timeout: delta}
 			q := d.Judge(h.Network)
 			b := simulate(h, rand.New(rand.NewPCG(7, uint64(10*delta))), 100, heartbeatsSimulated/100)

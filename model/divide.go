@@ -70,7 +70,7 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	}
 	slices.Sort(domains)
 	for _, set := range sets {
-		set.index(c.Groups, targets) // fills in the other fields
+		set.buildIndexes(c.Groups, targets) // fills in the other fields
 	}
 	return domains, sets
 }
@@ -88,7 +88,7 @@ func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
 	for i, part := range c.Parts {
 		if c.System.Parts[part].StartNeeds != nil { // other nodes must be up for the part to restart
 			root := ties.sets.Find(i)
-			around[root] = append(around[root], c.System.startSet(part)...)
+			around[root] = append(around[root], c.System.partsDecidingStart(part)...)
 		}
 	}
 	return around
@@ -149,7 +149,7 @@ func (c *Coupled) directTies(ignoredShocks []int) partTies {
 		maintained = slices.Concat(maintained, c.System.Maintenances[k].Slots, c.System.Maintenances[k].Takes)
 	}
 	ties.tie(c.localIndexes(maintained))
-	for _, parts := range c.System.randomRounds() { // the parts of each maintenance at random times
+	for _, parts := range c.System.partsByRandomRound() { // the parts of each maintenance at random times
 		ties.tie(c.localIndexes(parts))
 	}
 	for _, part := range c.Parts {
@@ -173,9 +173,10 @@ func (c *Coupled) localIndexes(parts []int) []int {
 	return indexes
 }
 
-// tieStartups ties each part that has start dependencies to the parts that decide when it is up (System.startSet). It
-// does the same for the timer of each cold start, which is a start without these dependencies. It ties them only to
-// parts that are already tied, so a plain failure domain can still be shared. ties holds local indexes.
+// tieStartups ties each part that has start dependencies to the parts that decide when it is up
+// (System.partsDecidingStart). It does the same for the timer of each cold start, which is a start without these
+// dependencies. It ties them only to parts that are already tied, so a plain failure domain can still be shared. ties
+// holds local indexes.
 func (c *Coupled) tieStartups(ties partTies) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {
@@ -183,7 +184,7 @@ func (c *Coupled) tieStartups(ties partTies) {
 	}
 	isUntied := func(i int) bool { return !ties.isTied[i] }
 	for _, i := range starting {
-		deciding := c.localIndexes(c.System.startSet(c.Parts[i]))
+		deciding := c.localIndexes(c.System.partsDecidingStart(c.Parts[i]))
 		ties.tie(slices.DeleteFunc(deciding, isUntied))
 	}
 }

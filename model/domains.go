@@ -67,16 +67,16 @@ func (x Surroundings) Apply(own Condition) Condition {
 	return own
 }
 
-// anyAround reports whether test is true for part i (a local index, that is, a position in c.Parts), or for any failure
-// domain in c that contains the part. It is false if i is None.
-func (c *Coupled) anyAround(i int, test func(i int) bool) bool {
+// anyInPartOrDomains reports whether test is true for part i (a local index, that is, a position in c.Parts), or for
+// any failure domain in c that contains the part. It is false if i is None.
+func (c *Coupled) anyInPartOrDomains(i int, test func(i int) bool) bool {
 	// Go outward along the Places. c.Ties[i].Place is the local index of the domain of part i.
 	for ; i != None; i = c.Ties[i].Place {
 		if test(i) {
 			return true
 		}
 		for _, cause := range c.System.Parts[c.Parts[i]].Causes {
-			if c.System.Parts[cause].Kind == Domain && c.anyAround(c.Local(cause), test) {
+			if c.System.Parts[cause].Kind == Domain && c.anyInPartOrDomains(c.Local(cause), test) {
 				return true
 			}
 		}

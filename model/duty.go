@@ -34,18 +34,18 @@ func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
 	for range c.members[g] {
 		duties = append(duties, Duty{Slot: None})
 	}
-	for position, p := range c.slotsOf[g] {
-		w := c.slotState(s, p)
-		duty := Duty{Slot: position, phase: w[phaseWord]}
-		if !holdsCandidate(w) { // candidateWord then holds the slot's position in the queue for spares
-			duty.turn = w[candidateWord]
+	for position, slot := range c.slotsOf[g] {
+		state := c.slotState(s, slot)
+		duty := Duty{Slot: position, phase: state[phaseWord]}
+		if !holdsCandidate(state) { // candidateWord then holds the slot's position in the queue for spares
+			duty.turn = state[candidateWord]
 		}
-		assignDuty(duties, w[memberWord], Active, duty)
-		if holdsCandidate(w) {
-			assignDuty(duties, w[candidateWord], Candidate, duty)
+		assignDuty(duties, state[memberWord], Active, duty)
+		if holdsCandidate(state) {
+			assignDuty(duties, state[candidateWord], Candidate, duty)
 		}
-		if !holdsMember(w) {
-			assignDuty(duties, w[formerWord], Former, duty)
+		if !holdsMember(state) {
+			assignDuty(duties, state[formerWord], Former, duty)
 		}
 	}
 	return duties

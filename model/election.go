@@ -11,32 +11,32 @@ import "slices"
 
 // The phases of the slot of an electing quorum.
 const (
-	led      = iota // the quorum has a leader
-	electing        // it has enough voters, and an election is under way
-	noQuorum        // it has too few voters
+	hasLeader = iota // the quorum has a leader
+	electing         // it has enough voters, and an election is under way
+	noQuorum         // it has too few voters
 )
 
-// voters lists the members of the quorum of slot p that answer with up-to-date state and can reach each other. wrong
+// voters lists the members of the quorum of the slot that answer with up-to-date state and can reach each other. wrong
 // is the number of them that answer wrongly. The slot is the place in the state s that records the quorum's leader.
-func (c *Coupled) voters(s Joint, p int) (members []int, wrong int) {
-	return c.appendVoters(nil, s, p)
+func (c *Coupled) voters(s Joint, slot int) (members []int, wrong int) {
+	return c.appendVoters(nil, s, slot)
 }
 
 // usualVoters is the initial capacity of a list of voters. A list of this size needs no heap allocation.
 const usualVoters = 16
 
-// appendVoters appends to members those members of the quorum of slot p that answer with up-to-date state in s and can
-// reach each other. wrong is the number of them that answer wrongly. The slot is the place in s that records the
+// appendVoters appends to members those members of the quorum of the slot that answer with up-to-date state in s and
+// can reach each other. wrong is the number of them that answer wrongly. The slot is the place in s that records the
 // quorum's leader.
-func (c *Coupled) appendVoters(members []int, s Joint, p int) (_ []int, wrong int) {
+func (c *Coupled) appendVoters(members []int, s Joint, slot int) (_ []int, wrong int) {
 	// Without a network, all members can reach each other. Otherwise only the largest connected set counts.
-	reached := c.memberNumbers[c.slots[p].group]
-	if n := c.slotNode(p); n.Over != nil {
-		reached = c.System.connectedMembers(n, func(part int) Condition { return c.Condition(s, c.local[part]) })
+	reached := c.memberNumbers[c.slots[slot].group]
+	if n := c.slotNode(slot); n.Over != nil {
+		reached = c.System.connectedMembers(n, func(part int) Condition { return c.Condition(s, c.localIndex[part]) })
 	}
-	all := c.slotMembers(p)
+	all := c.slotMembers(slot)
 	for _, m := range reached {
-		switch c.memberCondition(s, all[m]) {
+		switch c.conditionOfMember(s, all[m]) {
 		case Wrong:
 			wrong++
 			members = append(members, m)
@@ -47,34 +47,35 @@ func (c *Coupled) appendVoters(members []int, s Joint, p int) (_ []int, wrong in
 	return members, wrong
 }
 
-// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. p is
-// the quorum's slot, which is the place in s that records its leader. The quorum stops if it has too few voters. It
+// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. slot
+// is the quorum's slot, which is the place in s that records its leader. The quorum stops if it has too few voters. It
 // starts an election if it has regained enough voters or has lost its leader.
-func (c *Coupled) reactQuorum(s Joint, p int) {
-	w := c.slotState(s, p)
-	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
+func (c *Coupled) reactQuorum(s Joint, slot int) {
+	state := c.slotState(s, slot)
+	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, slot)
 	switch {
-	case len(voters) < c.slotNode(p).K: // K is the number of voters that the quorum needs
-		w[phaseWord] = noQuorum
-		w[memberWord] = unusedWord
-	case w[phaseWord] == noQuorum:
-		w[phaseWord] = electing
-	case w[phaseWord] == led && !slices.Contains(voters, int(w[memberWord])): // the leader is no longer a voter
-		w[phaseWord] = electing
-		w[memberWord] = unusedWord
+	case len(voters) < c.slotNode(slot).K: // K is the number of voters that the quorum needs
+		state[phaseWord] = noQuorum
+		state[memberWord] = unusedWord
+	case state[phaseWord] == noQuorum:
+		state[phaseWord] = electing
+	case state[phaseWord] == hasLeader && !slices.Contains(voters, int(state[memberWord])):
+		// The leader is no longer a voter.
+		state[phaseWord] = electing
+		state[memberWord] = unusedWord
 	}
 }
 
-// fireElection ends the leader election of a quorum in state s. p is the quorum's slot, which is the place in s that
+// fireElection ends the leader election of a quorum in state s. The slot is the place in s that
 // records its leader. Every voter is equally likely to win. fireElection calls visit once for each voter, with that
 // probability and a copy of s in which the voter leads.
-func (c *Coupled) fireElection(s Joint, p int, visit func(chance float64, next Joint)) {
-	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
+func (c *Coupled) fireElection(s Joint, slot int, visit func(chance float64, next Joint)) {
+	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, slot)
 	for _, m := range voters {
 		next := append(Joint(nil), s...) // a copy of s
-		w := c.slotState(next, p)
-		w[phaseWord] = led
-		w[memberWord] = uint16(m)
+		state := c.slotState(next, slot)
+		state[phaseWord] = hasLeader
+		state[memberWord] = uint16(m)
 		visit(1/float64(len(voters)), next)
 	}
 }

@@ -40,18 +40,18 @@ type Snapshot struct {
 // on the same coin, the evaluation conditions on each value of the coin in turn. So the result is exact for any
 // sharing, but the cost doubles with each shared coin that is random in the given state.
 type Evaluation struct {
-	st         *Structure
-	live       []int           // see Snapshot.Live
-	groups     []Outcome       // see Snapshot.Groups
-	active     [][]int         // see Snapshot.Active
-	lasted     map[int]float64 // see Snapshot.Lasted; set only in the base evaluation
-	effective  []Condition     // by part: its condition, including the effect of its domains and causes
-	drawnCoins map[int]int     // by node: the value at which its coin is fixed
-	base       *Evaluation     // the evaluation of the same state with no coin fixed
-	lossless   *Evaluation     // caches the result of allDelivered
-	values     map[int]value   // caches the results of value
-	full       map[int]bool    // caches the results of isFull
-	err        error
+	structure     *Structure
+	liveDeploys   []int           // see Snapshot.Live
+	groupOutcomes []Outcome       // see Snapshot.Groups
+	active        [][]int         // see Snapshot.Active
+	lasted        map[int]float64 // see Snapshot.Lasted; set only in the base evaluation
+	effective     []Condition     // by part: its condition, including the effect of its domains and causes
+	fixedCoins    map[int]int     // by node: the value at which its coin is fixed
+	base          *Evaluation     // the evaluation of the same state with no coin fixed
+	lossless      *Evaluation     // caches the result of withoutCallFailures
+	values        map[int]value   // caches the results of nodeValue
+	fullyWorking  map[int]bool    // caches the results of isFullyWorking
+	err           error
 }
 
 // The values of a coin that has only two. Evaluation.coinProbabilities says what they mean for each kind of node.
@@ -70,14 +70,14 @@ type value struct {
 // requests to each node succeeds, and caches the results.
 func (st *Structure) Evaluate(s Snapshot) *Evaluation {
 	e := &Evaluation{
-		st:        st,
-		live:      s.Live,
-		groups:    s.Groups,
-		active:    s.Active,
-		lasted:    s.Lasted,
-		effective: st.System.Effective(s.Conditions, nil),
-		values:    map[int]value{},
-		full:      map[int]bool{},
+		structure:     st,
+		liveDeploys:   s.Live,
+		groupOutcomes: s.Groups,
+		active:        s.Active,
+		lasted:        s.Lasted,
+		effective:     st.System.Effective(s.Conditions, nil),
+		values:        map[int]value{},
+		fullyWorking:  map[int]bool{},
 	}
 	e.base = e
 	return e
@@ -86,27 +86,27 @@ func (st *Structure) Evaluate(s Snapshot) *Evaluation {
 // Shares returns the outcome distribution of the requests to a node. The error wraps ErrUnsettled if a dependency cycle
 // has no stable state.
 func (e *Evaluation) Shares(node int) (Shares, error) {
-	v := e.value(node)
+	v := e.nodeValue(node)
 	return v.Shares, e.err
 }
 
 // Up reports whether at least the share t.UpAt of the requests to target t succeed, or all of them if t.UpAt is 0.
 // Calls that fail at random never count against it. The error is as for Shares.
 func (e *Evaluation) Up(t Target) (bool, error) {
-	lossless := e.allDelivered()
-	up := lossless.value(t.Node).Up(t.UpAt)
+	lossless := e.withoutCallFailures()
+	up := lossless.nodeValue(t.Node).Up(t.UpAt)
 	return up, lossless.err
 }
 
-// allDelivered returns an evaluation of the same state in which no call fails at random. It returns e itself if no call
-// can.
-func (e *Evaluation) allDelivered() *Evaluation {
+// withoutCallFailures returns an evaluation of the same state in which no call fails at random. It returns e itself if
+// no call can.
+func (e *Evaluation) withoutCallFailures() *Evaluation {
 	if e.lossless != nil {
 		return e.lossless
 	}
 	var randomCalls []int
-	for node := range e.st.System.Nodes {
-		if e.st.System.Nodes[node].Kind == Called && e.hasCoin(node) {
+	for node := range e.structure.System.Nodes {
+		if e.structure.System.Nodes[node].Kind == Called && e.hasRandomCoin(node) {
 			randomCalls = append(randomCalls, node)
 		}
 	}
@@ -117,9 +117,9 @@ func (e *Evaluation) allDelivered() *Evaluation {
 	// Fix the coin of each call at "the call gets through".
 	e.lossless = e.withCoin(randomCalls[0], coinYes)
 	for _, call := range randomCalls[1:] {
-		e.lossless.drawnCoins[call] = coinYes
+		e.lossless.fixedCoins[call] = coinYes
 	}
-	e.lossless.full = map[int]bool{}
+	e.lossless.fullyWorking = map[int]bool{}
 	return e.lossless
 }
 
@@ -127,16 +127,16 @@ func (e *Evaluation) allDelivered() *Evaluation {
 // variable, such as whether the request is a cache hit. coin is the node that owns it, and drawn is its value.
 func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 	g := &Evaluation{
-		st:         e.st,
-		live:       e.live,
-		groups:     e.groups,
-		active:     e.active,
-		effective:  e.effective,
-		drawnCoins: map[int]int{coin: drawn},
-		base:       e.base,
-		values:     map[int]value{},
+		structure:     e.structure,
+		liveDeploys:   e.liveDeploys,
+		groupOutcomes: e.groupOutcomes,
+		active:        e.active,
+		effective:     e.effective,
+		fixedCoins:    map[int]int{coin: drawn},
+		base:          e.base,
+		values:        map[int]value{},
 	}
-	maps.Copy(g.drawnCoins, e.drawnCoins)
+	maps.Copy(g.fixedCoins, e.fixedCoins)
 	return g
 }
 
@@ -146,12 +146,12 @@ func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 func (e *Evaluation) conditionOn(node, coin int) value {
 	var total Shares
 	coins := []int{coin}
-	for drawn, p := range e.coin(coin) { // p is the probability of the value drawn
+	for drawn, p := range e.coinProbabilities(coin) { // p is the probability of the value drawn
 		if p == 0 {
 			continue
 		}
 		conditioned := e.withCoin(coin, drawn)
-		v := conditioned.value(node)
+		v := conditioned.nodeValue(node)
 		total = total.plus(v.scaled(p))
 		coins = union(coins, v.coins)
 		e.err = errors.Join(e.err, conditioned.err)
@@ -159,16 +159,16 @@ func (e *Evaluation) conditionOn(node, coin int) value {
 	return value{Shares: total, coins: coins}
 }
 
-// value returns the outcome distribution of a node, and caches it. The node may be in a dependency cycle.
-func (e *Evaluation) value(node int) value {
+// nodeValue returns the outcome distribution of a node, and caches it. The node may be in a dependency cycle.
+func (e *Evaluation) nodeValue(node int) value {
 	if v, ok := e.values[node]; ok {
 		return v
 	}
 	var v value
-	if c := e.st.Component[node]; e.st.Cyclic(c) { // c is the node's strongly connected component
-		v = e.cycle(c, node)
+	if c := e.structure.Component[node]; e.structure.Cyclic(c) { // c is the node's strongly connected component
+		v = e.valueInCycle(c, node)
 	} else {
-		v = e.node(node, e.value) // applies the node's rule to the values of its children
+		v = e.applyRule(node, e.nodeValue) // applies the node's rule to the values of its children
 	}
 	e.values[node] = v
 	return v

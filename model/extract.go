@@ -33,10 +33,10 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	to.Stores = nil
 
 	x := extraction{
-		from:  s,
-		to:    &to,
-		parts: make(renumbering, len(parts)),
-		nodes: make(renumbering, len(nodes)),
+		original:  s,
+		subsystem: &to,
+		parts:     make(renumbering, len(parts)),
+		nodes:     make(renumbering, len(nodes)),
 	}
 	for i, p := range parts {
 		x.parts[p] = i
@@ -63,8 +63,8 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 
 // An extraction holds the state of one call of Extract.
 type extraction struct {
-	from, to     *System
-	parts, nodes renumbering
+	original, subsystem *System
+	parts, nodes        renumbering
 }
 
 // A renumbering maps the old index of each extracted part or node to its new index.
@@ -85,9 +85,9 @@ func (r renumbering) orNone(old int) int {
 	return None
 }
 
-// list converts indexes of parts or nodes in the full system to their indexes in the extracted subsystem. It drops
+// renumber converts indexes of parts or nodes in the full system to their indexes in the extracted subsystem. It drops
 // those that the subsystem leaves out.
-func (r renumbering) list(old []int) []int {
+func (r renumbering) renumber(old []int) []int {
 	var indexes []int
 	for _, i := range old {
 		if index, found := r[i]; found {
@@ -106,21 +106,21 @@ func (x *extraction) renumberParts(parts []Part) {
 			p.Place = x.parts[p.Place]
 		}
 		p.Owner = x.nodes.orNone(p.Owner)
-		p.Causes = x.parts.list(p.Causes)
-		p.StartNeeds = x.nodes.list(p.StartNeeds)
-		p.ColdStarts = x.parts.list(p.ColdStarts)
+		p.Causes = x.parts.renumber(p.Causes)
+		p.StartNeeds = x.nodes.renumber(p.StartNeeds)
+		p.ColdStarts = x.parts.renumber(p.ColdStarts)
 		// Risks lists the parts whose data a failure of p may destroy.
-		p.Risks = x.parts.list(p.Risks)
+		p.Risks = x.parts.renumber(p.Risks)
 	}
 }
 
-// renumberNodes makes the nodes of the extracted subsystem, x.to, refer to parts and nodes by their indexes in x.to,
-// instead of those in the full system. It also copies the Deploys of their services to x.to.
+// renumberNodes makes the nodes of the extracted subsystem, x.subsystem, refer to parts and nodes by their indexes in
+// x.subsystem, instead of those in the full system. It also copies the Deploys of their services to x.subsystem.
 func (x *extraction) renumberNodes() {
-	for i := range x.to.Nodes {
-		n := &x.to.Nodes[i]
-		n.Children = x.nodes.list(n.Children)
-		n.Uses = x.nodes.list(n.Uses)
+	for i := range x.subsystem.Nodes {
+		n := &x.subsystem.Nodes[i]
+		n.Children = x.nodes.renumber(n.Children)
+		n.Uses = x.nodes.renumber(n.Uses)
 		n.Loads = slices.Clone(n.Loads)
 		for k := range n.Loads {
 			// The Fronts of a load are nodes, such as caches, that answer some requests before they reach n.
@@ -142,10 +142,10 @@ func (x *extraction) renumberNodes() {
 		case n.Kind == Leaf:
 			n.Part = x.parts[n.Part]
 		case n.Kind == Service && n.Deploys != None:
-			deploys := x.from.Deploys[n.Deploys]
+			deploys := x.original.Deploys[n.Deploys]
 			deploys.Service = i
-			n.Deploys = len(x.to.Deploys)
-			x.to.Deploys = append(x.to.Deploys, deploys)
+			n.Deploys = len(x.subsystem.Deploys)
+			x.subsystem.Deploys = append(x.subsystem.Deploys, deploys)
 		}
 	}
 }
@@ -157,7 +157,7 @@ func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
 		return w
 	}
 	waiting := *w
-	waiting.Needs = x.nodes.list(w.Needs) // the nodes that a failover depends on
+	waiting.Needs = x.nodes.renumber(w.Needs) // the nodes that a failover depends on
 	// After a failover, a standby may serve only some requests until a timer ends. The timer is a part. If it is not
 	// extracted, then nothing in the subsystem depends on this reduced service, which is therefore dropped.
 	waiting.Reduced = nil
@@ -173,15 +173,15 @@ func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
 // nodes and links of a network that is not completely extracted. Only calls can use such a network, and they need just
 // its delay and loss.
 func (x *extraction) renumberNetworks() {
-	for i := range x.to.Networks {
-		net := &x.to.Networks[i]
+	for i := range x.subsystem.Networks {
+		net := &x.subsystem.Networks[i]
 		net.Partitions = nil
 		if slices.ContainsFunc(net.Leaves(), x.nodes.omits) {
 			net.Nodes = nil
 			net.Links = nil
 			continue
 		}
-		net.Nodes = x.nodes.list(net.Nodes)
+		net.Nodes = x.nodes.renumber(net.Nodes)
 		net.Links = slices.Clone(net.Links)
 		for k := range net.Links {
 			net.Links[k].Leaf = x.nodes[net.Links[k].Leaf]
@@ -196,42 +196,42 @@ func (x *extraction) renumberNetworks() {
 //   - A shock is reduced to its extracted parts, and dropped if it has none.
 //   - A maintenance is copied if the first of the auxiliary parts that represent its work (Slots) is extracted.
 func (x *extraction) copyCouplings() {
-	for k, crew := range x.from.Crews {
+	for k, crew := range x.original.Crews {
 		// A crew matters only if some parts may have to wait for it. Queue lists those parts, or returns nil.
-		queue := x.from.Queue(k)
+		queue := x.original.Queue(k)
 		if queue != nil && !slices.ContainsFunc(queue, x.parts.omits) {
-			crew.Parts = x.parts.list(queue)
-			x.to.Crews = append(x.to.Crews, crew)
+			crew.Parts = x.parts.renumber(queue)
+			x.subsystem.Crews = append(x.subsystem.Crews, crew)
 		}
 	}
-	for i := range x.from.Shocks {
-		shock := x.from.Shocks[i].Without(x.parts.omits)
+	for i := range x.original.Shocks {
+		shock := x.original.Shocks[i].Without(x.parts.omits)
 		if len(shock.Parts) > 0 {
-			shock.Parts = x.parts.list(shock.Parts)
-			x.to.Shocks = append(x.to.Shocks, shock)
+			shock.Parts = x.parts.renumber(shock.Parts)
+			x.subsystem.Shocks = append(x.subsystem.Shocks, shock)
 		}
 	}
-	for _, m := range x.from.Maintenances {
+	for _, m := range x.original.Maintenances {
 		// Takes lists the parts that m works on. Slots has an extra part for each of them, which represents the work.
 		if x.parts.omits(m.firstWorkPart()) {
 			continue
 		}
-		m.Slots = x.parts.list(m.Slots)
+		m.Slots = x.parts.renumber(m.Slots)
 		m.Takes = slices.Clone(m.Takes)
 		for i, p := range m.Takes {
 			m.Takes[i] = x.parts.orNone(p)
 		}
-		x.to.Maintenances = append(x.to.Maintenances, m)
+		x.subsystem.Maintenances = append(x.subsystem.Maintenances, m)
 	}
 }
 
 // copyStores copies the stores whose node is extracted, with new indexes.
 func (x *extraction) copyStores() {
-	for _, store := range x.from.Stores {
+	for _, store := range x.original.Stores {
 		if node, found := x.nodes[store.Node]; found {
 			store.Node = node
-			store.Parts = x.parts.list(store.Parts)
-			x.to.Stores = append(x.to.Stores, store)
+			store.Parts = x.parts.renumber(store.Parts)
+			x.subsystem.Stores = append(x.subsystem.Stores, store)
 		}
 	}
 }

@@ -240,121 +240,122 @@ func validShares(shares []Prob) bool {
 	return Prob{P: sum, Q: 0}.valid() // true if sum is 1 within rounding
 }
 
-// node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. valueOf returns the
-// distribution of a child. The receiver holds one state of the system.
+// applyRule returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. valueOf
+// returns the distribution of a child. The receiver holds one state of the system.
 //
 // A value holds the shares of requests with each outcome (OK, Wrong, or None for no answer), and lists the coins that
 // they depend on.
-func (e *Evaluation) node(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
+func (e *Evaluation) applyRule(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
 	// A standby or a quorum that elects a leader has a state of its own. That state is an input of the evaluation.
-	if e.st.System.Timed(node) {
-		if e.st.System.Stacked(node) {
-			return e.standbyOfStacks(node, of)
+	if e.structure.System.Timed(node) {
+		if e.structure.System.Stacked(node) {
+			return e.standbyOfStacks(node, valueOf)
 		}
-		return e.group(node)
+		return e.groupValue(node)
 	}
 	switch n.Kind {
 	case Leaf:
 		// The effective condition of a part includes the outages of its failure domains.
 		return value{Shares: Always(e.effective[n.Part].Outcome())}
 	case Series, Service:
-		return e.series(node, n.Children, of)
+		return e.seriesValue(node, n.Children, valueOf)
 	case AtLeast:
-		return e.atLeast(node, of)
+		return e.atLeastValue(node, valueOf)
 	case Standby: // a standby without a failover time; see System.Settled
-		return e.settledStandby(node, of)
+		return e.settledStandby(node, valueOf)
 	case Else:
-		return e.fallback(node, of)
+		return e.fallbackValue(node, valueOf)
 	case Mix:
-		return e.mix(node, of)
+		return e.mixValue(node, valueOf)
 	case Cached:
-		return e.cached(node, of)
+		return e.cacheGateValue(node, valueOf)
 	case Called:
-		return e.callValue(node, of)
+		return e.callValue(node, valueOf)
 	case Tolerant:
 		if n.HasTail() {
-			return e.prolonged(node, of)
+			return e.recoveryTailValue(node, valueOf)
 		}
-		return e.tolerated(node, of)
+		return e.toleratedValue(node, valueOf)
 	case Not:
-		v := of(n.Children[0])
+		v := valueOf(n.Children[0])
 		v.OK, v.None = v.None, v.OK
 		return v
 	case Pool, Quorum, Vote, BFT, Connected:
-		return e.group(node)
+		return e.groupValue(node)
 	}
 	panic(fmt.Sprintf("model: node kind %d has no rule", n.Kind))
 }
 
 // callValue returns the outcome distribution of a Called node: that of the callee, less the calls whose tries all fail.
-func (e *Evaluation) callValue(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
-	callee := of(n.Children[0])
+func (e *Evaluation) callValue(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
+	callee := valueOf(n.Children[0])
 	calleeAnswers := callee.None < 1 // otherwise it makes no difference whether the call gets through
-	through, coins := e.draw(node, e.st.System.Through(n.Call), calleeAnswers, callee.coins)
+	through, coins := e.coinChance(node, e.structure.System.Through(n.Call), calleeAnswers, callee.coins)
 	return value{Shares: inSeries(callee.Shares, Shares{OK: through.P, None: through.Q}), coins: coins}
 }
 
 // standbyOfStacks returns the outcome distribution of a standby whose members are whole services. A request needs all
 // the active members. It gets a wrong answer during a split brain, and no answer if no member is active.
-func (e *Evaluation) standbyOfStacks(node int, of func(int) value) value {
-	if e.groups[node] == WrongAnswer { // for such a standby, e.groups records only whether it has a split brain
+func (e *Evaluation) standbyOfStacks(node int, valueOf func(int) value) value {
+	hasSplitBrain := e.groupOutcomes[node] == WrongAnswer // for such a standby, the entry records nothing else
+	if hasSplitBrain {
 		return value{Shares: Always(WrongAnswer)}
 	}
 	var active []int
 	for _, m := range e.active[node] {
-		active = append(active, e.st.System.Nodes[node].Children[m])
+		active = append(active, e.structure.System.Nodes[node].Children[m])
 	}
 	if active == nil {
 		return value{Shares: Always(NoAnswer)}
 	}
-	return e.series(node, active, of)
+	return e.seriesValue(node, active, valueOf)
 }
 
-// fullOf reports whether a node is fully working, that is, neither down nor degraded. It asks isFull about the
-// dependencies.
+// applyFullyWorkingRule reports whether a node is fully working, that is, neither down nor degraded. It asks
+// isFullyWorking about the dependencies.
 //
 // A Series, Mix, Cached or Called node needs all its children to be fully working. An AtLeast needs K of them, and an
 // Else needs its first child. A Service needs all its hard and soft dependencies, and must be up, not overloaded and
 // without a live bad deploy. Any other node must answer all requests correctly, and not be overloaded.
-func (e *Evaluation) fullOf(node int) bool {
-	n := &e.st.System.Nodes[node]
+func (e *Evaluation) applyFullyWorkingRule(node int) bool {
+	n := &e.structure.System.Nodes[node]
 	switch n.Kind {
 	case Series, Mix, Cached, Called:
-		return e.countFull(n.Children) == len(n.Children)
+		return e.countFullyWorking(n.Children) == len(n.Children)
 	case AtLeast:
-		return e.countFull(n.Children) >= n.K
+		return e.countFullyWorking(n.Children) >= n.K
 	case Else:
-		return e.isFull(n.Children[0])
+		return e.isFullyWorking(n.Children[0])
 	case Service:
-		// e.live counts the bad deploys that have not been rolled back yet. Up reports whether at least the share UpAt
-		// of the requests succeeds.
-		noBadDeploy := n.Deploys == None || e.live[n.Deploys] == 0
+		// e.liveDeploys counts the bad deploys that have not been rolled back yet. Up reports whether at least the
+		// share UpAt of the requests succeeds.
+		noBadDeploy := n.Deploys == None || e.liveDeploys[n.Deploys] == 0
 		return noBadDeploy &&
-			e.value(node).Up(n.UpAt) &&
-			e.countFull(n.Children) == len(n.Children) &&
-			e.countFull(n.Uses) == len(n.Uses) &&
+			e.nodeValue(node).Up(n.UpAt) &&
+			e.countFullyWorking(n.Children) == len(n.Children) &&
+			e.countFullyWorking(n.Uses) == len(n.Uses) &&
 			!e.overloaded(node)
 	}
 	const allRequests = 1
-	return e.value(node).Up(allRequests) && !e.overloaded(node)
+	return e.nodeValue(node).Up(allRequests) && !e.overloaded(node)
 }
 
-// coin returns the probability of each value of a node's coin (its per-request random variable), or nil if its kind has
-// no coin. The value is the Outcome for a group, and the position of the child for a Mix. For the other kinds it is
-// coinNo or coinYes, and coinYes means:
+// coinProbabilities returns the probability of each value of a node's coin (its per-request random variable), or nil if
+// its kind has no coin. The value is the Outcome for a group, and the position of the child for a Mix. For the other
+// kinds it is coinNo or coinYes, and coinYes means:
 //
 //	Else      the fallback covers the request
 //	Cached    the request is a cache hit
 //	Called    the call gets through
 //	Service   the request is neither shed nor failed by a bad deploy
 //	Tolerant  the request is spared, or gets through the recovery tail
-func (e *Evaluation) coin(node int) []float64 {
-	n := &e.st.System.Nodes[node]
+func (e *Evaluation) coinProbabilities(node int) []float64 {
+	n := &e.structure.System.Nodes[node]
 	switch n.Kind {
 	case Pool, Quorum, Vote, BFT, Standby, Connected:
-		s := e.shares(node)
+		s := e.sharesAfterShedding(node)
 		return []float64{NoAnswer: s.None, WrongAnswer: s.Wrong, OK: s.OK}
 	case Else:
 		return yesOrNo(n.Covers)
@@ -362,11 +363,11 @@ func (e *Evaluation) coin(node int) []float64 {
 		if n.HasTail() {
 			return yesOrNo(e.passesTail(node))
 		}
-		return yesOrNo(e.spared(node))
+		return yesOrNo(e.sparedChance(node))
 	case Cached:
 		return yesOrNo(n.Hit)
 	case Called:
-		return yesOrNo(e.st.System.Through(n.Call))
+		return yesOrNo(e.structure.System.Through(n.Call))
 	case Mix:
 		p := make([]float64, len(n.Shares))
 		for i, share := range n.Shares {
@@ -374,7 +375,7 @@ func (e *Evaluation) coin(node int) []float64 {
 		}
 		return p
 	case Service:
-		kept := e.shares(node) // for a service, this covers only bad deploys and load shedding
+		kept := e.sharesAfterShedding(node) // for a service, this covers only bad deploys and load shedding
 		return yesOrNo(Prob{P: kept.OK, Q: kept.None})
 	}
 	return nil
@@ -383,17 +384,18 @@ func (e *Evaluation) coin(node int) []float64 {
 // yesOrNo returns the probability of each value of a coin that is coinYes with the probability p.
 func yesOrNo(p Prob) []float64 { return []float64{coinNo: p.Q, coinYes: p.P} }
 
-// hasCoin reports whether the node's coin (its per-request random variable) can take more than one value in this state.
-func (e *Evaluation) hasCoin(node int) bool {
-	return slices.ContainsFunc(e.coin(node), func(p float64) bool { return p > 0 && p < 1 })
+// hasRandomCoin reports whether the node's coin (its per-request random variable) can take more than one value in this
+// state.
+func (e *Evaluation) hasRandomCoin(node int) bool {
+	return slices.ContainsFunc(e.coinProbabilities(node), func(p float64) bool { return p > 0 && p < 1 })
 }
 
-// series returns the outcome distribution of a node that needs all the given children. For a service it includes bad
-// deploys and load shedding. valueOf returns the distribution of a child.
-func (e *Evaluation) series(node int, children []int, of func(int) value) value {
+// seriesValue returns the outcome distribution of a node that needs all the given children. For a service it includes
+// bad deploys and load shedding. valueOf returns the distribution of a child.
+func (e *Evaluation) seriesValue(node int, children []int, valueOf func(int) value) value {
 	total := value{Shares: Always(OK)}
 	for _, child := range children {
-		v := of(child)
+		v := valueOf(child)
 		if coin, shared := firstCommon(total.coins, v.coins); shared {
 			// The children are not independent. So evaluate the node for each value of the shared coin, and average.
 			return e.conditionOn(node, coin)
@@ -403,7 +405,7 @@ func (e *Evaluation) series(node int, children []int, of func(int) value) value 
 			return value{Shares: total.Shares}
 		}
 	}
-	if e.st.System.Nodes[node].Kind == Service {
+	if e.structure.System.Nodes[node].Kind == Service {
 		return e.afterDeploysAndShedding(node, total)
 	}
 	return total
@@ -422,11 +424,11 @@ func inSeries(a, b Shares) Shares {
 // afterDeploysAndShedding returns v, the outcome of a service's dependencies, less the requests that the service's live
 // bad deploys fail or that it sheds for lack of capacity.
 func (e *Evaluation) afterDeploysAndShedding(node int, v value) value {
-	kept := e.shares(node)
+	kept := e.sharesAfterShedding(node)
 	if kept.OK == 1 || v.None == 1 {
 		return v
 	}
-	if drawn, isFixed := e.drawnCoins[node]; isFixed {
+	if drawn, isFixed := e.fixedCoins[node]; isFixed {
 		kept = Always(NoAnswer)
 		if drawn == coinYes {
 			kept = Always(OK)
@@ -438,10 +440,10 @@ func (e *Evaluation) afterDeploysAndShedding(node int, v value) value {
 	return v
 }
 
-// atLeast returns the outcome distribution of a K-of-n node. A request gets no answer if fewer than K children answer.
-// Otherwise it gets a wrong answer if any child answers wrongly.
-func (e *Evaluation) atLeast(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
+// atLeastValue returns the outcome distribution of a K-of-n node. A request gets no answer if fewer than K children
+// answer. Otherwise it gets a wrong answer if any child answers wrongly.
+func (e *Evaluation) atLeastValue(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
 	// right[i] is the probability that exactly i of the children so far answer, all correctly. wrong[i] is the
 	// probability that exactly i answer, and at least one wrongly.
 	right := make([]float64, len(n.Children)+1)
@@ -449,7 +451,7 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	right[0] = 1
 	var coins []int
 	for seen, child := range n.Children {
-		v := of(child)
+		v := valueOf(child)
 		if coin, shared := firstCommon(coins, v.coins); shared {
 			return e.conditionOn(node, coin)
 		}
@@ -477,13 +479,13 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	return value{Shares: total, coins: coins}
 }
 
-// draw returns the probability that a node's two-valued coin (its per-request random variable) is coinYes. That is p,
-// unless this evaluation has fixed the coin.
+// coinChance returns the probability that a node's two-valued coin (its per-request random variable) is coinYes. That
+// is p, unless this evaluation has fixed the coin.
 //
 // coins lists the coins that the node's outcome depends on. matters says whether the node's own coin can change the
 // outcome. If it can and is still random, allCoins is coins with that coin added. Otherwise it is coins.
-func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (yes Prob, allCoins []int) {
-	if drawn, isFixed := e.drawnCoins[node]; isFixed {
+func (e *Evaluation) coinChance(node int, p Prob, matters bool, coins []int) (yes Prob, allCoins []int) {
+	if drawn, isFixed := e.fixedCoins[node]; isFixed {
 		if drawn == coinYes {
 			return Prob{P: 1}, coins
 		}
@@ -495,20 +497,20 @@ func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (yes Prob
 	return p, coins
 }
 
-// fallback returns the outcome distribution of an Else node. A request that gets no answer from the first child goes to
-// the second child with the probability Covers.
-func (e *Evaluation) fallback(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
-	first := of(n.Children[0])
+// fallbackValue returns the outcome distribution of an Else node. A request that gets no answer from the first child
+// goes to the second child with the probability Covers.
+func (e *Evaluation) fallbackValue(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
+	first := valueOf(n.Children[0])
 	if first.None == 0 {
 		return first
 	}
-	second := of(n.Children[1])
+	second := valueOf(n.Children[1])
 	if coin, shared := firstCommon(first.coins, second.coins); shared {
 		return e.conditionOn(node, coin)
 	}
 	fallbackAnswers := second.None < 1 // otherwise it makes no difference whether it covers the request
-	covered, coins := e.draw(node, n.Covers, fallbackAnswers, union(first.coins, second.coins))
+	covered, coins := e.coinChance(node, n.Covers, fallbackAnswers, union(first.coins, second.coins))
 	rest := second.scaled(first.None * covered.P) // the outcomes of the requests that go to the fallback
 	shares := Shares{
 		OK:    first.OK + rest.OK,
@@ -518,33 +520,33 @@ func (e *Evaluation) fallback(node int, of func(int) value) value {
 	return value{Shares: shares, coins: coins}
 }
 
-// cached returns the outcome distribution of a Cached node. A cache hit succeeds if the cache answers correctly. All
-// other requests get the outcome of the backend.
-func (e *Evaluation) cached(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
-	cache, behind := of(n.Children[0]), of(n.Children[1])
+// cacheGateValue returns the outcome distribution of a Cached node. A cache hit succeeds if the cache answers
+// correctly. All other requests get the outcome of the backend.
+func (e *Evaluation) cacheGateValue(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
+	cache, behind := valueOf(n.Children[0]), valueOf(n.Children[1])
 	if coin, shared := firstCommon(cache.coins, behind.coins); shared {
 		return e.conditionOn(node, coin)
 	}
 	hitCanHelp := cache.OK > 0 && behind.OK < 1 // the cache can succeed, and the backend can fail
-	hit, coins := e.draw(node, n.Hit, hitCanHelp, union(cache.coins, behind.coins))
+	hit, coins := e.coinChance(node, n.Hit, hitCanHelp, union(cache.coins, behind.coins))
 	// The backend gets the misses, and the hits that the cache does not answer correctly.
 	rest := behind.scaled(hit.Q + hit.P*(cache.Wrong+cache.None))
 	shares := Shares{OK: rest.OK + hit.P*cache.OK, Wrong: rest.Wrong, None: rest.None}
 	return value{Shares: shares, coins: coins}
 }
 
-// mix returns the outcome distribution of a Mix node: the average over its children, weighted by their Shares.
-func (e *Evaluation) mix(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
-	if drawn, ok := e.drawnCoins[node]; ok {
-		return of(n.Children[drawn])
+// mixValue returns the outcome distribution of a Mix node: the average over its children, weighted by their Shares.
+func (e *Evaluation) mixValue(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
+	if drawn, ok := e.fixedCoins[node]; ok {
+		return valueOf(n.Children[drawn])
 	}
 	var total value
 	var first Shares
 	random := false // the children do not all have the same certain outcome
 	for i, child := range n.Children {
-		v := of(child)
+		v := valueOf(child)
 		if i == 0 {
 			first = v.Shares
 		}
@@ -560,22 +562,23 @@ func (e *Evaluation) mix(node int, of func(int) value) value {
 	return total
 }
 
-// group returns the outcome distribution of a group of components, or of a Connected node. If requests can get
+// groupValue returns the outcome distribution of a group of components, or of a Connected node. If requests can get
 // different outcomes, the node owns a coin (a per-request random variable), which the result lists. If this
 // evaluation has fixed that coin, all requests get the fixed outcome instead.
-func (e *Evaluation) group(node int) value {
-	shares := e.shares(node)
+func (e *Evaluation) groupValue(node int) value {
+	shares := e.sharesAfterShedding(node)
 	if _, certain := shares.Outcome(); certain {
 		return value{Shares: shares}
 	}
-	if drawn, ok := e.drawnCoins[node]; ok {
+	if drawn, ok := e.fixedCoins[node]; ok {
 		return value{Shares: Always(Outcome(drawn))}
 	}
 	return value{Shares: shares, coins: []int{node}}
 }
 
-// seen returns the condition of a part as its callers see it, including the effect of its domains and causes.
-func (e *Evaluation) seen(part int) Condition { return e.effective[part] }
+// effectiveCondition returns the condition of a part as its callers see it, including the effect of its domains and
+// causes.
+func (e *Evaluation) effectiveCondition(part int) Condition { return e.effective[part] }
 
 // Group returns the outcome distribution of n, given the number of its members in each condition. n must be a Pool,
 // Vote, BFT or Connected node, or a Quorum without elections. Only a pool can give requests different outcomes.
@@ -585,12 +588,12 @@ func (e *Evaluation) seen(part int) Condition { return e.effective[part] }
 func (n *Node) Group(t Tally) Shares {
 	switch n.Kind {
 	case Pool:
-		return n.pool(t)
+		return n.poolShares(t)
 	case Quorum:
 		// Stale members answer with out-of-date state, so they do not count toward a quorum.
 		return Always(kOfN(t.Up+t.Wrong, t.Wrong, n.K))
 	case Vote:
-		return Always(n.vote(t))
+		return Always(n.voteOutcome(t))
 	case BFT:
 		return Always(byzantineAgreement(t))
 	case Connected:
@@ -614,9 +617,9 @@ func kOfN(answering, wrong, k int) Outcome {
 	return OK
 }
 
-// vote returns the outcome on which at least K members of a Vote node agree, or NoAnswer if there is none. Stale
+// voteOutcome returns the outcome on which at least K members of a Vote node agree, or NoAnswer if there is none. Stale
 // members count as correct. If both correct and wrong members reach K, the outcome is OK.
-func (n *Node) vote(t Tally) Outcome {
+func (n *Node) voteOutcome(t Tally) Outcome {
 	switch {
 	case t.Up+t.Stale >= n.K:
 		return OK
@@ -644,16 +647,17 @@ func byzantineAgreement(t Tally) Outcome {
 	return NoAnswer
 }
 
-// pool returns the outcome distribution of a Pool node. The load balancer spreads requests over the members that answer
-// and the members whose failure is undetected. A request tries at most Retry+1 different members and takes the first
-// answer. So it fails if all of them have undetected failures, which is a draw without replacement (hypergeometric).
-// All requests fail if fewer than K members answer.
-func (n *Node) pool(t Tally) Shares {
+// poolShares returns the outcome distribution of a Pool node. The load balancer spreads requests over the members that
+// answer and the members whose failure is undetected. A request tries at most Retry+1 different members and takes the
+// first answer. So it fails if all of them have undetected failures, which is a draw without replacement
+// (hypergeometric). All requests fail if fewer than K members answer.
+func (n *Node) poolShares(t Tally) Shares {
 	answering := t.Answering()
 	if answering < n.K || answering == 0 {
 		return Shares{None: 1}
 	}
-	// Multiply the probabilities that each try goes to a member with an undetected failure. t.Lost counts these members.
+	// Multiply the probabilities that each try goes to a member with an undetected failure. t.Lost counts these
+	// members.
 	none := 1.0
 	for i := range n.Retry + 1 {
 		none *= float64(t.Lost-i) / float64(answering+t.Lost-i)

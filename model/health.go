@@ -87,7 +87,7 @@ func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, down float64) {
 	// harmful is the time for which requests fail. For a hang it is less than the duration, because the last requests
 	// can wait until the member recovers.
-	harmful := f.Duration - h.shortening(f)
+	harmful := f.Duration - h.harmlessTail(f)
 	if f.Silent {
 		noticed = min(noticed, f.Noticed)
 	}
@@ -106,8 +106,8 @@ func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, dow
 }
 
 // trials follows a member that is ejected for the fault f. It gets one trial request each period, and returns at the
-// first trial that succeeds. Requests to it fail until the time harmful, and the group notices that at the time noticed.
-// back is the time at which it returns. All these times are in seconds since the failure.
+// first trial that succeeds. Requests to it fail until the time harmful, and the group notices that at the time
+// noticed. back is the time at which it returns. All these times are in seconds since the failure.
 //
 // trialTime is the harm of the failed trials, as equivalent seconds of undetected failure.
 func (h *Health) trials(f MemberFault, noticed, harmful float64) (back, trialTime float64) {
@@ -172,9 +172,9 @@ func (h *Health) trialPeriod(f MemberFault) float64 {
 // trial if requests are rarer than trials.
 func (h *Health) trialCost() float64 { return min(h.Gap, h.Eject) }
 
-// shortening returns how many seconds before its end the fault f stops failing requests. For a hang that is h.Wait(),
+// harmlessTail returns how many seconds before its end the fault f stops failing requests. For a hang that is h.Wait(),
 // because later requests wait until the member recovers. For any other fault it is 0.
-func (h *Health) shortening(f MemberFault) float64 {
+func (h *Health) harmlessTail(f MemberFault) float64 {
 	if f.Hang {
 		return h.Wait()
 	}

@@ -48,10 +48,10 @@ const negligibleShare = 1e-12
 // allFaultsShare is the share above which faults count as all the faults of their mode. It allows for rounding.
 const allFaultsShare = 1 - 1000*negligibleShare
 
-// ApplyHealth replaces the modes and the automaton of p by those that result from p.Health, and keeps the original modes
-// in p.Declared. crewed says whether a repair crew is responsible for p. triggered lists the indexes of the modes that
-// shocks trigger. A shock is an event that fails several parts at once. If triggered is not empty, each declared mode
-// keeps its index.
+// ApplyHealth replaces the modes and the automaton of p by those that result from p.Health, and keeps the original
+// modes in p.Declared. crewed says whether a repair crew is responsible for p. triggered lists the indexes of the modes
+// that shocks trigger. A shock is an event that fails several parts at once. If triggered is not empty, each declared
+// mode keeps its index.
 //
 // If a mode cannot be translated, ApplyHealth returns a *ModeError and leaves p unchanged.
 func (p *Part) ApplyHealth(crewed bool, triggered []int) error {
@@ -266,18 +266,18 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 		var lengthNodes []quadratureNode
 		switch {
 		case h.Eject > 0: // the result jumps at each trial request after the ejection
-			ejection := min(detection.Mean(), own.at) + h.shortening(f) - offset
+			ejection := min(detection.Mean(), own.at) + h.harmlessTail(f) - offset
 			lengthNodes = lengths.periodicNodes(ejection, h.trialPeriod(f), resolvedTrials(len(ownTimes)))
 		case f.Silent: // the fault lasts beyond its detection, so the result has no jump
 			lengthNodes = lengths.nodes()
 		default:
-			lengthNodes = lengths.nodes(detectionCuts(phases, h.shortening(f))...)
+			lengthNodes = lengths.nodes(detectionCuts(phases, h.harmlessTail(f))...)
 		}
 
 		for _, length := range lengthNodes {
 			f.Duration = offset + length.at
 			noticings := phaseNodes // the times at which the group notices the fault
-			harmful := f.Duration - h.shortening(f)
+			harmful := f.Duration - h.harmlessTail(f)
 			if !f.Silent && phases.surrounds(harmful) { // the phase of the check decides whether the fault is detected
 				noticings = phases.nodes(harmful)
 			}

@@ -15,9 +15,9 @@ func (c *Coupled) AppendHolders(dst []int, s Joint, g int) []int {
 	if c.Busy(s, g) {
 		return dst
 	}
-	for _, p := range c.slotsOf[g] {
+	for _, slot := range c.slotsOf[g] {
 		// The state of a slot is a few words of s, and memberWord is the position of its holder among them.
-		dst = append(dst, int(c.slotState(s, p)[memberWord]))
+		dst = append(dst, int(c.slotState(s, slot)[memberWord]))
 	}
 	return dst
 }
@@ -27,8 +27,8 @@ func (c *Coupled) AppendHolders(dst []int, s Joint, g int) []int {
 // one active member of a standby.
 func (c *Coupled) WithHolders(s Joint, g int, members []int) Joint {
 	next := slices.Clone(s)
-	for k, p := range c.slotsOf[g] {
-		c.slotState(next, p)[memberWord] = uint16(members[k])
+	for k, slot := range c.slotsOf[g] {
+		c.slotState(next, slot)[memberWord] = uint16(members[k])
 	}
 	return next
 }

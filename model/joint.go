@@ -56,7 +56,7 @@ type Running struct {
 
 // Start returns the state at time 0: everything is up, and the first member of each group is active or leads. If the
 // network cuts off the first member of a quorum, the first voter leads.
-func (c *Coupled) Start() Joint { return slices.Clone(c.start) }
+func (c *Coupled) Start() Joint { return slices.Clone(c.initialState) }
 
 // StartOn returns the state at time 0 with another member of standby g active.
 //
@@ -76,7 +76,7 @@ func (c *Coupled) layOutWords() {
 	}
 	c.plannedWork.firstWord = words
 	if len(c.Maintenances) > 0 {
-		words += turnWords + len(c.Maintenances) // the common words, and then one for each maintenance
+		words += commonMaintenanceWords + len(c.Maintenances) // the common words, and then one for each maintenance
 	}
 	c.startups.firstWord = words
 	if c.HasStartNeeds() {
@@ -85,16 +85,16 @@ func (c *Coupled) layOutWords() {
 	c.wordCount = words
 }
 
-// newStart builds the state at time 0; see Start. Call it after layOutWords.
-func (c *Coupled) newStart() Joint {
+// newInitialState builds the state at time 0; see Start. Call it after layOutWords.
+func (c *Coupled) newInitialState() Joint {
 	s := make(Joint, c.wordCount)
-	for p := range c.slots {
-		c.slotState(s, p)[memberWord] = uint16(c.slots[p].number)
+	for slot := range c.slots {
+		c.slotState(s, slot)[memberWord] = uint16(c.slots[slot].number)
 		// If the group is on a network (Over), its first member may be cut off. Then the first voter leads. A voter is
 		// a member that is up to date and can reach the others.
-		if c.slotNode(p).Over != nil {
-			if voters, _ := c.voters(s, p); len(voters) > 0 {
-				c.slotState(s, p)[memberWord] = uint16(voters[0])
+		if c.slotNode(slot).Over != nil {
+			if voters, _ := c.voters(s, slot); len(voters) > 0 {
+				c.slotState(s, slot)[memberWord] = uint16(voters[0])
 			}
 		}
 	}
@@ -106,11 +106,13 @@ func (c *Coupled) newStart() Joint {
 func (c *Coupled) automaton(i int) *Automaton { return &c.behaviour[c.Parts[i]].Automaton }
 
 // state returns the automaton state that part i, a local index, is in.
-func (c *Coupled) state(s Joint, i int) *State { return &c.parts.states[i][s[i]] }
+func (c *Coupled) state(s Joint, i int) *State { return &c.partTables.states[i][s[i]] }
 
 // Condition returns the condition of part i (a local index) in s, including the effect of its domains and causes. See
 // System.Effective.
-func (c *Coupled) Condition(s Joint, i int) Condition { return c.effective(c.parts.states, s, i) }
+func (c *Coupled) Condition(s Joint, i int) Condition {
+	return c.effectiveCondition(c.partTables.states, s, i)
+}
 
 // Seen returns the condition of part i (a local index) that the dependency graph should be evaluated with. It differs
 // from Condition only in a System.DataView, where it says whether the part still has its copy of the data.
@@ -118,12 +120,12 @@ func (c *Coupled) Seen(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 { // a failure has destroyed its copy
 		return Down
 	}
-	return c.effective(c.parts.seenStates, s, i)
+	return c.effectiveCondition(c.partTables.seenStates, s, i)
 }
 
-// effective returns the condition of part i in s, including the effect of its domains and causes. states holds the
-// automaton states of each part, by local index. A part that waits for a start dependency counts as Down itself.
-func (c *Coupled) effective(states [][]State, s Joint, i int) Condition {
+// effectiveCondition returns the condition of part i in s, including the effect of its domains and causes. states holds
+// the automaton states of each part, by local index. A part that waits for a start dependency counts as Down itself.
+func (c *Coupled) effectiveCondition(states [][]State, s Joint, i int) Condition {
 	own := states[i][s[i]].Condition
 	if c.isUndisturbed(s, i) {
 		return own
@@ -138,8 +140,8 @@ func (c *Coupled) effective(states [][]State, s Joint, i int) Condition {
 // automaton states of each part, by local index.
 func (c *Coupled) surroundings(states [][]State, s Joint, i int) Surroundings {
 	var surroundings Surroundings
-	for _, other := range c.parts.influences[i] {
-		surroundings.Add(other.kind, c.effective(states, s, other.part))
+	for _, other := range c.partTables.influences[i] {
+		surroundings.Add(other.kind, c.effectiveCondition(states, s, other.part))
 	}
 	return surroundings
 }
@@ -159,7 +161,7 @@ func (c *Coupled) Own(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 || c.Waits(s, i) {
 		return Down
 	}
-	return c.parts.seenStates[i][s[i]].Condition
+	return c.partTables.seenStates[i][s[i]].Condition
 }
 
 // clocksPerPart is the size of the range of clock numbers that is reserved for each part.
@@ -188,7 +190,7 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	isUp := s[i] == upState
 	for k, clock := range c.state(s, i).Clocks {
 		number := i*clocksPerPart + k
-		round := c.roundOf(i, clock.To)
+		round := c.randomRoundOf(i, clock.To)
 		if isUp && round != nil { // the clock begins maintenance at random times
 			if c.mayTakeOut(s, i, round) {
 				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
@@ -200,18 +202,18 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 		if isStartFailure || c.failedToStart(s, i) {
 			continue
 		}
-		failsOnlyWhileActive := clock.Running && !c.triggered[i][k]
+		failsOnlyWhileActive := clock.Running && !c.isTriggered[i][k]
 		if failsOnlyWhileActive && c.isSpare(s, i) { // the clock is paused
 			dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
 			continue
 		}
-		if isUp && c.triggered[i][k] { // a shock or the calendar triggers this failure
+		if isUp && c.isTriggered[i][k] { // a shock or the calendar triggers this failure
 			continue
 		}
 		if !isUp && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
 			continue
 		}
-		dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
+		dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.clockSpeed(s, i), Shift: clock.Shift})
 	}
 	return dst
 }
@@ -219,7 +221,7 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 // HasInitialClocks reports whether part i (a local index) is certain to have the same clocks (event timers) in state s
 // as at the start. It is much faster than AppendPartClocks, and is true for most parts that are up.
 func (c *Coupled) HasInitialClocks(s Joint, i int) bool {
-	return s[i] == upState && c.parts.ownFailures[i] && c.crewPosition(s, i) == notQueued
+	return s[i] == upState && c.partTables.failsIndependently[i] && c.crewPosition(s, i) == notQueued
 }
 
 // failuresDependOnOthers reports whether the clocks of part i (a local index) may depend on other parts or on a group
@@ -229,9 +231,9 @@ func (c *Coupled) failuresDependOnOthers(i int) bool {
 		return true
 	}
 	roles := c.Ties[i].Roles
-	for _, clock := range c.parts.states[i][upState].Clocks {
+	for _, clock := range c.partTables.states[i][upState].Clocks {
 		failsOnlyWhileActive := clock.Running && len(roles) > 0
-		if failsOnlyWhileActive || c.roundOf(i, clock.To) != nil {
+		if failsOnlyWhileActive || c.randomRoundOf(i, clock.To) != nil {
 			return true
 		}
 	}
@@ -248,12 +250,12 @@ func (c *Coupled) failuresDependOnOthers(i int) bool {
 // AppendGroupClocks appends to dst the clocks that Running lists after those of the parts. These are the clocks of the
 // groups and of the shocks. A clock is the timer of one event, such as a repair.
 func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
-	for p := range c.slots {
-		law, paused := c.slotClock(s, p)
+	for slot := range c.slots {
+		law, paused := c.slotClock(s, slot)
 		if paused {
-			dst = append(dst, Running{Clock: c.slotClockNumber(p), Law: law, Speed: 0})
+			dst = append(dst, Running{Clock: c.slotClockNumber(slot), Law: law, Speed: 0})
 		} else if law != nil {
-			dst = append(dst, Running{Clock: c.slotClockNumber(p), Law: law, Speed: 1})
+			dst = append(dst, Running{Clock: c.slotClockNumber(slot), Law: law, Speed: 1})
 		}
 	}
 	for k := range c.strikes {
@@ -265,10 +267,10 @@ func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 // isSpare reports whether part i (a local index) belongs to a group, but is not an active member in s.
 func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0 && !c.isActive(s, i) }
 
-// slotClockNumber returns the number of the clock (event timer) that ends each phase of slot p, such as a failover or
+// slotClockNumber returns the number of the clock (event timer) that ends each phase of the slot, such as a failover or
 // an election. A slot is the role of a quorum's leader, or of one active member of a standby. These numbers follow
 // those of the parts' clocks.
-func (c *Coupled) slotClockNumber(p int) int { return c.firstSlotClock() + p }
+func (c *Coupled) slotClockNumber(slot int) int { return c.firstSlotClock() + slot }
 
 // firstSlotClock returns the lowest clock number after those that are reserved for the parts.
 func (c *Coupled) firstSlotClock() int { return len(c.Parts) * clocksPerPart }
@@ -278,11 +280,11 @@ func (c *Coupled) firstStrikeClock() int { return c.firstSlotClock() + len(c.slo
 
 // standbySlotOfClock returns the slot of a standby that a clock belongs to, or None for any other clock.
 func (c *Coupled) standbySlotOfClock(clock int) int {
-	p := clock - c.firstSlotClock()
-	if p < 0 || p >= len(c.slots) || c.slotNode(p).Kind != Standby {
+	slot := clock - c.firstSlotClock()
+	if slot < 0 || slot >= len(c.slots) || c.slotNode(slot).Kind != Standby {
 		return None
 	}
-	return p
+	return slot
 }
 
 // Owner returns the part, group or shock that a clock (event timer) belongs to, as an index of c.Parts, c.Groups or
@@ -350,8 +352,8 @@ func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	case clock >= c.firstStrikeClock():
 		return true
 	}
-	if p := clock - c.firstSlotClock(); p >= 0 {
-		return c.slotState(s, p)[phaseWord] == c.slotState(next, p)[phaseWord]
+	if slot := clock - c.firstSlotClock(); slot >= 0 {
+		return c.slotState(s, slot)[phaseWord] == c.slotState(next, slot)[phaseWord]
 	}
 	i := clock / clocksPerPart
 	return s[i] == next[i]
@@ -363,10 +365,10 @@ func (c *Coupled) waitsForCrew(s Joint, i int) bool {
 	return position != notQueued && int(position) > c.System.Crews[c.Ties[i].Crew].Size
 }
 
-// speed returns the factor by which the clocks of part i (a local index) are slowed down in s. It is Waiting.Rate for a
-// healthy spare of a standby, 0 for a part that a start dependency blocks, and otherwise 1. A spare of several
+// clockSpeed returns the factor by which the clocks of part i (a local index) are slowed down in s. It is Waiting.Rate
+// for a healthy spare of a standby, 0 for a part that a start dependency blocks, and otherwise 1. A spare of several
 // standbys has the highest of their rates.
-func (c *Coupled) speed(s Joint, i int) float64 {
+func (c *Coupled) clockSpeed(s Joint, i int) float64 {
 	if c.HasStartNeeds() && c.Blocked(s, i) {
 		return 0
 	}
@@ -407,8 +409,8 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		c.Strike(s, groups, visit)
 		return
 	}
-	if p := clock - c.firstSlotClock(); p >= 0 {
-		c.endPhase(slices.Clone(s), p, func(chance float64, next Joint) {
+	if slot := clock - c.firstSlotClock(); slot >= 0 {
+		c.endPhase(slices.Clone(s), slot, func(chance float64, next Joint) {
 			c.reactToSlot(s, next)
 			visit(chance, next)
 		})
@@ -423,13 +425,13 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 	next := append(Joint(nil), s...)
 	i := clock / clocksPerPart
 	to := c.state(s, i).Clocks[clock%clocksPerPart].To
-	maintenanceBegins := s[i] == upState && c.roundOf(i, to) != nil // at random times
+	maintenanceBegins := s[i] == upState && c.randomRoundOf(i, to) != nil // at random times
 	if maintenanceBegins {
 		c.takeOut(next, i, to)
 	} else {
-		c.move(next, i, to)
-		c.react(s, next) // standbys and quorums begin their failovers and elections
-		maintenanceEnds := to == upState && c.roundOf(i, int(s[i])) != nil
+		c.movePart(next, i, to)
+		c.reactToChange(s, next) // standbys and quorums begin their failovers and elections
+		maintenanceEnds := to == upState && c.randomRoundOf(i, int(s[i])) != nil
 		if maintenanceEnds {
 			c.reinstateFirst(next, i)
 			c.endReducedService(s, next)
@@ -439,9 +441,9 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 	return next
 }
 
-// move puts part i (a local index) into state to of its automaton in s. The part leaves the queue of its repair crew,
-// and joins the end of that queue if the new state needs a repairer. The groups do not react.
-func (c *Coupled) move(s Joint, i, to int) {
+// movePart puts part i (a local index) into state to of its automaton in s. The part leaves the queue of its repair
+// crew, and joins the end of that queue if the new state needs a repairer. The groups do not react.
+func (c *Coupled) movePart(s Joint, i, to int) {
 	positions := c.crewPositions(s)
 	crew := c.Ties[i].Crew
 	if oldPosition := positions[i]; oldPosition != notQueued { // leave the queue, and let the parts behind move up
@@ -492,16 +494,16 @@ const (
 func (c *Coupled) Role(s Joint, i int) Role {
 	var role Role
 	for _, r := range c.Ties[i].Roles {
-		for _, p := range c.slotsOf[r.Group] {
-			w := c.slotState(s, p)
+		for _, slot := range c.slotsOf[r.Group] {
+			state := c.slotState(s, slot)
 			m := uint16(r.Member)
-			if c.hasActive(w, p) && w[memberWord] == m {
+			if c.hasActive(state, slot) && state[memberWord] == m {
 				role |= Active
 			}
-			if c.hasCandidate(w, p) && w[candidateWord] == m {
+			if c.hasCandidate(state, slot) && state[candidateWord] == m {
 				role |= Candidate
 			}
-			if c.hasFormer(w, p) && w[formerWord] == m {
+			if c.hasFormer(state, slot) && state[formerWord] == m {
 				role |= Former
 			}
 		}
@@ -523,38 +525,38 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 	}
 	for k, r := range c.Ties[i].Roles {
 		a, b := uint16(r.Member), uint16(c.Ties[j].Roles[k].Member) // the positions of i and j in this group
-		for _, p := range c.slotsOf[r.Group] {
-			w := c.slotState(s, p)
-			if c.hasActive(w, p) {
-				w[memberWord] = swapped(w[memberWord], a, b)
+		for _, slot := range c.slotsOf[r.Group] {
+			state := c.slotState(s, slot)
+			if c.hasActive(state, slot) {
+				state[memberWord] = swapped(state[memberWord], a, b)
 			}
-			if c.hasCandidate(w, p) {
-				w[candidateWord] = swapped(w[candidateWord], a, b)
+			if c.hasCandidate(state, slot) {
+				state[candidateWord] = swapped(state[candidateWord], a, b)
 			}
-			if c.hasFormer(w, p) {
-				w[formerWord] = swapped(w[formerWord], a, b)
+			if c.hasFormer(state, slot) {
+				state[formerWord] = swapped(state[formerWord], a, b)
 			}
 		}
 	}
 }
 
-// hasActive reports whether w[memberWord] refers to a member. w is the state of slot p, which is the role of a quorum's
-// leader or of one active member of a standby. The result is always true for a standby, and true for a quorum while it
-// has a leader.
-func (c *Coupled) hasActive(w Joint, p int) bool {
-	return c.slotNode(p).Kind == Standby || w[phaseWord] == led
+// hasActive reports whether state[memberWord] refers to a member. state holds the words of the slot, which is the role
+// of a quorum's leader or of one active member of a standby. The result is always true for a standby, and true for a
+// quorum while it has a leader.
+func (c *Coupled) hasActive(state Joint, slot int) bool {
+	return c.slotNode(slot).Kind == Standby || state[phaseWord] == hasLeader
 }
 
-// hasCandidate reports whether slot p belongs to a standby and is promoting a member. A slot is the role of one active
-// member or of a quorum's leader, and w is its state.
-func (c *Coupled) hasCandidate(w Joint, p int) bool {
-	return c.slotNode(p).Kind == Standby && holdsCandidate(w)
+// hasCandidate reports whether the slot belongs to a standby and is promoting a member. A slot is the role of one
+// active member or of a quorum's leader, and state holds its words.
+func (c *Coupled) hasCandidate(state Joint, slot int) bool {
+	return c.slotNode(slot).Kind == Standby && holdsCandidate(state)
 }
 
-// hasFormer reports whether slot p belongs to a standby and is vacant, so that w[formerWord] can hold the member that
-// was active before. A slot is the role of one active member or of a quorum's leader, and w is its state.
-func (c *Coupled) hasFormer(w Joint, p int) bool {
-	return c.slotNode(p).Kind == Standby && !holdsMember(w)
+// hasFormer reports whether the slot belongs to a standby and is vacant, so that state[formerWord] can hold the member
+// that was active before. A slot is the role of one active member or of a quorum's leader, and state holds its words.
+func (c *Coupled) hasFormer(state Joint, slot int) bool {
+	return c.slotNode(slot).Kind == Standby && !holdsMember(state)
 }
 
 // swapped returns b if m is a, a if m is b, and otherwise m.

@@ -130,46 +130,46 @@ func (s Shares) Shed(capacity, load float64) Shares {
 	return Shares{OK: s.OK * kept, Wrong: s.Wrong * kept, None: s.None + rejected}
 }
 
-// shares returns the outcome distribution of a group or service after load shedding. For a service it covers only bad
-// deploys and shedding, and not the dependencies. A node without Loads sheds nothing. Loads with a higher priority use
-// the capacity first.
-func (e *Evaluation) shares(node int) Shares {
-	n := &e.st.System.Nodes[node]
+// sharesAfterShedding returns the outcome distribution of a group or service after load shedding. For a service it
+// covers only bad deploys and shedding, and not the dependencies. A node without Loads sheds nothing. Loads with a
+// higher priority use the capacity first.
+func (e *Evaluation) sharesAfterShedding(node int) Shares {
+	n := &e.structure.System.Nodes[node]
 	s := e.sharesBeforeShedding(node)
 	if n.Loads == nil {
 		return s
 	}
 	// The load is an average over all requests. So it comes from the base evaluation, which has fixed none of the
 	// random choices of a single request.
-	frontShares := func(front int) Shares { return e.base.value(front).Shares }
-	capacity := e.st.System.Carries(n, e.seen)
+	frontShares := func(front int) Shares { return e.base.nodeValue(front).Shares }
+	capacity := e.structure.System.Carries(n, e.effectiveCondition)
 	if n.CapacityVaries() && e.active != nil { // e.active holds the active members of each standby, if they are known
-		capacity = e.st.System.ActiveCapacity(n, e.active[node])
+		capacity = e.structure.System.ActiveCapacity(n, e.active[node])
 	}
 	return s.ShedAfter(capacity, n.LoadAhead(frontShares), n.Load(frontShares))
 }
 
 // sharesBeforeShedding returns the outcome distribution of a group or service with unlimited capacity. A standby or
-// electing quorum gives every request the outcome in e.groups. Any other group is evaluated from the conditions of its
-// members. For a service, the result ignores the dependencies: a request succeeds unless it is hit by a live bad
+// electing quorum gives every request the outcome in e.groupOutcomes. Any other group is evaluated from the conditions
+// of its members. For a service, the result ignores the dependencies: a request succeeds unless it is hit by a live bad
 // deploy, which is one that has not been rolled back yet.
 func (e *Evaluation) sharesBeforeShedding(node int) Shares {
-	n := &e.st.System.Nodes[node]
+	n := &e.structure.System.Nodes[node]
 	switch {
-	case e.st.System.Timed(node): // a standby or an electing quorum
-		return Always(e.groups[node])
+	case e.structure.System.Timed(node): // a standby or an electing quorum
+		return Always(e.groupOutcomes[node])
 	case n.Kind != Service:
-		return n.Group(e.st.System.Tally(n, e.seen))
-	case n.Deploys == None || e.live[n.Deploys] == 0:
+		return n.Group(e.structure.System.Tally(n, e.effectiveCondition))
+	case n.Deploys == None || e.liveDeploys[n.Deploys] == 0:
 		return Always(OK)
 	}
-	hits := e.st.System.Deploys[n.Deploys].Hits // P is the share of requests that one bad deploy fails
-	live := float64(e.live[n.Deploys])
+	hits := e.structure.System.Deploys[n.Deploys].Hits // P is the share of requests that one bad deploy fails
+	live := float64(e.liveDeploys[n.Deploys])
 	// A request succeeds if it escapes each live deploy. None is 1 - OK, calculated without losing digits.
 	return Shares{OK: math.Pow(hits.Q, live), None: -math.Expm1(live * math.Log1p(-hits.P))}
 }
 
 // overloaded reports whether a group or service sheds requests.
 func (e *Evaluation) overloaded(node int) bool {
-	return e.st.System.Nodes[node].Loads != nil && e.shares(node) != e.sharesBeforeShedding(node)
+	return e.structure.System.Nodes[node].Loads != nil && e.sharesAfterShedding(node) != e.sharesBeforeShedding(node)
 }

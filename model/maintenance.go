@@ -36,7 +36,8 @@ type Maintenance struct {
 	Pos       Pos
 }
 
-// firstWorkPart returns the first of the parts that represent the work of m. A subsystem has either all or none of them.
+// firstWorkPart returns the first of the parts that represent the work of m. A subsystem has either all or none of
+// them.
 func (m *Maintenance) firstWorkPart() int { return m.Slots[0] }
 
 // onlyMode is the index of the single failure mode of a work part or a timer.
@@ -135,17 +136,17 @@ func gcd(a, b int64) int64 {
 // A maintenanceIndex describes the maintenances of a Coupled, and where their state is in a Joint.
 type maintenanceIndex struct {
 	Calendar
-	slots     [][]int // by maintenance: the local indexes of its PlannedWork parts
-	takes     [][]int // by maintenance: the local indexes of the parts that it works on; None if not in the Coupled
-	firstWord int     // the position in a Joint that the offsets below start from
+	workParts   [][]int // by maintenance: the local indexes of its PlannedWork parts
+	listedParts [][]int // by maintenance: the local indexes of the parts that it works on; None if not in the Coupled
+	firstWord   int     // the position in a Joint that the offsets below start from
 }
 
 // The offsets of the words that hold the state of the maintenances.
 const (
-	duesWord  = iota // the number of dues that have passed in this period; 0 only at the start
-	roundWord        // 1 plus the index of the maintenance whose round is under way, or noRound
-	takenWord        // the number of parts that this round has taken out so far
-	turnWords        // the number of words above; the queue of waiting rounds follows them (see roundQueue)
+	duesWord               = iota // the number of dues that have passed in this period; 0 only at the start
+	roundWord                     // 1 plus the index of the maintenance whose round is under way, or noRound
+	takenWord                     // the number of parts that this round has taken out so far
+	commonMaintenanceWords        // the number of words above; the roundQueue follows them
 )
 
 // noRound is the value of the word at roundWord while no round is under way.
@@ -164,12 +165,12 @@ func (c *Coupled) indexMaintenances() {
 			workParts = append(workParts, c.Local(workPart))
 			takes = append(takes, c.Local(m.Takes[i]))
 			if !m.Inspects {
-				c.triggered[c.Local(workPart)][onlyMode] = true
+				c.isTriggered[c.Local(workPart)][onlyMode] = true
 			}
 		}
 		c.Maintenances = append(c.Maintenances, k)
-		c.plannedWork.slots = append(c.plannedWork.slots, workParts)
-		c.plannedWork.takes = append(c.plannedWork.takes, takes)
+		c.plannedWork.workParts = append(c.plannedWork.workParts, workParts)
+		c.plannedWork.listedParts = append(c.plannedWork.listedParts, takes)
 		all = append(all, m)
 	}
 	if all != nil {
@@ -240,49 +241,49 @@ func (c *Coupled) PutBack(out Joint) Joint {
 		if !c.maintenance(k).Announced {
 			continue
 		}
-		for _, workPart := range c.plannedWork.slots[k] {
+		for _, workPart := range c.plannedWork.workParts[k] {
 			s[workPart] = upState
 		}
 	}
 	// Also undo announced maintenance that is modeled at random times, which is a state of the part itself.
 	for i := range c.Parts {
-		if round := c.roundOf(i, int(s[i])); round != nil && round.Announced {
+		if round := c.randomRoundOf(i, int(s[i])); round != nil && round.Announced {
 			s[i] = upState
 		}
 	}
 	if !slices.Equal(s, out) {
-		for p := range c.slots {
-			c.refill(out, s, p)
+		for slot := range c.slots {
+			c.refillSlot(out, s, slot)
 		}
 	}
 	return s
 }
 
-// refill gives slot p a member in s, without a failover or an election, if the slot was vacant only because of
+// refillSlot gives the slot a member in s, without a failover or an election, if the slot was vacant only because of
 // maintenance. out is the state with the maintenance, and s is the same state with the maintenance undone. A slot is
 // the role of a quorum's leader or of one active member of a standby.
-func (c *Coupled) refill(out, s Joint, p int) {
-	w := c.slotState(s, p)
-	if c.slotNode(p).Kind == Quorum {
-		voters, _ := c.voters(s, p) // the members that are up to date and can reach each other; K are needed
-		if w[phaseWord] == noQuorum && len(voters) >= c.slotNode(p).K {
-			w[phaseWord] = led
-			w[memberWord] = uint16(voters[0])
+func (c *Coupled) refillSlot(out, s Joint, slot int) {
+	state := c.slotState(s, slot)
+	if c.slotNode(slot).Kind == Quorum {
+		voters, _ := c.voters(s, slot) // the members that are up to date and can reach each other; K are needed
+		if state[phaseWord] == noQuorum && len(voters) >= c.slotNode(slot).K {
+			state[phaseWord] = hasLeader
+			state[memberWord] = uint16(voters[0])
 		}
 		return
 	}
-	lacksMember := w[phaseWord] == waiting || w[phaseWord] == pending
-	if !lacksMember || !c.canSwitch(s, p) {
+	lacksMember := state[phaseWord] == vacant || state[phaseWord] == awaitingMember
+	if !lacksMember || !c.failoverNeedsAreUp(s, slot) {
 		return
 	}
-	for m := range uint16(len(c.slotMembers(p))) {
+	for m := range uint16(len(c.slotMembers(slot))) {
 		// The member must answer, and no other slot may have it.
-		if !c.condition(s, p, m).Answers() || c.isTaken(s, p, m) {
+		if !c.memberCondition(s, slot, m).Answers() || c.isTaken(s, slot, m) {
 			continue
 		}
-		blockedByMaintenance := !c.condition(out, p, m).Answers() || !c.canSwitch(out, p)
+		blockedByMaintenance := !c.memberCondition(out, slot, m).Answers() || !c.failoverNeedsAreUp(out, slot)
 		if blockedByMaintenance {
-			setHolder(w, running, m)
+			setHolder(state, running, m)
 			return
 		}
 	}
@@ -291,7 +292,7 @@ func (c *Coupled) refill(out, s Joint, p int) {
 // roundQueue returns the words of s that hold the queue of waiting rounds. Word k is the position of maintenance k in
 // the queue, counted from 1, or notQueued.
 func (c *Coupled) roundQueue(s Joint) Joint {
-	start := c.plannedWork.firstWord + turnWords
+	start := c.plannedWork.firstWord + commonMaintenanceWords
 	return s[start : start+len(c.Maintenances)]
 }
 
@@ -316,18 +317,18 @@ func (c *Coupled) Begin(s Joint, rounds []int) {
 func (c *Coupled) inspect(s Joint, k int) {
 	old := slices.Clone(s)
 	schedule := c.maintenance(k).schedule()
-	for _, i := range c.plannedWork.takes[k] {
+	for _, i := range c.plannedWork.listedParts[k] {
 		if awaited := c.awaitedInspection(s, i); awaited != nil && *awaited == schedule {
 			c.revealFailure(s, i)
 		}
 	}
-	c.react(old, s)
+	c.reactToChange(old, s)
 }
 
 // revealFailure changes s so that the hidden failure of part i (a local index) is detected. The groups do not react.
 func (c *Coupled) revealFailure(s Joint, i int) {
 	detected := c.state(s, i).Clocks[0].To // the only clock of a hidden state is the time to detection
-	c.move(s, i, detected)
+	c.movePart(s, i, detected)
 }
 
 // awaitedInspection returns the inspection that will detect the hidden failure that part i (a local index) has in s. It
@@ -361,7 +362,7 @@ func (c *Coupled) advanceRounds(s Joint) {
 		k := int(words[roundWord]) - 1
 		taken := int(words[takenWord])
 		inProgress := c.workInProgress(s, k)
-		if taken == len(c.plannedWork.takes[k]) { // every part has had its turn
+		if taken == len(c.plannedWork.listedParts[k]) { // every part has had its turn
 			if inProgress > 0 {
 				return
 			}
@@ -373,7 +374,7 @@ func (c *Coupled) advanceRounds(s Joint) {
 			return
 		}
 		words[takenWord]++
-		c.takeOut(s, c.plannedWork.slots[k][taken], downState)
+		c.takeOut(s, c.plannedWork.workParts[k][taken], downState)
 	}
 }
 
@@ -394,7 +395,7 @@ func dequeueRound(positions Joint) int {
 // workInProgress returns the number of parts that maintenance k has out of service in s.
 func (c *Coupled) workInProgress(s Joint, k int) int {
 	count := 0
-	for _, workPart := range c.plannedWork.slots[k] {
+	for _, workPart := range c.plannedWork.workParts[k] {
 		count += int(s[workPart]) // its state is 1 (downState) during the work, and otherwise 0 (upState)
 	}
 	return count
@@ -406,27 +407,27 @@ func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
 	if c.maintenance(k).Anyway {
 		return false
 	}
-	listed := c.plannedWork.takes[k]
+	listed := c.plannedWork.listedParts[k]
 	for _, i := range listed {
-		if i != listed[next] && c.knownDown(s, i) {
+		if i != listed[next] && c.isKnownDown(s, i) {
 			return true
 		}
 	}
 	return false
 }
 
-// knownDown reports whether part i (a local index), one of its domains or one of its causes is known to be down in s.
+// isKnownDown reports whether part i (a local index), one of its domains or one of its causes is known to be down in s.
 // Scheduled maintenance does not count.
-func (c *Coupled) knownDown(s Joint, i int) bool {
+func (c *Coupled) isKnownDown(s Joint, i int) bool {
 	if c.ownCondition(s, i) == Down {
 		return true
 	}
-	if at := c.Ties[i].Place; at != None && c.knownDown(s, at) { // Place is its failure domain
+	if at := c.Ties[i].Place; at != None && c.isKnownDown(s, at) { // Place is its failure domain
 		return true
 	}
 	return slices.ContainsFunc(c.behaviour[c.Parts[i]].Causes, func(cause int) bool {
 		at := c.Local(cause)
-		return at != None && c.System.Parts[cause].Kind != PlannedWork && c.knownDown(s, at)
+		return at != None && c.System.Parts[cause].Kind != PlannedWork && c.isKnownDown(s, at)
 	})
 }
 
@@ -435,48 +436,49 @@ func (c *Coupled) knownDown(s Joint, i int) bool {
 func (c *Coupled) takeOut(s Joint, part, to int) {
 	old := slices.Clone(s)
 	s[part] = uint16(to)
-	for p := range c.slots {
-		c.handOver(old, s, p)
+	for slot := range c.slots {
+		c.handOver(old, s, slot)
 	}
-	c.react(old, s)
+	c.reactToChange(old, s)
 }
 
-// handOver moves slot p to another member at once, if the maintenance that began between old and s has taken out its
+// handOver moves the slot to another member at once, if the maintenance that began between old and s has taken out its
 // active member or leader. It also cancels a failback to a member that no longer answers. A slot is the role of a
 // quorum's leader or of one active member of a standby.
 //
 // A standby takes the next free member in cyclic order that answers, provided that the dependencies of its failover
 // are up. A quorum takes its first voter, provided that it has enough voters. Otherwise the slot keeps its member.
-func (c *Coupled) handOver(old, s Joint, p int) {
-	w := c.slotState(s, p)
-	if w[phaseWord] == returning && !c.condition(s, p, w[candidateWord]).Answers() {
-		w[phaseWord] = running
-		w[candidateWord] = unusedWord
+func (c *Coupled) handOver(old, s Joint, slot int) {
+	state := c.slotState(s, slot)
+	if state[phaseWord] == failingBack && !c.memberCondition(s, slot, state[candidateWord]).Answers() {
+		state[phaseWord] = running
+		state[candidateWord] = unusedWord
 	}
-	isServing := w[phaseWord] == running || w[phaseWord] == returning // running also covers a quorum with a leader
+	// The phase running has the same value as hasLeader, so this test also covers a quorum.
+	isServing := state[phaseWord] == running || state[phaseWord] == failingBack
 	if !isServing {
 		return
 	}
-	active := w[memberWord]
-	if c.slotNode(p).Kind == Quorum {
-		voters, _ := c.voters(s, p)
-		if len(voters) >= c.slotNode(p).K && !slices.Contains(voters, int(active)) {
-			w[memberWord] = uint16(voters[0])
+	active := state[memberWord]
+	if c.slotNode(slot).Kind == Quorum {
+		voters, _ := c.voters(s, slot)
+		if len(voters) >= c.slotNode(slot).K && !slices.Contains(voters, int(active)) {
+			state[memberWord] = uint16(voters[0])
 		}
 		return
 	}
-	takenOut := !c.condition(s, p, active).Answers() && c.condition(old, p, active).Answers()
-	if !takenOut || !c.canSwitch(s, p) {
+	takenOut := !c.memberCondition(s, slot, active).Answers() && c.memberCondition(old, slot, active).Answers()
+	if !takenOut || !c.failoverNeedsAreUp(s, slot) {
 		return
 	}
-	n := len(c.slotMembers(p))
+	n := len(c.slotMembers(slot))
 	// Try the members in cyclic order, starting after the active one.
 	for step := 1; step < n; step++ {
 		m := uint16((int(active) + step) % n)
-		if c.condition(s, p, m).Answers() && !c.isTaken(s, p, m) {
-			w[phaseWord] = running
-			w[memberWord] = m
-			w[candidateWord] = unusedWord
+		if c.memberCondition(s, slot, m).Answers() && !c.isTaken(s, slot, m) {
+			state[phaseWord] = running
+			state[memberWord] = m
+			state[candidateWord] = unusedWord
 			return
 		}
 	}
@@ -544,11 +546,11 @@ func (s *System) WithoutMaintenances(gone func(*Maintenance) bool) *System {
 
 // Announced reports whether announced maintenance takes out any part that is relevant to a target.
 func (s *System) Announced(t Target) bool {
-	r := newRelevance(s, nil) // r.parts will mark the parts that can affect t
+	r := newRelevance(s, nil) // r.hasPart will mark the parts that can affect t
 	r.ignoreDelays = true     // maintenance that only delays other maintenance does not count
 	r.add(t)
 	return slices.ContainsFunc(s.Maintenances, func(m Maintenance) bool {
-		return m.Announced && r.parts[m.firstWorkPart()]
+		return m.Announced && r.hasPart[m.firstWorkPart()]
 	})
 }
 

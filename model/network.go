@@ -95,7 +95,7 @@ func (s *System) connectedMembers(n *Node, condition func(part int) Condition) [
 	var largest []int
 	for i, child := range n.Children {
 		piece := pieces[n.Over.At[i]]
-		if piece == None || !n.counts(condition(s.Nodes[child].Part)) {
+		if piece == None || !n.countsAsWorking(condition(s.Nodes[child].Part)) {
 			continue
 		}
 		members := append(byPiece[piece], i)
@@ -107,9 +107,9 @@ func (s *System) connectedMembers(n *Node, condition func(part int) Condition) [
 	return largest
 }
 
-// counts reports whether a child in condition c counts as working for n, a node over a network. The child must answer.
-// In a quorum it must also not be stale, that is, have out-of-date state after a restart.
-func (n *Node) counts(c Condition) bool {
+// countsAsWorking reports whether a child in condition c counts as working for n, a node over a network. The child must
+// answer. In a quorum it must also not be stale, that is, have out-of-date state after a restart.
+func (n *Node) countsAsWorking(c Condition) bool {
 	return c.Answers() && (n.Kind != Quorum || c != Stale)
 }
 

@@ -9,9 +9,9 @@ import "slices"
 // A "local index" is a position in Coupled.Parts. In a joint state s, s[i] is the automaton state of the part with the
 // local index i, and state 0 is up.
 
-// roundOf returns the Round of part i (a local index) if the given state of its automaton is maintenance at random
-// times. Otherwise it returns nil.
-func (c *Coupled) roundOf(i, state int) *Round {
+// randomRoundOf returns the Round of part i (a local index) if the given state of its automaton is maintenance at
+// random times. Otherwise it returns nil.
+func (c *Coupled) randomRoundOf(i, state int) *Round {
 	if state == upState {
 		return nil
 	}
@@ -32,9 +32,9 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 		if k == i || !slices.ContainsFunc(c.behaviour[c.Parts[k]].Modes, inRound) {
 			continue
 		}
-		if c.roundOf(k, int(s[k])) == round {
+		if c.randomRoundOf(k, int(s[k])) == round {
 			out++
-		} else if !round.Anyway && c.knownDown(s, k) {
+		} else if !round.Anyway && c.isKnownDown(s, k) {
 			return false
 		}
 	}
@@ -48,15 +48,15 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 func (c *Coupled) reinstateFirst(s Joint, i int) {
 	const firstMember = 0
 	for _, r := range c.Ties[i].Roles {
-		if !c.patchedInTurn(r.Group) || !c.endsRound(r) {
+		if !c.isMaintainedInTurn(r.Group) || !c.endsRound(r) {
 			continue
 		}
-		// A slot is the role of the leader or of an active member, and w is its state.
-		for _, p := range c.slotsOf[r.Group] {
-			w := c.slotState(s, p)
-			firstIsFree := c.condition(s, p, firstMember) == Up && !c.isTaken(s, p, firstMember)
-			if w[phaseWord] == running && firstIsFree {
-				w[memberWord] = firstMember
+		// A slot is the role of the leader or of an active member, and state holds its words.
+		for _, slot := range c.slotsOf[r.Group] {
+			state := c.slotState(s, slot)
+			firstIsFree := c.memberCondition(s, slot, firstMember) == Up && !c.isTaken(s, slot, firstMember)
+			if state[phaseWord] == running && firstIsFree {
+				state[memberWord] = firstMember
 			}
 		}
 	}
@@ -81,9 +81,9 @@ func (c *Coupled) endsRound(r Membership) bool {
 	return r.Member < 2 // one of the first two members
 }
 
-// patchedInTurn reports whether every member of group g has maintenance at random times, and the group is a standby
-// with one active member or a quorum without a network.
-func (c *Coupled) patchedInTurn(g int) bool {
+// isMaintainedInTurn reports whether every member of group g has maintenance at random times, and the group is a
+// standby with one active member or a quorum without a network.
+func (c *Coupled) isMaintainedInTurn(g int) bool {
 	n := c.groupNode(g)
 	hasOneLeader := (n.Kind == Standby && n.K <= 1) || (n.Kind == Quorum && n.Over == nil)
 	if !hasOneLeader {
@@ -99,8 +99,8 @@ func (c *Coupled) patchedInTurn(g int) bool {
 	return true
 }
 
-// randomRounds returns one list of parts for each Round (maintenance at random times) in the system.
-func (s *System) randomRounds() [][]int {
+// partsByRandomRound returns one list of parts for each Round (maintenance at random times) in the system.
+func (s *System) partsByRandomRound() [][]int {
 	var all [][]int
 	index := map[*Round]int{}
 	for i := range s.Parts {

@@ -46,19 +46,19 @@ func (e *Evaluation) passesTail(node int) Prob {
 	if held == 0 {
 		return Prob{P: 1}
 	}
-	dependency := e.st.System.Nodes[node].Children[0]
-	now := e.base.allDelivered().value(dependency).None // the share that gets no answer at present
+	dependency := e.structure.System.Nodes[node].Children[0]
+	now := e.base.withoutCallFailures().nodeValue(dependency).None // the share that gets no answer at present
 	return PassesTail(held, now)
 }
 
-// prolonged returns the outcome distribution of a recovery tail. It is the distribution of the child, except that some
-// answered requests fail because the child has failed recently.
-func (e *Evaluation) prolonged(node int, of func(int) value) value {
-	child := of(e.st.System.Nodes[node].Children[0])
+// recoveryTailValue returns the outcome distribution of a recovery tail. It is the distribution of the child, except
+// that some answered requests fail because the child has failed recently.
+func (e *Evaluation) recoveryTailValue(node int, valueOf func(int) value) value {
+	child := valueOf(e.structure.System.Nodes[node].Children[0])
 	// Whether a request passes is a per-request random variable, called a coin. If the child answers some requests,
 	// that coin is added to those that the outcome depends on.
 	childAnswers := child.None < 1
-	passes, coins := e.draw(node, e.passesTail(node), childAnswers, child.coins)
+	passes, coins := e.coinChance(node, e.passesTail(node), childAnswers, child.coins)
 	if passes.P == 0 {
 		return value{Shares: Always(NoAnswer)}
 	}

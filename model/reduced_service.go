@@ -132,16 +132,16 @@ func (c *Coupled) indexReducedService() {
 			c.reducedTimers = map[int]int{}
 		}
 		c.reducedTimers[g] = timer
-		c.triggered[timer][onlyMode] = true // beginReducedService starts the timer, and not a clock
+		c.isTriggered[timer][onlyMode] = true // beginReducedService starts the timer, and not a clock
 		// The groups must react after every step of a failover, because that is when the timer is stopped.
-		c.groupsLinked = true
+		c.changesCascade = true
 	}
 }
 
 // beginReducedService starts, in state s, the period after a failover in which a standby serves only some requests. The
-// standby is the group of c.slots[p]. It does nothing if the standby has no such period.
-func (c *Coupled) beginReducedService(s Joint, p int) {
-	if timer, has := c.reducedTimers[c.slots[p].group]; has {
+// standby is the group of the slot. It does nothing if the standby has no such period.
+func (c *Coupled) beginReducedService(s Joint, slot int) {
+	if timer, has := c.reducedTimers[c.slots[slot].group]; has {
 		s[timer] = downState
 	}
 }
@@ -151,8 +151,8 @@ func (c *Coupled) beginReducedService(s Joint, p int) {
 // The timer is a part that is down while the standby serves only some requests after a failover.
 func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
-		p := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
-		before, now := c.slotState(old, p), c.slotState(s, p)
+		slot := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
+		before, now := c.slotState(old, slot), c.slotState(s, slot)
 		beingReplaced := !holdsMember(now) || now[phaseWord] == splitBrain
 		replaced := old[timer] != upState && now[memberWord] != before[memberWord]
 		if beingReplaced || replaced {

@@ -14,12 +14,12 @@ import "slices"
 // are reported. A start dependency must be up for a part to restart. A cold start is a restart without it.
 type relevance struct {
 	*System
-	groupsOf [][]int // by part: the standbys and electing quorums that affect it
-	crew     []int   // by part: its index of Crews, or None
-	planned  []int   // by part: the index in Maintenances of the work that it represents, or None
+	groupsOf      [][]int // by part: the standbys and electing quorums that affect it
+	crewOf        []int   // by part: its index of Crews, or None
+	maintenanceOf []int   // by part: the index in Maintenances of the work that it represents, or None
 
-	parts    []bool // by part: it is relevant
-	nodes    []bool // by node: it is relevant
+	hasPart  []bool // by part: it is relevant
+	hasNode  []bool // by node: it is relevant
 	partList []int  // the relevant parts, in the order in which they were found
 	nodeList []int  // the relevant nodes, likewise
 	expanded int    // the number of parts in partList that expand has handled
@@ -32,25 +32,25 @@ type relevance struct {
 // newRelevance finds the parts and nodes of s that can affect the targets. More targets can be added later.
 func newRelevance(s *System, targets []Target) *relevance {
 	r := &relevance{
-		System:   s,
-		groupsOf: make([][]int, len(s.Parts)),
-		crew:     make([]int, len(s.Parts)),
-		planned:  make([]int, len(s.Parts)),
-		parts:    make([]bool, len(s.Parts)),
-		nodes:    make([]bool, len(s.Nodes)),
+		System:        s,
+		groupsOf:      make([][]int, len(s.Parts)),
+		crewOf:        make([]int, len(s.Parts)),
+		maintenanceOf: make([]int, len(s.Parts)),
+		hasPart:       make([]bool, len(s.Parts)),
+		hasNode:       make([]bool, len(s.Nodes)),
 	}
 	for i := range s.Parts {
-		r.crew[i] = None
-		r.planned[i] = None
+		r.crewOf[i] = None
+		r.maintenanceOf[i] = None
 	}
 	for k := range s.Crews {
 		for _, part := range s.Queue(k) { // the parts that may have to wait for the crew
-			r.crew[part] = k
+			r.crewOf[part] = k
 		}
 	}
 	for k := range s.Maintenances {
 		for _, slot := range s.Maintenances[k].Slots { // the PlannedWork parts, which represent its work
-			r.planned[slot] = k
+			r.maintenanceOf[slot] = k
 		}
 	}
 	for node := range s.Nodes {
@@ -104,12 +104,12 @@ func (r *relevance) expand() {
 		for _, timer := range r.Parts[part].ColdStarts {
 			r.addPart(timer)
 		}
-		if k := r.crew[part]; k != None {
+		if k := r.crewOf[part]; k != None {
 			for _, other := range r.Queue(k) {
 				r.addPart(other)
 			}
 		}
-		if k := r.planned[part]; k != None {
+		if k := r.maintenanceOf[part]; k != None {
 			for _, other := range r.Maintained(k) { // the parts that interact with the rounds of this maintenance
 				r.addPart(other)
 			}
@@ -120,10 +120,10 @@ func (r *relevance) expand() {
 // reset forgets all targets and everything that was found for them, so that r can be used again.
 func (r *relevance) reset() {
 	for _, part := range r.partList {
-		r.parts[part] = false
+		r.hasPart[part] = false
 	}
 	for _, node := range r.nodeList {
-		r.nodes[node] = false
+		r.hasNode[node] = false
 	}
 	r.partList = r.partList[:0]
 	r.nodeList = r.nodeList[:0]
@@ -133,10 +133,10 @@ func (r *relevance) reset() {
 
 // addNode marks a node, its direct and indirect dependencies, and their parts as relevant.
 func (r *relevance) addNode(node int) {
-	if r.nodes[node] {
+	if r.hasNode[node] {
 		return
 	}
-	r.nodes[node] = true
+	r.hasNode[node] = true
 	r.nodeList = append(r.nodeList, node)
 	n := &r.Nodes[node]
 	if n.Kind == Leaf {
@@ -149,8 +149,8 @@ func (r *relevance) addNode(node int) {
 
 // addPart marks a part as relevant, with its failure domains (Place) and the other parts that take it down (Causes).
 func (r *relevance) addPart(part int) {
-	for ; part != None && !r.parts[part]; part = r.Parts[part].Place {
-		r.parts[part] = true
+	for ; part != None && !r.hasPart[part]; part = r.Parts[part].Place {
+		r.hasPart[part] = true
 		r.partList = append(r.partList, part)
 		for _, cause := range r.Parts[part].Causes {
 			r.addPart(cause)
@@ -158,9 +158,9 @@ func (r *relevance) addPart(part int) {
 	}
 }
 
-// relevant returns a copy of parts that has only the relevant ones.
-func (r *relevance) relevant(parts []int) []int {
-	return slices.DeleteFunc(slices.Clone(parts), func(p int) bool { return !r.parts[p] })
+// onlyRelevant returns a copy of parts that has only the relevant ones.
+func (r *relevance) onlyRelevant(parts []int) []int {
+	return slices.DeleteFunc(slices.Clone(parts), func(p int) bool { return !r.hasPart[p] })
 }
 
 // groups returns the nodes of the relevant standbys and electing quorums. Each comes after the groups that it depends
@@ -169,7 +169,7 @@ func (r *relevance) groups() []int {
 	var groups []int
 	seen := make([]bool, len(r.Nodes))
 	for node := range r.Nodes {
-		if r.nodes[node] && r.Timed(node) {
+		if r.hasNode[node] && r.Timed(node) {
 			groups = r.appendGroupsBelow(groups, node, seen)
 		}
 	}

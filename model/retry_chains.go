@@ -24,7 +24,7 @@ func (s *System) Chains() []Chain {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Called }) {
 		return nil
 	}
-	c := callChains{System: s, st: NewStructure(s), worst: make([]Chain, len(s.Nodes))}
+	c := callChains{System: s, structure: NewStructure(s), worst: make([]Chain, len(s.Nodes))}
 	for node := range s.Nodes {
 		c.worst[node] = Chain{Call: None, Service: None, Before: None, Expected: 1, Most: 1}
 	}
@@ -37,8 +37,8 @@ func (s *System) Chains() []Chain {
 		}
 	}
 	// Components holds the strongly connected components of the dependency graph, from the bottom up.
-	for k := len(c.st.Components) - 1; k >= 0; k-- { // callers before callees
-		for _, node := range c.st.Components[k] {
+	for k := len(c.structure.Components) - 1; k >= 0; k-- { // callers before callees
+		for _, node := range c.structure.Components[k] {
 			c.propagate(node)
 		}
 	}
@@ -48,8 +48,8 @@ func (s *System) Chains() []Chain {
 // callChains holds, for each node, the chain of calls that amplifies the requests to it most.
 type callChains struct {
 	*System
-	st    *Structure
-	worst []Chain // by node; here Before is the node of the previous call
+	structure *Structure
+	worst     []Chain // by node; here Before is the node of the previous call
 }
 
 // propagate passes the worst chain of calls that reaches a node on to its dependencies. If the node is a call, it first
@@ -73,7 +73,7 @@ func (c *callChains) propagate(node int) {
 		chain.Expected *= c.arrivalChance(n.Call).P
 	}
 	for _, child := range c.Dependencies(node) {
-		if sameCycle := c.st.Component[child] == c.st.Component[node]; sameCycle {
+		if sameCycle := c.structure.Component[child] == c.structure.Component[node]; sameCycle {
 			continue
 		}
 		hasNoChain := c.worst[child].Service == None

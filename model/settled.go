@@ -125,13 +125,13 @@ func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
 // settledStandby returns the outcome distribution of a standby of stacks (whole services) in a Settled system, where
 // failovers take no time. There is no answer if fewer than K stacks are acceptable, which means that they work well
 // enough to stay active. Any acceptable stack may be active, so a request must pass all of them.
-func (e *Evaluation) settledStandby(node int, of func(int) value) value {
-	n := &e.st.System.Nodes[node]
+func (e *Evaluation) settledStandby(node int, valueOf func(int) value) value {
+	n := &e.structure.System.Nodes[node]
 	acceptable := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
-		return !of(child).isAcceptable(e.st.System.Nodes[child].UpAt)
+		return !valueOf(child).isAcceptable(e.structure.System.Nodes[child].UpAt)
 	})
 	if len(acceptable) < n.K {
 		return value{Shares: Always(NoAnswer)}
 	}
-	return e.series(node, acceptable, of)
+	return e.seriesValue(node, acceptable, valueOf)
 }

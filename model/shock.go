@@ -67,10 +67,10 @@ type Hit struct {
 // indexShocks records the shocks that affect parts of c, their strikes (streams of events), and the failure modes that
 // they trigger.
 func (c *Coupled) indexShocks() {
-	c.triggered = make([][]bool, len(c.Parts))
+	c.isTriggered = make([][]bool, len(c.Parts))
 	for i := range c.Parts {
 		modeCount := len(c.automaton(i).States[upState].Clocks) // the up state has one clock for each failure mode
-		c.triggered[i] = make([]bool, modeCount)
+		c.isTriggered[i] = make([]bool, modeCount)
 	}
 	for k := range c.System.Shocks {
 		shock := &c.System.Shocks[k]
@@ -85,14 +85,14 @@ func (c *Coupled) indexShocks() {
 }
 
 // newStrike returns s, one stream of events of the shock, with a Hit for each part of c that it can take down. It marks
-// the failure modes of these hits in c.triggered, so that only the shock begins them. shock must be the last one in
+// the failure modes of these hits in c.isTriggered, so that only the shock begins them. shock must be the last one in
 // c.Shocks.
 func (c *Coupled) newStrike(shock *Shock, s Strike) strike {
 	local := strike{shock: len(c.Shocks) - 1, law: s.Every}
 	for n, part := range shock.Parts {
 		if i := c.Local(part); i != None {
 			mode := s.Modes[n]
-			c.triggered[i][mode] = true
+			c.isTriggered[i][mode] = true
 			failedState := c.automaton(i).States[upState].Clocks[mode].To
 			local.hits = append(local.hits, Hit{Part: i, Chance: shock.Each, failedState: uint16(failedState)})
 		}
@@ -171,7 +171,7 @@ func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	}
 	var list []Hit
 	for _, h := range c.strikes[k].hits {
-		if speed := c.speed(s, h.Part); speed < 1 {
+		if speed := c.clockSpeed(s, h.Part); speed < 1 {
 			// Scale the probability P by speed, and add what it loses to the complement Q.
 			h.Chance = Prob{P: h.Chance.P * speed, Q: h.Chance.Q + h.Chance.P*(1-speed)}
 		}
@@ -245,10 +245,10 @@ func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 		hits = slices.SortedStableFunc(slices.Values(hits), byRank)
 	}
 	for _, h := range hits {
-		c.move(next, h.Part, int(h.failedState))
+		c.movePart(next, h.Part, int(h.failedState))
 	}
 	if len(hits) > 0 {
-		c.react(s, next)
+		c.reactToChange(s, next)
 	}
 	return next
 }
@@ -258,7 +258,7 @@ func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 func (c *Coupled) Draw(s Joint, clock int, happens func(Prob) bool) (next Joint) {
 	next = c.drawTransition(s, clock, happens)
 	if c.Risky { // some failures destroy data only by chance
-		c.lose(next, sampleHits(c.Risks(s, next), happens))
+		c.recordLosses(next, sampleHits(c.Risks(s, next), happens))
 	}
 	return next
 }
@@ -294,17 +294,17 @@ func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (n
 	return c.takeDown(s, sampleHits(c.Hits(s, clock), happens)) // the clock of a shock
 }
 
-// drawEndOfPhase samples the state that follows s when the current phase of slot p, such as a promotion or an
+// drawEndOfPhase samples the state that follows s when the current phase of the slot, such as a promotion or an
 // election, ends. s is not changed. A slot is the role of a quorum's leader or of one active member of a standby.
 // happens must return true with the probability that it is given.
-func (c *Coupled) drawEndOfPhase(s Joint, p int, happens func(Prob) bool) Joint {
+func (c *Coupled) drawEndOfPhase(s Joint, slot int, happens func(Prob) bool) Joint {
 	type outcome struct {
 		chance float64
 		next   Joint
 	}
 	var chosen outcome // the first outcome, kept apart from the others so that a single outcome needs no slice
 	var others []outcome
-	c.endPhase(slices.Clone(s), p, func(chance float64, next Joint) {
+	c.endPhase(slices.Clone(s), slot, func(chance float64, next Joint) {
 		if chosen.next == nil {
 			chosen = outcome{chance: chance, next: next}
 		} else {

@@ -12,12 +12,12 @@ import (
 // A standby is a group in which spare members wait to replace the active ones. An electing quorum has a leader.
 // A Coupled is a set of interacting parts, and a Joint is their state, packed into 16-bit words.
 //
-// In the methods, s is the joint state, slot is an index of Coupled.slots, and g is an index of Coupled.Groups. A member
-// is a position among the children of its group.
+// In the methods, s is the joint state, slot is an index of Coupled.slots, and g is an index of Coupled.Groups. A
+// member is a position among the children of its group.
 
 // A slotInfo describes a slot. A slot is a role that one member of a group fills at a time: the leader of a quorum, or
 // an active member of a standby.
-type slot struct {
+type slotInfo struct {
 	group  int // an index of Coupled.Groups
 	number int // its position in the group, and the member that fills it at time 0
 }
@@ -51,41 +51,41 @@ const unusedWord = 0
 // groupNode returns the node of group g, a standby or electing quorum.
 func (c *Coupled) groupNode(g int) *Node { return &c.System.Nodes[c.Groups[g]] }
 
-// slotState returns the words of s that hold the state of slot p. Changing them changes s. A slot is a role that one
+// slotState returns the words of s that hold the state of the slot. Changing them changes s. A slot is a role that one
 // member fills at a time: the leader of a quorum, or an active member of a standby.
-func (c *Coupled) slotState(s Joint, p int) Joint {
-	at := c.firstSlotWord() + slotWords*p
+func (c *Coupled) slotState(s Joint, slot int) Joint {
+	at := c.firstSlotWord() + slotWords*slot
 	return s[at : at+slotWords]
 }
 
-// setHolder sets the slot state w to the given phase and member, with no candidate and no former member. A slot is a
+// setHolder sets the state of a slot to the given phase and member, with no candidate and no former member. A slot is a
 // role that one member fills at a time: the leader of a quorum, or an active member of a standby.
-func setHolder(w Joint, phase, member uint16) {
-	w[phaseWord] = phase
-	w[memberWord] = member
-	w[candidateWord] = unusedWord
-	w[formerWord] = unusedWord
+func setHolder(state Joint, phase, member uint16) {
+	state[phaseWord] = phase
+	state[memberWord] = member
+	state[candidateWord] = unusedWord
+	state[formerWord] = unusedWord
 }
 
-// slotNode returns the node of the standby or electing quorum that slot p belongs to. A slot is a role that one member
-// fills at a time: the leader of a quorum, or an active member of a standby.
-func (c *Coupled) slotNode(p int) *Node { return &c.System.Nodes[c.Groups[c.slots[p].group]] }
-
-// slotMembers returns all members of the standby or electing quorum that slot p belongs to. A slot is a role that one
+// slotNode returns the node of the standby or electing quorum that the slot belongs to. A slot is a role that one
 // member fills at a time: the leader of a quorum, or an active member of a standby.
-func (c *Coupled) slotMembers(p int) []member { return c.members[c.slots[p].group] }
+func (c *Coupled) slotNode(slot int) *Node { return &c.System.Nodes[c.Groups[c.slots[slot].group]] }
+
+// slotMembers returns all members of the standby or electing quorum that the slot belongs to. A slot is a role that one
+// member fills at a time: the leader of a quorum, or an active member of a standby.
+func (c *Coupled) slotMembers(slot int) []member { return c.members[c.slots[slot].group] }
 
 // isActive reports whether part i (a position in c.Parts) is an active member of any standby in s. In a split brain,
 // both the old and the new member are active.
 func (c *Coupled) isActive(s Joint, i int) bool {
 	for _, r := range c.Ties[i].Roles { // each group that the part belongs to
 		m := uint16(r.Member)
-		for _, p := range c.slotsOf[r.Group] {
-			w := c.slotState(s, p)
-			if holdsMember(w) && w[memberWord] == m {
+		for _, slot := range c.slotsOf[r.Group] {
+			state := c.slotState(s, slot)
+			if holdsMember(state) && state[memberWord] == m {
 				return true
 			}
-			if w[phaseWord] == splitBrain && w[candidateWord] == m { // the new member of a split brain
+			if state[phaseWord] == splitBrain && state[candidateWord] == m { // the new member of a split brain
 				return true
 			}
 		}
@@ -107,16 +107,16 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 	if c.Doubled(s, g) { // a split brain in which both members answer
 		outcome = WrongAnswer
 	}
-	for _, p := range c.slotsOf[g] {
-		w := c.slotState(s, p)
-		if !holdsMember(w) {
+	for _, slot := range c.slotsOf[g] {
+		state := c.slotState(s, slot)
+		if !holdsMember(state) {
 			return NoAnswer
 		}
-		if w[phaseWord] == splitBrain {
+		if state[phaseWord] == splitBrain {
 			continue
 		}
 		var answer Outcome
-		if active := c.members[g][w[memberWord]]; active.stack != nil { // the member is a whole service
+		if active := c.members[g][state[memberWord]]; active.stack != nil { // the member is a whole service
 			answer, _ = c.stackShares(s, active.stack).Outcome()
 		} else {
 			answer = c.Condition(s, active.part).Outcome()
@@ -126,29 +126,29 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 	return outcome
 }
 
-// quorumOutcome returns the outcome that every request gets in s from the electing quorum of slot p.
-func (c *Coupled) quorumOutcome(s Joint, p int) Outcome {
-	if c.slotState(s, p)[phaseWord] != led {
+// quorumOutcome returns the outcome that every request gets in s from the electing quorum of the slot.
+func (c *Coupled) quorumOutcome(s Joint, slot int) Outcome {
+	if c.slotState(s, slot)[phaseWord] != hasLeader {
 		return NoAnswer
 	}
-	voters, wrongVoters := c.appendVoters(make([]int, 0, usualVoters), s, p)
-	return kOfN(len(voters), wrongVoters, c.slotNode(p).K)
+	voters, wrongVoters := c.appendVoters(make([]int, 0, usualVoters), s, slot)
+	return kOfN(len(voters), wrongVoters, c.slotNode(slot).K)
 }
 
 // Busy reports whether group g is in any phase but normal operation: failing over, electing, waiting for a member, or
 // in a split brain. g is the index in c.Groups of a standby or electing quorum.
 func (c *Coupled) Busy(s Joint, g int) bool {
-	return slices.ContainsFunc(c.slotsOf[g], func(p int) bool { return c.slotState(s, p)[phaseWord] != running })
+	return slices.ContainsFunc(c.slotsOf[g], func(slot int) bool { return c.slotState(s, slot)[phaseWord] != running })
 }
 
-// slotClock returns the distribution of the duration of slot p's current phase, or nil if no timer ends the phase.
+// slotClock returns the distribution of the duration of the slot's current phase, or nil if no timer ends the phase.
 // paused reports whether the timer is stopped because a dependency of the failover is down. The timed phases are an
 // election, a detection, a promotion, a failback and a split brain. In normal operation, a standby's timer is the time
 // to the next false positive, if there can be one. A slot is the role of a quorum's leader or of one active member of
 // a standby.
-func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
-	n := c.slotNode(p)
-	phase := c.slotState(s, p)[phaseWord]
+func (c *Coupled) slotClock(s Joint, slot int) (law dist.Law, paused bool) {
+	n := c.slotNode(slot)
+	phase := c.slotState(s, slot)[phaseWord]
 	if n.Kind == Quorum {
 		if phase == electing {
 			return n.Elect, false
@@ -157,16 +157,16 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
 	}
 	switch phase {
 	case running: // the time until the active member is wrongly declared failed
-		return c.timeToSuspicion(s, p), false
+		return c.timeToSuspicion(s, slot), false
 	case splitBrain: // the time until the old member steps down
-		oldMember := c.slotState(s, p)[memberWord]
-		return c.suspicions[c.slots[p].group][oldMember].lasting, false
+		oldMember := c.slotState(s, slot)[memberWord]
+		return c.suspicions[c.slots[slot].group][oldMember].splitBrainDuration, false
 	case detecting:
 		return n.Waiting.Detect, false
-	case switching, returning:
-		return n.Waiting.Switch, !c.canSwitch(s, p)
-	case manual: // Else is the time for a manual promotion
-		return n.Waiting.Else, !c.canSwitch(s, p)
+	case autoFailover, failingBack:
+		return n.Waiting.Switch, !c.failoverNeedsAreUp(s, slot)
+	case manualFailover: // Else is the time for a manual promotion
+		return n.Waiting.Else, !c.failoverNeedsAreUp(s, slot)
 	}
 	return nil, false
 }
@@ -176,14 +176,14 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, paused bool) {
 // slot is the role of a quorum's leader or of one active member of a standby.
 func (c *Coupled) reactGroups(old, s Joint) {
 	var queue []int // the slots that lack a member
-	for p := range c.slots {
-		if c.slotNode(p).Kind == Quorum {
-			c.reactQuorum(s, p)
+	for slot := range c.slots {
+		if c.slotNode(slot).Kind == Quorum {
+			c.reactQuorum(s, slot)
 			continue
 		}
-		c.reactStandby(old, s, p)
-		if phase := c.slotState(s, p)[phaseWord]; phase == pending || phase == waiting {
-			queue = append(queue, p)
+		c.reactStandby(old, s, slot)
+		if phase := c.slotState(s, slot)[phaseWord]; phase == awaitingMember || phase == vacant {
+			queue = append(queue, slot)
 		}
 	}
 	// The order of the slots matters only if they can want the same member, and if members can recover.
@@ -191,15 +191,15 @@ func (c *Coupled) reactGroups(old, s Joint) {
 		c.promoteInTurn(s, queue)
 		return
 	}
-	for _, p := range queue {
-		c.promote(s, p)
-		w := c.slotState(s, p)
-		if c.nothingRecovers && w[phaseWord] != switching {
+	for _, slot := range queue {
+		c.beginFailover(s, slot)
+		state := c.slotState(s, slot)
+		if c.nothingRecovers && state[phaseWord] != autoFailover {
 			// The slot stays vacant for good. Forget who was active, which saves states.
-			w[phaseWord] = waiting
-			w[memberWord] = noMember
-			w[candidateWord] = notQueued
-			w[formerWord] = noMember
+			state[phaseWord] = vacant
+			state[memberWord] = noMember
+			state[candidateWord] = notQueued
+			state[formerWord] = noMember
 		}
 	}
 }
@@ -207,20 +207,20 @@ func (c *Coupled) reactGroups(old, s Joint) {
 // promoteInTurn lets each slot in queue try to promote a member, in the order in which they began to wait. The slots
 // that find no member get new positions in the queue, from 1. A slot is the role of one active member of a standby.
 func (c *Coupled) promoteInTurn(s Joint, queue []int) {
-	oldPosition := func(p int) int {
-		if position := c.slotState(s, p)[candidateWord]; position != notQueued {
+	oldPosition := func(slot int) int {
+		if position := c.slotState(s, slot)[candidateWord]; position != notQueued {
 			return int(position)
 		}
 		return math.MaxInt // the slot has just begun to wait, so it comes last
 	}
-	slices.SortStableFunc(queue, func(p, q int) int { return cmp.Compare(oldPosition(p), oldPosition(q)) })
+	slices.SortStableFunc(queue, func(slot, q int) int { return cmp.Compare(oldPosition(slot), oldPosition(q)) })
 	position := uint16(0)
-	for _, p := range queue {
-		c.promote(s, p)
-		w := c.slotState(s, p)
-		if w[phaseWord] != switching { // it found no member, so it stays in the queue
+	for _, slot := range queue {
+		c.beginFailover(s, slot)
+		state := c.slotState(s, slot)
+		if state[phaseWord] != autoFailover { // it found no member, so it stays in the queue
 			position++
-			w[candidateWord] = position
+			state[candidateWord] = position
 		}
 	}
 }
@@ -230,48 +230,48 @@ func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 // can affect others. A slot is a role that one member fills at a time: the leader of a quorum, or an active member of
 // a standby.
 func (c *Coupled) reactToSlot(old, s Joint) {
-	if !c.groupsLinked {
+	if !c.changesCascade {
 		return
 	}
-	c.react(old, s)
+	c.reactToChange(old, s)
 	if c.HasStartNeeds() { // a round of maintenance may have been waiting for a part that has now started
 		c.advanceRounds(s)
 	}
 }
 
-// endPhase ends the current phase of slot p, and calls visit with each possible next state and its probability. It may
-// change s. The other slots have not reacted yet in these states; see reactToSlot. A slot is the role of a quorum's
+// endPhase ends the current phase of the slot, and calls visit with each possible next state and its probability. It
+// may change s. The other slots have not reacted yet in these states; see reactToSlot. A slot is the role of a quorum's
 // leader or of one active member of a standby.
 //
 // A quorum completes its election. In a standby, a false positive or a detection begins a failover, and a promotion
 // ends as firePromotion describes. A split brain or a failback ends with the candidate active, if the candidate works.
-func (c *Coupled) endPhase(s Joint, p int, visit func(chance float64, next Joint)) {
-	if c.slotNode(p).Kind == Quorum {
-		c.fireElection(s, p, visit)
+func (c *Coupled) endPhase(s Joint, slot int, visit func(chance float64, next Joint)) {
+	if c.slotNode(slot).Kind == Quorum {
+		c.fireElection(s, slot, visit)
 		return
 	}
-	w := c.slotState(s, p)
-	switch w[phaseWord] {
+	state := c.slotState(s, slot)
+	switch state[phaseWord] {
 	case running: // the timer of a running slot is the time to a false positive
-		c.suspectActive(s, p)
+		c.suspectActive(s, slot)
 	case detecting:
-		c.promote(s, p)
+		c.beginFailover(s, slot)
 	case splitBrain: // the old member steps down, unless the new one turns out to have failed
 		// probeCandidate reports whether the candidate answers, and reveals its undetected failures.
-		if c.probeCandidate(s, p) {
-			w[memberWord] = w[candidateWord]
-			c.beginReducedService(s, p)
+		if c.probeCandidate(s, slot) {
+			state[memberWord] = state[candidateWord]
+			c.beginReducedService(s, slot)
 		}
-		w[phaseWord] = running
-		w[candidateWord] = unusedWord
-	case returning: // a failback ends
-		if c.probeCandidate(s, p) {
-			c.activate(s, p)
+		state[phaseWord] = running
+		state[candidateWord] = unusedWord
+	case failingBack: // a failback ends
+		if c.probeCandidate(s, slot) {
+			c.activate(s, slot)
 		} else { // the requests have already moved, and must be switched back
-			c.promoteFrom(s, p, fromLastActive)
+			c.beginFailoverFrom(s, slot, fromLastActive)
 		}
 	default: // an automatic or manual promotion ends
-		c.firePromotion(s, p, visit)
+		c.firePromotion(s, slot, visit)
 		return
 	}
 	visit(1, s)

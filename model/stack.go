@@ -19,12 +19,12 @@ type member struct {
 // dependency of a failover or of a start. Its outcome is calculated from the joint state.
 type stack struct {
 	structure   *Structure // the subsystem that it consists of
-	node        int        // its root in the subsystem
+	root        int        // its root in the subsystem
 	upAt        float64    // the share of requests that must succeed for it to be up; see Target.UpAt
 	parts       []int      // by part of the subsystem: the local index; None for parts that are always up
 	groups      []int      // by node of the subsystem: the index of Coupled.Groups; None for other nodes
 	timedGroups []int      // the elements of groups that are not None
-	shares      sync.Map   // caches the results of stackShares
+	sharesCache sync.Map   // caches the results of stackShares
 }
 
 // newStack returns the stack of node: a subsystem with only that node and its dependencies, which can be evaluated
@@ -35,7 +35,7 @@ func (c *Coupled) newStack(node int) *stack {
 	slices.Sort(r.partList)
 	slices.Sort(r.nodeList)
 	sys := c.System.Extract(r.partList, r.nodeList, []Target{{Node: node}})
-	x := &stack{structure: NewStructure(sys), node: sys.Targets[0].Node, upAt: c.System.Nodes[node].UpAt}
+	x := &stack{structure: NewStructure(sys), root: sys.Targets[0].Node, upAt: c.System.Nodes[node].UpAt}
 	for _, p := range r.partList {
 		x.parts = append(x.parts, c.Local(p))
 	}
@@ -49,10 +49,10 @@ func (c *Coupled) newStack(node int) *stack {
 	return x
 }
 
-// asDetected returns the state as monitoring sees it: s without the undetected failures and split brains inside stack
-// x. It returns nil if there are none. A stack is a node with all its dependencies, such as a whole service that is a
-// member of a standby.
-func (c *Coupled) asDetected(s Joint, x *stack) Joint {
+// apparentState returns the state as monitoring sees it: s without the undetected failures and split brains inside
+// stack x. It returns nil if there are none. A stack is a node with all its dependencies, such as a whole service that
+// is a member of a standby.
+func (c *Coupled) apparentState(s Joint, x *stack) Joint {
 	isHidden := func(i int) bool { return i != None && s[i] != upState && c.state(s, i).Condition.Hidden() }
 	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
 	// one in which both the old and the new member answer.
@@ -70,9 +70,9 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 		if !hasSplitBrain(g) {
 			continue
 		}
-		for _, p := range c.slotsOf[g] { // a standby has one slot for each active member
-			if w := c.slotState(apparent, p); w[phaseWord] == splitBrain {
-				w[phaseWord] = running
+		for _, slot := range c.slotsOf[g] { // a standby has one slot for each active member
+			if state := c.slotState(apparent, slot); state[phaseWord] == splitBrain {
+				state[phaseWord] = running
 			}
 		}
 	}
@@ -85,11 +85,11 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	const usualKeyLength = 64 // a buffer of this size needs no heap allocation
 	key := c.appendStackKey(make([]byte, 0, usualKeyLength), s, x)
-	if shares, ok := x.shares.Load(string(key)); ok {
+	if shares, ok := x.sharesCache.Load(string(key)); ok {
 		return shares.(Shares)
 	}
 	shares := c.evaluateStack(s, x)
-	x.shares.Store(string(key), shares)
+	x.sharesCache.Store(string(key), shares)
 	return shares
 }
 
@@ -147,7 +147,7 @@ func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 		Active:     active,
 	})
 	// The only error is a dependency cycle without a stable outcome. It is reported when the whole system is evaluated.
-	shares, _ := e.allDelivered().Shares(x.node)
+	shares, _ := e.withoutCallFailures().Shares(x.root)
 	return shares
 }
 
@@ -172,22 +172,23 @@ func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 	return c.Outcome(s, g), c.Active(s, g)
 }
 
-// condition returns the condition in s, such as Up or Down, of member m of the standby or quorum that slot p belongs
-// to. A member that is a whole service is judged by the share of its requests that succeed; see memberCondition.
-func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
-	return c.memberCondition(s, c.slotMembers(p)[m])
+// memberCondition returns the condition in s, such as Up or Down, of member m of the standby or quorum that the slot
+// belongs to. A member that is a whole service is judged by the share of its requests that succeed; see
+// conditionOfMember.
+func (c *Coupled) memberCondition(s Joint, slot int, m uint16) Condition {
+	return c.conditionOfMember(s, c.slotMembers(slot)[m])
 }
 
-// memberCondition returns the condition of a member in s. A stack (a whole service) is Down if its detected failures
+// conditionOfMember returns the condition of a member in s. A stack (a whole service) is Down if its detected failures
 // make it unacceptable (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member
 // that is a single part, it returns that part's Condition.
-func (c *Coupled) memberCondition(s Joint, member member) Condition {
+func (c *Coupled) conditionOfMember(s Joint, member member) Condition {
 	if member.part != None {
 		return c.Condition(s, member.part)
 	}
 	works := c.stackShares(s, member.stack).isAcceptable(member.upAt)
 	seemsToWork := works
-	if detected := c.asDetected(s, member.stack); detected != nil {
+	if detected := c.apparentState(s, member.stack); detected != nil {
 		seemsToWork = c.stackShares(detected, member.stack).isAcceptable(member.upAt)
 	}
 	switch {
@@ -317,7 +318,7 @@ func (c *Coupled) CouldAnswer(s Joint, g int) bool {
 	}
 	answering := 0
 	for _, member := range c.members[g] {
-		if c.memberCondition(s, member).Answers() {
+		if c.conditionOfMember(s, member).Answers() {
 			answering++
 		}
 	}
@@ -328,12 +329,12 @@ func (c *Coupled) CouldAnswer(s Joint, g int) bool {
 // the standby lacks any of the active members that it needs.
 func (c *Coupled) Active(s Joint, g int) []int {
 	var active []int
-	for _, p := range c.slotsOf[g] {
-		w := c.slotState(s, p)
-		if !holdsMember(w) {
+	for _, slot := range c.slotsOf[g] {
+		state := c.slotState(s, slot)
+		if !holdsMember(state) {
 			return nil
 		}
-		active = append(active, int(w[memberWord]))
+		active = append(active, int(state[memberWord]))
 	}
 	slices.Sort(active)
 	return active

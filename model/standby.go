@@ -18,44 +18,44 @@ import (
 
 // The phases of a standby's slot. running must have the same value as hasLeader, the normal phase of a quorum.
 const (
-	running    = iota // a member is active
-	detecting         // the active member is down, and the standby has not reacted yet
-	pending           // no member can replace the failed one at present, and it resumes if it recovers
-	switching         // an automatic promotion is under way
-	manual            // a person is promoting the member, after the automatic promotion failed
-	waiting           // the slot is vacant, and no member can be promoted at present
-	splitBrain        // the active member was wrongly declared failed, and runs beside its successor
-	returning         // a failback to a preferred member is under way, and the active member answers meanwhile
-	abandoned         // all promotions have failed, no person helps, and the failed member resumes when it recovers
+	running        = iota // a member is active
+	detecting             // the active member is down, and the standby has not reacted yet
+	awaitingMember        // no member can replace the failed one at present, and it resumes if it recovers
+	autoFailover          // an automatic promotion is under way
+	manualFailover        // a person is promoting the member, after the automatic promotion failed
+	vacant                // the slot is vacant, and no member can be promoted at present
+	splitBrain            // the active member was wrongly declared failed, and runs beside its successor
+	failingBack           // a failback to a preferred member is under way, and the active member answers meanwhile
+	abandoned             // all promotions have failed, no person helps, and the failed member resumes when it recovers
 )
 
-// reactStandby updates slot p of a standby in s after the parts have changed from old to s. The slot may resume with a
-// member that has recovered, begin to detect a failure, begin a promotion or begin a failback. A slot is the role of
+// reactStandby updates the slot of a standby in s after the parts have changed from old to s. The slot may resume with
+// a member that has recovered, begin to detect a failure, begin a promotion or begin a failback. A slot is the role of
 // one active member of a standby.
-func (c *Coupled) reactStandby(old, s Joint, p int) {
-	w := c.slotState(s, p)
-	switch w[phaseWord] {
-	case running, detecting, pending, abandoned:
-		condition := c.condition(s, p, w[memberWord])
-		part := c.slotMembers(p)[w[memberWord]].part // None for a stack
+func (c *Coupled) reactStandby(old, s Joint, slot int) {
+	state := c.slotState(s, slot)
+	switch state[phaseWord] {
+	case running, detecting, awaitingMember, abandoned:
+		condition := c.memberCondition(s, slot, state[memberWord])
+		part := c.slotMembers(slot)[state[memberWord]].part // None for a stack
 		// The standby sees only the detected failures of a stack, so a stack with just undetected ones looks healthy.
-		stackSeemsRecovered := condition == Lost && w[phaseWord] != running && part == None
-		failoverNotBegun := w[phaseWord] == running || w[phaseWord] == detecting
+		stackSeemsRecovered := condition == Lost && state[phaseWord] != running && part == None
+		failoverNotBegun := state[phaseWord] == running || state[phaseWord] == detecting
 		switch {
 		case condition.Answers() || stackSeemsRecovered:
-			w[phaseWord] = running
-			w[candidateWord] = unusedWord
+			state[phaseWord] = running
+			state[candidateWord] = unusedWord
 		case failoverNotBegun && c.failureDetected(old, s, part):
-			c.promote(s, p)
-		case condition == Down && w[phaseWord] == running:
-			w[phaseWord] = detecting
+			c.beginFailover(s, slot)
+		case condition == Down && state[phaseWord] == running:
+			state[phaseWord] = detecting
 		}
-		if w[phaseWord] == running {
-			c.failBack(s, p)
+		if state[phaseWord] == running {
+			c.failBackIfWanted(s, slot)
 		}
 	case splitBrain:
-		if !c.condition(s, p, w[memberWord]).Answers() {
-			c.promote(s, p)
+		if !c.memberCondition(s, slot, state[memberWord]).Answers() {
+			c.beginFailover(s, slot)
 		}
 	}
 }
@@ -63,87 +63,88 @@ func (c *Coupled) reactStandby(old, s Joint, p int) {
 // failureDetected reports whether a hidden failure of a part (a local index), or of a domain around it, is detected
 // between old and s. The standby then needs no detection time of its own. It is false if part is None, as for a stack.
 func (c *Coupled) failureDetected(old, s Joint, part int) bool {
-	return c.anyAround(part, func(i int) bool {
+	return c.anyInPartOrDomains(part, func(i int) bool {
 		return c.state(old, i).Condition.Hidden() && c.state(s, i).Condition == Down
 	})
 }
 
-// promote begins a failover of slot p to the next eligible member in cyclic order. If there is none, or a dependency
-// of the failover is down, the slot waits. A slot is the role of one active member of a standby.
-func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, afterLastActive) }
+// beginFailover begins a failover of the slot to the next eligible member in cyclic order. If there is none, or a
+// dependency of the failover is down, the slot waits. A slot is the role of one active member of a standby.
+func (c *Coupled) beginFailover(s Joint, slot int) { c.beginFailoverFrom(s, slot, afterLastActive) }
 
-// The offsets at which promoteFrom can start its search.
+// The offsets at which beginFailoverFrom can start its search.
 const (
 	fromLastActive  = 0 // with the member that was last active
 	afterLastActive = 1 // with the next member
 )
 
-// promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
-// positions after the member that was last active. A slot is the role of one active member of a standby.
+// beginFailoverFrom begins a failover of the slot to the first eligible member in cyclic order. The search starts
+// offset positions after the member that was last active. A slot is the role of one active member of a standby.
 //
 // If no member is eligible, or a dependency of the failover is down, no failover begins. The slot is then in the phase
 // awaitingMember if its failed member may resume, and otherwise in the phase vacant.
-func (c *Coupled) promoteFrom(s Joint, p, offset int) {
-	w := c.slotState(s, p)
-	g := c.slots[p].group
-	mayResume := c.resumes(g)
-	former := w[formerWord]
-	if holdsMember(w) {
+func (c *Coupled) beginFailoverFrom(s Joint, slot, offset int) {
+	state := c.slotState(s, slot)
+	g := c.slots[slot].group
+	mayResume := c.failedMemberResumes(g)
+	former := state[formerWord]
+	if holdsMember(state) {
 		// Remembering the failed member multiplies the number of states, so do it only if it is needed.
-		formerMatters := c.slotNode(p).activeCount() == 1 && (mayResume || c.countsTakeovers[g])
+		formerMatters := c.slotNode(slot).activeCount() == 1 && (mayResume || c.countsFailovers[g])
 		former = noMember
 		if formerMatters {
-			former = w[memberWord]
+			former = state[memberWord]
 		}
 	}
-	if candidate := c.findCandidate(s, p, offset); candidate != noMember {
-		w[phaseWord] = switching
-		w[memberWord] = noMember
-		w[candidateWord] = candidate
-		w[formerWord] = former
+	if candidate := c.findCandidate(s, slot, offset); candidate != noMember {
+		state[phaseWord] = autoFailover
+		state[memberWord] = noMember
+		state[candidateWord] = candidate
+		state[formerWord] = former
 		return
 	}
 
 	// No failover can begin, so the slot waits.
-	phase := w[phaseWord]
-	if alreadyWaits := phase == pending || phase == waiting; alreadyWaits {
+	phase := state[phaseWord]
+	if alreadyWaits := phase == awaitingMember || phase == vacant; alreadyWaits {
 		return
 	}
-	w[candidateWord] = notQueued
+	state[candidateWord] = notQueued
 	failoverNotBegun := phase == running || phase == detecting
 	if failoverNotBegun && mayResume {
-		w[phaseWord] = pending
+		state[phaseWord] = awaitingMember
 		return
 	}
-	w[phaseWord] = waiting
-	w[formerWord] = former
+	state[phaseWord] = vacant
+	state[formerWord] = former
 	if mayResume { // the next search starts after the member that failed
-		w[memberWord] = former
+		state[memberWord] = former
 	}
 }
 
-// findCandidate returns the first member in cyclic order that slot p may promote, starting offset positions after the
+// findCandidate returns the first member in cyclic order that the slot may promote, starting offset positions after the
 // member that was last active. It returns noMember if there is none, or if a dependency of the failover is down.
-func (c *Coupled) findCandidate(s Joint, p, offset int) uint16 {
-	if !c.canSwitch(s, p) {
+func (c *Coupled) findCandidate(s Joint, slot, offset int) uint16 {
+	if !c.failoverNeedsAreUp(s, slot) {
 		return noMember
 	}
-	lastActive := c.slotState(s, p)[memberWord] // if this is noMember, adding 1 wraps around to the first member
-	count := len(c.slotMembers(p))
+	lastActive := c.slotState(s, slot)[memberWord] // if this is noMember, adding 1 wraps around to the first member
+	count := len(c.slotMembers(slot))
 	for step := range count {
 		m := (lastActive + uint16(offset+step)) % uint16(count)
-		if c.eligible(s, p, m) {
+		if c.isEligible(s, slot, m) {
 			return m
 		}
 	}
 	return noMember
 }
 
-// resumes reports whether a failed member of standby g becomes active again if it recovers before a failover has begun.
-// It does not in a plain standby, which models a primary with replicas. There a recovered member must be promoted like
-// any other member. A standby is plain if it has a single active member, no failback, no shared spares and no starts on
-// demand. Its members must be single parts, and its failover must have no dependencies and never be abandoned.
-func (c *Coupled) resumes(g int) bool {
+// failedMemberResumes reports whether a failed member of standby g becomes active again if it recovers before a
+// failover has begun. It does not in a plain standby, which models a primary with replicas. There a recovered member
+// must be promoted like any other member. A standby is plain if it has a single active member, no failback, no shared
+// spares and no starts on demand. Its members must be single parts, and its failover must have no dependencies and
+// never be abandoned.
+func (c *Coupled) failedMemberResumes(g int) bool {
 	n := c.groupNode(g)
 	return n.K > 1 || // several active members
 		n.Waiting.canFailUnaided() ||
@@ -158,41 +159,41 @@ func (c *Coupled) resumes(g int) bool {
 // that a promotion fails, and Else is the time for a manual one.
 func (w *Waiting) canFailUnaided() bool { return w.Succeeds.Q > 0 && w.Else == nil }
 
-// afterFailedPromotion makes slot p promote the next eligible member that it has not tried. If there is none, the slot
+// tryNextCandidate makes the slot promote the next eligible member that it has not tried. If there is none, the slot
 // waits for the member whose failure started the failover. A slot is the role of one active member of a standby.
-func (c *Coupled) afterFailedPromotion(s Joint, p int) {
-	w := c.slotState(s, p)
-	n := uint16(len(c.slotMembers(p)))
+func (c *Coupled) tryNextCandidate(s Joint, slot int) {
+	state := c.slotState(s, slot)
+	n := uint16(len(c.slotMembers(slot)))
 	// Go on in cyclic order from the failed candidate, until the search comes back to the former member.
-	for m := w[candidateWord]; m != w[formerWord]; {
+	for m := state[candidateWord]; m != state[formerWord]; {
 		m = (m + 1) % n
-		if m != w[formerWord] && c.eligible(s, p, m) {
-			w[candidateWord] = m
+		if m != state[formerWord] && c.isEligible(s, slot, m) {
+			state[candidateWord] = m
 			return
 		}
 	}
-	setHolder(w, abandoned, w[formerWord])
+	setHolder(state, abandoned, state[formerWord])
 	// The former member resumes at once if it has already recovered. No part has changed, so s is also the old state.
-	c.reactStandby(s, s, p)
+	c.reactStandby(s, s, slot)
 }
 
-// failBack begins a planned switch of slot p to a preferred member, if one is eligible. A slot is the role of one
-// active member of a standby.
+// failBackIfWanted begins a planned switch of the slot to a preferred member, if one is eligible. A slot is the role of
+// one active member of a standby.
 //
 // A standby that fails back (Waiting.Returns) prefers the member that filled the slot at time 0. Every standby tries to
 // release a shared spare, because another standby may need it.
 //
 // A standby also tries to release a member that was started on demand. This is less urgent, since the member can keep
 // running. So a shared spare replaces such a member only if that spare filled the slot at time 0.
-func (c *Coupled) failBack(s Joint, p int) {
-	w := c.slotState(s, p)
-	members := c.slotMembers(p)
-	original := c.slots[p].number
-	active := w[memberWord]
-	startedOnDemand := c.startChance(p, active) != nil
-	wantsOriginal := !startedOnDemand && c.slotNode(p).Waiting.Returns && int(active) != original
+func (c *Coupled) failBackIfWanted(s Joint, slot int) {
+	state := c.slotState(s, slot)
+	members := c.slotMembers(slot)
+	original := c.slots[slot].number
+	active := state[memberWord]
+	startedOnDemand := c.startChance(slot, active) != nil
+	wantsOriginal := !startedOnDemand && c.slotNode(slot).Waiting.Returns && int(active) != original
 	wantsChange := startedOnDemand || wantsOriginal || c.isSharedSpare(members[active])
-	if !wantsChange || !c.canSwitch(s, p) {
+	if !wantsChange || !c.failoverNeedsAreUp(s, slot) {
 		return
 	}
 	for m := range members {
@@ -200,28 +201,28 @@ func (c *Coupled) failBack(s Joint, p int) {
 		switch {
 		case wantsOriginal:
 			preferred = m == original
-		case c.startChance(p, uint16(m)) != nil:
+		case c.startChance(slot, uint16(m)) != nil:
 			preferred = false // never leave a working member for one that may fail to start
 		case c.isSharedSpare(members[m]):
 			preferred = startedOnDemand && m == original
 		default:
 			preferred = true
 		}
-		if preferred && c.eligible(s, p, uint16(m)) {
-			w[phaseWord] = returning
-			w[candidateWord] = uint16(m)
+		if preferred && c.isEligible(s, slot, uint16(m)) {
+			state[phaseWord] = failingBack
+			state[candidateWord] = uint16(m)
 			return
 		}
 	}
 }
 
-// startChance returns the probability that member m of the standby of slot p starts when it is promoted. It returns
+// startChance returns the probability that member m of the standby of the slot starts when it is promoted. It returns
 // nil if the member cannot fail on demand. A slot is the role of one active member of a standby.
 //
 // The chance is drawn at each promotion. A failure to start lasts until it is repaired. If it has no repair, it lasts
 // until a member that did not have to start is active again.
-func (c *Coupled) startChance(p int, m uint16) *Prob {
-	if i := c.slotMembers(p)[m].part; i != None {
+func (c *Coupled) startChance(slot int, m uint16) *Prob {
+	if i := c.slotMembers(slot)[m].part; i != None {
 		starts, _ := c.startOf(i)
 		return starts
 	}
@@ -249,24 +250,24 @@ func (c *Coupled) failedToStart(s Joint, i int) bool {
 	if p.Static != nil { // a static part can fail only to start
 		return true
 	}
-	mode := p.modeOfState(int(s[i]))
-	isStartFailure := mode != nil && mode.Starts != nil
-	return isStartFailure && mode.Repair == nil
+	mode := p.Automaton.States[s[i]].Mode
+	// Starts is set only in a mode that is a failure to start.
+	return mode != None && mode < len(p.Modes) && p.Modes[mode].Starts != nil && p.Modes[mode].Repair == nil
 }
 
-// activate completes a failover: the candidate of slot p becomes its active member. If that member did not have to
+// activate completes a failover: the candidate of the slot becomes its active member. If that member did not have to
 // start, the members that failed to start may be tried again. A slot is the role of one active member of a standby.
-func (c *Coupled) activate(s Joint, p int) {
-	w := c.slotState(s, p)
-	setHolder(w, running, w[candidateWord])
-	if !c.startsOnDemand[c.slots[p].group] {
+func (c *Coupled) activate(s Joint, slot int) {
+	state := c.slotState(s, slot)
+	setHolder(state, running, state[candidateWord])
+	if !c.startsOnDemand[c.slots[slot].group] {
 		return
 	}
-	if hadToStart := c.startChance(p, w[memberWord]) != nil; hadToStart {
+	if hadToStart := c.startChance(slot, state[memberWord]) != nil; hadToStart {
 		return
 	}
-	for m, other := range c.slotMembers(p) {
-		if c.startChance(p, uint16(m)) != nil && c.failedToStart(s, other.part) {
+	for m, other := range c.slotMembers(slot) {
+		if c.startChance(slot, uint16(m)) != nil && c.failedToStart(s, other.part) {
 			s[other.part] = upState
 		}
 	}
@@ -277,10 +278,10 @@ func (c *Coupled) isSharedSpare(m member) bool {
 	return m.part != None && len(c.Ties[m.part].Roles) > 1
 }
 
-// canSwitch reports whether the standby of slot p can fail over in s, because all dependencies of its failover are up.
-// A slot is the role of one active member of a standby.
-func (c *Coupled) canSwitch(s Joint, p int) bool {
-	for _, dependency := range c.switchNeeds[c.slots[p].group] {
+// failoverNeedsAreUp reports whether the standby of the slot can fail over in s, because all dependencies of its
+// failover are up. A slot is the role of one active member of a standby.
+func (c *Coupled) failoverNeedsAreUp(s Joint, slot int) bool {
+	for _, dependency := range c.failoverNeeds[c.slots[slot].group] {
 		if !c.stackShares(s, dependency).Up(dependency.upAt) {
 			return false
 		}
@@ -288,77 +289,77 @@ func (c *Coupled) canSwitch(s Joint, p int) bool {
 	return true
 }
 
-// eligible reports whether slot p may promote member m: the member is not known to be down, and no other slot has it.
-// A slot is the role of one active member of a standby.
+// isEligible reports whether the slot may promote member m: the member is not known to be down, and no other slot has
+// it. A slot is the role of one active member of a standby.
 //
 // If promotions take no time, a member is also skipped when it has a failure that a promotion does not reveal, such as
 // an undetected failure of its domain. The slot would otherwise try it endlessly at a single moment.
-func (c *Coupled) eligible(s Joint, p int, m uint16) bool {
-	condition := c.condition(s, p, m)
+func (c *Coupled) isEligible(s Joint, slot int, m uint16) bool {
+	condition := c.memberCondition(s, slot, m)
 	if condition == Lost {
-		revealsNothing := len(c.hiddenFailures(s, p, m)) == 0
-		if revealsNothing && c.slotNode(p).Waiting.Switch.Mean() == 0 {
+		revealsNothing := len(c.hiddenFailures(s, slot, m)) == 0
+		if revealsNothing && c.slotNode(slot).Waiting.Switch.Mean() == 0 {
 			return false
 		}
 	}
-	return condition != Down && !c.isTaken(s, p, m)
+	return condition != Down && !c.isTaken(s, slot, m)
 }
 
-// isTaken reports whether a slot other than p holds or is promoting member m of p's standby. A slot is the role of one
+// isTaken reports whether another slot holds or is promoting member m of the slot's standby. A slot is the role of one
 // active member of a standby.
-func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
+func (c *Coupled) isTaken(s Joint, slot int, m uint16) bool {
 	if !c.slotsCompete {
 		return false
 	}
-	group := c.slots[p].group
+	group := c.slots[slot].group
 	part := c.members[group][m].part
-	// isSame reports whether member k of group g is member m of p's standby. In another group it can be the same
+	// isSame reports whether member k of group g is member m of the slot's standby. In another group it can be the same
 	// part, if that is a shared spare.
 	isSame := func(g int, k uint16) bool {
 		sameMember := g == group && k == m
 		return sameMember || (part != None && c.members[g][k].part == part)
 	}
 	for q, other := range c.slots {
-		if q == p || c.slotNode(q).Kind != Standby {
+		if q == slot || c.slotNode(q).Kind != Standby {
 			continue
 		}
-		w := c.slotState(s, q)
-		if holdsMember(w) && isSame(other.group, w[memberWord]) {
+		state := c.slotState(s, q)
+		if holdsMember(state) && isSame(other.group, state[memberWord]) {
 			return true
 		}
-		if holdsCandidate(w) && isSame(other.group, w[candidateWord]) {
+		if holdsCandidate(state) && isSame(other.group, state[candidateWord]) {
 			return true
 		}
 	}
 	return false
 }
 
-// holdsMember reports whether a standby's slot with the state w is held by a member, even a failed one. w[memberWord]
-// is then that member. A slot is the role of one active member of a standby.
-func holdsMember(w Joint) bool {
-	switch w[phaseWord] {
-	case running, detecting, pending, splitBrain, returning, abandoned:
+// holdsMember reports whether a standby's slot with the given state is held by a member, even a failed one.
+// state[memberWord] is then that member. A slot is the role of one active member of a standby.
+func holdsMember(state Joint) bool {
+	switch state[phaseWord] {
+	case running, detecting, awaitingMember, splitBrain, failingBack, abandoned:
 		return true
 	}
 	return false
 }
 
-// holdsCandidate reports whether a standby's slot with the state w is promoting a member. w[candidateWord] is then
-// that member. A slot is the role of one active member of a standby.
-func holdsCandidate(w Joint) bool {
-	switch w[phaseWord] {
-	case switching, manual, splitBrain, returning:
+// holdsCandidate reports whether a standby's slot with the given state is promoting a member. state[candidateWord] is
+// then that member. A slot is the role of one active member of a standby.
+func holdsCandidate(state Joint) bool {
+	switch state[phaseWord] {
+	case autoFailover, manualFailover, splitBrain, failingBack:
 		return true
 	}
 	return false
 }
 
-// hiddenFailures returns the local indexes of the parts whose undetected failures slot p would reveal by trying to
+// hiddenFailures returns the local indexes of the parts whose undetected failures the slot would reveal by trying to
 // promote member m. These are the member itself, or the parts of a stack (a whole service) other than its failure
 // domains. A hang is never among them, because leaving its Lost state early would shorten it. A slot is the role of
 // one active member of a standby.
-func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
-	tried := c.slotMembers(p)[m]
+func (c *Coupled) hiddenFailures(s Joint, slot int, m uint16) []int {
+	tried := c.slotMembers(slot)[m]
 	isStack := tried.part == None
 	parts := []int{tried.part}
 	if isStack {
@@ -379,79 +380,79 @@ func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 	return revealed
 }
 
-// probeCandidate reports whether the member that slot p is promoting answers. It changes s so that the member's
+// probeCandidate reports whether the member that the slot is promoting answers. It changes s so that the member's
 // undetected failures become detected. A slot is the role of one active member of a standby.
-func (c *Coupled) probeCandidate(s Joint, p int) bool {
-	m := c.slotState(s, p)[candidateWord]
-	isSinglePart := c.slotMembers(p)[m].part != None
-	if isSinglePart && c.condition(s, p, m).Answers() { // it has no failure to reveal, unlike a part within a stack
-		return true
+func (c *Coupled) probeCandidate(s Joint, slot int) bool {
+	m := c.slotState(s, slot)[candidateWord]
+	isSinglePart := c.slotMembers(slot)[m].part != None
+	if isSinglePart && c.memberCondition(s, slot, m).Answers() {
+		return true // only a stack can answer and still have failures to reveal
 	}
-	for _, i := range c.hiddenFailures(s, p, m) {
+	for _, i := range c.hiddenFailures(s, slot, m) {
 		c.revealFailure(s, i)
 	}
-	return c.condition(s, p, m).Answers()
+	return c.memberCondition(s, slot, m).Answers()
 }
 
-// firePromotion ends the automatic or manual promotion in slot p, and calls visit with each possible next state and
+// firePromotion ends the automatic or manual promotion in the slot, and calls visit with each possible next state and
 // its probability. The candidate may turn out to be down, the promotion may fail, the candidate may fail to start, or
 // it may become active. firePromotion changes s. A slot is the role of one active member of a standby.
-func (c *Coupled) firePromotion(s Joint, p int, visit func(chance float64, next Joint)) {
-	w := c.slotState(s, p)
-	automatic := w[phaseWord] == switching
-	if !c.probeCandidate(s, p) { // the candidate has failed, so continue the search after it
-		w[memberWord] = w[candidateWord]
-		c.promote(s, p)
+func (c *Coupled) firePromotion(s Joint, slot int, visit func(chance float64, next Joint)) {
+	state := c.slotState(s, slot)
+	automatic := state[phaseWord] == autoFailover
+	if !c.probeCandidate(s, slot) { // the candidate has failed, so continue the search after it
+		state[memberWord] = state[candidateWord]
+		c.beginFailover(s, slot)
 		visit(1, s)
 		return
 	}
 
 	chance := 1.0 // the probability that everything has worked so far
-	failover := c.slotNode(p).Waiting
+	failover := c.slotNode(slot).Waiting
 	if automatic && failover.Succeeds.Q > 0 {
-		visit(failover.Succeeds.Q, c.withFailedPromotion(s, p))
+		visit(failover.Succeeds.Q, c.withFailedPromotion(s, slot))
 		chance = failover.Succeeds.P
 	}
 
-	candidate := w[candidateWord]
-	start := c.startChance(p, candidate)
+	candidate := state[candidateWord]
+	start := c.startChance(slot, candidate)
 	// The member that was active before does not have to start.
-	mayFailToStart := start != nil && start.Q > 0 && candidate != w[formerWord]
+	mayFailToStart := start != nil && start.Q > 0 && candidate != state[formerWord]
 	if mayFailToStart && chance > 0 {
-		visit(chance*start.Q, c.withFailedStart(s, p))
+		visit(chance*start.Q, c.withFailedStart(s, slot))
 		chance *= start.P
 	}
 
 	if chance != 0 {
-		c.activate(s, p)
-		c.beginReducedService(s, p)
+		c.activate(s, slot)
+		c.beginReducedService(s, slot)
 		visit(chance, s)
 	}
 }
 
-// withFailedPromotion returns a copy of s in which the automatic promotion in slot p has failed. A person then promotes
-// the same member if the standby provides for that. Otherwise the slot tries the next member.
-func (c *Coupled) withFailedPromotion(s Joint, p int) Joint {
+// withFailedPromotion returns a copy of s in which the automatic promotion in the slot has failed. A person then
+// promotes the same member if the standby provides for that. Otherwise the slot tries the next member.
+func (c *Coupled) withFailedPromotion(s Joint, slot int) Joint {
 	next := slices.Clone(s)
-	if c.slotNode(p).Waiting.canFailUnaided() {
-		c.afterFailedPromotion(next, p)
+	if c.slotNode(slot).Waiting.canFailUnaided() {
+		c.tryNextCandidate(next, slot)
 	} else {
-		c.slotState(next, p)[phaseWord] = manual
+		c.slotState(next, slot)[phaseWord] = manualFailover
 	}
 	return next
 }
 
-// withFailedStart returns a copy of s in which the member that slot p is promoting has failed to start, and the slot
+// withFailedStart returns a copy of s in which the member that the slot is promoting has failed to start, and the slot
 // has gone on to the next member.
-func (c *Coupled) withFailedStart(s Joint, p int) Joint {
+func (c *Coupled) withFailedStart(s Joint, slot int) Joint {
 	next := slices.Clone(s)
-	w := c.slotState(next, p)
-	candidate := w[candidateWord]
-	w[memberWord] = candidate // the search continues after the candidate
-	part := c.slotMembers(p)[candidate].part
+	state := c.slotState(next, slot)
+	candidate := state[candidateWord]
+	state[memberWord] = candidate // the search continues after the candidate
+	part := c.slotMembers(slot)[candidate].part
 	_, failedState := c.startOf(part)
-	c.move(next, part, failedState)
-	c.promote(next, p)
+	c.movePart(next, part, failedState)
+	c.beginFailover(next, slot)
 	return next
 }
 
@@ -469,7 +470,7 @@ func (c *Coupled) Ordered(g int) bool {
 		n.Waiting.Returns ||
 		c.sharesSpares[g] ||
 		c.startsOnDemand[g] ||
-		c.patchedInTurn(g) // maintenance at random times makes the first member active again
+		c.isMaintainedInTurn(g) // maintenance at random times makes the first member active again
 }
 
 // AnyTakesOver reports whether g is a standby with several active members in which it does not matter which eligible
@@ -507,7 +508,7 @@ func (a *Automaton) canAnswerWorseThanNew() bool {
 // canFailSilently reports whether part i (a local index), or a domain around it, can stop answering without being
 // detected at once.
 func (c *Coupled) canFailSilently(i int) bool {
-	return c.anyAround(i, func(i int) bool {
+	return c.anyInPartOrDomains(i, func(i int) bool {
 		return slices.ContainsFunc(c.automaton(i).States, func(s State) bool { return s.Condition == Lost })
 	})
 }
@@ -536,20 +537,20 @@ func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 // fills the slot again. The result is reliable only for groups that are targets, because other groups may not remember
 // their former member.
 func (c *Coupled) Takeover(s, next Joint, clock int) int {
-	p := c.standbySlotOfClock(clock)
-	if p == None {
+	slot := c.standbySlotOfClock(clock)
+	if slot == None {
 		return None
 	}
-	before, now := c.slotState(s, p), c.slotState(next, p)
+	before, now := c.slotState(s, slot), c.slotState(next, slot)
 	replaced := false
 	switch before[phaseWord] {
-	case switching, manual:
-		replaced = holdsMember(now) && (c.slotNode(p).K > 1 || now[memberWord] != before[formerWord])
+	case autoFailover, manualFailover:
+		replaced = holdsMember(now) && (c.slotNode(slot).K > 1 || now[memberWord] != before[formerWord])
 	case splitBrain:
 		replaced = now[phaseWord] == running && now[memberWord] != before[memberWord]
 	}
 	if !replaced {
 		return None
 	}
-	return c.slots[p].group
+	return c.slots[slot].group
 }

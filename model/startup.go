@@ -76,7 +76,8 @@ func (s *System) HardBelow(nodes ...int) []int {
 	return all
 }
 
-// isOnlySoftDependency reports whether child is a soft dependency of n, and neither a hard one nor a cache in front of n.
+// isOnlySoftDependency reports whether child is a soft dependency of n, and neither a hard one nor a cache in front of
+// n.
 func (n *Node) isOnlySoftDependency(child int) bool {
 	return slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child) && !slices.Contains(n.Caches(), child)
 }
@@ -96,10 +97,10 @@ func (s *System) PartsBehind(nodes ...int) []int {
 // WithSurroundings lists a part with its failure domains and causes, direct or not. A part may appear more than once.
 func (s *System) WithSurroundings(part int) []int { return s.withDomainsAndCauses([]int{part}) }
 
-// startSet lists the parts that decide when a part with start dependencies is up. These are the part itself with its
-// failure domains and causes, the timers of its cold starts, and the parts behind its start dependencies. A part may
-// appear more than once.
-func (s *System) startSet(part int) []int {
+// partsDecidingStart lists the parts that decide when a part with start dependencies is up. These are the part itself
+// with its failure domains and causes, the timers of its cold starts, and the parts behind its start dependencies. A
+// part may appear more than once.
+func (s *System) partsDecidingStart(part int) []int {
 	p := &s.Parts[part]
 	return slices.Concat(s.WithSurroundings(part), p.ColdStarts, s.PartsBehind(p.StartNeeds...))
 }
@@ -150,7 +151,7 @@ func (s *System) Deadlocked() []int {
 	structure := NewStructure(s.duringFailovers())
 	for {
 		noBadDeploys := make([]int, len(s.Deploys))
-		e := structure.Evaluate(Snapshot{Conditions: conditions, Live: noBadDeploys}).allDelivered()
+		e := structure.Evaluate(Snapshot{Conditions: conditions, Live: noBadDeploys}).withoutCallFailures()
 		isUnavailable := func(node int) bool {
 			shares, _ := e.Shares(node) // a cycle without a stable outcome is reported elsewhere
 			return !shares.isAcceptable(s.Nodes[node].UpAt)

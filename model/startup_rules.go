@@ -32,7 +32,7 @@ func (c *Coupled) indexStartups() {
 		}
 		if c.startups.needs == nil {
 			c.startups.needs = make([][]*stack, len(c.Parts))
-			c.groupsLinked = true // the end of a failover can let a part start
+			c.changesCascade = true // the end of a failover can let a part start
 		}
 		for _, node := range p.StartNeeds {
 			if stacks[node] == nil {
@@ -42,12 +42,12 @@ func (c *Coupled) indexStartups() {
 		}
 		if p.Kind == ColdStart {
 			c.startups.timers = append(c.startups.timers, i)
-			c.triggered[i][onlyMode] = true // updateColdStarts starts the timer, and not a clock
+			c.isTriggered[i][onlyMode] = true // updateColdStarts starts the timer, and not a clock
 		} else {
 			c.startups.mayWait = append(c.startups.mayWait, i)
 		}
 	}
-	// A failure domain that has to wait keeps the parts inside it down, so holdStarts must see it first.
+	// A failure domain that has to wait keeps the parts inside it down, so markReturningAsWaiting must see it first.
 	depth := func(i int) int { return len(c.System.Enclosing(c.Parts[i])) }
 	slices.SortStableFunc(c.startups.mayWait, func(i, j int) int { return depth(i) - depth(j) })
 }
@@ -100,9 +100,9 @@ func (c *Coupled) missingStartNeed(s Joint, i int) int {
 	return None
 }
 
-// restarts reports whether part i (a position in c.Parts) is down in state s because of a failure that ends with a
+// isRestarting reports whether part i (a position in c.Parts) is down in state s because of a failure that ends with a
 // restart (FailRestart). It is always false for the part that times a cold start.
-func (c *Coupled) restarts(s Joint, i int) bool {
+func (c *Coupled) isRestarting(s Joint, i int) bool {
 	p := &c.behaviour[c.Parts[i]]
 	state := &p.Automaton.States[s[i]]
 	willRecover := state.Condition == Down && state.Mode != None && len(state.Clocks) > 0
@@ -118,12 +118,12 @@ func (c *Coupled) Blocked(s Joint, i int) bool {
 	if c.Waits(s, i) {
 		return true
 	}
-	return c.restarts(s, i) && c.missingStartNeed(s, i) != None
+	return c.isRestarting(s, i) && c.missingStartNeed(s, i) != None
 }
 
-// react applies everything that follows at once when the parts have changed from old to s. Parts wait for their start
-// dependencies or start, groups begin failovers and elections, and cold starts begin or end.
-func (c *Coupled) react(old, s Joint) {
+// reactToChange applies everything that follows at once when the parts have changed from old to s. Parts wait for their
+// start dependencies or start, groups begin failovers and elections, and cold starts begin or end.
+func (c *Coupled) reactToChange(old, s Joint) {
 	if c.reducedTimers != nil {
 		defer c.endReducedService(old, s) // once the standbys have reacted
 	}
@@ -131,20 +131,20 @@ func (c *Coupled) react(old, s Joint) {
 		c.reactGroups(old, s)
 		return
 	}
-	c.holdStarts(old, s, None) // every part that comes back waits at first
+	c.markReturningAsWaiting(old, s, None) // every part that comes back waits at first
 	c.finishColdStarts(old, s)
-	c.releaseStarts(s)
+	c.startWaitingParts(s)
 	c.reactGroups(old, s)
-	for c.releaseStarts(s) { // a group that answers again may have made a start dependency available
+	for c.startWaitingParts(s) { // a group that answers again may have made a start dependency available
 		c.reactGroups(old, s)
 	}
 	c.updateColdStarts(s)
 }
 
-// holdStarts finds the parts with start dependencies that come back between old and s, and marks them as waiting in s.
-// releaseStarts then decides which of them can start. The argument started is the local index of a part that has just
-// started and must not wait again. It is None if there is no such part.
-func (c *Coupled) holdStarts(old, s Joint, started int) {
+// markReturningAsWaiting finds the parts with start dependencies that come back between old and s, and marks them as
+// waiting in s. startWaitingParts then decides which of them can start. The argument started is the local index of a
+// part that has just started and must not wait again. It is None if there is no such part.
+func (c *Coupled) markReturningAsWaiting(old, s Joint, started int) {
 	for _, i := range c.startups.mayWait {
 		comesBack := i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers()
 		// A standby member that failed to start on demand is reset later. That is not a start, so it never waits.
@@ -154,9 +154,9 @@ func (c *Coupled) holdStarts(old, s Joint, started int) {
 	}
 }
 
-// releaseStarts starts the waiting parts whose start dependencies are available, until no more can start. It reports
-// whether any part has started.
-func (c *Coupled) releaseStarts(s Joint) (released bool) {
+// startWaitingParts starts the waiting parts whose start dependencies are available, until no more can start. It
+// reports whether any part has started.
+func (c *Coupled) startWaitingParts(s Joint) (released bool) {
 	for again := true; again; {
 		again = false
 		for _, i := range c.startups.mayWait {
@@ -179,7 +179,7 @@ func (c *Coupled) startPart(s Joint, i int) {
 	}
 	old := slices.Clone(s)
 	c.setWaits(s, i, false)
-	c.holdStarts(old, s, i)
+	c.markReturningAsWaiting(old, s, i)
 }
 
 // blockedInstances lists the parts that the cold start with the given timer would start in s. Nothing but a start
@@ -191,7 +191,7 @@ func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 		if !isInstance || !c.Blocked(s, i) {
 			continue
 		}
-		keptDownByOthers := c.surroundings(c.parts.states, s, i) != Surroundings{} // by a failure domain or cause
+		keptDownByOthers := c.surroundings(c.partTables.states, s, i) != Surroundings{} // by a failure domain or cause
 		if !keptDownByOthers {
 			blocked = append(blocked, i)
 		}
@@ -213,8 +213,8 @@ func (c *Coupled) finishColdStarts(old, s Joint) {
 			}
 			before := slices.Clone(s)
 			afterRestart := c.state(s, i).Clocks[0].To // the only clock of the state is the restart
-			c.move(s, i, afterRestart)
-			c.holdStarts(before, s, i)
+			c.movePart(s, i, afterRestart)
+			c.markReturningAsWaiting(before, s, i)
 		}
 	}
 }

@@ -109,27 +109,27 @@ func (p *Part) describeFailureStep(from, to int) string {
 // The phrases for several slots are joined with commas.
 func (c *Coupled) Tell(old, s Joint, g int) string {
 	var phrases []string
-	for _, p := range c.slotsOf[g] {
-		before, now := c.slotState(old, p), c.slotState(s, p)
+	for _, slot := range c.slotsOf[g] {
+		before, now := c.slotState(old, slot), c.slotState(s, slot)
 		// A slot that keeps waiting may change its position in a queue, which is not worth reporting.
-		stillVacant := c.slotNode(p).Kind == Standby && before[phaseWord] == now[phaseWord] &&
+		stillVacant := c.slotNode(slot).Kind == Standby && before[phaseWord] == now[phaseWord] &&
 			!holdsMember(now) && !holdsCandidate(now)
 		if slices.Equal(before, now) || stillVacant {
 			continue
 		}
-		if c.slotNode(p).Kind == Quorum {
+		if c.slotNode(slot).Kind == Quorum {
 			return c.describeElection(before, now, g)
 		}
-		phrases = append(phrases, c.describeFailover(old, s, p))
+		phrases = append(phrases, c.describeFailover(old, s, slot))
 	}
 	return strings.Join(phrases, ", ")
 }
 
-// describeFailover describes the change in slot p of a standby between old and s as a verb phrase, such as
+// describeFailover describes the change in the slot of a standby between old and s as a verb phrase, such as
 // "promotes db[2]". The slot's new phase selects the phrase, and its old phase supplies the reason.
-func (c *Coupled) describeFailover(old, s Joint, p int) string {
-	before, now := c.slotState(old, p), c.slotState(s, p)
-	g := c.slots[p].group
+func (c *Coupled) describeFailover(old, s Joint, slot int) string {
+	before, now := c.slotState(old, slot), c.slotState(s, slot)
+	g := c.slots[slot].group
 	var last, next string // the names of the member that was active and of the one being promoted
 	if holdsMember(before) {
 		last = c.memberName(g, before[memberWord])
@@ -142,37 +142,38 @@ func (c *Coupled) describeFailover(old, s Joint, p int) string {
 		switch {
 		case before[phaseWord] == splitBrain && now[memberWord] == before[memberWord]:
 			// The split brain ended with the old member still active, so its successor must have failed.
-			return fmt.Sprintf("finds that %s has failed, and stays on %s", c.memberName(g, before[candidateWord]), last)
+			successor := c.memberName(g, before[candidateWord])
+			return fmt.Sprintf("finds that %s has failed, and stays on %s", successor, last)
 		case before[phaseWord] == detecting:
 			return fmt.Sprintf("gets %s back before detecting the failure", last)
-		case before[phaseWord] == pending:
+		case before[phaseWord] == awaitingMember:
 			return fmt.Sprintf("gets %s back", last)
 		}
 		return "runs on " + c.memberName(g, now[memberWord])
 	case detecting:
 		return "loses " + last
-	case manual:
+	case manualFailover:
 		return fmt.Sprintf("fails to promote %s, and starts a manual failover", next)
-	case pending, waiting:
-		if c.slotNode(p).Waiting.Needs == nil { // the failover has no dependencies that could hold it up
+	case awaitingMember, vacant:
+		if c.slotNode(slot).Waiting.Needs == nil { // the failover has no dependencies that could hold it up
 			return "has no member left and waits for a repair"
 		}
 		return "has no member ready to promote, and waits"
 	case splitBrain:
 		return fmt.Sprintf("wrongly declares %s failed, and promotes %s while it still runs", last, next)
-	case returning:
+	case failingBack:
 		return fmt.Sprintf("fails back to %s", next)
 	case abandoned:
 		return "fails to promote a spare, and waits for the failed member to recover"
 	}
 	// The slot now promotes a member. Its previous phase says why.
 	switch before[phaseWord] {
-	case pending, waiting:
+	case awaitingMember, vacant:
 		return "promotes " + next
-	case switching, manual:
+	case autoFailover, manualFailover:
 		return fmt.Sprintf("finds that %s has failed, and promotes %s", c.memberName(g, before[candidateWord]), next)
 	}
-	if before[phaseWord] == running && c.condition(s, p, before[memberWord]).Answers() {
+	if before[phaseWord] == running && c.memberCondition(s, slot, before[memberWord]).Answers() {
 		return fmt.Sprintf("wrongly declares %s failed, stops it and promotes %s", last, next)
 	}
 	return fmt.Sprintf("detects that %s has failed, and promotes %s", last, next)
@@ -182,7 +183,7 @@ func (c *Coupled) describeFailover(old, s Joint, p int) string {
 // The quorum elects a member, loses its quorum, or starts an election after regaining its quorum or losing its leader.
 func (c *Coupled) describeElection(before, now Joint, g int) string {
 	switch {
-	case now[phaseWord] == led: // it has a leader
+	case now[phaseWord] == hasLeader: // it has a leader
 		return "elects " + c.memberName(g, now[memberWord])
 	case now[phaseWord] == noQuorum:
 		return "loses its quorum"

@@ -15,8 +15,8 @@ import (
 // A suspicion describes the false positives of a standby about one member: how often it declares the member failed
 // while the member is active and up, and how long the resulting split brain lasts.
 type suspicion struct {
-	every   dist.Law // the time between two false positives; nil if there are none
-	lasting dist.Law // the time until the old member steps down
+	interval           dist.Law // the time between two false positives; nil if there are none
+	splitBrainDuration dist.Law // the time until the old member steps down
 }
 
 // newSuspicions returns the false positives about each member of standby n. They come from the standby's detector and
@@ -30,16 +30,16 @@ func (c *Coupled) newSuspicions(n *Node) []suspicion {
 				detectors = append(detectors, mode.By)
 			}
 		}
-		list[m] = c.System.suspicion(detectors, n.Waiting.Switch.Mean())
+		list[m] = c.System.combineFalsePositives(detectors, n.Waiting.Switch.Mean())
 	}
 	return list
 }
 
-// suspicion combines the false positives of the named detectors into one Poisson stream, counting each detector once.
-// The duration of the split brain after a false positive is exponential. Its mean is the mean duration of a false
-// positive plus switchTime, the mean time of a promotion. If the detectors have no false positives, the result is the
-// zero suspicion.
-func (s *System) suspicion(detectors []string, switchTime float64) suspicion {
+// combineFalsePositives combines the false positives of the named detectors into one Poisson stream, counting each
+// detector once. The duration of the split brain after a false positive is exponential. Its mean is the mean duration
+// of a false positive plus switchTime, the mean time of a promotion. If the detectors have no false positives, the
+// result is the zero suspicion.
+func (s *System) combineFalsePositives(detectors []string, switchTime float64) suspicion {
 	rate := 0.0
 	timeShare := 0.0 // the sum of rate times duration
 	for _, d := range s.Detectors {
@@ -53,41 +53,41 @@ func (s *System) suspicion(detectors []string, switchTime float64) suspicion {
 		return suspicion{}
 	}
 	return suspicion{
-		every:   dist.Exponential{MeanTime: 1 / rate},
-		lasting: dist.Exponential{MeanTime: timeShare/rate + switchTime},
+		interval:           dist.Exponential{MeanTime: 1 / rate},
+		splitBrainDuration: dist.Exponential{MeanTime: timeShare/rate + switchTime},
 	}
 }
 
-// timeToSuspicion returns the distribution of the time until the active member of slot p is wrongly declared failed.
+// timeToSuspicion returns the distribution of the time until the active member of the slot is wrongly declared failed.
 // It returns nil if there are no false positives, if the member does not answer, or if no failover is possible in s. A
 // slot is an active position in a standby.
-func (c *Coupled) timeToSuspicion(s Joint, p int) dist.Law {
-	active := c.slotState(s, p)[memberWord]
-	every := c.suspicions[c.slots[p].group][active].every
-	if every == nil || !c.condition(s, p, active).Answers() || !c.canSwitch(s, p) {
+func (c *Coupled) timeToSuspicion(s Joint, slot int) dist.Law {
+	active := c.slotState(s, slot)[memberWord]
+	every := c.suspicions[c.slots[slot].group][active].interval
+	if every == nil || !c.memberCondition(s, slot, active).Answers() || !c.failoverNeedsAreUp(s, slot) {
 		return nil
 	}
 	// A failover also needs another member that can be promoted.
-	for m := range c.slotMembers(p) {
-		if m != int(active) && c.eligible(s, p, uint16(m)) {
+	for m := range c.slotMembers(slot) {
+		if m != int(active) && c.isEligible(s, slot, uint16(m)) {
 			return every
 		}
 	}
 	return nil
 }
 
-// suspectActive begins a failover of slot p although its active member is up. If the standby is fenced, the old member
-// stops. Otherwise it keeps running beside the new member, which is a split brain. A slot is an active position in a
-// standby.
-func (c *Coupled) suspectActive(s Joint, p int) {
-	w := c.slotState(s, p)
-	active := w[memberWord]
-	c.promote(s, p)
-	if !c.slotNode(p).Waiting.Fenced {
-		// promote has chosen the candidate and vacated the slot. Put the old member back beside the candidate.
-		w[phaseWord] = splitBrain
-		w[memberWord] = active
-		w[formerWord] = unusedWord
+// suspectActive begins a failover of the slot although its active member is up. If the standby is fenced, the old
+// member stops. Otherwise it keeps running beside the new member, which is a split brain. A slot is an active position
+// in a standby.
+func (c *Coupled) suspectActive(s Joint, slot int) {
+	state := c.slotState(s, slot)
+	active := state[memberWord]
+	c.beginFailover(s, slot)
+	if !c.slotNode(slot).Waiting.Fenced {
+		// beginFailover has chosen the candidate and vacated the slot. Put the old member back beside the candidate.
+		state[phaseWord] = splitBrain
+		state[memberWord] = active
+		state[formerWord] = unusedWord
 	}
 }
 
@@ -96,12 +96,13 @@ func (c *Coupled) Doubled(s Joint, g int) bool {
 	if c.groupNode(g).Kind != Standby {
 		return false
 	}
-	for _, p := range c.slotsOf[g] {
-		w := c.slotState(s, p)
-		if w[phaseWord] != splitBrain {
+	for _, slot := range c.slotsOf[g] {
+		state := c.slotState(s, slot)
+		if state[phaseWord] != splitBrain {
 			continue
 		}
-		if c.condition(s, p, w[memberWord]).Answers() && c.condition(s, p, w[candidateWord]).Answers() {
+		oldMember, newMember := state[memberWord], state[candidateWord]
+		if c.memberCondition(s, slot, oldMember).Answers() && c.memberCondition(s, slot, newMember).Answers() {
 			return true
 		}
 	}
@@ -119,9 +120,9 @@ func (c *Coupled) Agreement(s Joint, g int) Outcome {
 // Mistaken reports whether the event timer with the number clock causes a false positive about an active member when it
 // fires. The timer must be running in s.
 func (c *Coupled) Mistaken(s Joint, clock int) bool {
-	p := c.standbySlotOfClock(clock)
+	slot := c.standbySlotOfClock(clock)
 	// While a slot is in the phase running, its clock is the time to a false positive.
-	return p != None && c.slotState(s, p)[phaseWord] == running
+	return slot != None && c.slotState(s, slot)[phaseWord] == running
 }
 
 // Mistakes returns two upper bounds for the false positives in group g. rate is their number per second, if every
@@ -129,13 +130,13 @@ func (c *Coupled) Mistaken(s Joint, clock int) bool {
 // after a false positive. It is 0 if the standby is fenced, which means that a replaced member stops at once.
 func (c *Coupled) Mistakes(g int) (rate, lasting float64) {
 	for _, d := range c.suspicions[g] {
-		if d.every == nil {
+		if d.interval == nil {
 			continue
 		}
 		// At worst, the active member of every slot is suspected this often.
-		rate = max(rate, float64(len(c.slotsOf[g]))/d.every.Mean())
+		rate = max(rate, float64(len(c.slotsOf[g]))/d.interval.Mean())
 		if !c.groupNode(g).Waiting.Fenced {
-			lasting = max(lasting, d.lasting.Mean())
+			lasting = max(lasting, d.splitBrainDuration.Mean())
 		}
 	}
 	return rate, lasting
@@ -149,7 +150,7 @@ func (c *Coupled) Doubted(i int) []dist.Law {
 	for _, r := range c.Ties[i].Roles {
 		if c.suspicions[r.Group] != nil {
 			d := c.suspicions[r.Group][r.Member]
-			laws = append(laws, d.every, d.lasting)
+			laws = append(laws, d.interval, d.splitBrainDuration)
 		}
 	}
 	return laws

@@ -210,35 +210,36 @@ func (t *Target) Defines(m Measure) bool {
 	return t.Over == 0
 }
 
-// spared returns the probability that a Tolerant node hides the failure of a request to its child.
+// sparedChance returns the probability that a Tolerant node hides the failure of a request to its child.
 //
 // A Tolerant node hides a failure until the failure has lasted for a given time. Suppose that 50% of the child's
 // requests fail now, and that 20% have been failing for all of that time. Then the result is (50 - 20)/50.
 // It is 0 if e has no record of how long the failure has lasted.
-func (e *Evaluation) spared(node int) Prob {
+func (e *Evaluation) sparedChance(node int) Prob {
 	never := Prob{P: 0, Q: 1}
 	failingLong, known := e.base.lasted[node]
 	if !known {
 		return never
 	}
 	// Find the share of all requests that get no response (None) from the child. e.base averages over all requests, and
-	// allDelivered leaves out the calls that fail at random.
-	child := e.st.System.Nodes[node].Children[0]
-	failingNow := e.base.allDelivered().value(child).None
+	// withoutCallFailures leaves out the calls that fail at random.
+	child := e.structure.System.Nodes[node].Children[0]
+	failingNow := e.base.withoutCallFailures().nodeValue(child).None
 	if failingLong >= failingNow {
 		return never
 	}
 	return Prob{P: (failingNow - failingLong) / failingNow, Q: failingLong / failingNow}
 }
 
-// tolerated returns the outcome distribution of a Tolerant node. It is the distribution of the child, except that some
-// requests without a response succeed because the failure is recent. valueOf returns the distribution of another node.
-func (e *Evaluation) tolerated(node int, valueOf func(int) value) value {
-	child := valueOf(e.st.System.Nodes[node].Children[0])
+// toleratedValue returns the outcome distribution of a Tolerant node. It is the distribution of the child, except that
+// some requests without a response succeed because the failure is recent. valueOf returns the distribution of another
+// node.
+func (e *Evaluation) toleratedValue(node int, valueOf func(int) value) value {
+	child := valueOf(e.structure.System.Nodes[node].Children[0])
 	// Whether a failure is hidden is a per-request random variable, called a coin. If the child can fail, that coin is
 	// added to those that the outcome depends on.
 	canFail := child.None > 0
-	hidden, coins := e.draw(node, e.spared(node), canFail, child.coins)
+	hidden, coins := e.coinChance(node, e.sparedChance(node), canFail, child.coins)
 	shares := Shares{OK: child.OK + child.None*hidden.P, Wrong: child.Wrong, None: child.None * hidden.Q}
 	return value{Shares: shares, coins: coins}
 }

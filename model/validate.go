@@ -29,7 +29,7 @@ func (s *System) elementErrors() []error {
 		if failureErr == nil && !s.sharesModesWithPrevious(i) {
 			failureErr = p.validateClocks()
 		}
-		if err := errors.Join(s.validatePlace(i), failureErr); err != nil {
+		if err := errors.Join(s.validateReferences(i), failureErr); err != nil {
 			errs = append(errs, fmt.Errorf("component %d, %q: %w", i, p.Name, err))
 		}
 	}
@@ -73,7 +73,8 @@ func (s *System) validateWhole() error {
 			"which is not supported in a cycle or under a standby", node)
 	}
 	if node, _ := s.WatchedReducedService(); node != None {
-		return fmt.Errorf("node %d has reduced service, which is not supported if a failover or start depends on it", node)
+		return fmt.Errorf("node %d has reduced service, which is not supported if a failover or start depends on it",
+			node)
 	}
 	if parts := s.Deadlocked(); parts != nil {
 		return fmt.Errorf("component %d, %q: its start dependencies can deadlock", parts[0], s.Parts[parts[0]].Name)
@@ -177,10 +178,10 @@ func inRange(n int, list ...int) bool {
 	return !slices.ContainsFunc(list, func(i int) bool { return i < 0 || i >= n })
 }
 
-// validatePlace returns the first error in the references of a part. Its Place (failure domain) must lead through
+// validateReferences returns the first error in the references of a part. Its Place (failure domain) must lead through
 // existing domains without a cycle, and its Owner must be a service or None. Its start dependencies, cold starts and
 // Causes (other parts that take it down) must exist. A cause that is not a domain must have no Place or Causes itself.
-func (s *System) validatePlace(part int) error {
+func (s *System) validateReferences(part int) error {
 	p := &s.Parts[part]
 	depth := 0
 	for at := p.Place; at != None; at = s.Parts[at].Place {

@@ -54,7 +54,7 @@ func (q *Requirement) DataPeriod() float64 {
 // the threshold lies between the value's bounds, or if the value is an approximation with an unknown error. As an
 // exception, a requirement on the length of outages passes without a value if the target is never down.
 func (q *Requirement) Judge(r *Result) Verdict {
-	found, ok := q.find(r)
+	found, ok := q.valueToCompare(r)
 	if !ok {
 		return q.judgeWithoutValue(r)
 	}
@@ -128,10 +128,10 @@ func (v *Value) undecidedReason() string {
 	return "the threshold is too close to the range of the approximate value"
 }
 
-// find returns the value in r that the requirement must be compared with, and whether there is one. A measure that is
-// absent because it is infinite has the value +Inf. Some requirements need only be met in a share of the time windows
-// (q.Confidence). For these, the value is the share of windows that meet the limit.
-func (q *Requirement) find(r *Result) (Value, bool) {
+// valueToCompare returns the value in r that the requirement must be compared with, and whether there is one. A measure
+// that is absent because it is infinite has the value +Inf. Some requirements need only be met in a share of the time
+// windows (q.Confidence). For these, the value is the share of windows that meet the limit.
+func (q *Requirement) valueToCompare(r *Result) (Value, bool) {
 	if q.Confidence.P > 0 { // as in `with 95%`
 		return q.shareOfGoodWindows(r)
 	}
@@ -141,7 +141,7 @@ func (q *Requirement) find(r *Result) (Value, bool) {
 		}
 		return v, true
 	}
-	if !r.infinite(q.Measure) {
+	if !r.isInfinite(q.Measure) {
 		return Value{}, false
 	}
 	// The measure may be derived from another one, which Measure.Basis returns. So build a result in which that one is
@@ -160,9 +160,9 @@ func (q *Requirement) acceptsTime(at float64) bool {
 	return at == q.At
 }
 
-// infinite reports whether the missing measure m, or the measure that it is derived from, is known to be +Inf.
+// isInfinite reports whether the missing measure m, or the measure that it is derived from, is known to be +Inf.
 // That is so for MTBF, MeanUp, MTTF and Nines if the target is never down, and for any measure whose Absence says so.
-func (r *Result) infinite(m Measure) bool {
+func (r *Result) isInfinite(m Measure) bool {
 	switch m.Basis() {
 	case MTBF, MeanUp, MTTF, Nines:
 		if r.neverDown() {
