@@ -16,7 +16,7 @@ const (
 	noQuorum         // it has too few voters
 )
 
-// voters lists the members of the quorum of the slot that answer with up-to-date state and can reach each other. wrong
+// voters lists the members of the slot's quorum that answer with up-to-date state and can reach each other. wrong
 // is the number of them that answer wrongly. The slot is the place in the state s that records the quorum's leader.
 func (c *Coupled) voters(s Joint, slot int) (members []int, wrong int) {
 	return c.appendVoters(nil, s, slot)
@@ -25,7 +25,7 @@ func (c *Coupled) voters(s Joint, slot int) (members []int, wrong int) {
 // usualVoters is the initial capacity of a list of voters. A list of this size needs no heap allocation.
 const usualVoters = 16
 
-// appendVoters appends to members those members of the quorum of the slot that answer with up-to-date state in s and
+// appendVoters appends to members those members of the slot's quorum that answer with up-to-date state in s and
 // can reach each other. wrong is the number of them that answer wrongly. The slot is the place in s that records the
 // quorum's leader.
 func (c *Coupled) appendVoters(members []int, s Joint, slot int) (_ []int, wrong int) {
@@ -47,8 +47,8 @@ func (c *Coupled) appendVoters(members []int, s Joint, slot int) (_ []int, wrong
 	return members, wrong
 }
 
-// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. slot
-// is the quorum's slot, which is the place in s that records its leader. The quorum stops if it has too few voters. It
+// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. The
+// slot is the place in s that records its leader. The quorum stops if it has too few voters. It
 // starts an election if it has regained enough voters or has lost its leader.
 func (c *Coupled) reactQuorum(s Joint, slot int) {
 	state := c.slotState(s, slot)

@@ -329,8 +329,7 @@ func (e *Evaluation) applyFullyWorkingRule(node int) bool {
 	case Else:
 		return e.isFullyWorking(n.Children[0])
 	case Service:
-		// e.liveDeploys counts the bad deploys that have not been rolled back yet. Up reports whether at least the
-		// share UpAt of the requests succeeds.
+		// Up reports whether at least the share UpAt of the requests succeeds.
 		noBadDeploy := n.Deploys == None || e.liveDeploys[n.Deploys] == 0
 		return noBadDeploy &&
 			e.nodeValue(node).Up(n.UpAt) &&

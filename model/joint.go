@@ -540,7 +540,7 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 	}
 }
 
-// hasActive reports whether state[memberWord] refers to a member. state holds the words of the slot, which is the role
+// hasActive reports whether state[memberWord] refers to a member. state holds the words of the slot. A slot is the role
 // of a quorum's leader or of one active member of a standby. The result is always true for a standby, and true for a
 // quorum while it has a leader.
 func (c *Coupled) hasActive(state Joint, slot int) bool {
@@ -553,8 +553,9 @@ func (c *Coupled) hasCandidate(state Joint, slot int) bool {
 	return c.slotNode(slot).Kind == Standby && holdsCandidate(state)
 }
 
-// hasFormer reports whether the slot belongs to a standby and is vacant, so that state[formerWord] can hold the member
-// that was active before. A slot is the role of one active member or of a quorum's leader, and state holds its words.
+// hasFormer reports whether the slot belongs to a standby and has no active member, so that state[formerWord] can hold
+// the member that was active before. A slot is the role of one active member or of a quorum's leader, and state holds
+// its words.
 func (c *Coupled) hasFormer(state Joint, slot int) bool {
 	return c.slotNode(slot).Kind == Standby && !holdsMember(state)
 }

@@ -27,15 +27,16 @@ const (
 	// phaseWord holds the phase, such as running (a member is active) or electing.
 	phaseWord = iota
 
-	// memberWord holds the active member or the leader. In a waiting slot, it holds the member after which the search
+	// memberWord holds the active member or the leader. In the phase vacant, it holds the member after which the search
 	// for a candidate continues.
 	memberWord
 
-	// candidateWord holds the member that is being promoted. In a waiting slot, it holds the slot's position in the
-	// queue for shared members, from 1.
+	// candidateWord holds the member that is being promoted. While the slot waits for a member, it holds the slot's
+	// position in the queue for shared members, from 1.
 	candidateWord
 
-	// formerWord holds, in a vacant slot, the member that was active before, if that matters.
+	// formerWord holds the member that was active before, while the slot has no active member. It is noMember if that
+	// does not matter.
 	formerWord
 
 	slotWords // the number of words
@@ -44,8 +45,8 @@ const (
 // noMember marks a word that names no member. Adding 1 wraps around to the first member.
 const noMember = math.MaxUint16
 
-// unusedWord is the value of a word that has no meaning in the current phase. Such words are always reset, because
-// equal states must have equal words.
+// unusedWord is the value of a word that has no meaning in the current phase. Such words are reset, so that
+// equivalent states have equal words.
 const unusedWord = 0
 
 // groupNode returns the node of group g, a standby or electing quorum.
@@ -112,7 +113,7 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 		if !holdsMember(state) {
 			return NoAnswer
 		}
-		if state[phaseWord] == splitBrain {
+		if state[phaseWord] == splitBrain { // already counted above
 			continue
 		}
 		var answer Outcome
@@ -213,7 +214,7 @@ func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 		}
 		return math.MaxInt // the slot has just begun to wait, so it comes last
 	}
-	slices.SortStableFunc(queue, func(slot, q int) int { return cmp.Compare(oldPosition(slot), oldPosition(q)) })
+	slices.SortStableFunc(queue, func(a, b int) int { return cmp.Compare(oldPosition(a), oldPosition(b)) })
 	position := uint16(0)
 	for _, slot := range queue {
 		c.beginFailover(s, slot)

@@ -23,13 +23,13 @@ const (
 	awaitingMember        // no member can replace the failed one at present, and it resumes if it recovers
 	autoFailover          // an automatic promotion is under way
 	manualFailover        // a person is promoting the member, after the automatic promotion failed
-	vacant                // the slot is vacant, and no member can be promoted at present
+	vacant                // the slot has given up its member, and no member can be promoted at present
 	splitBrain            // the active member was wrongly declared failed, and runs beside its successor
 	failingBack           // a failback to a preferred member is under way, and the active member answers meanwhile
 	abandoned             // all promotions have failed, no person helps, and the failed member resumes when it recovers
 )
 
-// reactStandby updates the slot of a standby in s after the parts have changed from old to s. The slot may resume with
+// reactStandby updates one slot of a standby in s after the parts have changed from old to s. The slot may resume with
 // a member that has recovered, begin to detect a failure, begin a promotion or begin a failback. A slot is the role of
 // one active member of a standby.
 func (c *Coupled) reactStandby(old, s Joint, slot int) {
@@ -216,7 +216,7 @@ func (c *Coupled) failBackIfWanted(s Joint, slot int) {
 	}
 }
 
-// startChance returns the probability that member m of the standby of the slot starts when it is promoted. It returns
+// startChance returns the probability that member m of the slot's standby starts when it is promoted. It returns
 // nil if the member cannot fail on demand. A slot is the role of one active member of a standby.
 //
 // The chance is drawn at each promotion. A failure to start lasts until it is repaired. If it has no repair, it lasts
@@ -278,7 +278,7 @@ func (c *Coupled) isSharedSpare(m member) bool {
 	return m.part != None && len(c.Ties[m.part].Roles) > 1
 }
 
-// failoverNeedsAreUp reports whether the standby of the slot can fail over in s, because all dependencies of its
+// failoverNeedsAreUp reports whether the slot's standby can fail over in s, because all dependencies of its
 // failover are up. A slot is the role of one active member of a standby.
 func (c *Coupled) failoverNeedsAreUp(s Joint, slot int) bool {
 	for _, dependency := range c.failoverNeeds[c.slots[slot].group] {
@@ -319,11 +319,11 @@ func (c *Coupled) isTaken(s Joint, slot int, m uint16) bool {
 		sameMember := g == group && k == m
 		return sameMember || (part != None && c.members[g][k].part == part)
 	}
-	for q, other := range c.slots {
-		if q == slot || c.slotNode(q).Kind != Standby {
+	for otherSlot, other := range c.slots {
+		if otherSlot == slot || c.slotNode(otherSlot).Kind != Standby {
 			continue
 		}
-		state := c.slotState(s, q)
+		state := c.slotState(s, otherSlot)
 		if holdsMember(state) && isSame(other.group, state[memberWord]) {
 			return true
 		}

@@ -125,7 +125,7 @@ func (c *Coupled) Tell(old, s Joint, g int) string {
 	return strings.Join(phrases, ", ")
 }
 
-// describeFailover describes the change in the slot of a standby between old and s as a verb phrase, such as
+// describeFailover describes the change in one slot of a standby between old and s as a verb phrase, such as
 // "promotes db[2]". The slot's new phase selects the phrase, and its old phase supplies the reason.
 func (c *Coupled) describeFailover(old, s Joint, slot int) string {
 	before, now := c.slotState(old, slot), c.slotState(s, slot)
