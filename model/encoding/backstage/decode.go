@@ -29,30 +29,36 @@ import (
 // A decoder holds the state of one call to Decode. A reference identifies an entity, as in "component:default/cart".
 type decoder struct {
 	yaml.Reader
-	entities     []entity
-	index        map[string]int    // the index in entities, by reference
-	providers    map[string][]int  // the indexes of the entities that provide an API, by its reference
-	dependencies map[string][]link // by reference to an entity: its links to those that list it under dependencyOf
-	steps        int               // the number of links that have been followed
+	entities      []entity
+	index         map[string]int    // the index in entities, by reference
+	providers     map[string][]int  // the indexes of the entities that provide an API, by its reference
+	reverseLinks  map[string][]link // by reference to an entity: its links to those that list it under dependencyOf
+	linksFollowed int               // the number of links that have been followed
 }
 
 // An entity is one document of the catalog. Its kind and namespace are in lower case.
 type entity struct {
 	*yaml.Node
 	kind, namespace, name string
-	unique                string // the name of its service, which differs from those of all other services
+	serviceName           string // the name of its service, which differs from those of all other services
 }
 
 // A link is a dependency of an entity.
 type link struct {
-	to     int    // the index in decoder.entities, or -1 if the catalog has no such entity
-	name   string // the name in the reference
+	to     int    // the index in decoder.entities, or notInCatalog
+	name   string // the name in the reference, if to is notInCatalog
 	source string // the key that declares the link
 	at     model.Pos
 }
 
-// maxSteps limits the number of links that are followed, because many services can inherit many dependencies.
-const maxSteps = 2_000_000
+// notInCatalog is the value of link.to if the catalog has no such entity.
+const notInCatalog = -1
+
+// noDoubt is the Call.Doubt of a call that certainly exists.
+const noDoubt = ""
+
+// maxLinks limits the number of links that are followed, because many services can inherit many dependencies.
+const maxLinks = 2_000_000
 
 // nonServiceTypes are the types of component that serve no requests.
 var nonServiceTypes = strings.Fields("library documentation tool template")
@@ -60,7 +66,7 @@ var nonServiceTypes = strings.Fields("library documentation tool template")
 // Decode returns the services and calls that the catalog files describe. The topology is nil if any
 // diagnostic is an error. Files that define no service or resource are an error.
 func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
-	r := &decoder{index: map[string]int{}, providers: map[string][]int{}, dependencies: map[string][]link{}}
+	r := &decoder{index: map[string]int{}, providers: map[string][]int{}, reverseLinks: map[string][]link{}}
 	for _, f := range files {
 		for _, document := range r.Read(f.Name, f.Data) {
 			r.addEntity(document)
@@ -87,18 +93,23 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		t.Title = systems[0]
 	}
 	if len(t.Services) == 0 && !r.Failed {
-		at := model.Pos{}
-		if len(files) > 0 {
-			at.File = files[0].Name
-		}
-		r.Report(model.Error, "E143", at, "Import your catalog-info.yaml files, or the folder that contains them.",
-			"There is nothing to import: the files define no Backstage service or resource.")
+		r.reportNoServices(files)
 	}
 	if r.Failed {
 		return nil, r.Diagnostics
 	}
 	t.AdoptStores() // gives each uncalled data store a caller with a matching name, as "geo" for "geo-db"
 	return t, r.Diagnostics
+}
+
+// reportNoServices reports the error that the files define no service or resource.
+func (r *decoder) reportNoServices(files []topology.File) {
+	at := model.Pos{}
+	if len(files) > 0 {
+		at.File = files[0].Name
+	}
+	r.Report(model.Error, "E143", at, "Import your catalog-info.yaml files, or the folder that contains them.",
+		"There is nothing to import: the files define no Backstage service or resource.")
 }
 
 // addEntity records the entity in a YAML document, the APIs that it provides, and its dependents. It ignores a
@@ -133,12 +144,13 @@ func (r *decoder) addEntity(n *yaml.Node) {
 	}
 	for _, dependent := range n.Get("spec", "dependencyOf").Items() {
 		from := fullReference(dependent.Text(), "component", e.namespace)
-		r.dependencies[from] = append(r.dependencies[from], link{to: i, source: "dependencyOf", at: dependent.Pos()})
+		r.reverseLinks[from] = append(r.reverseLinks[from], link{to: i, source: "dependencyOf", at: dependent.Pos()})
 	}
 }
 
 // assignNames gives each service a unique name. Of several entities with the same name, the first component keeps it.
-// The others get their namespace appended, or their kind if the namespace is the same.
+// The others get their namespace appended if it differs, and then their kind until the name is free. For example, a
+// resource named like the component "cart" becomes "cart-resource", or "cart-shop" if it is in the namespace "shop".
 func (r *decoder) assignNames() {
 	owners := map[string]*entity{} // by name in lower case
 	var others []*entity
@@ -152,19 +164,19 @@ func (r *decoder) assignNames() {
 				others = append(others, e)
 				continue
 			}
-			e.unique = e.name
+			e.serviceName = e.name
 			owners[strings.ToLower(e.name)] = e
 		}
 	}
 	for _, e := range others {
-		e.unique = e.name
+		e.serviceName = e.name
 		if e.namespace != owners[strings.ToLower(e.name)].namespace {
-			e.unique += "-" + e.namespace
+			e.serviceName += "-" + e.namespace
 		}
-		for owners[strings.ToLower(e.unique)] != nil {
-			e.unique += "-" + e.kind
+		for owners[strings.ToLower(e.serviceName)] != nil {
+			e.serviceName += "-" + e.kind
 		}
-		owners[strings.ToLower(e.unique)] = e
+		owners[strings.ToLower(e.serviceName)] = e
 	}
 }
 
@@ -209,12 +221,12 @@ func (e *entity) title() string {
 
 // links returns the direct dependencies of e: the entities in its dependsOn list, the providers of the APIs that it
 // consumes, and the entities that list e under dependencyOf. An unknown entity, or an API without a provider, gives a
-// link with the index -1 and the name in the reference.
+// link to notInCatalog, with the name in the reference.
 func (r *decoder) links(e *entity) []link {
 	var list []link
 	for _, on := range e.Get("spec", "dependsOn").Items() {
 		reference := fullReference(on.Text(), "component", e.namespace)
-		l := link{to: -1, name: nameIn(reference), source: "dependsOn", at: on.Pos()}
+		l := link{to: notInCatalog, name: nameIn(reference), source: "dependsOn", at: on.Pos()}
 		if i, known := r.index[reference]; known {
 			l.to = i
 		} else if strings.EqualFold(l.name, e.name) {
@@ -230,10 +242,10 @@ func (r *decoder) links(e *entity) []link {
 			list = append(list, link{to: provider, source: "consumesApis", at: api.Pos()})
 		}
 		if r.providers[reference] == nil {
-			list = append(list, link{to: -1, name: nameIn(reference), source: "consumesApis", at: api.Pos()})
+			list = append(list, link{to: notInCatalog, name: nameIn(reference), source: "consumesApis", at: api.Pos()})
 		}
 	}
-	return append(list, r.dependencies[e.reference()]...)
+	return append(list, r.reverseLinks[e.reference()]...)
 }
 
 // service converts a component or resource to a service. A resource becomes an external service without calls. A
@@ -242,7 +254,7 @@ func (r *decoder) links(e *entity) []link {
 // name in the reference.
 func (r *decoder) service(e *entity) topology.Service {
 	// Title is the well-known software that the name suggests, such as "PostgreSQL", or "".
-	s := topology.Service{Name: e.unique, Title: topology.SoftwareOf(e.name, "").Title, Pos: e.Pos()}
+	s := topology.Service{Name: e.serviceName, Title: topology.SoftwareOf(e.name, "").Title, Pos: e.Pos()}
 	if e.kind == "resource" {
 		s.External = true
 		s.Remark = "a Resource in the Backstage catalog"
@@ -254,7 +266,7 @@ func (r *decoder) service(e *entity) topology.Service {
 		called:   map[string]bool{s.Name: true}, // so that e never calls itself
 		followed: map[*entity]bool{e: true},
 	}
-	c.follow(e, "") // "" means that these calls are not doubtful
+	c.follow(e, noDoubt)
 	// A service may use only a part of a library, so the calls that it inherits from one are doubtful.
 	// Following a library can add more libraries to the list.
 	for i := 0; i < len(c.libraries); i++ {
@@ -277,27 +289,19 @@ type callCollector struct {
 
 // follow adds to c.calls a call to each dependency of the given entity, unless c already has that callee. It also
 // follows the dependencies that are resources. A dependency that is a library is only appended to c.libraries.
-// doubt is the reason why these calls may not exist, or "".
+// doubt is the reason why these calls may not exist, or noDoubt.
 func (c *callCollector) follow(from *entity, doubt string) {
 	queue := c.links(from)
 	for i := 0; i < len(queue); i++ {
-		if withinLimit := c.step(c.caller); !withinLimit {
+		if withinLimit := c.countLink(c.caller); !withinLimit {
 			return
 		}
 		l := queue[i]
 		callee := l.name
-		if l.to >= 0 {
+		if l.to != notInCatalog {
 			other := &c.entities[l.to]
-			callee = other.unique // "" if it is not a service
-			if !c.followed[other] {
-				c.followed[other] = true
-				switch {
-				case other.kind == "resource":
-					queue = append(queue, c.links(other)...)
-				case other.kind == "component" && !other.canBeCalled():
-					c.libraries = append(c.libraries, other)
-				}
-			}
+			callee = other.serviceName // "" if it is not a service
+			queue = append(queue, c.visit(other)...)
 		}
 		if callee != "" && !c.called[callee] {
 			c.called[callee] = true
@@ -306,12 +310,28 @@ func (c *callCollector) follow(from *entity, doubt string) {
 	}
 }
 
-// step counts one dependency link that the import follows for the entity e. It reports whether the import has followed
-// at most maxSteps links in total. If not, it records an error at e, unless the import has already failed.
-func (r *decoder) step(e *entity) bool {
-	r.steps++
-	if r.steps > maxSteps && !r.Failed {
+// visit marks e as reached, and returns the links that the caller inherits right away, which are those of a resource.
+// It appends a library to c.libraries, to be followed later. It does nothing if e has been reached before.
+func (c *callCollector) visit(e *entity) []link {
+	if c.followed[e] {
+		return nil
+	}
+	c.followed[e] = true
+	if e.kind == "resource" {
+		return c.links(e)
+	}
+	if isLibrary := e.kind == "component" && !e.canBeCalled(); isLibrary {
+		c.libraries = append(c.libraries, e)
+	}
+	return nil
+}
+
+// countLink counts one dependency link that the import follows for the entity e. It reports whether the import has
+// followed at most maxLinks links in total. If not, it records an error at e, unless the import has already failed.
+func (r *decoder) countLink(e *entity) bool {
+	r.linksFollowed++
+	if r.linksFollowed > maxLinks && !r.Failed {
 		r.Report(model.Error, "E143", e.Pos(), "Import one system at a time.", "The catalog has too many dependencies.")
 	}
-	return r.steps <= maxSteps
+	return r.linksFollowed <= maxLinks
 }
