@@ -10,8 +10,8 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// dependsOn is the Call.Source of a call that is inferred only from the start order.
-const dependsOn = "depends_on"
+// sourceDependsOn is the Call.Source of a call that is inferred only from the start order.
+const sourceDependsOn = "depends_on"
 
 // findCalls infers the calls of each service from its environment, its command, its configuration files,
 // its network_mode, and its depends_on and links entries. A call is doubtful if Call.Doubt gives a reason
@@ -26,7 +26,7 @@ func (r *decoder) findCalls() {
 	for progress := true; progress; {
 		progress = false
 		for _, s := range r.services {
-			if s.leftOut == "" && !read[s] && !r.Failed {
+			if s.leftOutReason == "" && !read[s] && !r.Failed {
 				read[s] = true
 				progress = true
 				r.addCallsOf(s, uses)
@@ -50,7 +50,7 @@ func (r *decoder) variableUses() map[model.Pos]variableUse {
 		for _, v := range s.environment {
 			use := uses[v.at]
 			use.services++
-			use.byNonStore = use.byNonStore || !s.store
+			use.byNonStore = use.byNonStore || !s.isStore
 			uses[v.at] = use
 		}
 	}
@@ -66,15 +66,15 @@ func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 	for _, v := range s.environment {
 		call := topology.Call{Source: v.name, Pos: v.at}
 		if use := uses[v.at]; use.services > 1 {
-			if s.store && use.byNonStore {
+			if s.isStore && use.byNonStore {
 				continue // the variable is meant for the other services
 			}
 			call.Doubt = fmt.Sprintf("found in a setting that %d services share", use.services)
 		}
 		r.callAddresses(s, topology.Addresses(v.name, v.value), call)
 	}
-	if s.network != nil {
-		r.addCall(s, s.network, topology.Call{Source: "network_mode", Pos: s.Pos})
+	if s.networkOwner != nil { // s cannot be reached without the service whose network it uses
+		r.addCall(s, s.networkOwner, topology.Call{Source: "network_mode", Pos: s.Pos})
 	}
 	r.readArguments(s, "entrypoint")
 	r.readArguments(s, "command")
@@ -86,10 +86,10 @@ func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 // startOrderDoubt is the Call.Doubt of a call that is inferred only from the start order.
 const startOrderDoubt = "listed in depends_on, but no setting has its address"
 
-// callUncalled adds a doubtful call for each depends_on entry whose target gets requests from no user and no known
-// caller. The address of such a service is often in the code of the services that wait for it.
-// It adds no calls from a data store, or from a service that is left out.
-func (r *decoder) callUncalled() {
+// addCallsToUncalled adds a doubtful call for each depends_on entry whose target gets requests from no user and no
+// known caller. The address of such a service is often in the code of the services that wait for it. It adds no calls
+// from a data store, or from a service that is left out.
+func (r *decoder) addCallsToUncalled() {
 	called := map[string]bool{}
 	for _, s := range r.services {
 		for _, c := range s.Calls {
@@ -97,17 +97,17 @@ func (r *decoder) callUncalled() {
 		}
 	}
 	for _, s := range r.services {
-		if s.leftOut != "" || s.store {
+		if s.leftOutReason != "" || s.isStore {
 			continue
 		}
 		for _, d := range s.dependsOn {
-			to := r.index[d.name]
+			to := r.byName[d.name]
 			if to == nil {
 				continue
 			}
 			getsRequests := called[d.name] || to.Entry != "" // Entry says how users reach it
 			if !getsRequests {
-				r.addCall(s, to, topology.Call{Source: dependsOn, Doubt: startOrderDoubt, Pos: s.Pos})
+				r.addCall(s, to, topology.Call{Source: sourceDependsOn, Doubt: startOrderDoubt, Pos: s.Pos})
 			}
 		}
 	}
@@ -116,13 +116,13 @@ func (r *decoder) callUncalled() {
 // addDiscoveredRoutes adds calls from s to the services that it discovers as a proxy. An nginx proxy
 // discovers services by their VIRTUAL_HOST variable, and Traefik by their labels.
 func (r *decoder) addDiscoveredRoutes(s *service) {
-	for _, to := range r.routed {
+	for _, to := range r.discoverable {
 		proxy := "Traefik"
-		if to.route.name == virtualHost {
+		if to.discoveredBy.name == virtualHost {
 			proxy = "nginx"
 		}
 		if s.Title == proxy { // Title names the software that s runs
-			r.addCall(s, to, topology.Call{Source: to.route.name, Pos: to.route.at})
+			r.addCall(s, to, topology.Call{Source: to.discoveredBy.name, Pos: to.discoveredBy.at})
 		}
 	}
 }
@@ -135,21 +135,23 @@ func (r *decoder) addDiscoveredRoutes(s *service) {
 //   - A link always adds a doubtful call.
 func (r *decoder) addDeclaredCalls(s *service) {
 	hasCertainCall := slices.ContainsFunc(s.Calls, func(c topology.Call) bool { return c.Doubt == "" })
-	// A known proxy forwards requests. A service with a published port (s.Entry) probably does too if its settings
-	// show no certain call, because it has to get its responses from somewhere.
-	forwards := s.proxy || (s.Entry != "" && !hasCertainCall)
+	// A known proxy forwards requests. A service with a published port probably does too if its settings show no
+	// certain call, because it has to get its responses from somewhere.
+	hasPublishedPort := s.Entry != ""
+	forwards := s.isProxy || (hasPublishedPort && !hasCertainCall)
 	for _, d := range s.dependsOn {
-		to := r.index[d.name]
+		to := r.byName[d.name]
 		if to == nil {
 			continue
 		}
-		// If there is other evidence for this call, the entry confirms it.
-		if i, known := s.calls[d.name]; known && s.Calls[i].Source != dependsOn {
+		i, known := s.callIndex[d.name]
+		hasOtherEvidence := known && s.Calls[i].Source != sourceDependsOn
+		if hasOtherEvidence {
 			if d.confirmsCallTo(to) {
 				s.Calls[i].Doubt = ""
 			}
-		} else if to.store || to.pooler || forwards {
-			r.addCall(s, to, topology.Call{Source: dependsOn, Doubt: startOrderDoubt, Pos: s.Pos})
+		} else if to.isStore || to.isPooler || forwards {
+			r.addCall(s, to, topology.Call{Source: sourceDependsOn, Doubt: startOrderDoubt, Pos: s.Pos})
 		}
 	}
 	for _, to := range s.linked {
@@ -162,22 +164,22 @@ func (r *decoder) addDeclaredCalls(s *service) {
 // no other service shares the entry, or if target is a data store or a connection pooler. A shared entry does not show
 // which service makes the call, but all of them usually use a data store.
 func (d startDependency) confirmsCallTo(target *service) bool {
-	return !d.shared || target.store || target.pooler
+	return !d.shared || target.isStore || target.isPooler
 }
 
 // readArguments adds calls from s to the known hosts in its "command" or "entrypoint", as selected by
 // key. The value is either a list of arguments, or one text that is split at spaces.
 func (r *decoder) readArguments(s *service, key string) {
-	layers := s.valuesAt(key) // the value in each definition of s that has one
-	if len(layers) == 0 {
+	value, found := s.lastValueAt(key)
+	if !found {
 		return
 	}
-	l := layers[len(layers)-1] // the last definition overrides the others
-	flag := ""                 // the previous argument, if it is a flag that takes this one as its value
-	for _, item := range oneOrMany(l.Node) {
-		words := []string{r.interpolate(l.project, item)} // the item's text, with its variables substituted
-		if l.IsText() {
-			words = strings.Fields(words[0])
+	flag := "" // the previous argument, if it is a flag that takes this one as its value
+	for _, item := range oneOrMany(value.Node) {
+		text := r.interpolate(value.project, item)
+		words := []string{text}
+		if value.IsText() {
+			words = strings.Fields(text)
 		}
 		for _, word := range words {
 			// An argument can name anything, so it counts only if a service has that name.
@@ -198,7 +200,8 @@ func (r *decoder) readArguments(s *service, key string) {
 //
 // A call is doubtful if it may be telemetry, or if several services have the host name. A bare name that is not written
 // as an address gives a doubtful call, and only to a data store or a connection pooler. An address for health checks
-// gives no call, and is only counted in s.watched.
+// gives no call, and is only counted in s.healthChecks. A service that only looked like a job is put back into the
+// model if s sends it requests.
 func (r *decoder) callAddresses(s *service, addresses []topology.Address, template topology.Call) {
 	for _, a := range addresses {
 		call := template
@@ -210,35 +213,45 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 		unknownHost := targets == nil
 		switch a.For { // what s uses the address for
 		case topology.Watch: // health checks
-			s.watched++
+			s.healthChecks++
 			continue
 		case topology.Tell: // probably telemetry
 			call.Doubt = cmp.Or(call.Doubt, "it may only receive telemetry")
 		case topology.Mention: // a bare name, which counts only for a data store or its connection pooler
 			targets = slices.DeleteFunc(slices.Clone(targets), func(to *service) bool {
-				return !to.store && !to.pooler
+				return !to.isStore && !to.isPooler
 			})
 			call.Doubt = cmp.Or(call.Doubt, "a setting mentions its name, but not as an address")
 		}
 		if len(targets) > 1 {
 			call.Doubt = "several services have the name " + a.Host
 		}
-		// An unknown host counts only if the text is certainly an address.
-		if unknownHost && a.Certain {
-			if a.Software() != "" { // it looks like a data store or a managed service
+		if unknownHost && a.Certain { // the text is certainly an address
+			switch {
+			case a.Software() != "": // it looks like a data store or a managed service
 				targets = []*service{r.addExternal(a, call.Pos)}
-			} else if isTool := topology.SoftwareOf(a.Host, "").LeftOut != ""; !isTool { // such as Prometheus
+			case !isKnownTool(a.Host):
 				call.Doubt = "not defined in the files"
-				targets = []*service{{Service: topology.Service{Name: a.Host}}}
+				targets = []*service{undefinedService(a.Host)}
 			}
 		}
 		for _, to := range targets {
 			if to.maybeJob && a.For == topology.Ask { // it gets requests, so it is not a job after all
-				to.leftOut = ""
+				to.leftOutReason = ""
 			}
 			r.addCall(s, to, call)
 		}
 	}
+}
+
+// isKnownTool reports whether a host is named after software that no user request needs, such as Prometheus.
+func isKnownTool(host string) bool {
+	return topology.SoftwareOf(host, "").LeftOut != ""
+}
+
+// undefinedService returns a placeholder for a callee that the files do not define. It has only a name.
+func undefinedService(name string) *service {
+	return &service{Service: topology.Service{Name: name}}
 }
 
 // addCall records that s calls the service to. If that call is already known, a certain call replaces a
@@ -246,18 +259,17 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 // against the size limit of the import, and exceeding that limit is an error.
 // The call is optional if the callee is, or if the depends_on entry of s for it has "required: false".
 func (r *decoder) addCall(s, to *service, call topology.Call) {
-	if s == to || to.leftOut != "" {
+	if s == to || to.leftOutReason != "" {
 		return
 	}
-	// The size limit is in bytes, and overhead is the fixed number of bytes that a call counts as.
-	if withinLimit := r.spend(overhead, call.Pos); !withinLimit {
+	if withinLimit := r.chargeSize(bytesPerItem, call.Pos); !withinLimit {
 		return
 	}
 	call.To = to.Name
 	entry, _ := s.startDependency(to.Name)
 	call.Optional = to.optional || entry.optional
-	if i, known := s.calls[to.Name]; !known {
-		s.calls[to.Name] = len(s.Calls)
+	if i, known := s.callIndex[to.Name]; !known {
+		s.callIndex[to.Name] = len(s.Calls)
 		s.Calls = append(s.Calls, call)
 	} else if call.Doubt == "" && s.Calls[i].Doubt != "" {
 		s.Calls[i] = call
@@ -272,24 +284,17 @@ func (r *decoder) addCall(s, to *service, call topology.Call) {
 func (r *decoder) weakenRoutes() {
 	const minRoutes = 3
 	for _, gateway := range r.services {
-		if !gateway.proxy || len(gateway.routes) < minRoutes || r.Failed {
+		if !gateway.isProxy || len(gateway.routes) < minRoutes || r.Failed {
 			continue
 		}
-		named := map[string]bool{} // the words in the names of the callers' settings
-		for _, s := range r.services {
-			if i, calls := s.calls[gateway.Name]; calls {
-				for _, word := range topology.Words(s.Calls[i].Source) {
-					named[word] = true
-				}
-			}
-		}
+		words := r.wordsInCallsTo(gateway)
+		isNamed := func(c topology.Call) bool { return words[strings.ToLower(c.To)] }
 		someNamed := slices.ContainsFunc(gateway.Calls, func(c topology.Call) bool {
-			return gateway.routes[c.To] && named[strings.ToLower(c.To)]
+			return gateway.routes[c.To] && isNamed(c)
 		})
 		for i := range gateway.Calls {
 			c := &gateway.Calls[i]
-			isUnnamedRoute := gateway.routes[c.To] && !named[strings.ToLower(c.To)]
-			if isUnnamedRoute {
+			if gateway.routes[c.To] && !isNamed(*c) {
 				c.Optional = c.Optional || someNamed
 				c.Doubt = cmp.Or(c.Doubt, "only one of several routes leads to it")
 			}
@@ -297,12 +302,26 @@ func (r *decoder) weakenRoutes() {
 	}
 }
 
+// wordsInCallsTo returns the set of words in the names of the settings through which services call callee. For
+// example, the setting CART_URL gives "cart" and "url".
+func (r *decoder) wordsInCallsTo(callee *service) map[string]bool {
+	words := map[string]bool{}
+	for _, s := range r.services {
+		if i, calls := s.callIndex[callee.Name]; calls {
+			for _, word := range topology.Words(s.Calls[i].Source) {
+				words[word] = true
+			}
+		}
+	}
+	return words
+}
+
 // addExternal creates and returns an external service for the address of a managed service or data store
 // that the files do not define, and registers it by name and by host. Its name is the host up to the first dot, or the
 // whole host if that name is taken.
 func (r *decoder) addExternal(a topology.Address, at model.Pos) *service {
 	name, _, _ := strings.Cut(a.Host, ".")
-	if r.index[name] != nil {
+	if r.byName[name] != nil {
 		name = a.Host
 	}
 	remark := a.Host
@@ -320,6 +339,6 @@ func (r *decoder) addExternal(a topology.Address, at model.Pos) *service {
 	}}
 	r.external = append(r.external, s)
 	r.hosts[a.Host] = []*service{s}
-	r.index[name] = s
+	r.byName[name] = s
 	return s
 }

@@ -24,9 +24,9 @@ func (r *decoder) joinReplicas() {
 	for _, s := range r.services {
 		oldCalls[s] = s.Calls
 		s.Calls = nil
-		s.calls = map[string]int{} // maps a callee's name to its index in s.Calls, so it must be emptied too
+		s.callIndex = map[string]int{}
 		if leader := leaderOf(s); leader != s {
-			s.joined = true
+			s.mergedAsReplica = true
 			leader.Instances += s.Instances
 			leader.failsOver = leader.failsOver || s.failsOver
 			followers[leader] = append(followers[leader], s.Name)
@@ -38,9 +38,9 @@ func (r *decoder) joinReplicas() {
 			s.Remark = "with " + strings.Join(followers[s], ", ")
 		}
 		for _, c := range oldCalls[s] {
-			to := r.index[c.To]
-			if to == nil { // the files do not define the callee
-				to = &service{Service: topology.Service{Name: c.To}}
+			to := r.byName[c.To]
+			if to == nil {
+				to = undefinedService(c.To)
 			}
 			r.addCall(leaderOf(s), leaderOf(to), c)
 		}
@@ -59,7 +59,7 @@ func (r *decoder) replicaLeaders() map[*service]*service {
 	found := false
 	for i, s := range r.services {
 		for _, c := range s.Calls {
-			if to := r.index[c.To]; to != nil && sameStoreSoftware(s, to) {
+			if to := r.byName[c.To]; to != nil && sameStoreSoftware(s, to) {
 				groups.Join(i, position[to])
 				found = true
 			}
@@ -82,5 +82,5 @@ func (r *decoder) replicaLeaders() map[*service]*service {
 
 // sameStoreSoftware reports whether a and b are data stores that run the same known software, which their Title names.
 func sameStoreSoftware(a, b *service) bool {
-	return a.store && b.store && a.Title != "" && a.Title == b.Title
+	return a.isStore && b.isStore && a.Title != "" && a.Title == b.Title
 }

@@ -32,8 +32,7 @@ type configUse struct {
 // configsOf returns the configuration files of s, and counts s as a user of each. They come from its "configs"
 // entries, its bind mounts and its Dockerfile.
 //
-// Several Compose files can define s, and all of these definitions are read. A layer is a YAML value from one of
-// them, together with its project. The project has the variables and the base path that apply to the value.
+// Several Compose files can define s, and all of these definitions are read.
 func (r *decoder) configsOf(s *service) []configUse {
 	var list []configUse
 	add := func(c *config, at model.Pos) {
@@ -44,12 +43,12 @@ func (r *decoder) configsOf(s *service) []configUse {
 	}
 	for _, l := range s.valuesAt("configs") {
 		for _, n := range l.Items() {
-			add(r.declaredConfig(layer{Node: n, project: l.project}), n.Pos())
+			add(r.declaredConfig(projectNode{Node: n, project: l.project}), n.Pos())
 		}
 	}
 	for _, l := range s.valuesAt("volumes") {
 		for _, n := range l.Items() {
-			source, target := r.mountPaths(layer{Node: n, project: l.project})
+			source, target := r.mountPaths(projectNode{Node: n, project: l.project})
 			if strings.HasPrefix(source, ".") { // a relative path, not the name of a volume
 				for _, file := range r.candidateFiles(l.project.file, source, target) {
 					add(r.configFile(l.project.file, file), n.Pos())
@@ -57,24 +56,23 @@ func (r *decoder) configsOf(s *service) []configUse {
 			}
 		}
 	}
-	// Add the files that the Dockerfile copies into the image.
-	for _, file := range s.image.settings {
-		add(r.configFile(s.image.file, file), s.Pos)
+	for _, file := range s.image.copiedFiles {
+		add(r.configFile(s.image.contextFile, file), s.Pos)
 	}
 	return list
 }
 
 // declaredConfig returns the file that an entry in the "configs" list of a service refers to. The top-level "configs"
 // section defines it, by inline content or by a path. The result is nil if there is no such file to search.
-func (r *decoder) declaredConfig(entry layer) *config {
+func (r *decoder) declaredConfig(entry projectNode) *config {
 	name := entry.Node
 	if entry.IsMap() {
 		name = entry.Get("source")
 	}
-	declared := r.declared[r.interpolate(entry.project, name)]
+	declared := r.declaredConfigs[r.interpolate(entry.project, name)]
 	if content := declared.Get("content"); content != nil {
 		text := r.interpolate(declared.project, content)
-		return r.config(name.Text(), []byte(text))
+		return r.cachedConfig(name.Text(), []byte(text))
 	}
 	if file := declared.Get("file"); file != nil {
 		return r.configFile(declared.project.file, r.interpolate(declared.project, file))
@@ -84,7 +82,7 @@ func (r *decoder) declaredConfig(entry layer) *config {
 
 // mountPaths returns the source and target of an entry in the "volumes" list of a service. The entry is a map, or a
 // text such as "./nginx.conf:/etc/nginx/nginx.conf".
-func (r *decoder) mountPaths(entry layer) (source, target string) {
+func (r *decoder) mountPaths(entry projectNode) (source, target string) {
 	p := entry.project
 	if entry.IsMap() {
 		return r.interpolate(p, entry.Get("source")), r.interpolate(p, entry.Get("target"))
@@ -137,13 +135,13 @@ func (r *decoder) configFile(from, name string) *config {
 		}
 		return nil
 	}
-	return r.config(f.Name, f.Data)
+	return r.cachedConfig(f.Name, f.Data)
 }
 
-// config returns the configuration file with the given name from the cache r.configs. On the first call for a name, it
-// creates the entry from text, with the host addresses that text contains. If text is longer than maxConfig or is not
-// UTF-8, the entry has no addresses, and the file is noted for a warning.
-func (r *decoder) config(name string, text []byte) *config {
+// cachedConfig returns the configuration file with the given name from the cache r.configs. On the first call for a
+// name, it creates the entry from text, with the host addresses that text contains. If text is longer than maxConfig or
+// is not UTF-8, the entry has no addresses, and the file is noted for a warning.
+func (r *decoder) cachedConfig(name string, text []byte) *config {
 	c := r.configs[name]
 	if c == nil {
 		c = &config{name: filepath.Base(name)}
@@ -165,13 +163,12 @@ var errNotSearched = fmt.Errorf("only UTF-8 text of up to %d MiB is searched", m
 func (r *decoder) readConfigs(s *service) {
 	for _, u := range s.configs {
 		addresses := u.addresses
-		// spend charges work to the size limit of the import.
 		if strings.Contains(u.text, "$") { // the addresses may depend on the environment variables of s
-			if withinLimit := r.spend(len(u.text), u.at); withinLimit {
+			if withinLimit := r.chargeSize(len(u.text), u.at); withinLimit {
 				addresses = topology.AddressesIn(substitute(u.text, s.environment))
 			}
 		}
-		if withinLimit := r.spend(len(addresses), u.at); !withinLimit {
+		if withinLimit := r.chargeSize(len(addresses), u.at); !withinLimit {
 			return
 		}
 		for _, a := range addresses {
@@ -189,7 +186,7 @@ func (r *decoder) readConfigs(s *service) {
 func (r *decoder) callFromOwnConfig(s *service, u configUse, a topology.Address) {
 	r.callAddresses(s, []topology.Address{a}, topology.Call{Source: u.name, Pos: u.at})
 	for _, to := range r.hosts[a.Host] {
-		if _, called := s.calls[to.Name]; called && a.Group == "" {
+		if _, called := s.callIndex[to.Name]; called && a.Group == "" {
 			s.routes[to.Name] = true
 		}
 	}

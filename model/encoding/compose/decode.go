@@ -54,28 +54,28 @@ type decoder struct {
 	open       func(from, name string) (topology.File, error) // Opener.Open, with a cache
 	listFolder func(from, name string) []string               // Opener.List
 
-	read          map[string]bool        // the Compose files whose services have been added
-	extendedFiles map[string]*project    // the files that "extends" refers to, by name
-	envFiles      map[envFile][]variable // the contents of the files that "env_file" refers to
-	given         []variable             // the variables of the environment files that were passed in place of .env, or nil
-	declared      map[string]layer       // the YAML of the top-level "configs" entries, by name
-	configs       map[string]*config     // the configuration files, by name
-	profiles      []string               // the active profiles
+	addedFiles      map[string]bool        // the Compose files whose services have been added
+	extendedFiles   map[string]*project    // the files that "extends" refers to, by name
+	envFiles        map[envFile][]variable // the contents of the files that "env_file" refers to
+	givenVariables  []variable             // from the environment files passed in place of .env, or nil
+	declaredConfigs map[string]projectNode // the YAML of the top-level "configs" entries, by name
+	configs         map[string]*config     // the configuration files, by name
+	profiles        []string               // the active profiles
 
-	services []*service            // the services in the files, in order
-	index    map[string]*service   // all services, by name
-	hosts    map[string][]*service // all services, by host name in lower case
-	external []*service            // the external services
-	routed   []*service            // the services that a proxy can discover by a label or variable
+	services     []*service            // the services in the files, in order
+	byName       map[string]*service   // all services, by name
+	hosts        map[string][]*service // all services, by host name in lower case
+	external     []*service            // the external services
+	discoverable []*service            // the services that a proxy can discover by a label or variable
 
-	expanded  int             // the size of the input after expanding variables and shared settings, in bytes
-	seenUnset map[string]bool // the unset variables that have been looked up
-	unset     []string        // the unset variables that seem to hold an address
-	unsetAt   model.Pos       // where unset[0] is used
+	expandedBytes int             // the size of the input after expanding variables and shared settings, in bytes
+	seenUnset     map[string]bool // the unset variables that have been looked up
+	unset         []string        // the unset variables that seem to hold an address
+	unsetAt       model.Pos       // where unset[0] is used
 
-	unread   []unreadFile        // in the order in which they were needed
-	isUnread map[unreadFile]bool // the same as a set
-	swarm    *yaml.Node          // a setting that only Docker Swarm uses, or nil
+	unread       []unreadFile        // in the order in which they were needed
+	isUnread     map[unreadFile]bool // the same as a set
+	swarmSetting *yaml.Node          // a setting that only Docker Swarm uses, or nil
 }
 
 // errorf reports an error in the files, with a help text and a formatted message.
@@ -133,17 +133,17 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		opener = noFiles{}
 	}
 	r := &decoder{
-		open:          cachedOpen(opener),
-		listFolder:    opener.List,
-		read:          map[string]bool{},
-		extendedFiles: map[string]*project{},
-		envFiles:      map[envFile][]variable{},
-		isUnread:      map[unreadFile]bool{},
-		declared:      map[string]layer{},
-		configs:       map[string]*config{},
-		index:         map[string]*service{},
-		hosts:         map[string][]*service{},
-		seenUnset:     map[string]bool{},
+		open:            cachedOpen(opener),
+		listFolder:      opener.List,
+		addedFiles:      map[string]bool{},
+		extendedFiles:   map[string]*project{},
+		envFiles:        map[envFile][]variable{},
+		isUnread:        map[unreadFile]bool{},
+		declaredConfigs: map[string]projectNode{},
+		configs:         map[string]*config{},
+		byName:          map[string]*service{},
+		hosts:           map[string][]*service{},
+		seenUnset:       map[string]bool{},
 	}
 	r.load(files)
 	if len(r.services) == 0 && !r.Failed {
@@ -155,7 +155,7 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		r.findSwarm,
 		r.findServices,
 		r.findCalls,
-		r.callUncalled,
+		r.addCallsToUncalled,
 		r.weakenRoutes,
 		r.joinReplicas,
 		r.reportUnset,
@@ -170,11 +170,16 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		return nil, r.Diagnostics
 	}
 	r.leaveOutStatusPages()
+	return r.buildTopology(), r.Diagnostics
+}
+
+// buildTopology returns the services in the files and the external services, and lists those that are left out.
+func (r *decoder) buildTopology() *topology.Topology {
 	t := &topology.Topology{Title: r.title, Platform: topology.Compose}
 	for _, s := range slices.Concat(r.services, r.external) {
-		if s.leftOut != "" {
-			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: s.Name, Why: s.leftOut})
-		} else if !s.joined { // a joined service is already counted as a replica of another
+		if s.leftOutReason != "" {
+			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: s.Name, Why: s.leftOutReason})
+		} else if !s.mergedAsReplica {
 			// Set how the replicas of a data store work together, for example as a primary with standbys. agreement is
 			// the usual way for its software, and failsOver says whether automatic failover is configured.
 			s.Replicate(s.Name, s.agreement, s.failsOver)
@@ -182,7 +187,7 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		}
 	}
 	t.AdoptStores() // gives each uncalled data store a caller with a matching name, as "geo" for "geo-db"
-	return t, r.Diagnostics
+	return t
 }
 
 // leaveOutStatusPages marks as admin tools the services that only check the health of several others,
@@ -190,12 +195,12 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 func (r *decoder) leaveOutStatusPages() {
 	for _, s := range r.services {
 		callsIt := func(other *service) bool {
-			_, calls := other.calls[s.Name]
+			_, calls := other.callIndex[s.Name]
 			return calls
 		}
-		onlyChecksHealth := s.watched > 1 && len(s.Calls) == 0 // watched counts its addresses for health checks
-		if onlyChecksHealth && s.leftOut == "" && !slices.ContainsFunc(r.services, callsIt) {
-			s.leftOut = topology.Operators // this constant is the text "admin tool"
+		onlyChecksHealth := s.healthChecks > 1 && len(s.Calls) == 0
+		if onlyChecksHealth && s.leftOutReason == "" && !slices.ContainsFunc(r.services, callsIt) {
+			s.leftOutReason = topology.Operators // this constant is the text "admin tool"
 		}
 	}
 }

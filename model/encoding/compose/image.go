@@ -13,9 +13,11 @@ import (
 
 // An image is the configuration that a Dockerfile builds into a container.
 type image struct {
-	file        string     // a file directly in the build context; the paths in settings are relative to its folder
+	// contextFile names a file directly in the build context, because an Opener takes paths that are relative to a
+	// file. Only its folder matters, so the file need not exist.
+	contextFile string
 	environment []variable // the variables of ENV and ARG instructions
-	settings    []string   // the copied files that may be configuration
+	copiedFiles []string   // the copied files that may be configuration, relative to the build context
 }
 
 // lineContinuation matches a backslash at the end of a line.
@@ -25,12 +27,10 @@ var lineContinuation = regexp.MustCompile(`\\[ \t]*\n`)
 // instructions, and the files that COPY and ADD bring in and that may be configuration. It returns the zero image
 // if s is not built, or if the Dockerfile cannot be read or is larger than maxConfig.
 func (r *decoder) imageOf(s *service) image {
-	builds := s.valuesAt("build")
-	if builds == nil {
+	build, found := s.lastValueAt("build")
+	if !found {
 		return image{}
 	}
-	build := builds[len(builds)-1] // the last definition of s overrides the others
-	// interpolate returns the text of a YAML value, with the variables of its Compose project substituted.
 	var context string
 	name := "Dockerfile"
 	if build.IsText() {
@@ -39,28 +39,36 @@ func (r *decoder) imageOf(s *service) image {
 		context = r.interpolate(build.project, build.Get("context"))
 		name = cmp.Or(r.interpolate(build.project, build.Get("dockerfile")), name)
 	}
-	name = path.Join(context, name)
-	f, err := r.open(build.project.file, name)
-	if err == nil && len(f.Data) > maxConfig {
-		err = errNotSearched
-	}
-	if build.IsMap() && build.Get("dockerfile_inline") != nil {
-		inline := build.Get("dockerfile_inline")
-		// Each variable is identified by its position, so the text needs a name of its own.
-		f = topology.File{Name: inline.Pos().String(), Data: []byte(r.interpolate(build.project, inline))}
-	} else if err != nil {
-		r.noteUnread(name, err)
+	dockerfile, found := r.openDockerfile(build, path.Join(context, name))
+	if !found {
 		return image{}
 	}
 
-	// Copied files are relative to the context, even if the Dockerfile is elsewhere. Only the folder of this path
-	// matters, so the file need not exist.
-	built := image{file: path.Join(context, "Dockerfile")}
+	// Copied files are relative to the context, even if the Dockerfile is elsewhere.
+	built := image{contextFile: path.Join(context, "Dockerfile")}
 	if !path.IsAbs(context) {
-		built.file = path.Join(path.Dir(build.project.file), built.file)
+		built.contextFile = path.Join(path.Dir(build.project.file), built.contextFile)
 	}
-	r.readInstructions(&built, f)
+	r.readInstructions(&built, dockerfile)
 	return built
+}
+
+// openDockerfile returns the dockerfile_inline of a "build" section if it has one, and otherwise the named file. If
+// that file cannot be read or is larger than maxConfig, it is noted for a warning, and the boolean is false.
+func (r *decoder) openDockerfile(build projectNode, name string) (topology.File, bool) {
+	f, err := r.open(build.project.file, name)
+	if build.IsMap() && build.Get("dockerfile_inline") != nil {
+		inline := build.Get("dockerfile_inline")
+		// Each variable is identified by its position, so the text needs a name of its own.
+		return topology.File{Name: inline.Pos().String(), Data: []byte(r.interpolate(build.project, inline))}, true
+	}
+	if err == nil && len(f.Data) > maxConfig {
+		err = errNotSearched
+	}
+	if err != nil {
+		r.noteUnread(name, err)
+	}
+	return f, err == nil
 }
 
 // readInstructions parses a Dockerfile into built. It adds the variables of the ENV and ARG instructions, and the
@@ -89,9 +97,9 @@ func (r *decoder) readInstructions(built *image, dockerfile topology.File) {
 // quotes and substitutes the image's earlier variables.
 func (r *decoder) readEnvInstruction(built *image, args string, at model.Pos) {
 	words := strings.Fields(args)
-	// The old form "ENV NAME value" has no equals sign.
-	if name, value, _ := strings.Cut(strings.TrimSpace(args), " "); !strings.Contains(name, "=") && value != "" {
-		words = []string{name + "=" + strings.TrimSpace(value)}
+	firstWord, rest, _ := strings.Cut(strings.TrimSpace(args), " ")
+	if isOldForm := !strings.Contains(firstWord, "=") && rest != ""; isOldForm {
+		words = []string{firstWord + "=" + strings.TrimSpace(rest)}
 	}
 	for i, word := range words {
 		at.Column = 1 + i // findCalls identifies variables by position, so each needs its own
@@ -99,15 +107,14 @@ func (r *decoder) readEnvInstruction(built *image, args string, at model.Pos) {
 		if !hasValue {
 			continue
 		}
-		// spend charges the variable to the size limit of the import. overhead is a fixed number of bytes for each.
-		if withinLimit := r.spend(len(value)+overhead, at); withinLimit {
+		if withinLimit := r.chargeSize(len(value)+bytesPerItem, at); withinLimit {
 			value = substitute(strings.Trim(value, `"'`), built.environment)
 			built.environment = append(built.environment, variable{name: name, value: value, at: at})
 		}
 	}
 }
 
-// readCopyInstruction adds to built.settings the source files of a COPY or ADD instruction that may be configuration,
+// readCopyInstruction adds to built.copiedFiles the sources of a COPY or ADD instruction that may be configuration,
 // as candidateFiles selects them. It ignores copies from another image, and copies of the whole build context.
 func (r *decoder) readCopyInstruction(built *image, args string) {
 	// Drop all flags except --from, which marks a copy from another image.
@@ -124,7 +131,7 @@ func (r *decoder) readCopyInstruction(built *image, args string) {
 	}
 	target := words[len(words)-1]
 	for _, source := range words[:len(words)-1] {
-		built.settings = append(built.settings, r.candidateFiles(built.file, source, target)...)
+		built.copiedFiles = append(built.copiedFiles, r.candidateFiles(built.contextFile, source, target)...)
 	}
 }
 

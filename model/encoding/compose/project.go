@@ -16,8 +16,8 @@ import (
 
 // A project is the context in which the values of a Compose file are interpreted.
 //
-// Several files can define the same service, and a service can extend another. Each of these definitions is a layer
-// of the service, and later layers override earlier ones. The type layer pairs a YAML value with its project.
+// Several files can define the same service, and a service can extend another. So a service has a list of
+// definitions, and later ones override earlier ones. The type projectNode pairs a YAML value with its project.
 type project struct {
 	file     string     // relative paths start from the folder of this file
 	values   variables  // for interpolation
@@ -59,10 +59,9 @@ func (r *decoder) load(files []topology.File) {
 			composeFiles = append(composeFiles, f)
 			continue
 		}
-		// r.given collects the variables of all environment files among files, in order. It stays nil if they set no
-		// variable. Copying it to values in that order lets later files override earlier ones.
-		r.given = append(r.given, r.parseEnvFile(f, values)...)
-		for _, v := range r.given {
+		// The variables are kept in file order, so later files override earlier ones.
+		r.givenVariables = append(r.givenVariables, r.parseEnvFile(f, values)...)
+		for _, v := range r.givenVariables {
 			values[v.name] = v.value
 		}
 	}
@@ -72,7 +71,7 @@ func (r *decoder) load(files []topology.File) {
 		return
 	}
 	first := composeFiles[0].Name
-	if r.given == nil { // no environment file set a variable, so fall back to .env
+	if r.givenVariables == nil { // no environment file set a variable, so fall back to .env
 		values = r.withDotEnv(first, values)
 	}
 	if len(composeFiles) == 1 && slices.Contains(MainFiles, filepath.Base(first)) {
@@ -81,7 +80,7 @@ func (r *decoder) load(files []topology.File) {
 	r.profiles = strings.Split(values["COMPOSE_PROFILES"], ",")
 	// Mark all these files as read first, so that an "include" does not add one of them again.
 	for _, f := range composeFiles {
-		r.read[f.Name] = true
+		r.addedFiles[f.Name] = true
 	}
 	for _, f := range composeFiles {
 		r.addFile(f, first, values)
@@ -159,16 +158,16 @@ func (r *decoder) addFile(f topology.File, base string, values variables) {
 			r.title = r.interpolate(p, title)
 		}
 		for name, n := range document.Get("configs").Entries() {
-			r.declared[name.Text()] = layer{Node: n, project: p}
+			r.declaredConfigs[name.Text()] = projectNode{Node: n, project: p}
 		}
 		for _, network := range entriesOf(document.Get("networks")) {
 			if network.IsMap() && network.Get("driver").Text() == "overlay" {
-				r.swarm = network.Get("driver")
+				r.swarmSetting = network.Get("driver")
 			}
 		}
 		r.include(document.Get("include"), p)
 		for name, n := range p.services.Entries() {
-			r.addDefinition(name, layer{Node: n, project: p})
+			r.addDefinition(name, projectNode{Node: n, project: p})
 		}
 	}
 }
@@ -187,57 +186,62 @@ func version1Service(document *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// addDefinition appends l, one file's definition of the named service, to the service's list of definitions (layers).
+// addDefinition appends l, one file's definition of the named service, to the definitions of that service.
 // Any definitions that l extends go before it. It creates the service if it is new. If l has the tag !override, the
-// service loses its earlier layers. If l has the tag !reset, the service is removed.
-func (r *decoder) addDefinition(name *yaml.Node, l layer) {
-	s := r.index[name.Text()]
+// service loses its earlier definitions. If l has the tag !reset, the service is removed.
+func (r *decoder) addDefinition(name *yaml.Node, l projectNode) {
+	s := r.byName[name.Text()]
 	if l.Tag() == "!reset" {
-		delete(r.index, name.Text())
+		delete(r.byName, name.Text())
 		r.services = slices.DeleteFunc(r.services, func(other *service) bool { return other == s })
 		return
 	}
 	if s == nil {
 		s = &service{Service: topology.Service{Name: name.Text(), Pos: name.Pos()}}
-		r.index[s.Name] = s
+		r.byName[s.Name] = s
 		r.services = append(r.services, s)
 	}
 	if l.Tag() == "!override" {
-		s.layers = nil
+		s.definitions = nil
 	}
-	s.layers = append(s.layers, r.withBases(l, 0)...) // the chain of "extends" starts at depth 0
+	s.definitions = append(s.definitions, r.withBases(l, 0)...) // the chain of "extends" starts at depth 0
 }
 
 // include adds the files in the "include" list of the project p. The list can be nil. It skips files that
 // have already been added, and reports an error for files that cannot be read.
 func (r *decoder) include(list *yaml.Node, p *project) {
 	for _, item := range list.Items() {
-		paths := item
-		var folder, envFiles *yaml.Node
-		if item.IsMap() {
-			paths = item.Get("path")
-			folder = item.Get("project_directory")
-			envFiles = item.Get("env_file")
+		r.includeItem(item, p)
+	}
+}
+
+// includeItem adds the files of one item in the "include" list of the project p. The item is a path, or a map with
+// one or more paths. These files form one project, and the first of them determines its folder and variables.
+func (r *decoder) includeItem(item *yaml.Node, p *project) {
+	paths := item
+	var folder, envFiles *yaml.Node
+	if item.IsMap() {
+		paths = item.Get("path")
+		folder = item.Get("project_directory")
+		envFiles = item.Get("env_file")
+	}
+	var base string // relative paths start from the folder of this file, which need not exist
+	var values variables
+	for _, n := range oneOrMany(paths) {
+		f, found := r.openRequired(p, n)
+		if !found || r.addedFiles[f.Name] {
+			continue
 		}
-		// The files of one item form a project. The first of them determines its folder and variables.
-		var base string
-		var values variables
-		for _, n := range oneOrMany(paths) {
-			f, found := r.openRequired(p, n)
-			if !found || r.read[f.Name] {
-				continue
+		r.addedFiles[f.Name] = true
+		if isFirst := base == ""; isFirst {
+			base = f.Name
+			if folder != nil {
+				parentFolder := filepath.ToSlash(filepath.Dir(p.file))
+				base = path.Join(parentFolder, r.interpolate(p, folder), "compose.yaml")
 			}
-			r.read[f.Name] = true
-			if base == "" {
-				base = f.Name
-				if folder != nil {
-					// Only the folder of base matters, so this file need not exist.
-					base = path.Join(filepath.ToSlash(filepath.Dir(p.file)), r.interpolate(p, folder), "compose.yaml")
-				}
-				values = r.includedVariables(p, base, envFiles)
-			}
-			r.addFile(f, base, values)
+			values = r.includedVariables(p, base, envFiles)
 		}
+		r.addFile(f, base, values)
 	}
 }
 
@@ -274,18 +278,16 @@ func (r *decoder) openRequired(p *project, n *yaml.Node) (topology.File, bool) {
 	return f, err == nil
 }
 
-// withBases returns the layers of the services that l extends, directly or indirectly, followed by l itself. The depth
-// is the length of the chain so far. It reports an error if a base is missing or the chain is too long, and the result
-// is then incomplete. A layer is one file's definition of a service.
-func (r *decoder) withBases(l layer, depth int) []layer {
+// withBases returns the definitions of the services that the definition l extends, directly or indirectly, followed by
+// l itself. The depth is the length of the chain so far. It reports an error if a base is missing, if the chain is too
+// long, or if the size limit of the import is exceeded. The result is then incomplete.
+func (r *decoder) withBases(l projectNode, depth int) []projectNode {
 	extends := l.Get("extends")
 	if extends == nil {
-		return []layer{l}
+		return []projectNode{l}
 	}
-	// The expanded input may not exceed maxExpanded bytes. Each "extends" counts as a fixed number of bytes (overhead).
-	// Past the limit, spend has recorded an error, so stop following the chain and return l without its bases.
-	if withinLimit := r.spend(overhead, extends.Pos()); !withinLimit {
-		return []layer{l}
+	if withinLimit := r.chargeSize(bytesPerItem, extends.Pos()); !withinLimit {
+		return []projectNode{l}
 	}
 	name := extends
 	from := l.project
@@ -309,7 +311,7 @@ func (r *decoder) withBases(l layer, depth int) []layer {
 			"This service extends itself, or its chain of `extends` is longer than %d services.", maxExtended)
 		return nil
 	}
-	return append(r.withBases(layer{Node: base, project: from}, depth+1), l)
+	return append(r.withBases(projectNode{Node: base, project: from}, depth+1), l)
 }
 
 // extendedProject loads the file that an "extends" entry in p refers to, without adding its services. Each file is
@@ -360,12 +362,12 @@ func (r *decoder) interpolate(p *project, n *yaml.Node) string {
 	return r.expand(p.values, n.Text(), n.Pos())
 }
 
-// valuesAt returns the value at a path of keys in each definition (layer) of the service s that has one, starting with
-// the earliest. A value with the tag !override discards the earlier ones, and the tag !reset also discards the value
+// valuesAt returns the value at a path of keys in each definition of the service s that has one, starting with the
+// earliest. A value with the tag !override discards the earlier ones, and the tag !reset also discards the value
 // itself.
-func (s *service) valuesAt(keys ...string) []layer {
-	var list []layer
-	for _, l := range s.layers {
+func (s *service) valuesAt(keys ...string) []projectNode {
+	var list []projectNode
+	for _, l := range s.definitions {
 		n := l.Node
 		for _, key := range keys {
 			n = n.Get(key)
@@ -378,18 +380,28 @@ func (s *service) valuesAt(keys ...string) []layer {
 			}
 		}
 		if n != nil {
-			list = append(list, layer{Node: n, project: l.project})
+			list = append(list, projectNode{Node: n, project: l.project})
 		}
 	}
 	return list
 }
 
-// setting returns the effective text at a path of keys in the service s. Several Compose files can define s, and the
-// last definition that has a value wins. It returns "" if none has one.
-func (r *decoder) setting(s *service, keys ...string) string {
-	if list := s.valuesAt(keys...); list != nil {
-		last := list[len(list)-1]
-		return r.interpolate(last.project, last.Node)
+// lastValueAt returns the effective value at a path of keys in the service s. Several Compose files can define s, and
+// the last definition that has a value wins. The boolean is false if none has one.
+func (s *service) lastValueAt(keys ...string) (projectNode, bool) {
+	list := s.valuesAt(keys...)
+	if len(list) == 0 {
+		return projectNode{}, false
 	}
-	return ""
+	return list[len(list)-1], true
+}
+
+// setting returns the text of the effective value at a path of keys in the service s, with its variables substituted.
+// It returns "" if there is no such value.
+func (r *decoder) setting(s *service, keys ...string) string {
+	value, found := s.lastValueAt(keys...)
+	if !found {
+		return ""
+	}
+	return r.interpolate(value.project, value.Node)
 }

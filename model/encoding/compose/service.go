@@ -18,30 +18,30 @@ import (
 // A service is a Compose service, with the facts that are needed to infer its calls.
 type service struct {
 	topology.Service
-	layers      []layer // its definitions; later ones override earlier ones
-	environment []variable
-	configs     []configUse
-	image       image               // the contents of its Dockerfile
-	dependsOn   []startDependency   // the entries in depends_on
-	startIndex  map[string]int      // the index in dependsOn, by name
-	links       map[string]*service // the services in links, by the host name that only this service uses
-	linked      []*service          // the same services, in file order
-	network     *service            // the service whose network it shares, or nil
-	route       variable            // the label or variable by which a proxy discovers it
+	definitions    []projectNode // its definitions; later ones override earlier ones
+	environment    []variable
+	configs        []configUse
+	image          image               // the contents of its Dockerfile
+	dependsOn      []startDependency   // the entries in depends_on
+	dependsOnIndex map[string]int      // the index in dependsOn, by name
+	links          map[string]*service // the services in links, by the host name that only this service uses
+	linked         []*service          // the same services, in file order
+	networkOwner   *service            // the service whose network it shares, or nil
+	discoveredBy   variable            // the label or variable by which a proxy discovers it
 
-	store     bool               // it is a data store
-	proxy     bool               // it forwards requests
-	pooler    bool               // it forwards requests to a data store
-	agreement topology.Agreement // how the replicas of its software work together
-	failsOver bool               // it is configured for automatic failover
-	optional  bool               // its callers can do without it
-	joined    bool               // it has been merged into another service as a replica
-	leftOut   string             // why the model omits it, such as topology.Job; "" if requests may need it
-	maybeJob  bool               // it is left out only because its name or command suggests a job
+	isStore         bool               // it is a data store
+	isProxy         bool               // it forwards requests
+	isPooler        bool               // it forwards requests to a data store
+	agreement       topology.Agreement // how the replicas of its software work together
+	failsOver       bool               // it is configured for automatic failover
+	optional        bool               // its callers can do without it
+	mergedAsReplica bool               // it has been merged into another service as a replica
+	leftOutReason   string             // why the model omits it, such as topology.Job; "" if requests may need it
+	maybeJob        bool               // it is left out only because its name or command suggests a job
 
-	calls   map[string]int  // the index in Calls, by the name of the callee
-	routes  map[string]bool // the callees in its unshared configuration files, except load-balanced servers
-	watched int             // the number of addresses that it only uses for health checks
+	callIndex    map[string]int  // the index in Calls, by the name of the callee
+	routes       map[string]bool // the callees in its unshared configuration files, except load-balanced servers
+	healthChecks int             // the number of addresses that it only uses for health checks
 }
 
 // A startDependency is an entry in the depends_on list of a service.
@@ -52,39 +52,19 @@ type startDependency struct {
 	shared   bool // other services have the same entry, through a YAML anchor or "extends"
 }
 
-// A layer is one file's definition of a service, or a value within it. Its project has the variables and the base
-// path that apply to it. s.valuesAt returns the value at a path of keys from each layer of s that has one.
-type layer struct {
+// A projectNode is one file's definition of a service, or another YAML value. Its project has the variables and the
+// base path that apply to it.
+type projectNode struct {
 	*yaml.Node
 	*project
 }
 
-// findServices describes each service, and registers its host names and aliases. It sets leftOut for the services
-// that no request needs: those with only inactive profiles, known tools such as monitoring, jobs, and those with 0
-// replicas. If only the name, image or command suggests a job, it also sets maybeJob.
+// findServices describes each service, decides whether the model leaves it out, and registers its host names.
 func (r *decoder) findServices() {
 	jobs := r.readDependsOn()
-	isActive := func(profile string) bool {
-		return slices.Contains(r.profiles, profile) || slices.Contains(r.profiles, "*")
-	}
 	for _, s := range r.services {
 		r.describe(s)
-		profiles := r.settingList(s, "profiles")
-		isKnownTool := s.leftOut != "" && s.leftOut != topology.Job // describe has set leftOut from the software
-		switch {
-		case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
-			s.leftOut = "only runs with the profile " + profiles[0]
-		case isKnownTool:
-		// Keep that reason.
-		case jobs[s.Name] || strings.HasSuffix(r.setting(s, "deploy", "mode"), "-job"):
-			// Another service waits for s to finish, or its mode is "replicated-job" or "global-job".
-			s.leftOut = topology.Job
-		case s.Instances < 1:
-			s.leftOut = "scaled to 0 replicas"
-		case s.leftOut == topology.Job || r.runsMigrations(s):
-			s.leftOut = topology.Job
-			s.maybeJob = true
-		}
+		r.leaveOutIfUnneeded(s, jobs)
 		r.hosts[strings.ToLower(s.Name)] = []*service{s}
 	}
 	r.shareNetworks()
@@ -93,17 +73,41 @@ func (r *decoder) findServices() {
 	}
 }
 
-// readDependsOn fills in the dependsOn list of each service from all its layers. An entry is optional if it has
+// leaveOutIfUnneeded sets s.leftOutReason if no request needs s. The first reason that applies is used:
+// inactive profiles, a known tool such as monitoring, a declared job, 0 replicas, or a probable job. For a probable
+// job, which only the name, image or command suggests, it also sets s.maybeJob. jobs is the result of readDependsOn.
+func (r *decoder) leaveOutIfUnneeded(s *service, jobs map[string]bool) {
+	isActive := func(profile string) bool {
+		return slices.Contains(r.profiles, profile) || slices.Contains(r.profiles, "*")
+	}
+	profiles := r.settingList(s, "profiles")
+	bySoftware := s.leftOutReason // describe has set the reason that the software gives, if any
+	switch {
+	case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
+		s.leftOutReason = "only runs with the profile " + profiles[0]
+	case bySoftware != "" && bySoftware != topology.Job:
+		// A known tool keeps its reason.
+	case jobs[s.Name] || strings.HasSuffix(r.setting(s, "deploy", "mode"), "-job"):
+		// Another service waits for s to finish, or its mode is "replicated-job" or "global-job".
+		s.leftOutReason = topology.Job
+	case s.Instances < 1:
+		s.leftOutReason = "scaled to 0 replicas"
+	case bySoftware == topology.Job || r.runsMigrations(s):
+		s.leftOutReason = topology.Job
+		s.maybeJob = true
+	}
+}
+
+// readDependsOn fills in the dependsOn list of each service from all its definitions. An entry is optional if it has
 // "required: false", and shared if several services get it from the same place in a file. It returns the names of the
-// jobs, which are the services that another one waits for with the condition service_completed_successfully. A layer
-// is one file's definition of a service.
+// jobs, which are the services that another one waits for with the condition service_completed_successfully.
 func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	jobs = map[string]bool{}
 	users := map[model.Pos]int{}
 	for _, s := range r.services {
-		s.startIndex = map[string]int{}
+		s.dependsOnIndex = map[string]int{}
 		for _, on := range s.valuesAt("depends_on") {
-			r.readDependsOnLayer(s, on, jobs)
+			r.readDependsOnSection(s, on, jobs)
 		}
 		for _, d := range s.dependsOn {
 			users[d.at]++
@@ -117,9 +121,9 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	return jobs
 }
 
-// readDependsOnLayer adds the depends_on entries from one file's definition (layer) of the service to s. They are a
+// readDependsOnSection adds the depends_on entries from one file's definition of the service to s. They are a
 // list of names, or a map from names to options. It marks in jobs the services that must complete before s starts.
-func (r *decoder) readDependsOnLayer(s *service, on layer, jobs map[string]bool) {
+func (r *decoder) readDependsOnSection(s *service, on projectNode, jobs map[string]bool) {
 	if !on.IsMap() {
 		for _, name := range on.Items() {
 			s.setStartDependency(startDependency{name: name.Text(), at: name.Pos()})
@@ -129,7 +133,7 @@ func (r *decoder) readDependsOnLayer(s *service, on layer, jobs map[string]bool)
 	for key, options := range on.Entries() {
 		name := key.Text()
 		if options.Tag() == "!reset" {
-			if i, known := s.startIndex[name]; known {
+			if i, known := s.dependsOnIndex[name]; known {
 				s.dependsOn[i] = startDependency{} // blank the entry, so that the other indexes stay valid
 			}
 			continue
@@ -144,18 +148,18 @@ func (r *decoder) readDependsOnLayer(s *service, on layer, jobs map[string]bool)
 
 // setStartDependency adds the entry d to the depends_on list of s. It replaces an earlier entry with the same name.
 func (s *service) setStartDependency(d startDependency) {
-	if i, known := s.startIndex[d.name]; known {
+	if i, known := s.dependsOnIndex[d.name]; known {
 		s.dependsOn[i] = d
 		return
 	}
-	s.startIndex[d.name] = len(s.dependsOn)
+	s.dependsOnIndex[d.name] = len(s.dependsOn)
 	s.dependsOn = append(s.dependsOn, d)
 }
 
 // startDependency returns the entry for the named service in the depends_on list of s. The boolean is false if there is
 // none.
 func (s *service) startDependency(name string) (startDependency, bool) {
-	i, known := s.startIndex[name]
+	i, known := s.dependsOnIndex[name]
 	if !known || s.dependsOn[i].name != name { // the names differ if !reset has blanked the entry
 		return startDependency{}, false
 	}
@@ -175,12 +179,13 @@ var migration = regexp.MustCompile(`(?i)(^|[\s/:])migrat(e|ions?)(\.\w+)?(\s+(up
 // a migration, such as "rails db:migrate", users cannot reach it, and its restart policy is neither "always" nor
 // "unless-stopped".
 func (r *decoder) runsMigrations(s *service) bool {
-	commands := s.valuesAt("command")
+	last, hasCommand := s.lastValueAt("command")
 	restart := r.setting(s, "restart")
-	if commands == nil || s.Entry != "" || restart == "always" || restart == "unless-stopped" {
+	keepsRunning := restart == "always" || restart == "unless-stopped"
+	reachableByUsers := s.Entry != ""
+	if !hasCommand || reachableByUsers || keepsRunning {
 		return false
 	}
-	last := commands[len(commands)-1]
 	var words []string
 	for _, n := range oneOrMany(last.Node) {
 		words = append(words, n.Text())
@@ -194,16 +199,16 @@ func (r *decoder) runsMigrations(s *service) bool {
 func (r *decoder) shareNetworks() {
 	entries := map[*service]string{}
 	for _, s := range r.services {
-		s.network = r.index[strings.TrimPrefix(r.setting(s, "network_mode"), "service:")]
-		if s.network != nil {
-			entries[s.network] = s.network.Entry
+		s.networkOwner = r.byName[strings.TrimPrefix(r.setting(s, "network_mode"), "service:")]
+		if s.networkOwner != nil {
+			entries[s.networkOwner] = s.networkOwner.Entry
 		}
 	}
 	for owner := range entries {
 		owner.Entry = ""
 	}
 	for _, s := range r.services {
-		s.Entry = cmp.Or(s.Entry, entries[s.network])
+		s.Entry = cmp.Or(s.Entry, entries[s.networkOwner])
 	}
 }
 
@@ -216,14 +221,14 @@ func (r *decoder) addAliases(s *service) {
 		host = strings.ToLower(host)
 		// An alias cannot hide the name of a service, but several services can share an alias.
 		named := r.hosts[host]
-		isServiceName := r.index[host] != nil
+		isServiceName := r.byName[host] != nil
 		if !isServiceName && len(named) < maxPerHost && !slices.Contains(named, s) {
 			r.hosts[host] = append(named, s)
 		}
 	}
 	for _, link := range r.settingList(s, "links") {
 		name, alias, _ := strings.Cut(link, ":")
-		if to := r.index[name]; to != nil {
+		if to := r.byName[name]; to != nil {
 			s.links[strings.ToLower(cmp.Or(alias, name))] = to
 			s.linked = append(s.linked, to)
 		}
@@ -240,20 +245,40 @@ const virtualHost = "VIRTUAL_HOST"
 // restart policy, environment and configuration files. It reports an invalid replica count.
 //
 // A published port makes s an entry point for users, unless s is a data store. A low OpenTelemetry criticality makes
-// s optional. If a Traefik label or VIRTUAL_HOST lets a proxy discover s, describe appends s to r.routed.
+// s optional. If a Traefik label or VIRTUAL_HOST lets a proxy discover s, describe appends s to r.discoverable.
 func (r *decoder) describe(s *service) {
 	software := topology.SoftwareOf(s.Name, r.setting(s, "image"))
 	s.Title = software.Title
-	s.store = software.Store
-	s.proxy = software.Proxy
-	s.pooler = software.Pooler
+	s.isStore = software.Store
+	s.isProxy = software.Proxy
+	s.isPooler = software.Pooler
 	s.agreement = software.Agreement
-	s.leftOut = software.LeftOut
+	s.leftOutReason = software.LeftOut
 	s.optional = software.Optional
 	s.links = map[string]*service{}
-	s.calls = map[string]int{}
+	s.callIndex = map[string]int{}
 	s.routes = map[string]bool{}
 
+	s.Instances = r.replicaCount(s)
+	if port := r.publishedPort(s); port != "" && !s.isStore {
+		s.Entry = "port " + port
+	}
+	s.StaysDown = !r.restartsAutomatically(s)
+	s.image = r.imageOf(s)
+	s.environment = r.environment(s)
+	s.failsOver = r.usesFailoverTool(s)
+	if !s.isStore {
+		s.configs = r.configsOf(s)
+	}
+	s.optional = s.optional || slices.ContainsFunc(s.environment, declaresLowCriticality)
+	s.discoveredBy = r.discoverySettingOf(s)
+	if s.discoveredBy.name != "" {
+		r.discoverable = append(r.discoverable, s)
+	}
+}
+
+// replicaCount returns the number of instances of s, which is 1 by default. It reports an error for an invalid count.
+func (r *decoder) replicaCount(s *service) int {
 	text := cmp.Or(r.setting(s, "deploy", "replicas"), r.setting(s, "scale"), "1")
 	count, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || count > topology.MaxInstances {
@@ -261,44 +286,50 @@ func (r *decoder) describe(s *service) {
 			"The replica count of %.60q must be a whole number up to %d, but it is %.40q.",
 			s.Name, topology.MaxInstances, text)
 	}
-	s.Instances = int(count)
-	if port := r.publishedPort(s); port != "" && !s.store {
-		s.Entry = "port " + port
-	}
-	// Compose does not restart a container by default, but Docker Swarm does.
-	byDefault := "no"
-	if r.swarm != nil {
-		byDefault = "any"
-	}
-	restart := cmp.Or(r.setting(s, "deploy", "restart_policy", "condition"), r.setting(s, "restart"), byDefault)
-	s.StaysDown = restart == "no" || restart == "none"
+	return int(count)
+}
 
-	s.image = r.imageOf(s)
-	s.environment = r.environment(s)
-	// The name of the image or of a variable can show a failover tool, such as Patroni.
-	namesFailoverTool := topology.Takeover().MatchString
-	s.failsOver = namesFailoverTool(r.setting(s, "image")) ||
-		slices.ContainsFunc(s.environment, func(v variable) bool { return namesFailoverTool(v.name) })
-	if !s.store {
-		s.configs = r.configsOf(s)
+// restartsAutomatically reports whether a stopped container of s is restarted. Without a restart policy, Compose does
+// not restart it, but Docker Swarm does.
+func (r *decoder) restartsAutomatically(s *service) bool {
+	policy := cmp.Or(r.setting(s, "deploy", "restart_policy", "condition"), r.setting(s, "restart"))
+	if policy == "" {
+		isSwarm := r.swarmSetting != nil
+		return isSwarm
 	}
+	return policy != "no" && policy != "none"
+}
 
+// usesFailoverTool reports whether the name of the image of s, or of one of its environment variables, mentions a
+// failover tool such as Patroni.
+func (r *decoder) usesFailoverTool(s *service) bool {
+	failoverTools := topology.Takeover()
+	if failoverTools.MatchString(r.setting(s, "image")) {
+		return true
+	}
+	return slices.ContainsFunc(s.environment, func(v variable) bool { return failoverTools.MatchString(v.name) })
+}
+
+// declaresLowCriticality reports whether an environment variable says that callers can do without the service.
+func declaresLowCriticality(v variable) bool {
+	return v.name == "OTEL_RESOURCE_ATTRIBUTES" && lowCriticality.MatchString(v.value)
+}
+
+// discoverySettingOf returns the setting by which a proxy discovers s: its last Traefik label, or else its
+// VIRTUAL_HOST variable. It returns the zero variable if s has neither.
+func (r *decoder) discoverySettingOf(s *service) variable {
+	var found variable
 	for _, v := range s.environment {
-		switch v.name {
-		case "OTEL_RESOURCE_ATTRIBUTES":
-			s.optional = s.optional || lowCriticality.MatchString(v.value)
-		case virtualHost:
-			s.route = v
+		if v.name == virtualHost {
+			found = v
 		}
 	}
-	for _, label := range slices.Concat(r.pairs(s, "labels"), r.pairs(s, "deploy", "labels")) {
+	for _, label := range slices.Concat(r.namedValues(s, "labels"), r.namedValues(s, "deploy", "labels")) {
 		if strings.HasPrefix(label.name, "traefik.") && label.value != "false" {
-			s.route = label
+			found = label
 		}
 	}
-	if s.route.name != "" {
-		r.routed = append(r.routed, s)
-	}
+	return found
 }
 
 // settingList returns the texts under key in all definitions of the service s together. Several Compose files can
@@ -339,12 +370,7 @@ func (r *decoder) publishedPort(s *service) string {
 				}
 				continue
 			}
-			text, _, _ := strings.Cut(r.interpolate(l.project, n), "/") // drop a protocol, such as "/tcp"
-			parts := strings.Split(text, ":")                           // [address:][host port:]container port
-			if len(parts) < 2 {
-				continue
-			}
-			if published := parts[len(parts)-2]; published != "" {
+			if published := hostPortIn(r.interpolate(l.project, n)); published != "" {
 				return published
 			}
 		}
@@ -352,48 +378,60 @@ func (r *decoder) publishedPort(s *service) string {
 	return ""
 }
 
+// hostPortIn returns the host port in a mapping of the form "[address:][host port:]container port[/protocol]", or "" if
+// it has none. For example, "127.0.0.1:8080:80/tcp" gives "8080".
+func hostPortIn(mapping string) string {
+	withoutProtocol, _, _ := strings.Cut(mapping, "/")
+	parts := strings.Split(withoutProtocol, ":")
+	if len(parts) < 2 {
+		return ""
+	}
+	return parts[len(parts)-2]
+}
+
 // environment returns the environment variables of s. The "environment" section overrides the env_file
 // entries, which override the Dockerfile.
 func (r *decoder) environment(s *service) []variable {
-	var list []variable
-	index := map[string]int{}
-	set := func(v variable) {
-		if i, known := index[v.name]; known {
-			list[i] = v
-			return
-		}
-		index[v.name] = len(list)
-		list = append(list, v)
-	}
-	for _, v := range s.image.environment {
-		set(v)
-	}
+	all := slices.Clone(s.image.environment)
 	for _, l := range s.valuesAt("env_file") {
 		for _, n := range oneOrMany(l.Node) {
 			for _, v := range r.readEnvFile(l.project, n) {
-				// spend charges the variable to the size limit of the import. overhead is a fixed cost in bytes.
-				if r.spend(len(v.value)+overhead, v.at) {
-					set(v)
+				if withinLimit := r.chargeSize(len(v.value)+bytesPerItem, v.at); withinLimit {
+					all = append(all, v)
 				}
 			}
 		}
 	}
-	for _, v := range r.pairs(s, "environment") {
-		set(v)
-	}
-	return slices.DeleteFunc(list, func(v variable) bool { return v.name == "" })
+	all = append(all, r.namedValues(s, "environment")...)
+	return lastOfEachName(all)
 }
 
-// pairs returns the names and values at a path of keys in all definitions (layers) of the service s. Each layer has a
+// lastOfEachName returns the last variable with each name, in the order in which the names first appear. It drops
+// variables without a name.
+func lastOfEachName(all []variable) []variable {
+	var list []variable
+	index := map[string]int{} // the index in list, by name
+	for _, v := range all {
+		if i, known := index[v.name]; known {
+			list[i] = v
+		} else if v.name != "" {
+			index[v.name] = len(list)
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+// namedValues returns the names and values at a path of keys in all definitions of the service s. Each definition has a
 // map, or a list of texts of the form NAME=value. A name without a value takes the value of the project's variable of
 // that name. It returns nil if the size limit of the import is exceeded.
-func (r *decoder) pairs(s *service, keys ...string) []variable {
+func (r *decoder) namedValues(s *service, keys ...string) []variable {
 	var list []variable
 	for _, l := range s.valuesAt(keys...) {
 		n := l.Node
 		if !n.IsMap() {
 			for _, item := range n.Items() {
-				if !r.spend(overhead, item.Pos()) {
+				if !r.chargeSize(bytesPerItem, item.Pos()) {
 					return nil
 				}
 				name, value, given := strings.Cut(r.interpolate(l.project, item), "=")
@@ -405,7 +443,7 @@ func (r *decoder) pairs(s *service, keys ...string) []variable {
 			continue
 		}
 		for name, item := range n.Entries() {
-			if !r.spend(overhead, name.Pos()) {
+			if !r.chargeSize(bytesPerItem, name.Pos()) {
 				return nil
 			}
 			v := variable{name: name.Text(), at: name.Pos()}
@@ -431,8 +469,8 @@ func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
 	name := r.interpolate(p, from)
 	f, err := r.open(p.file, name)
 	if err != nil {
-		if r.given != nil && path.Base(name) == ".env" { // r.given has the variables of the files passed to Decode
-			return r.given
+		if r.givenVariables != nil && path.Base(name) == ".env" {
+			return r.givenVariables
 		}
 		optional := !n.IsText() && n.Get("required").Text() == "false"
 		harmless := optional && errors.Is(err, fs.ErrNotExist)

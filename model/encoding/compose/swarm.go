@@ -2,16 +2,16 @@ package compose
 
 import "nines/model"
 
-// findSwarm warns if the files look like a stack for Docker Swarm. r.swarm holds the first evidence for that. It is
+// findSwarm warns if the files look like a stack for Docker Swarm. r.swarmSetting holds the evidence for that. It is
 // already set if the files have an overlay network. Otherwise findSwarm looks for rules that place replicas on nodes.
 func (r *decoder) findSwarm() {
 	for _, s := range r.services {
-		if rules := s.valuesAt("deploy", "placement"); rules != nil && r.swarm == nil {
-			r.swarm = rules[0].Node
+		if rules := s.valuesAt("deploy", "placement"); rules != nil && r.swarmSetting == nil {
+			r.swarmSetting = rules[0].Node
 		}
 	}
-	if r.swarm != nil {
-		r.Report(model.Warning, "W168", r.swarm.Pos(),
+	if r.swarmSetting != nil {
+		r.Report(model.Warning, "W168", r.swarmSetting.Pos(),
 			"If the swarm has several nodes, replace the domain `host` in the model with one domain for each node.",
 			"Downtime may be too high: this looks like a Swarm stack, but the model runs everything on one machine.")
 	}

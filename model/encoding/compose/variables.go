@@ -13,9 +13,9 @@ import (
 // Variables can refer to other variables, and services can share settings, so a small file can expand to
 // a huge one. These limits prevent that.
 const (
-	maxExpanded = 16 << 20 // bytes in all texts and settings together
-	overhead    = 100      // bytes that each setting or call counts as, besides its text
-	maxNested   = 50       // nested default values
+	maxExpanded  = 16 << 20 // bytes in all texts and settings together
+	bytesPerItem = 100      // bytes that each setting or call counts as, besides its text
+	maxNested    = 50       // nested default values
 )
 
 // A variable is a name and value from an environment, an environment file or a list of labels.
@@ -56,7 +56,7 @@ type expansion struct {
 // write appends s to e.out, and counts its length against maxExpanded, the import's limit on expanded text. If that
 // limit is exceeded, it records an error and appends nothing.
 func (e *expansion) write(s string) {
-	if e.spend(len(s), e.at) {
+	if e.chargeSize(len(s), e.at) {
 		e.out.WriteString(s)
 	}
 }
@@ -80,13 +80,12 @@ func (e *expansion) expandText(text string, depth int) {
 			text = rest[1:]
 		case strings.HasPrefix(rest, "{"):
 			end := closingBrace(rest)
-			valid := end >= 0 && depth <= maxNested
-			if valid {
-				valid = e.expandBraces(rest[1:end], depth)
+			if end < 0 || depth > maxNested {
+				e.reportInvalidReference()
+				return
 			}
-			if !valid {
-				e.errorf(e.at, "Write it like `${NAME}` or `${NAME:-default}`, or use `$$` for a literal dollar sign.",
-					"This value contains an invalid variable reference.")
+			if wellFormed := e.expandBraces(rest[1:end], depth); !wellFormed {
+				e.reportInvalidReference()
 				return
 			}
 			text = rest[end+1:]
@@ -95,6 +94,12 @@ func (e *expansion) expandText(text string, depth int) {
 			text = rest
 		}
 	}
+}
+
+// reportInvalidReference reports the error that the text has a malformed reference to a variable.
+func (e *expansion) reportInvalidReference() {
+	e.errorf(e.at, "Write it like `${NAME}` or `${NAME:-default}`, or use `$$` for a literal dollar sign.",
+		"This value contains an invalid variable reference.")
 }
 
 // expandBraces appends the value of a reference such as ${NAME:-default} to the output, given the text
@@ -107,34 +112,42 @@ func (e *expansion) expandBraces(inner string, depth int) bool {
 		modifier = rest
 		isSet = value != ""
 	}
-	knownOperator := modifier == "" || strings.ContainsRune("-+?", rune(modifier[0]))
-	switch {
-	case name == "" || !knownOperator:
+	if name == "" {
 		return false
-	case strings.HasPrefix(modifier, "+"):
+	}
+	operator, text := "", "" // "-" and "default" in ${NAME:-default}
+	if modifier != "" {
+		operator, text = modifier[:1], modifier[1:]
+	}
+	switch operator {
+	case "+":
 		if isSet {
-			e.expandText(modifier[1:], depth+1)
+			e.expandText(text, depth+1)
 		}
-	case isSet:
-		e.write(value)
-	case strings.HasPrefix(modifier, "-"):
-		e.expandText(modifier[1:], depth+1)
-	default: // an unset variable with no operator, or with "?"
+	case "-":
+		if isSet {
+			e.write(value)
+		} else {
+			e.expandText(text, depth+1)
+		}
+	case "", "?":
 		e.write(e.lookUp(e.values, name, e.at))
+	default:
+		return false
 	}
 	return true
 }
 
-// spend adds bytes to r.expanded, the size of the files after their variables and shared settings are expanded. It
-// reports whether that size is still at most maxExpanded. If not, it records an error at the position at, unless the
-// import has already failed.
-func (r *decoder) spend(bytes int, at model.Pos) bool {
-	r.expanded += bytes
-	if r.expanded > maxExpanded && !r.Failed {
+// chargeSize adds bytes to r.expandedBytes, the size of the files after their variables and shared settings are
+// expanded. It reports whether that size is still at most maxExpanded. If not, it records an error at the position at,
+// unless the import has already failed.
+func (r *decoder) chargeSize(bytes int, at model.Pos) bool {
+	r.expandedBytes += bytes
+	if r.expandedBytes > maxExpanded && !r.Failed {
 		r.errorf(at, "Import fewer services at a time.",
 			"The files are larger than %d MiB after their variables and shared settings are expanded.", maxExpanded>>20)
 	}
-	return r.expanded <= maxExpanded
+	return r.expandedBytes <= maxExpanded
 }
 
 // closingBrace returns the index of the brace that closes the one at the start of text, or -1 if there
@@ -163,14 +176,20 @@ func (r *decoder) lookUp(values variables, name string, at model.Pos) string {
 		return value
 	}
 	r.seenUnset[name] = true
-	// Addresses judges by the name whether a value is an address, so give it the name with a dummy value.
-	if like := topology.Addresses(name, "host"); len(like) > 0 && like[0].Certain {
+	if namesAddress(name) {
 		r.unset = append(r.unset, name)
 		if len(r.unset) == 1 {
 			r.unsetAt = at
 		}
 	}
 	return ""
+}
+
+// namesAddress reports whether the name of a variable, such as DB_HOST, shows that its value is an address.
+func namesAddress(name string) bool {
+	// A plain word counts as a certain address only in a setting with such a name.
+	addresses := topology.Addresses(name, "host")
+	return len(addresses) > 0 && addresses[0].Certain
 }
 
 // parseEnvFile returns the variables in a file of NAME=value lines. A value can be quoted, and can refer
@@ -202,6 +221,7 @@ func (r *decoder) parseEnvFile(file topology.File, known variables) []variable {
 			return nil
 		}
 
+		// A quoted value can span lines, so read it from text, which starts with the current line.
 		written, rest, closed := cutValue(text[separator+1:])
 		if !closed {
 			r.errorf(at, "", "This value has no closing quotation mark.")
@@ -225,7 +245,7 @@ func cutValue(text string) (written, rest string, closed bool) {
 		written, rest, _ = strings.Cut(text, "\n")
 		return written, rest, true
 	}
-	end := closingQuote(text, 0)
+	end := closingQuote(text)
 	if end < 0 {
 		return "", "", false
 	}
@@ -255,12 +275,13 @@ func countBlanks(s string) int {
 	return len(s) - len(strings.TrimLeft(s, " \t"))
 }
 
-// closingQuote returns the index of the unescaped quote that matches the one at text[start], or -1 if
+// closingQuote returns the index of the unescaped quote that matches the one at the start of text, or -1 if
 // there is none.
-func closingQuote(text string, start int) int {
-	for i := start + 1; i < len(text); i++ {
+func closingQuote(text string) int {
+	quote := text[0]
+	for i := 1; i < len(text); i++ {
 		switch text[i] {
-		case text[start]:
+		case quote:
 			return i
 		case '\\':
 			i++ // skip the escaped character
