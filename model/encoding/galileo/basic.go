@@ -12,14 +12,14 @@ import (
 
 // basic holds the attributes of a basic event.
 type basic struct {
-	failure  dist.Law // the time to failure; nil if the event has no failure rate
-	repair   dist.Law // the time to repair; nil if the failure is permanent
-	chance   float64  // the probability of being failed from the start
-	dorm     float64  // the dormancy factor, which scales an idle spare's failure rate; from 0 to 1, or noDormancy
-	isDomain bool     // the event becomes a failure domain, which takes down the components in it
+	failure       dist.Law // the time to failure; nil if the event has no failure rate
+	repair        dist.Law // the time to repair; nil if the failure is permanent
+	failedAtStart float64  // the probability of being failed from the start
+	dormancy      float64  // the dormancy factor, which scales an idle spare's failure rate; from 0 to 1, or noDormancy
+	isDomain      bool     // the event becomes a failure domain, which takes down the components in it
 }
 
-// noDormancy is the value of basic.dorm if the file gives none.
+// noDormancy is the value of basic.dormancy if the file gives none.
 const noDormancy = -1
 
 // failureAttributes are the attributes that define when a basic event occurs.
@@ -37,7 +37,6 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 	before := len(r.Diagnostics)
 	const tokensPerAttribute = 3 // the name, "=" and the value
 	for attribute := range slices.Chunk(list, tokensPerAttribute) {
-		name := strings.ToLower(attribute[0].text)
 		if len(attribute) < tokensPerAttribute || attribute[0].quoted || !attribute[1].is("=") {
 			r.errorf("E121", attribute[0].at,
 				"Write a gate type such as `and`, `or`, `2of3` or `wsp`, or an attribute such as `lambda=0.001`.",
@@ -45,35 +44,7 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 			return
 		}
 		key, number := attribute[0], attribute[2]
-		value, err := strconv.ParseFloat(number.text, 64)
-		finite := err == nil && !math.IsInf(value, 0) && !math.IsNaN(value)
-		validSign := value >= 0 || name == "mean" // "mean" is the mean of a logarithm, so it can be negative
-		_, twice := values[name]
-		switch {
-		case !slices.Contains(failureAttributes, name) && !slices.Contains(otherAttributes, name):
-			r.errorf("E123", key.at,
-				"Remove it, or use a supported attribute such as `lambda`, `prob`, `dorm` or `repair`.",
-				"The attribute `%s` is not supported.", name)
-		case twice:
-			r.errorf("E123", key.at, "Remove one of them.", "%q has two values for `%s`.", e.name, name)
-		case !finite || !validSign:
-			r.errorf("E123", number.at, "",
-				"`%s` of %q must be a number that is 0 or more, but it is %q.", name, e.name, number.text)
-		case name == "prob" && value > 1:
-			r.errorf("E123", number.at, "", "`%s` of %q must be at most 1, but it is %s.", name, e.name, number.text)
-		case name == "cov" && value != 1:
-			r.errorf("E123", key.at, "Model the uncovered failures as a separate event that causes the top event.",
-				"%q has a coverage factor (`cov`), which is not supported.", e.name)
-		case name == "res" && value != 0:
-			r.errorf("E123", key.at, "Remove `res`, and lower `lambda` to leave out the transient failures.",
-				"%q has a restoration factor (`res`), which is not supported.", e.name)
-		case name == "repl" && value != 1:
-			r.errorf("E123", key.at, "Write a separate event for each replica.",
-				"%q has a replication count (`repl`), which is not supported.", e.name)
-		case name == "dorm":
-			e.dorm = value
-		}
-		values[name] = value
+		values[strings.ToLower(key.text)] = r.parseAttribute(e, key, number, values)
 	}
 	if len(r.Diagnostics) > before { // some attribute was invalid
 		return
@@ -83,6 +54,44 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 	}
 }
 
+// parseAttribute returns the value of the attribute key=number of the basic event e, and reports an error if the
+// attribute is invalid. earlier holds the attributes before it, by name. A valid "dorm" is also stored in e.
+func (r *decoder) parseAttribute(e *event, key, number token, earlier map[string]float64) float64 {
+	name := strings.ToLower(key.text)
+	value, err := strconv.ParseFloat(number.text, 64)
+	finite := err == nil && !math.IsInf(value, 0) && !math.IsNaN(value)
+	validSign := value >= 0 || name == "mean" // "mean" is the mean of a logarithm, so it can be negative
+	_, twice := earlier[name]
+	switch {
+	case !slices.Contains(failureAttributes, name) && !slices.Contains(otherAttributes, name):
+		r.errorf("E123", key.at,
+			"Remove it, or use a supported attribute such as `lambda`, `prob`, `dorm` or `repair`.",
+			"The attribute `%s` is not supported.", name)
+	case twice:
+		r.errorf("E123", key.at, "Remove one of them.", "%q has two values for `%s`.", e.name, name)
+	case !finite || !validSign:
+		r.errorf("E123", number.at, "",
+			"`%s` of %q must be a number that is 0 or more, but it is %q.", name, e.name, number.text)
+	case name == "prob" && value > 1:
+		r.errorf("E123", number.at, "", "`%s` of %q must be at most 1, but it is %s.", name, e.name, number.text)
+	case name == "cov" && value != 1:
+		r.errorf("E123", key.at, "Model the uncovered failures as a separate event that causes the top event.",
+			"%q has a coverage factor (`cov`), which is not supported.", e.name)
+	case name == "res" && value != 0:
+		r.errorf("E123", key.at, "Remove `res`, and lower `lambda` to leave out the transient failures.",
+			"%q has a restoration factor (`res`), which is not supported.", e.name)
+	case name == "repl" && value != 1:
+		r.errorf("E123", key.at, "Write a separate event for each replica.",
+			"%q has a replication count (`repl`), which is not supported.", e.name)
+	case name == "dorm":
+		e.dormancy = value
+	}
+	return value
+}
+
+// maxPhases limits the number of phases of an Erlang distribution.
+const maxPhases = 1000
+
 // setDistributions sets the failure and repair distributions of e from its attributes v, whose unit of time is the
 // hour. The attributes that are present choose the time to failure:
 //
@@ -90,7 +99,7 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 //	lambda, phases   Erlang
 //	rate, shape      Weibull
 //	mean, stddev     lognormal
-//	prob             none; it only sets e.chance
+//	prob             none; it only sets e.failedAtStart
 //
 // A repair rate gives an exponential repair, and sets r.hasRepairs. If the attributes are invalid, setDistributions
 // returns the problem and a way to fix it. Otherwise both results are "".
@@ -105,16 +114,18 @@ func (r *decoder) setDistributions(e *event, v map[string]float64) (problem, hel
 	// The file gives rates per hour, and package dist takes times in seconds.
 	switch form := strings.Join(given, " "); {
 	case form == "prob":
-		e.chance = v["prob"]
+		e.failedAtStart = v["prob"]
 	case form == "lambda" && v["lambda"] == 0, form == "lambda phases" && v["lambda"] == 0:
 		// The event never occurs.
 	case form == "lambda":
 		e.failure, err = dist.NewExponential(hour / v["lambda"])
-	case form == "lambda phases" && v["phases"] <= 1000:
-		e.failure, err = dist.NewErlang(int(v["phases"]), v["phases"]*hour/v["lambda"])
-		if v["phases"] != math.Trunc(v["phases"]) {
+	case form == "lambda phases" && v["phases"] <= maxPhases:
+		phases := v["phases"]
+		if phases != math.Trunc(phases) {
 			return "has a fractional number of phases", "Set `phases` to a whole number."
 		}
+		mean := phases * hour / v["lambda"] // lambda is the rate of each phase
+		e.failure, err = dist.NewErlang(int(phases), mean)
 	case form == "rate shape":
 		e.failure, err = dist.NewWeibull(v["shape"], v["rate"]*hour) // despite its name, "rate" is the scale
 	case form == "mean stddev":
@@ -142,9 +153,9 @@ func (r *decoder) setDistributions(e *event, v map[string]float64) (problem, hel
 	return "", ""
 }
 
-// ages reports whether b has a time to failure that is not exponential. For such an event, the
+// hasAgeDependentRate reports whether b has a time to failure that is not exponential. For such an event, the
 // format does not define the meaning of a dormancy factor between 0 and 1.
-func (b *basic) ages() bool {
+func (b *basic) hasAgeDependentRate() bool {
 	return b.failure != nil && !dist.Memoryless(b.failure)
 }
 
@@ -162,8 +173,9 @@ func (r *decoder) partOf(e *event) model.Element {
 	switch {
 	case e.isDomain:
 		e.part = r.builder.Domain(e.name, modes...)
-	case e.chance > 0:
-		e.part = r.builder.Static(e.name, model.Prob{P: 1 - e.chance, Q: e.chance}) // up with P, down with Q
+	case e.failedAtStart > 0:
+		availability := model.Prob{P: 1 - e.failedAtStart, Q: e.failedAtStart} // up with P, down with Q
+		e.part = r.builder.Static(e.name, availability)
 	default:
 		e.part = r.builder.Component(e.name, modes...)
 	}

@@ -25,13 +25,13 @@ type event struct {
 	triggers  []*event // the events that cause this one through an fdep (functional dependency) gate
 	basic
 
-	spareOf []*event // the spare gates that have this event as an input
-	inputOf *event   // a gate other than a spare or fdep gate that has this event as an input, or nil
-	standby bool     // this spare gate needs a standby group, and is not plain redundancy
-	domains []*event // the triggers of this event that are modeled as failure domains around it
+	spareGates   []*event // the spare gates that have this event as an input
+	ordinaryGate *event   // a gate other than a spare or fdep gate that has this event as an input, or nil
+	needsStandby bool     // this spare gate needs a standby group, and is not plain redundancy
+	domains      []*event // the triggers of this event that are modeled as failure domains around it
 
 	part  model.Element // the component or domain of a basic event
-	works model.Element // the node that is up until the event occurs
+	node  model.Element // the node that is up until the event occurs
 	state buildState
 }
 
@@ -81,13 +81,7 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 	top := r.events[r.top.text]
 	r.findCycles(top)
 	works := r.buildNode(top, 0) // no gates are above the top event
-	for _, g := range r.all {
-		// A gate that the top event does not reach is never built, so it could not compete for shared spares.
-		if g.standby && g.state != built && slices.ContainsFunc(g.inputs, isShared) {
-			r.errorf("E125", g.at, "Remove the gate, or connect it to the top event.",
-				"%q is not connected to the top event, but it shares spares with other gates.", g.name)
-		}
-	}
+	r.checkUnconnectedSpareGates()
 	r.placeInDomains()
 	if r.Failed {
 		return nil, r.Diagnostics
@@ -101,6 +95,20 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 	return system, r.Diagnostics
 }
 
+// checkUnconnectedSpareGates reports an error for each spare gate that shares spares but is not below the top event.
+// Such a gate is never built, so it could not compete for the shared spares. The top event must have been built.
+func (r *decoder) checkUnconnectedSpareGates() {
+	for _, g := range r.all {
+		if g.needsStandby && g.state != built && slices.ContainsFunc(g.inputs, isShared) {
+			r.errorf("E125", g.at, "Remove the gate, or connect it to the top event.",
+				"%q is not connected to the top event, but it shares spares with other gates.", g.name)
+		}
+	}
+}
+
+// isBasic reports whether e is a basic event, as opposed to a gate.
+func (e *event) isBasic() bool { return e.gate == "" }
+
 // resolve links each gate to its inputs, converts the seq gates to cold spare gates, and links each dependent event
 // of an fdep gate to its triggers. It reports an error for a missing top event, an undefined name, a gate without
 // inputs, and an fdep that is the top event or an input. An fdep under an or gate is silently dropped from its inputs.
@@ -109,24 +117,9 @@ func (r *decoder) resolve() {
 		r.errorf("E121", model.Pos{File: r.file}, "Add `toplevel \"NAME\";`.", "The file has no top event.")
 		return
 	}
-	r.find(r.top)
+	r.find(r.top) // reports an error if the top event is not defined
 	for _, e := range r.all {
-		for _, name := range r.inputNames[e] {
-			below := r.find(name)
-			if below == nil { // find has reported the error
-				continue
-			}
-			// An fdep has no output. Files may list it under an or gate, but only to connect it to the tree.
-			if below.gate != "fdep" {
-				e.inputs = append(e.inputs, below)
-			} else if e.gate != "or" {
-				r.errorf("E122", name.at, "Remove it from the inputs. An `fdep` takes effect without being an input.",
-					"%q is an `fdep`, which has no output, so it cannot be an input of %q.", name.text, e.name)
-			}
-		}
-		if e.gate != "" && len(e.inputs) == 0 && !r.Failed {
-			r.errorf("E122", e.at, "List its inputs after the gate type.", "%q has no inputs.", e.name)
-		}
+		r.resolveInputs(e)
 	}
 	if r.Failed {
 		return
@@ -135,7 +128,7 @@ func (r *decoder) resolve() {
 	for _, e := range r.all {
 		for _, below := range e.inputs {
 			if e.gate != "fdep" && !e.isSpareGate() {
-				below.inputOf = e
+				below.ordinaryGate = e
 			}
 		}
 	}
@@ -146,12 +139,35 @@ func (r *decoder) resolve() {
 	r.addTriggers()
 }
 
+// resolveInputs looks up the names of the inputs of e, and appends those events to e.inputs. It reports an error for an
+// undefined name, for an fdep as an input, and for a gate without inputs.
+func (r *decoder) resolveInputs(e *event) {
+	for _, name := range r.inputNames[e] {
+		input := r.find(name)
+		switch {
+		case input == nil:
+			// find has reported the error.
+		case input.gate != "fdep":
+			e.inputs = append(e.inputs, input)
+		case e.gate == "or":
+			// An fdep has no output. Files may list it under an or gate, but only to connect it to the tree.
+		default:
+			r.errorf("E122", name.at, "Remove it from the inputs. An `fdep` takes effect without being an input.",
+				"%q is an `fdep`, which has no output, so it cannot be an input of %q.", name.text, e.name)
+		}
+	}
+	if !e.isBasic() && len(e.inputs) == 0 && !r.Failed {
+		r.errorf("E122", e.at, "List its inputs after the gate type.", "%q has no inputs.", e.name)
+	}
+}
+
 // addTriggers adds the first input of each fdep gate to the triggers of its other inputs, the dependent
 // events. It leaves out duplicates, and the triggers that isRedundantTrigger proves to have no effect on
 // the top event. It reports an error if the tree has both an fdep gate and repairs, or if a dependent
 // event is a gate.
 func (r *decoder) addTriggers() {
-	known := map[[2]*event]bool{}
+	type dependency struct{ trigger, dependent *event }
+	known := map[dependency]bool{}
 	for _, e := range r.all {
 		if e.gate != "fdep" {
 			continue
@@ -164,13 +180,13 @@ func (r *decoder) addTriggers() {
 		}
 		trigger := e.inputs[0]
 		for _, d := range e.inputs[1:] {
-			if d.gate != "" {
+			if !d.isBasic() {
 				r.errorf("E124", e.at, "Combine the trigger and that gate with an `or` gate instead.",
 					"%q has the gate %q as a dependent event, but only basic events are supported there.",
 					e.name, d.name)
 				continue
 			}
-			pair := [2]*event{trigger, d}
+			pair := dependency{trigger: trigger, dependent: d}
 			if !known[pair] && !r.isRedundantTrigger(trigger, d) {
 				known[pair] = true
 				d.triggers = append(d.triggers, trigger)
@@ -203,37 +219,37 @@ func (r *decoder) find(name token) *event {
 func (r *decoder) buildNode(e *event, depth int) model.Element {
 	switch {
 	case e.state == built || r.Failed:
-		return e.works
+		return e.node
 	case r.cycles[e] != nil && e.state == notBuilt:
 		r.buildCycle(r.cycles[e], depth)
-		return e.works
+		return e.node
 	case e.state == building:
 		r.errorf("E122", e.at, "Remove an input to break the cycle.", "%q depends on itself.", e.name)
-		return e.works
+		return e.node
 	case depth > maxDepth:
 		r.errorf("E121", e.at, "Merge nested gates of the same type.",
 			"Gates are nested more than %d levels deep.", maxDepth)
-		return e.works
+		return e.node
 	}
 	e.state = building
 	switch {
-	case e.gate == "":
-		e.works = r.partOf(e)
-	case e.standby:
-		e.works = r.buildStandby(e)
+	case e.isBasic():
+		e.node = r.partOf(e)
+	case e.needsStandby:
+		e.node = r.buildStandby(e)
 	default:
-		e.works = r.buildStaticGate(e, depth)
+		e.node = r.buildStaticGate(e, depth)
 	}
 	if len(e.triggers) > 0 {
 		// The event has not occurred as long as its own node and all its triggers are up.
-		all := []model.Element{e.works}
+		all := []model.Element{e.node}
 		for _, t := range e.triggers {
 			all = append(all, r.buildNode(t, depth+1))
 		}
-		e.works = r.builder.Series(all...)
+		e.node = r.builder.Series(all...)
 	}
 	e.state = built
-	return e.works
+	return e.node
 }
 
 // buildStandby builds and returns the standby group for the spare gate e. Its members are the inputs of e, with the
@@ -248,8 +264,8 @@ func (r *decoder) buildStandby(e *event) model.Element {
 		name += ".spares"
 	}
 	// All spares have the same dormancy factor, which scales their failure rate while they are idle.
-	// Input 0 is the primary, so input 1 is the first spare.
-	waiting := &model.Waiting{Rate: e.inputs[1].dorm}
+	firstSpare := e.inputs[1]
+	waiting := &model.Waiting{Rate: firstSpare.dormancy}
 	return r.builder.Gate(model.Node{Kind: model.Standby, Name: name, Pos: e.at, Waiting: waiting}, members...)
 }
 
@@ -274,6 +290,9 @@ func (r *decoder) buildStaticGate(e *event, depth int) model.Element {
 // placeInDomains puts each dependent event into the failure domains of its triggers. A component can be
 // directly in only one domain, so several triggers are nested, and the one with the most dependent
 // events is outermost. It reports an error if the triggers cannot be nested.
+//
+// For example, if the trigger "power" takes down A and B, and "fan" takes down only A, then the domain "power" contains
+// B and the domain "fan", which contains A.
 func (r *decoder) placeInDomains() {
 	dependents := map[*event]int{}
 	for _, e := range r.all {
@@ -303,8 +322,8 @@ func (r *decoder) placeInDomains() {
 			usedInTree := outer != nil && cause.state == built
 			if placedElsewhere || usedInTree {
 				r.errorf("E125", e.at, "Combine the triggers into one event with the same dependent events.",
-					"%q depends on %q and on other triggers whose dependent events only partly overlap, which is not supported.",
-					e.name, cause.name)
+					"%q depends on %q and on other triggers whose dependent events only partly overlap, "+
+						"which is not supported.", e.name, cause.name)
 				return
 			}
 			if !placed && outer != nil {

@@ -23,27 +23,28 @@ func (r *decoder) convertSequences() {
 			}
 		}
 	}
-	for _, q := range r.all {
-		if q.gate != "seq" {
+	for _, seq := range r.all {
+		if seq.gate != "seq" {
 			continue
 		}
-		gate := q
-		if !used[q] {
-			candidates := andGates[q.inputs[0]]
-			i := slices.IndexFunc(candidates, q.hasSameInputs)
+		converted := seq // the gate that becomes a cold spare gate
+		if !used[seq] {
+			candidates := andGates[seq.inputs[0]]
+			i := slices.IndexFunc(candidates, seq.hasSameInputs)
 			if i < 0 {
-				r.errorf("E124", q.at, "Add an `and` gate with the same inputs, which is imported as a cold spare.",
-					"%q is a `seq` without a matching `and` gate, which is not supported.", q.name)
+				r.errorf("E124", seq.at, "Add an `and` gate with the same inputs, which is imported as a cold spare.",
+					"%q is a `seq` without a matching `and` gate, which is not supported.", seq.name)
 				return
 			}
-			gate = candidates[i]
+			converted = candidates[i]
 		}
-		gate.gate = "csp" // cold spare
-		gate.inputs = q.inputs
-		for _, x := range q.inputs[1:] {
-			x.dorm = 0 // a cold spare does not age while it is idle
+		converted.gate = "csp" // cold spare
+		converted.inputs = seq.inputs
+		for _, spare := range seq.inputs[1:] {
+			spare.dormancy = 0 // a cold spare does not age while it is idle
 		}
 	}
+	// The remaining seq gates have been replaced by their "and" gates.
 	r.all = slices.DeleteFunc(r.all, func(e *event) bool { return e.gate == "seq" })
 }
 
@@ -108,7 +109,7 @@ func (r *decoder) isRedundantTrigger(trigger, dependent *event) bool {
 		r.effects = r.directEffects()
 	}
 	const maxSteps = 1_000_000
-	if trigger.gate == "" || r.steps > maxSteps {
+	if trigger.isBasic() || r.steps > maxSteps {
 		return false
 	}
 	top := r.events[r.top.text]
@@ -139,58 +140,73 @@ type cycle struct{ members []*event }
 
 // findCycles records in r.cycles the cycles of inputs and triggers below top that can be merged into one node. Such a
 // cycle has several events. Each of them is an "or" gate, or a basic event that no spare gate uses.
-//
-// It finds the strongly connected components with Tarjan's algorithm (R. Tarjan, SIAM Journal on Computing 1, 1972).
 func (r *decoder) findCycles(top *event) {
-	r.cycles = map[*event]*cycle{}
-	index := map[*event]int{}   // the order of discovery, from 1
-	lowLink := map[*event]int{} // the lowest index on the stack that each event is known to reach
-	onStack := map[*event]bool{}
-	var stack []*event
-	var visit func(e *event, depth int)
-	visit = func(e *event, depth int) {
-		index[e] = len(index) + 1
-		lowLink[e] = index[e]
-		stack = append(stack, e)
-		onStack[e] = true
-		for _, below := range slices.Concat(e.inputs, e.triggers) {
-			if index[below] == 0 && depth < maxDepth {
-				visit(below, depth+1)
-				lowLink[e] = min(lowLink[e], lowLink[below])
-			} else if onStack[below] {
-				lowLink[e] = min(lowLink[e], index[below])
-			}
-		}
-		if lowLink[e] < index[e] {
-			return
-		}
+	f := cycleFinder{
+		index:   map[*event]int{},
+		lowLink: map[*event]int{},
+		onStack: map[*event]bool{},
+		cycles:  map[*event]*cycle{},
+	}
+	f.visit(top, 0)
+	r.cycles = f.cycles
+}
 
-		// The events from e to the top of the stack form a component.
-		i := len(stack) - 1
-		for stack[i] != e {
-			i--
-		}
-		members := slices.Clone(stack[i:])
-		stack = stack[:i]
-		for _, m := range members {
-			onStack[m] = false
-		}
-		if len(members) > 1 && canMerge(members) {
-			c := &cycle{members: members}
-			for _, m := range members {
-				r.cycles[m] = c
-			}
+// A cycleFinder finds strongly connected components with Tarjan's algorithm (R. Tarjan, SIAM Journal on Computing 1,
+// 1972). The edges lead from each event to its inputs and triggers.
+type cycleFinder struct {
+	index   map[*event]int // the order of discovery, from 1
+	lowLink map[*event]int // the lowest index on the stack that each event is known to reach
+	stack   []*event       // the visited events whose component is not complete yet
+	onStack map[*event]bool
+	cycles  map[*event]*cycle // the result: for each event in a component that can be merged, that component
+}
+
+// visit searches depth first from e, which is at the given depth, and goes no deeper than maxDepth.
+func (f *cycleFinder) visit(e *event, depth int) {
+	f.index[e] = len(f.index) + 1
+	f.lowLink[e] = f.index[e]
+	f.stack = append(f.stack, e)
+	f.onStack[e] = true
+	for _, below := range slices.Concat(e.inputs, e.triggers) {
+		if _, visited := f.index[below]; !visited && depth < maxDepth {
+			f.visit(below, depth+1)
+			f.lowLink[e] = min(f.lowLink[e], f.lowLink[below])
+		} else if f.onStack[below] {
+			f.lowLink[e] = min(f.lowLink[e], f.index[below])
 		}
 	}
-	visit(top, 0)
+	if f.lowLink[e] < f.index[e] {
+		return // e belongs to the component of an event that was visited earlier
+	}
+	members := f.popComponent(e)
+	if len(members) > 1 && canMerge(members) {
+		c := &cycle{members: members}
+		for _, m := range members {
+			f.cycles[m] = c
+		}
+	}
+}
+
+// popComponent removes and returns the events from root to the top of the stack, which form a component.
+func (f *cycleFinder) popComponent(root *event) []*event {
+	i := len(f.stack) - 1
+	for f.stack[i] != root {
+		i--
+	}
+	members := slices.Clone(f.stack[i:])
+	f.stack = f.stack[:i]
+	for _, m := range members {
+		f.onStack[m] = false
+	}
+	return members
 }
 
 // canMerge reports whether all the events are "or" gates, or basic events that no spare gate uses.
 func canMerge(events []*event) bool {
 	for _, e := range events {
-		isBasic := e.gate == ""
-		usedBySpareGate := len(e.spareOf) > 0
-		if usedBySpareGate || (!isBasic && !e.isOr()) {
+		usedBySpareGate := len(e.spareGates) > 0
+		failsWithAnyCause := e.isBasic() || e.isOr()
+		if usedBySpareGate || !failsWithAnyCause {
 			return false
 		}
 	}
@@ -208,7 +224,7 @@ func (r *decoder) buildCycle(c *cycle, depth int) {
 		m.state = building
 	}
 	for _, m := range c.members {
-		if m.gate == "" {
+		if m.isBasic() {
 			causes = append(causes, r.partOf(m)) // the component for this basic event
 		}
 		for _, below := range slices.Concat(m.inputs, m.triggers) {
@@ -220,7 +236,7 @@ func (r *decoder) buildCycle(c *cycle, depth int) {
 	}
 	works := r.builder.Series(causes...) // a node that is up until any of the causes occurs
 	for _, m := range c.members {
-		m.works = works
+		m.node = works
 		m.state = built
 	}
 }

@@ -74,7 +74,7 @@ func (r *decoder) parseStatement(s []token) {
 // names of the inputs, or the attributes of a basic event. It reports a duplicate name, an unsupported
 // gate type, and an invalid body.
 func (r *decoder) parseEvent(name token, body []token) {
-	e := &event{name: name.text, at: name.at, basic: basic{dorm: noDormancy}}
+	e := &event{name: name.text, at: name.at, basic: basic{dormancy: noDormancy}}
 	if first := r.events[e.name]; first != nil {
 		r.errorf("E122", name.at, "Rename or remove one of the two.",
 			"%q is already defined on line %d.", e.name, first.at.Line)
@@ -108,13 +108,14 @@ func (r *decoder) parseEvent(name token, body []token) {
 // error if the type does not agree with the number of inputs.
 func (r *decoder) parseThreshold(e *event, gateType token, inputs int) {
 	m := votePattern().FindStringSubmatch(strings.ToLower(gateType.text))
-	threshold, declared := m[1], inputs
-	if m[3] != "" { // "vot2" does not declare the number of inputs
-		threshold = m[3]
+	threshold, outOf, votThreshold := m[1], m[2], m[3]
+	declared := inputs      // the number of inputs according to the gate type
+	if votThreshold != "" { // "vot2" does not declare the number of inputs
+		e.threshold, _ = strconv.Atoi(votThreshold)
 	} else { // "2of3"
-		declared, _ = strconv.Atoi(m[2])
+		e.threshold, _ = strconv.Atoi(threshold)
+		declared, _ = strconv.Atoi(outOf)
 	}
-	e.threshold, _ = strconv.Atoi(threshold)
 	if declared != inputs {
 		r.errorf("E122", gateType.at, "Correct the gate type or the list of inputs.",
 			"%q is a %s gate, but its number of inputs is %d.", e.name, gateType.text, inputs)

@@ -24,10 +24,10 @@ func (r *decoder) errorf(code string, at model.Pos, help, format string, args ..
 
 // A token is a word, a quoted name, ";" or "=".
 type token struct {
-	text   string // without quotes
-	quoted bool
-	first  bool // it is the first token on its line
-	at     model.Pos
+	text       string // without quotes
+	quoted     bool
+	startsLine bool // it is the first token on its line
+	at         model.Pos
 }
 
 // is reports whether t is the given keyword or punctuation, unquoted and in any case.
@@ -38,7 +38,8 @@ func (t token) is(word string) bool { return !t.quoted && strings.EqualFold(t.te
 // returns the tokens before the comment.
 func (r *decoder) scan(file, text string) []token {
 	var list []token
-	var comment model.Pos // the start of the open block comment, or zero
+	inComment := false         // a block comment is open
+	var commentStart model.Pos // where that comment starts
 	lineNumber := 0
 	for line := range strings.Lines(text) {
 		lineNumber++
@@ -49,16 +50,17 @@ func (r *decoder) scan(file, text string) []token {
 			length := 1 // the number of bytes to consume
 			isToken := false
 			switch {
-			case comment.Line > 0: // inside a block comment
+			case inComment:
 				length = len(rest)
 				if end := strings.Index(rest, "*/"); end >= 0 {
 					length = end + len("*/")
-					comment = model.Pos{}
+					inComment = false
 				}
 			case strings.HasPrefix(rest, "//"):
 				length = len(rest)
 			case strings.HasPrefix(rest, "/*"):
-				comment = at
+				inComment = true
+				commentStart = at
 				length = len("/*")
 			case strings.ContainsRune(whitespace, rune(rest[0])):
 				// Skip this one byte.
@@ -77,29 +79,40 @@ func (r *decoder) scan(file, text string) []token {
 				isToken = true
 			}
 			column += utf8.RuneCountInString(rest[:length])
-			if isToken {
-				t := token{text: strings.Trim(rest[:length], `"`), quoted: rest[0] == '"', first: first, at: at}
-				t.at.EndLine = lineNumber
-				t.at.EndColumn = column
-				list = append(list, t)
-				first = false
-			}
+			written := rest[:length]
 			rest = rest[length:]
-			switch {
-			case len(list) > maxTokens:
-				r.errorf("E121", at, "Split the tree into smaller files.",
-					"The file is too large: it has more than %d words.", maxTokens)
-				return nil
-			case isToken && len(list[len(list)-1].text) > maxName:
-				r.errorf("E121", at, "", "This name is longer than the limit of %d characters.", maxName)
+			if !isToken {
+				continue
+			}
+			t := token{text: strings.Trim(written, `"`), quoted: written[0] == '"', startsLine: first, at: at}
+			t.at.EndLine = lineNumber
+			t.at.EndColumn = column
+			list = append(list, t)
+			first = false
+			if !r.checkTokenLimits(len(list), t.text, at) {
 				return nil
 			}
 		}
 	}
-	if comment.Line > 0 {
-		r.errorf("E121", comment, "Close it with `*/`.", "This comment is never closed.")
+	if inComment {
+		r.errorf("E121", commentStart, "Close it with `*/`.", "This comment is never closed.")
 	}
 	return list
+}
+
+// checkTokenLimits reports whether the number of tokens so far and the text of the latest token are within the size
+// limits. If not, it reports an error at the given position.
+func (r *decoder) checkTokenLimits(count int, text string, at model.Pos) bool {
+	if count > maxTokens {
+		r.errorf("E121", at, "Split the tree into smaller files.",
+			"The file is too large: it has more than %d words.", maxTokens)
+		return false
+	}
+	if len(text) > maxName {
+		r.errorf("E121", at, "", "This name is longer than the limit of %d characters.", maxName)
+		return false
+	}
+	return true
 }
 
 // wordLength returns the length in bytes of the unquoted word at the start of s. A word ends at white
@@ -133,7 +146,7 @@ func splitStatements(list []token) [][]token {
 			finish()
 			continue
 		}
-		if t.first && startsStatement(list[i:]) {
+		if t.startsLine && startsStatement(list[i:]) {
 			finish()
 		}
 		current = append(current, t)

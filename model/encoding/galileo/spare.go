@@ -19,7 +19,7 @@ func (e *event) isSpareGate() bool {
 }
 
 // isShared reports whether the basic event m is an input of more than one spare gate.
-func isShared(m *event) bool { return len(m.spareOf) > 1 }
+func isShared(m *event) bool { return len(m.spareGates) > 1 }
 
 // analyzeSpares checks the spare gates, marks those that need a standby group, and applies the triggers of their
 // members. A gate needs a standby group if a spare has a dormancy factor below 1, or if another spare gate shares one
@@ -31,39 +31,48 @@ func (r *decoder) analyzeSpares() {
 			continue
 		}
 		gates = append(gates, g)
-		for i, m := range g.inputs {
-			// m.spareOf lists the spare gates of m so far. If it already ends with g, then g lists m twice.
-			listedTwice := len(m.spareOf) > 0 && m.spareOf[len(m.spareOf)-1] == g
-			switch {
-			case m.gate != "":
-				r.errorf("E125", g.at,
-					"If the spare fails at the same rate while it is idle, use an `and` gate instead.",
-					"%q has the gate %q as an input, but a spare gate only supports basic events.", g.name, m.name)
-				return
-			case listedTwice:
-				r.errorf("E125", g.at, "Remove one of them.", "%q lists %q twice.", g.name, m.name)
-				return
-			case i > 0:
-				r.checkDormancy(g, m)
-			}
-			m.spareOf = append(m.spareOf, g)
+		if !r.registerMembers(g) {
+			return
 		}
 	}
 	for _, g := range gates {
 		// Hot spares that no other gate uses are plain redundancy, and need no standby group.
-		hasDormantSpare := slices.ContainsFunc(g.inputs[1:], func(m *event) bool { return m.dorm < 1 })
-		g.standby = hasDormantSpare || slices.ContainsFunc(g.inputs, isShared)
-		if g.standby {
+		hasDormantSpare := slices.ContainsFunc(g.inputs[1:], func(m *event) bool { return m.dormancy < 1 })
+		g.needsStandby = hasDormantSpare || slices.ContainsFunc(g.inputs, isShared)
+		if g.needsStandby {
 			r.checkStandby(g)
 		}
 	}
 	seen := map[*event]bool{}
 	for _, g := range gates {
-		if r.Failed || !g.standby || seen[g] {
+		if r.Failed || !g.needsStandby || seen[g] {
 			continue
 		}
 		r.applyTriggers(linkedGates(g, seen))
 	}
+}
+
+// registerMembers adds the spare gate g to the list of spare gates of each of its inputs, and checks the dormancy
+// factors of its spares. If an input is a gate or is listed twice, it reports an error and returns false.
+func (r *decoder) registerMembers(g *event) bool {
+	for i, m := range g.inputs {
+		if !m.isBasic() {
+			r.errorf("E125", g.at,
+				"If the spare fails at the same rate while it is idle, use an `and` gate instead.",
+				"%q has the gate %q as an input, but a spare gate only supports basic events.", g.name, m.name)
+			return false
+		}
+		// If the list of m already ends with g, an earlier iteration has added it.
+		if listedTwice := len(m.spareGates) > 0 && m.spareGates[len(m.spareGates)-1] == g; listedTwice {
+			r.errorf("E125", g.at, "Remove one of them.", "%q lists %q twice.", g.name, m.name)
+			return false
+		}
+		if isSpare := i > 0; isSpare {
+			r.checkDormancy(g, m)
+		}
+		m.spareGates = append(m.spareGates, g)
+	}
+	return true
 }
 
 // linkedGates returns the spare gates that are connected to g through shared spares, including g, and
@@ -78,7 +87,7 @@ func linkedGates(g *event, seen map[*event]bool) (gates, members []*event) {
 			}
 			seen[m] = true
 			members = append(members, m)
-			for _, other := range m.spareOf {
+			for _, other := range m.spareGates {
 				if !seen[other] {
 					seen[other] = true
 					gates = append(gates, other)
@@ -98,17 +107,17 @@ var impliedDormancy = map[string]float64{"csp": 0, "hsp": 1}
 func (r *decoder) checkDormancy(g, m *event) {
 	usual, known := impliedDormancy[g.gate]
 	switch {
-	case m.dorm > 1:
-		r.errorf("E123", m.at, "", "`dorm` of the spare %q must be at most 1, but it is %g.", m.name, m.dorm)
-	case m.dorm == noDormancy && known:
-		m.dorm = usual
-	case m.dorm == noDormancy:
+	case m.dormancy > 1:
+		r.errorf("E123", m.at, "", "`dorm` of the spare %q must be at most 1, but it is %g.", m.name, m.dormancy)
+	case m.dormancy == noDormancy && known:
+		m.dormancy = usual
+	case m.dormancy == noDormancy:
 		r.errorf("E125", m.at, "Add `dorm=0` if it cannot fail while idle, or `dorm=1` if it fails at the full rate.",
 			"%q is a spare of %q, but has no dormancy factor.", m.name, g.name)
-	case known && m.dorm != usual:
+	case known && m.dormancy != usual:
 		r.errorf("E125", g.at, "Change the gate to `wsp`, which uses the spare's `dorm`.",
 			"%q has the gate type `%s`, but its spare %q has `dorm=%g`, which contradicts that.",
-			g.name, g.gate, m.name, m.dorm)
+			g.name, g.gate, m.name, m.dormancy)
 	}
 }
 
@@ -134,22 +143,22 @@ func (r *decoder) checkStandby(g *event) {
 	afterShared := false
 	for i, m := range g.inputs {
 		switch {
-		case m.chance > 0: // m can be failed from the start
+		case m.failedAtStart > 0:
 			refuse("Replace its `prob` with a `lambda`.",
 				"%q is a spare gate, so its input %q needs a failure rate, not only a probability.", g.name, m.name)
 		case i == 0: // the remaining checks are for spares, not the primary
-		case m.dorm != g.inputs[1].dorm:
+		case m.dormancy != g.inputs[1].dormancy:
 			refuse("Give them the same `dorm`.",
 				"The spares %q and %q of %q have different dormancy factors, which is not supported.",
 				g.inputs[1].name, m.name, g.name)
-		case m.ages() && m.dorm > 0 && m.dorm < 1:
+		case m.hasAgeDependentRate() && m.dormancy > 0 && m.dormancy < 1:
 			refuse("Use `dorm=0` or `dorm=1`, or give it a constant rate with `lambda`.",
 				"%q, a spare of %q, has a failure rate that changes with age. "+
-					"The format does not define how `dorm=%g` affects that.", m.name, g.name, m.dorm)
-		case m.inputOf != nil:
+					"The format does not define how `dorm=%g` affects that.", m.name, g.name, m.dormancy)
+		case m.ordinaryGate != nil:
 			refuse("Use a separate event for each gate.",
 				"%q is both a spare of %q and an input of %q, so it is unclear whether it starts out idle.",
-				m.name, g.name, m.inputOf.name)
+				m.name, g.name, m.ordinaryGate.name)
 		case afterShared && !isShared(m):
 			refuse("List the gate's own spares before the shared ones.",
 				"%q lists its own spare %q after a shared spare, but nines always uses a gate's own spares first.",
@@ -190,16 +199,11 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 			if domains[t] == nil {
 				domains[t] = r.markDomains(t)
 				if domains[t] == nil {
-					r.errorf("E125", t.at,
-						"Make the trigger a basic event with its own failure rate, or an `or` of a few such events.",
-						"%q takes down %q but not the rest of its spare group, which is only supported for simple triggers.",
-						t.name, m.name)
+					r.reportComplexTrigger(t, m)
 					return
 				}
 				if len(gates) > 1 && hits[t] > 1 {
-					r.Report(model.Warning, "W156", t.at, "If the order matters, give each gate its own spare.",
-						"Results may differ from other tools: %q takes down several events at once, "+
-							"and the format does not define which gate then gets a shared spare.", t.name)
+					r.warnSimultaneousFailures(t)
 				}
 			}
 			m.addDomains(domains[t])
@@ -215,6 +219,21 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 	for _, g := range gates {
 		g.triggers = append(g.triggers, members[0].triggers...)
 	}
+}
+
+// reportComplexTrigger reports the error that a trigger of only some members cannot become a failure domain.
+func (r *decoder) reportComplexTrigger(trigger, member *event) {
+	r.errorf("E125", trigger.at,
+		"Make the trigger a basic event with its own failure rate, or an `or` of a few such events.",
+		"%q takes down %q but not the rest of its spare group, which is only supported for simple triggers.",
+		trigger.name, member.name)
+}
+
+// warnSimultaneousFailures warns that a trigger can make several gates need a shared spare at the same moment.
+func (r *decoder) warnSimultaneousFailures(trigger *event) {
+	r.Report(model.Warning, "W156", trigger.at, "If the order matters, give each gate its own spare.",
+		"Results may differ from other tools: %q takes down several events at once, "+
+			"and the format does not define which gate then gets a shared spare.", trigger.name)
 }
 
 // addDomains adds to e.domains the events that are not in it yet.
@@ -234,14 +253,19 @@ func (r *decoder) markDomains(t *event) []*event {
 	var causes []*event
 	queue := []*event{t}
 	for i := 0; i < len(queue); i++ {
-		switch e := queue[i]; {
-		case len(queue)+len(e.inputs) > maxEvents || len(e.triggers) > 0:
+		e := queue[i]
+		if len(queue)+len(e.inputs) > maxEvents || len(e.triggers) > 0 {
 			return nil
-		case e.gate == "or":
+		}
+		if e.gate == "or" {
 			queue = append(queue, e.inputs...)
-		case e.gate != "" || e.failure == nil || len(e.spareOf) > 0: // another gate, no failure rate, or a spare
+			continue
+		}
+		canBeDomain := e.isBasic() && e.failure != nil && len(e.spareGates) == 0
+		if !canBeDomain {
 			return nil
-		case !slices.Contains(causes, e):
+		}
+		if !slices.Contains(causes, e) {
 			causes = append(causes, e)
 		}
 	}
