@@ -16,8 +16,10 @@ import (
 // This file infers calls between pools. A pool is a set of interchangeable pods or an external system,
 // and becomes one service of the result. A pool is "left out" if no request seems to need it, such as a job.
 //
-// A call is doubtful if Call.Doubt gives a reason why it may not exist. Calls to d.spend charge work to the limit for
-// the whole import, and return false beyond it.
+// A call is doubtful if Call.Doubt gives a reason why it may not exist.
+
+// noDoubt is the Call.Doubt of a call that certainly exists.
+const noDoubt = ""
 
 // An address is a host name found in a setting, with its origin.
 type address struct {
@@ -30,49 +32,56 @@ type address struct {
 // A config is a ConfigMap or a Secret.
 type config struct {
 	object
-	values    map[string]string // the data, decoded
-	variables []address         // the addresses in it if it is used as environment variables
-	files     []address         // the addresses in it if it is mounted as files
-	users     int               // the number of workloads that import or mount it
+	values            map[string]string // the data, decoded
+	variableAddresses []address         // the addresses in it if it is used as environment variables
+	fileAddresses     []address         // the addresses in it if it is mounted as files
+	users             int               // the number of workloads that import or mount it
 }
 
-// config returns the named ConfigMap or Secret as seen from a namespace, and parses it on the first
+// findConfig returns the named ConfigMap or Secret as seen from a namespace, and parses it on the first
 // call. It returns nil if the files do not define it, or if the work limit is exceeded.
-func (d *decoder) config(kind, name, namespace string) *config {
+func (d *decoder) findConfig(kind, name, namespace string) *config {
 	o, found := d.find(kind, name, namespace)
 	if !found {
 		return nil
 	}
 	// Count the work that d.find has done: it has compared all objects with this kind and name.
 	compared := len(d.byReference[reference{kind: kind, name: name}])
-	if withinLimit := d.spend(o.Pos(), compared/comparisonsPerStep); !withinLimit {
+	if withinLimit := d.chargeWork(o.Pos(), compared/comparisonsPerStep); !withinLimit {
 		return nil
 	}
-	c := d.configs[o.order] // o.order is the object's index in the manifests
-	if c != nil {
-		return c
+	if d.configs[o.index] == nil {
+		d.configs[o.index] = parseConfig(o)
 	}
-	c = &config{object: o, values: map[string]string{}}
-	d.configs[o.order] = c
-	for _, part := range []string{"data", "stringData"} {
-		for key, value := range o.Get(part).Entries() {
+	return d.configs[o.index]
+}
+
+// parseConfig decodes the data of a ConfigMap or Secret, and finds the addresses in it.
+func parseConfig(o object) *config {
+	c := &config{object: o, values: map[string]string{}}
+	for _, section := range []string{"data", "stringData"} {
+		for key, value := range o.Get(section).Entries() {
 			text := value.Text()
-			if kind == "Secret" && part == "data" {
+			if o.kind == "Secret" && section == "data" {
 				decoded, _ := base64.StdEncoding.DecodeString(text)
 				text = string(decoded)
 			}
-			c.values[key.Text()] = text
-			for _, a := range topology.Addresses(key.Text(), text) {
-				c.variables = append(c.variables,
-					address{Address: a, source: key.Text(), at: value.Pos(), key: key.Text()})
-			}
-			for _, a := range topology.AddressesIn(text) {
-				c.files = append(c.files,
-					address{Address: a, source: kind + " " + name, at: value.Pos(), key: key.Text()})
-			}
+			c.addValue(key.Text(), text, value.Pos())
 		}
 	}
 	return c
+}
+
+// addValue stores one entry of the data in c. It records the addresses in the text twice: as they are read if the
+// entry becomes an environment variable, and as they are read if it becomes a file.
+func (c *config) addValue(key, text string, at model.Pos) {
+	c.values[key] = text
+	for _, a := range topology.Addresses(key, text) {
+		c.variableAddresses = append(c.variableAddresses, address{Address: a, source: key, at: at, key: key})
+	}
+	for _, a := range topology.AddressesIn(text) {
+		c.fileAddresses = append(c.fileAddresses, address{Address: a, source: c.kind + " " + c.name, at: at, key: key})
+	}
 }
 
 // A configUse is a ConfigMap or Secret that a container imports or mounts, with the addresses that the
@@ -87,61 +96,71 @@ type configUse struct {
 // those keys count. It omits objects that the files do not define.
 func (d *decoder) configsOf(w *workload, container *yaml.Node) []configUse {
 	var list []configUse
-	// A ref is the YAML map that refers to a ConfigMap or Secret by its name.
-	addImported := func(kind string, ref *yaml.Node) {
-		if c := d.config(kind, ref.Get("name").Text(), w.namespace); c != nil {
-			list = append(list, configUse{config: c, addresses: c.variables})
-		}
-	}
-	addMounted := func(kind string, ref *yaml.Node, nameKey string) {
-		if c := d.config(kind, ref.Get(nameKey).Text(), w.namespace); c != nil {
-			list = append(list, configUse{config: c, addresses: c.mountedAddresses(ref.Get("items"))})
-		}
-	}
 	for _, from := range container.Get("envFrom").Items() {
-		addImported("ConfigMap", from.Get("configMapRef"))
-		addImported("Secret", from.Get("secretRef"))
+		list = append(list, d.importedConfig(w, "ConfigMap", from.Get("configMapRef"))...)
+		list = append(list, d.importedConfig(w, "Secret", from.Get("secretRef"))...)
 	}
 	mounted := map[string]bool{}
 	for _, mount := range container.Get("volumeMounts").Items() {
 		mounted[mount.Get("name").Text()] = true
 	}
-	for _, volume := range w.pod.Get("volumes").Items() {
-		if mounted[volume.Get("name").Text()] {
-			addMounted("ConfigMap", volume.Get("configMap"), "name")
-			addMounted("Secret", volume.Get("secret"), "secretName")
-			for _, source := range volume.Get("projected", "sources").Items() {
-				addMounted("ConfigMap", source.Get("configMap"), "name")
-				addMounted("Secret", source.Get("secret"), "name")
-			}
+	for _, volume := range w.podSpec.Get("volumes").Items() {
+		if !mounted[volume.Get("name").Text()] {
+			continue
+		}
+		list = append(list, d.mountedConfig(w, "ConfigMap", volume.Get("configMap"), "name")...)
+		list = append(list, d.mountedConfig(w, "Secret", volume.Get("secret"), "secretName")...)
+		for _, source := range volume.Get("projected", "sources").Items() {
+			list = append(list, d.mountedConfig(w, "ConfigMap", source.Get("configMap"), "name")...)
+			list = append(list, d.mountedConfig(w, "Secret", source.Get("secret"), "name")...)
 		}
 	}
 	return list
+}
+
+// importedConfig returns the use of the ConfigMap or Secret that w imports as environment variables. ref is the YAML
+// map with its name. The result has one element, or none if the files do not define the object.
+func (d *decoder) importedConfig(w *workload, kind string, ref *yaml.Node) []configUse {
+	c := d.findConfig(kind, ref.Get("name").Text(), w.namespace)
+	if c == nil {
+		return nil
+	}
+	return []configUse{{config: c, addresses: c.variableAddresses}}
+}
+
+// mountedConfig returns the use of the ConfigMap or Secret that w mounts as files. ref is the YAML map that has its
+// name under nameKey. The result has one element, or none if the files do not define the object.
+func (d *decoder) mountedConfig(w *workload, kind string, ref *yaml.Node, nameKey string) []configUse {
+	c := d.findConfig(kind, ref.Get(nameKey).Text(), w.namespace)
+	if c == nil {
+		return nil
+	}
+	return []configUse{{config: c, addresses: c.mountedAddresses(ref.Get("items"))}}
 }
 
 // mountedAddresses returns the addresses that a volume gets from c. items is the volume's list of the keys to mount,
 // or nil if it mounts all of them.
 func (c *config) mountedAddresses(items *yaml.Node) []address {
 	if items == nil {
-		return c.files
+		return c.fileAddresses
 	}
 	keys := map[string]bool{}
 	for _, item := range items.Items() {
 		keys[item.Get("key").Text()] = true
 	}
-	return slices.DeleteFunc(slices.Clone(c.files), func(a address) bool { return !keys[a.key] })
+	return slices.DeleteFunc(slices.Clone(c.fileAddresses), func(a address) bool { return !keys[a.key] })
 }
 
 // containers returns the containers of w that run while it serves requests. It omits service mesh
 // proxies and tools such as telemetry agents, and includes init containers that keep running.
 func (w *workload) containers() []*yaml.Node {
 	var list []*yaml.Node
-	for _, c := range w.pod.Get("containers").Items() {
+	for _, c := range w.podSpec.Get("containers").Items() {
 		if c == w.main || !isSidecarOrTool(c) {
 			list = append(list, c)
 		}
 	}
-	for _, c := range w.pod.Get("initContainers").Items() {
+	for _, c := range w.podSpec.Get("initContainers").Items() {
 		if c.Get("restartPolicy").Text() == "Always" {
 			list = append(list, c)
 		}
@@ -161,18 +180,17 @@ type missingSetting struct {
 	at   model.Pos
 }
 
-// reportMissingSettings gives one warning that dependencies may be missing, if d.missing is not empty. That list has
-// the settings that seem to take an address from a Secret or ConfigMap that is not in the files. They are common,
-// because Secrets are usually kept elsewhere.
+// reportMissingSettings gives one warning for all settings that seem to take an address from a Secret or ConfigMap that
+// is not in the files, if there are any. They are common, because Secrets are usually kept elsewhere.
 func (d *decoder) reportMissingSettings() {
-	if len(d.missing) == 0 {
+	if len(d.missingSettings) == 0 {
 		return
 	}
-	subject := d.missing[0].what + " comes"
-	if len(d.missing) > 1 {
-		subject = fmt.Sprintf("%s and %d more come", d.missing[0].what, len(d.missing)-1)
+	subject := d.missingSettings[0].what + " comes"
+	if len(d.missingSettings) > 1 {
+		subject = fmt.Sprintf("%s and %d more come", d.missingSettings[0].what, len(d.missingSettings)-1)
 	}
-	d.Report(model.Warning, "W164", d.missing[0].at,
+	d.Report(model.Warning, "W164", d.missingSettings[0].at,
 		"Import the Secrets and ConfigMaps too, or add the dependencies to the model by hand.",
 		"Dependencies may be missing: %s from a Secret or ConfigMap that is not in the files.", subject)
 }
@@ -181,18 +199,7 @@ func (d *decoder) reportMissingSettings() {
 // Secrets. It skips a workload whose pool is left out, unless a call brings that pool back. Finally, it adds doubtful
 // calls from the ConfigMaps that are named after a workload but not mounted.
 func (d *decoder) findCalls() {
-	// First count the users of each config, because shared ones are weaker evidence.
-	for _, w := range d.workloads {
-		counted := map[*config]bool{}
-		for _, c := range w.containers() {
-			for _, use := range d.configsOf(w, c) {
-				if !counted[use.config] {
-					counted[use.config] = true
-					use.config.users++
-				}
-			}
-		}
-	}
+	d.countConfigUsers() // a shared config is weaker evidence for a call
 	// A call can bring back a pool that was left out, so repeat until a pass finds no unread workload.
 	read := map[*workload]bool{}
 	for progress := true; progress; {
@@ -211,8 +218,23 @@ func (d *decoder) findCalls() {
 	d.readUnmounted()
 }
 
+// countConfigUsers sets, for each ConfigMap and Secret, the number of workloads that import or mount it.
+func (d *decoder) countConfigUsers() {
+	for _, w := range d.workloads {
+		counted := map[*config]bool{}
+		for _, c := range w.containers() {
+			for _, use := range d.configsOf(w, c) {
+				if !counted[use.config] {
+					counted[use.config] = true
+					use.config.users++
+				}
+			}
+		}
+	}
+}
+
 // keepIfNotJob puts a called pool back into the model if it was left out only because its name, such as "backup",
-// suggests a job. A pool is a set of interchangeable pods.
+// suggests a job.
 func (d *decoder) keepIfNotJob(p *pool) {
 	for _, w := range p.workloads {
 		if p.leftOut && w.software.LeftOut == topology.Job {
@@ -262,7 +284,8 @@ func (e environment) expand(text string) string {
 	const maxLength = 1000
 	length := len(text)
 	return variableReference.ReplaceAllStringFunc(text, func(reference string) string {
-		value := e.lookUp(reference[len("$(") : len(reference)-len(")")])
+		name := reference[len("$(") : len(reference)-len(")")]
+		value := e.lookUp(name)
 		length += len(value)
 		if length > maxLength {
 			return ""
@@ -292,21 +315,21 @@ var valueSources = []struct{ key, kind string }{
 }
 
 // readVariable adds one "env" entry of a container to env, and adds calls from w to the addresses in its
-// value. If an address seems to come from an undefined ConfigMap or Secret, it adds the entry to d.missing.
+// value. If an address seems to come from an undefined ConfigMap or Secret, it adds the entry to d.missingSettings.
 func (d *decoder) readVariable(w *workload, entry *yaml.Node, env environment) {
 	name := entry.Get("name").Text()
 	value := env.expand(entry.Get("value").Text())
 	for _, source := range valueSources {
 		ref := entry.Get("valueFrom", source.key)
-		if c := d.config(source.kind, ref.Get("name").Text(), w.namespace); c != nil {
+		if c := d.findConfig(source.kind, ref.Get("name").Text(), w.namespace); c != nil {
 			value = c.values[ref.Get("key").Text()]
 		} else if ref != nil && isAddressSetting(name) {
-			d.missing = append(d.missing, missingSetting{what: name + " of " + w.name, at: entry.Pos()})
+			d.missingSettings = append(d.missingSettings, missingSetting{what: name + " of " + w.name, at: entry.Pos()})
 		}
 	}
 	env.values[name] = value
 	for _, a := range topology.Addresses(name, value) {
-		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, "") // "" gives no reason for doubt
+		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, noDoubt)
 	}
 }
 
@@ -321,22 +344,23 @@ func isAddressSetting(name string) bool {
 // readArguments adds calls from w to the known hosts in the command and arguments of a container. For a
 // Cloud SQL proxy, it adds a call to the database.
 func (d *decoder) readArguments(w *workload, container *yaml.Node, env environment) {
-	flag := "" // the previous argument, if it is a flag that takes this one as its value
+	pendingFlag := "" // the previous argument, if it is a flag that takes this one as its value
 	for _, argument := range slices.Concat(container.Get("command").Items(), container.Get("args").Items()) {
 		text := env.expand(argument.Text())
 		isFlag := strings.HasPrefix(text, "-")
-		name, _, hasValue := strings.Cut(text, "=")
+		beforeEquals, _, hasValue := strings.Cut(text, "=")
 		// The source of a call is the flag that its address belongs to: "--db" for "--db=host" and for "--db host".
-		if !isFlag || strings.ContainsAny(name, " \n") {
-			name = flag
+		flag := pendingFlag
+		if isFlag && !strings.ContainsAny(beforeEquals, " \n") {
+			flag = beforeEquals
 		}
-		for _, a := range topology.Addresses(flag, text) {
+		for _, a := range topology.Addresses(pendingFlag, text) {
 			a.Certain = false // an argument can name anything, so ignore unknown hosts
-			d.callAddress(w, address{Address: a, source: cmp.Or(name, "arguments"), at: argument.Pos()}, "")
+			d.callAddress(w, address{Address: a, source: cmp.Or(flag, "arguments"), at: argument.Pos()}, noDoubt)
 		}
-		flag = ""
+		pendingFlag = ""
 		if isFlag && !hasValue {
-			flag = name
+			pendingFlag = flag
 		}
 		d.callCloudSQL(w, container, text, argument.Pos())
 	}
@@ -354,8 +378,7 @@ func (d *decoder) callCloudSQL(w *workload, container *yaml.Node, argument strin
 		return
 	}
 	connection, instance := m[0], m[1]
-	// externalPool returns a slice with one pool. The empty argument selects its default remark.
-	database := d.externalPool(connection, instance, "Cloud SQL", "", at)[0]
+	database := d.externalPool(externalService{host: connection, name: instance, title: "Cloud SQL", at: at})
 	d.addCall(w.pool, database.Name, topology.Call{Source: "Cloud SQL proxy", Pos: at})
 }
 
@@ -364,11 +387,11 @@ func (d *decoder) callCloudSQL(w *workload, container *yaml.Node, argument strin
 // workloads that are left out, and addresses for telemetry or health checks.
 func (d *decoder) readUnmounted() {
 	for _, w := range d.workloads {
-		c := d.config("ConfigMap", w.name, w.namespace)
+		c := d.findConfig("ConfigMap", w.name, w.namespace)
 		if c == nil || c.users > 0 || w.pool.leftOut {
 			continue
 		}
-		for _, a := range slices.Concat(c.variables, c.files) {
+		for _, a := range slices.Concat(c.variableAddresses, c.fileAddresses) {
 			a.Certain = false          // ignore unknown hosts
 			if a.For == topology.Ask { // the address receives requests, not telemetry or health checks
 				d.callAddress(w, a, "found in ConfigMap "+c.name+", which has this workload's name but is not mounted")
@@ -383,7 +406,8 @@ func (d *decoder) readUnmounted() {
 // doubtful. If more than two workloads share a config with very many addresses, it is ignored with a warning.
 func (d *decoder) readConfig(w *workload, use configUse) {
 	const maxSharedAddresses = 20
-	if use.users > 2 && len(use.addresses) > maxSharedAddresses {
+	widelyShared := use.users > 2
+	if widelyShared && len(use.addresses) > maxSharedAddresses {
 		d.Report(model.Warning, "W164", use.Pos(),
 			"Add the dependencies by hand, or import them with `nines import traces`.",
 			"Dependencies may be missing: the addresses in %s %s were ignored. "+
@@ -391,8 +415,8 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 			use.kind, use.name, len(use.addresses), use.users)
 		return
 	}
-	// Resolving one address counts as ten steps of work.
-	if !d.spend(use.Pos(), 10*len(use.addresses)) {
+	const stepsPerAddress = 10 // the work of resolving one address
+	if withinLimit := d.chargeWork(use.Pos(), stepsPerAddress*len(use.addresses)); !withinLimit {
 		return
 	}
 	listed := map[*pool]bool{}
@@ -403,9 +427,8 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	}
 	// A config looks like a directory if it lists several services, and either many workloads share it, or it is
 	// shared and lists w itself.
-	widelyShared := use.users > 2
 	sharedAndListsUser := use.users > 1 && listed[w.pool]
-	doubt := ""
+	doubt := noDoubt
 	if len(listed) > 1 && (widelyShared || sharedAndListsUser) {
 		doubt = fmt.Sprintf("found in %s %s, which %d workloads share", use.kind, use.name, use.users)
 	}
@@ -414,27 +437,26 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	}
 }
 
-// callAddress adds a call from w to each pool (set of interchangeable pods) at the address a, except its own pool and
-// pools that are left out. If a pool was left out only because it looked like a job, a request to it brings it back.
+// callAddress adds a call from w to each pool at the address a, except its own pool and pools that are left out. If a
+// pool was left out only because it looked like a job, a request to it brings it back.
 //
 // The calls are doubtful if doubt gives a reason. They are also doubtful if the address may be for telemetry, resolves
 // to several pools, or matches a workload but no Service. A bare name gives a doubtful call, and only to a data store.
-// An address for health checks gives no call, and is only counted in w.pool.watched.
+// An address for health checks gives no call, and is only counted in w.pool.healthChecks.
 func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	pools := d.resolve(a.Host, w.namespace)
 	unknownHost := pools == nil
 	call := topology.Call{Source: a.source, Doubt: doubt, Pos: a.at, Group: a.Group}
 	switch a.For { // what w uses the address for
 	case topology.Watch: // health checks
-		w.pool.watched++
+		w.pool.healthChecks++
 		return
 	case topology.Tell: // probably telemetry
 		call.Doubt = cmp.Or(doubt, "it may only receive telemetry")
 	case topology.Mention: // a bare name, which counts only for a data store
 		pools = slices.DeleteFunc(slices.Clone(pools), func(p *pool) bool { return !p.IsStore() })
 		call.Doubt = cmp.Or(doubt, "a setting mentions its name, but not as an address")
-	}
-	if a.For == topology.Ask { // requests
+	case topology.Ask: // requests
 		for _, p := range pools {
 			d.keepIfNotJob(p)
 		}
@@ -444,7 +466,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	}
 	if unknownHost {
 		// No Service has this name, but a workload may.
-		callee, kind := d.workloadAt(a.Host, w.namespace)
+		callee := d.workloadAt(a.Host, w.namespace)
 		if callee == nil {
 			if a.Certain { // the text is certainly an address
 				d.callUndefined(w, a, call)
@@ -452,7 +474,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 			return
 		}
 		pools = []*pool{callee.pool}
-		call.Doubt = "the address matches " + kind + " " + callee.name + ", but no Service"
+		call.Doubt = "the address matches " + callee.kind + " " + callee.name + ", but no Service"
 	}
 	for _, p := range pools {
 		if !p.leftOut && p != w.pool {
@@ -462,20 +484,21 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 }
 
 // workloadAt returns the workload that a host of the form "name" or "name.namespace[.svc...]" would refer to
-// from a namespace, and its kind. It returns nil if there is none.
-func (d *decoder) workloadAt(host, from string) (*workload, string) {
+// from a namespace. It returns nil if there is none.
+func (d *decoder) workloadAt(host, fromNamespace string) *workload {
 	name, rest, _ := strings.Cut(host, ".")
 	namespace, domain, _ := strings.Cut(rest, ".")
 	inCluster := domain == "" || domain == "svc" || strings.HasPrefix(domain, "svc.")
 	if !inCluster { // such as db.example.com
-		return nil, ""
+		return nil
 	}
 	for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet", "Rollout"} {
-		if o, found := d.find(kind, name, cmp.Or(namespace, from)); found && d.byOrder[o.order] != nil {
-			return d.byOrder[o.order], kind
+		o, found := d.find(kind, name, cmp.Or(namespace, fromNamespace))
+		if found && d.workloadByIndex[o.index] != nil {
+			return d.workloadByIndex[o.index]
 		}
 	}
-	return nil, ""
+	return nil
 }
 
 // callUndefined adds a call from w to an address that the files do not define. A data store becomes an
@@ -484,18 +507,25 @@ func (d *decoder) workloadAt(host, from string) (*workload, string) {
 func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 	if software := a.Software(); software != "" {
 		name, _, _ := strings.Cut(a.Host, ".")
-		for _, p := range d.externalPool(a.Host, name, software, topology.NotHere(topology.Kubernetes), a.at) {
-			d.addCall(w.pool, p.Name, call)
-		}
+		store := d.externalPool(externalService{
+			host:   a.Host,
+			name:   name,
+			title:  software,
+			remark: topology.NotHere(topology.Kubernetes),
+			at:     a.at,
+		})
+		d.addCall(w.pool, store.Name, call)
 		return
 	}
 	name, _, _ := strings.Cut(a.Host, ".svc")
 	// For the host "db.prod.svc.cluster.local", name is "db.prod" and short is "db".
 	short, _, _ := strings.Cut(name, ".")
-	if short == "kubernetes" || topology.SoftwareOf(short, "").LeftOut != "" {
+	isKubernetesAPI := short == "kubernetes"
+	isKnownTool := topology.SoftwareOf(short, "").LeftOut != ""
+	if isKubernetesAPI || isKnownTool {
 		return
 	}
-	if d.names[name] != nil { // a pool in another namespace has this name
+	if d.poolByName[name] != nil { // a pool in another namespace has this name
 		name += "." + cmp.Or(w.namespace, "default")
 	}
 	call.Doubt = "not defined in the files"
@@ -503,18 +533,17 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 }
 
 // addCall records a call from a pool to the service named to, and marks the callee's pool as called. A pool has at
-// most one call to each callee. The first one is kept, except that a certain call replaces a doubtful one. A pool is a
-// set of interchangeable pods.
+// most one call to each callee. The first one is kept, except that a certain call replaces a doubtful one.
 func (d *decoder) addCall(from *pool, to string, call topology.Call) {
 	call.To = to
-	if callee := d.names[to]; callee != nil {
+	if callee := d.poolByName[to]; callee != nil {
 		callee.called = true
 	}
-	if from.calls == nil {
-		from.calls = map[string]int{}
+	if from.callIndex == nil {
+		from.callIndex = map[string]int{}
 	}
-	if i, known := from.calls[to]; !known {
-		from.calls[to] = len(from.Calls)
+	if i, known := from.callIndex[to]; !known {
+		from.callIndex[to] = len(from.Calls)
 		from.Calls = append(from.Calls, call)
 	} else if from.Calls[i].Doubt != "" && call.Doubt == "" {
 		from.Calls[i] = call

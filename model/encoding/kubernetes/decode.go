@@ -18,7 +18,7 @@ type object struct {
 	kind            string
 	group           string // the API group, such as "apps"; "" for the core group
 	name, namespace string
-	order           int // its index in decoder.objects
+	index           int // its index in decoder.objects
 }
 
 // A reference identifies objects by kind and name. Each namespace can have one of them.
@@ -27,26 +27,26 @@ type reference struct{ kind, name string }
 // A decoder holds the state of one call to Decode.
 type decoder struct {
 	yaml.Reader
-	topology topology.Topology // the result
-	steps    int               // the work done so far, which maxSteps limits
-	compose  bool              // some document looks like a Compose file
+	topology       topology.Topology // the result
+	steps          int               // the work done so far, which maxSteps limits
+	sawComposeFile bool              // some document looks like a Compose file
 
-	objects     []object               // in file order
-	byReference map[reference][]object // the same objects, by kind and name
-	duplicates  []object               // objects that were ignored because they repeat an earlier one
-	configs     map[int]*config        // the parsed ConfigMaps and Secrets, by object.order
-	missing     []missingSetting       // address variables whose ConfigMap or Secret is not in the files
+	objects         []object               // in file order
+	byReference     map[reference][]object // the same objects, by kind and name
+	duplicates      []object               // objects that were ignored because they repeat an earlier one
+	configs         map[int]*config        // the parsed ConfigMaps and Secrets, by object.index
+	missingSettings []missingSetting       // address variables whose ConfigMap or Secret is not in the files
 
-	workloads []*workload           // the objects that run pods, such as Deployments
-	byOrder   map[int]*workload     // the workloads, by object.order
-	labels    map[string]bool       // the keys of the labels on any pod template
-	byLabel   map[label][]*workload // the workloads, by each label of their pods
+	workloads       []*workload           // the objects that run pods, such as Deployments
+	workloadByIndex map[int]*workload     // the workloads, by object.index
+	labelKeys       map[string]bool       // the keys of the labels on any pod template
+	byLabel         map[label][]*workload // the workloads, by each label of their pods
 
-	services map[string][]*service // the Kubernetes Services, by name
-	operated []*service            // the custom resources of known operators
-	pools    []*pool               // the sets of interchangeable pods, and the external systems
-	names    map[string]*pool      // the pools, by their unique names
-	external map[string][]*pool    // the external pools, by host
+	services          map[string][]*service // the Kubernetes Services, by name
+	operatedResources []*service            // the custom resources of known operators
+	pools             []*pool               // the sets of interchangeable pods, and the external systems
+	poolByName        map[string]*pool      // the pools, by their unique names
+	external          map[string]*pool      // the external pools, by host
 }
 
 // maxSteps limits the total work, measured roughly in comparisons between objects.
@@ -55,10 +55,10 @@ const maxSteps = 1_000_000
 // comparisonsPerStep is the number of comparisons between objects of the same kind and name that count as one step.
 const comparisonsPerStep = 100
 
-// spend adds steps to d.steps, which measures the import's work on references between objects. It reports whether the
-// total is still at most maxSteps. If not, it records an error at the position at, unless the import has already
+// chargeWork adds steps to d.steps, which measures the import's work on references between objects. It reports whether
+// the total is still at most maxSteps. If not, it records an error at the position at, unless the import has already
 // failed.
-func (d *decoder) spend(at model.Pos, steps int) bool {
+func (d *decoder) chargeWork(at model.Pos, steps int) bool {
 	d.steps += steps
 	if d.steps > maxSteps && !d.Failed {
 		d.Report(model.Error, "E133", at, "Import one application at a time.",
@@ -71,15 +71,15 @@ func (d *decoder) spend(at model.Pos, steps int) bool {
 // error. Errors include a Helm chart or kustomization that is not rendered, and files without any service.
 func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	d := &decoder{
-		topology:    topology.Topology{Platform: topology.Kubernetes},
-		byReference: map[reference][]object{},
-		configs:     map[int]*config{},
-		byOrder:     map[int]*workload{},
-		labels:      map[string]bool{},
-		byLabel:     map[label][]*workload{},
-		services:    map[string][]*service{},
-		names:       map[string]*pool{},
-		external:    map[string][]*pool{},
+		topology:        topology.Topology{Platform: topology.Kubernetes},
+		byReference:     map[reference][]object{},
+		configs:         map[int]*config{},
+		workloadByIndex: map[int]*workload{},
+		labelKeys:       map[string]bool{},
+		byLabel:         map[label][]*workload{},
+		services:        map[string][]*service{},
+		poolByName:      map[string]*pool{},
+		external:        map[string]*pool{},
 	}
 	if d.rejectHelmChart(files) {
 		return nil, d.Diagnostics
@@ -145,7 +145,7 @@ func (d *decoder) reportNoServices(files []topology.File) {
 	help := "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."
 	message := "The manifests contain no workload that serves requests"
 	switch {
-	case d.compose:
+	case d.sawComposeFile:
 		help = "If this is a Compose file, use `nines import compose`."
 	case kinds == nil:
 		message += ". No document has a `kind`"
@@ -177,13 +177,7 @@ func (d *decoder) addObject(n *yaml.Node) {
 		return
 	}
 	if !n.Get("kind").IsText() {
-		// A kustomization does not need a kind. Other such files are Helm values, or belong to another tool.
-		isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
-		if isKustomization && needsBuild(n) {
-			d.rejectKustomization(n)
-		} else if n.Get("services").IsMap() {
-			d.compose = true
-		}
+		d.inspectNonObject(n)
 		return
 	}
 	if items := n.Get("items"); items.IsList() {
@@ -194,7 +188,7 @@ func (d *decoder) addObject(n *yaml.Node) {
 	}
 	o := object{
 		Node:      n,
-		order:     len(d.objects),
+		index:     len(d.objects),
 		kind:      n.Get("kind").Text(),
 		name:      n.Get("metadata", "name").Text(),
 		namespace: n.Get("metadata", "namespace").Text(),
@@ -219,16 +213,28 @@ func (d *decoder) addObject(n *yaml.Node) {
 	d.register(o)
 }
 
+// inspectNonObject handles a YAML map that has no kind. It rejects a kustomization that must be built first, which
+// does not need a kind, and notes a map that looks like a Compose file. Any other map, such as Helm values, is ignored.
+func (d *decoder) inspectNonObject(n *yaml.Node) {
+	isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
+	if isKustomization && needsBuild(n) {
+		d.rejectKustomization(n)
+	} else if n.Get("services").IsMap() {
+		d.sawComposeFile = true
+	}
+}
+
 // register adds o to d.objects. If an earlier object has the same kind, name, namespace and API group, it adds o to
 // d.duplicates instead.
 func (d *decoder) register(o object) {
 	r := reference{kind: o.kind, name: o.name}
-	if withinLimit := d.spend(o.Pos(), len(d.byReference[r])/comparisonsPerStep); !withinLimit {
+	if withinLimit := d.chargeWork(o.Pos(), len(d.byReference[r])/comparisonsPerStep); !withinLimit {
 		return
 	}
-	for _, before := range d.byReference[r] {
+	for _, earlier := range d.byReference[r] {
+		sameScope := earlier.namespace == o.namespace && earlier.group == o.group
 		// An object with only a generateName gets a unique name later, so it is never a duplicate.
-		if before.namespace == o.namespace && before.group == o.group && o.Get("metadata", "name") != nil {
+		if sameScope && o.Get("metadata", "name") != nil {
 			d.duplicates = append(d.duplicates, o)
 			return
 		}

@@ -25,7 +25,7 @@ func (d *decoder) resolve(host, namespace string) []*pool {
 	if list == nil && len(parts) > 2 {
 		// Managed returns the name of the cloud service that the host belongs to, or "".
 		if title := topology.Managed(host); title != "" {
-			return d.externalPool(host, parts[0], title, "", model.Pos{})
+			return []*pool{d.externalPool(externalService{host: host, name: parts[0], title: title})}
 		}
 	}
 	return list
@@ -88,51 +88,69 @@ func poolOfPod(name string, pools []*pool) []*pool {
 // neither a selector nor an external name is also taken to be external. If no Service has the name, it looks for a
 // custom resource that an operator runs.
 func (d *decoder) resolveService(name, namespace string) []*pool {
+	s := d.findService(name, namespace)
+	if s == nil {
+		return d.resolveCustomResource(name, namespace)
+	}
+	spec := s.Get("spec")
+	externalName := strings.ToLower(strings.TrimSuffix(spec.Get("externalName").Text(), "."))
+	// topology.Whole turns the host of one replica of a managed service into a name for the whole service.
+	target := topology.Whole(externalName)
+	if s.pools != nil || spec.Get("selector") != nil {
+		return s.pools
+	}
+	if strings.Contains(target, ".svc") {
+		return d.resolveAlias(target)
+	}
+	external := externalService{name: name, at: s.Pos()}
+	if target == "" { // neither a selector nor an external name
+		external.host = name + "." + s.namespace
+		external.remark = "a Service without a selector, assumed to run outside the cluster"
+	} else {
+		external.host = target
+		external.title = topology.Managed(target)
+	}
+	return []*pool{d.externalPool(external)}
+}
+
+// findService returns the named Service in a namespace, or nil if there is none. It prefers an exact match of the
+// namespace to a match with an unspecified namespace.
+func (d *decoder) findService(name, namespace string) *service {
 	var best *service
 	for _, s := range d.services[name] {
-		// Prefer an exact match of the namespace to a match with an unspecified namespace.
 		if s.namespace == namespace || (best == nil && namespacesMatch(s.namespace, namespace)) {
 			best = s
 		}
 	}
-	if best == nil {
-		return d.resolveCustomResource(name, namespace)
-	}
-	spec := best.Get("spec")
-	// topology.Whole turns the host of one replica of a managed service into a name for the whole service.
-	target := topology.Whole(strings.ToLower(strings.TrimSuffix(spec.Get("externalName").Text(), ".")))
-	switch {
-	case best.pools != nil || spec.Get("selector") != nil:
-		return best.pools
-	case target == "": // neither a selector nor an external name
-		const remark = "a Service without a selector, assumed to run outside the cluster"
-		return d.externalPool(name+"."+best.namespace, name, "", remark, best.Pos())
-	case strings.Contains(target, ".svc"): // an alias for another Service
-		local, _, _ := strings.Cut(target, ".svc")
-		otherName, otherNamespace, _ := strings.Cut(local, ".")
-		for _, s := range d.services[otherName] {
-			if s.namespace == otherNamespace || s.namespace == "" {
-				return s.pools
-			}
+	return best
+}
+
+// resolveAlias returns the pools behind an external name that points at another Service, such as
+// "db.prod.svc.cluster.local". It returns nil if the files do not define that Service.
+func (d *decoder) resolveAlias(externalName string) []*pool {
+	local, _, _ := strings.Cut(externalName, ".svc")
+	name, namespace, _ := strings.Cut(local, ".")
+	for _, s := range d.services[name] {
+		if s.namespace == namespace || s.namespace == "" {
+			return s.pools
 		}
-		return nil
 	}
-	return d.externalPool(target, name, topology.Managed(target), "", best.Pos())
+	return nil
 }
 
 // resolveCustomResource returns the pools that an operator runs for the custom resource with the given name. The name
 // can have a suffix, so "db-rw" finds the resource "db". It returns nil if there is no such resource, or if the search
 // exceeds the import's work limit.
 func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
-	resources := d.operated // the custom resources of known operators
+	resources := d.operatedResources // the custom resources of known operators
 	if len(resources) == 0 {
 		return nil
 	}
-	const resourcesPerWorkUnit = 100
-	if !d.spend(resources[0].Pos(), len(resources)/resourcesPerWorkUnit) {
+	if withinLimit := d.chargeWork(resources[0].Pos(), len(resources)/comparisonsPerStep); !withinLimit {
 		return nil
 	}
 	for _, s := range resources {
+		// The added hyphens let "db" match "db" and "db-rw", but not "dbx".
 		if strings.HasPrefix(name+"-", s.name+"-") && namespacesMatch(s.namespace, namespace) {
 			return s.pools
 		}
@@ -140,17 +158,31 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	return nil
 }
 
-// externalPool returns the pool for an external service at host, as a slice with one element. It creates the pool on
-// the first call for that host. name is the service's name in the model, and title names its software, if known.
-// remark is a comment for the model, and defaults to the host.
-func (d *decoder) externalPool(host, name, title, remark string, at model.Pos) []*pool {
-	if d.external[host] == nil {
-		p := &pool{order: len(d.objects)} // sorts after the pools that the files define
-		p.Service = topology.Service{Title: title, Pos: at, Instances: 1, External: true, Remark: cmp.Or(remark, host)}
-		p.Host = host
-		d.assignName(p, name)
-		d.external[host] = []*pool{p}
-		d.pools = append(d.pools, p)
+// An externalService describes a system outside the cluster.
+type externalService struct {
+	host   string
+	name   string // its name in the model, which gets a suffix if it is taken
+	title  string // its software, or "" if that is unknown
+	remark string // a comment for the model; the default is the host
+	at     model.Pos
+}
+
+// externalPool returns the pool for an external service. It creates the pool on the first call for the service's host.
+func (d *decoder) externalPool(s externalService) *pool {
+	if p := d.external[s.host]; p != nil {
+		return p
 	}
-	return d.external[host]
+	p := &pool{fileOrder: len(d.objects)} // sorts after the pools that the files define
+	p.Service = topology.Service{
+		Title:     s.title,
+		Pos:       s.at,
+		Instances: 1,
+		External:  true,
+		Remark:    cmp.Or(s.remark, s.host),
+		Host:      s.host,
+	}
+	d.assignName(p, s.name)
+	d.external[s.host] = p
+	d.pools = append(d.pools, p)
+	return p
 }

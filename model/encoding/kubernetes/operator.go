@@ -70,11 +70,11 @@ func (d *decoder) readCustomResource(o object) {
 // addOperatedPool adds the pool (the set of interchangeable pods) that the operator op runs for the custom
 // resource o. The number of instances comes from the resource's spec, or from its KafkaNodePools if they have more,
 // and is at least 1. The pods are assumed to have disks and default liveness probes. The resource is also added to
-// d.operated, so that callers can reach the pool by the resource's name.
+// d.operatedResources, so that callers can reach the pool by the resource's name.
 func (d *decoder) addOperatedPool(o object, op operator) {
 	software := topology.SoftwareOf("", op.software)
 	instances := sumAt(tryGet(o.Node, "spec"), strings.Split(op.instances, "."))
-	p := &pool{namespace: o.namespace, order: o.order}
+	p := &pool{namespace: o.namespace, fileOrder: o.index}
 	p.Service = topology.Service{
 		Title:     software.Title,
 		Pos:       o.Pos(),
@@ -90,7 +90,7 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 	}
 	d.pools = append(d.pools, p)
 	// Callers reach the pool by the name of the resource, so record the resource as if it were a Service.
-	d.operated = append(d.operated, &service{object: o, pools: []*pool{p}})
+	d.operatedResources = append(d.operatedResources, &service{object: o, pools: []*pool{p}})
 }
 
 // brokersInNodePools returns the number of brokers in the KafkaNodePools of a Strimzi Kafka cluster. It

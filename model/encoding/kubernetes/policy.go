@@ -13,48 +13,78 @@ import (
 // policy allows between specific pools, which are sets of interchangeable pods. It removes doubtful calls
 // that the callee's policies block.
 func (d *decoder) readPolicies() {
-	callers := map[*pool]map[*pool]bool{} // for each pool: the callers that its ingress rules allow
-	open := map[*pool]bool{}              // the pools with a rule that also allows unlisted callers
+	allowed := ingressRules{callers: map[*pool]map[*pool]bool{}, open: map[*pool]bool{}}
 	for _, o := range d.objectsOf("NetworkPolicy") {
-		// The policy applies to these pools.
-		subjects := poolsOf(d.selectWorkloads(o.Get("spec", "podSelector"), o.namespace))
-		for _, rule := range o.Get("spec", "ingress").Items() {
-			peers := rule.Get("from").Items()
-			for _, peer := range peers {
-				from := d.peerPools(o, peer)
-				if !d.spend(o.Pos(), len(from)*len(subjects)) { // the import's work limit is exceeded
-					return
-				}
-				for _, to := range subjects {
-					open[to] = open[to] || from == nil // the peer is not limited to known pools
-					if callers[to] == nil {
-						callers[to] = map[*pool]bool{}
-					}
-					for _, p := range from {
-						callers[to][p] = true
-					}
-				}
-				d.addAllowedCalls(o, from, subjects)
-			}
-			for _, to := range subjects {
-				open[to] = open[to] || len(peers) == 0 // a rule without peers allows all callers
-			}
-		}
-		for _, rule := range o.Get("spec", "egress").Items() {
-			for _, peer := range rule.Get("to").Items() {
-				d.addAllowedCalls(o, subjects, d.peerPools(o, peer))
-			}
+		if withinLimit := d.readPolicy(o, allowed); !withinLimit {
+			return
 		}
 	}
 	for _, from := range d.pools {
 		from.Calls = slices.DeleteFunc(from.Calls, func(c topology.Call) bool {
-			to := d.names[c.To]
-			hasAllowList := callers[to] != nil && !open[to]
-			blocked := hasAllowList && !callers[to][from]
 			doubtful := c.Doubt != "" // Doubt is a reason why the call may not exist
-			return doubtful && blocked
+			return doubtful && allowed.blocks(from, d.poolByName[c.To])
 		})
 	}
+}
+
+// readPolicy adds the calls that the network policy o allows, and records its ingress rules in allowed. It returns
+// false if the import's work limit is exceeded.
+func (d *decoder) readPolicy(o object, allowed ingressRules) bool {
+	subjects := poolsOf(d.selectWorkloads(o.Get("spec", "podSelector"), o.namespace)) // the policy applies to these
+	for _, rule := range o.Get("spec", "ingress").Items() {
+		peers := rule.Get("from").Items()
+		if len(peers) == 0 { // a rule without peers allows all callers
+			allowed.allowAll(subjects)
+		}
+		for _, peer := range peers {
+			from := d.peerPools(o, peer)
+			if withinLimit := d.chargeWork(o.Pos(), len(from)*len(subjects)); !withinLimit {
+				return false
+			}
+			if from == nil { // the peer is not limited to known pools
+				allowed.allowAll(subjects)
+			}
+			allowed.allow(from, subjects)
+			d.addAllowedCalls(o, from, subjects)
+		}
+	}
+	for _, rule := range o.Get("spec", "egress").Items() {
+		for _, peer := range rule.Get("to").Items() {
+			d.addAllowedCalls(o, subjects, d.peerPools(o, peer))
+		}
+	}
+	return true
+}
+
+// ingressRules records which callers the network policies let into each pool.
+type ingressRules struct {
+	callers map[*pool]map[*pool]bool // for each pool that has rules: the callers that they list
+	open    map[*pool]bool           // the pools with a rule that also allows unlisted callers
+}
+
+// allow records that each of the callers may call each of the callees.
+func (r ingressRules) allow(callers, callees []*pool) {
+	for _, to := range callees {
+		if r.callers[to] == nil {
+			r.callers[to] = map[*pool]bool{}
+		}
+		for _, from := range callers {
+			r.callers[to][from] = true
+		}
+	}
+}
+
+// allowAll records that anyone may call the callees.
+func (r ingressRules) allowAll(callees []*pool) {
+	for _, to := range callees {
+		r.open[to] = true
+	}
+}
+
+// blocks reports whether the pool to accepts only listed callers, and from is not one of them.
+func (r ingressRules) blocks(from, to *pool) bool {
+	hasAllowList := r.callers[to] != nil && !r.open[to]
+	return hasAllowList && !r.callers[to][from]
 }
 
 // peerPools returns the pools that a peer in the network policy o selects by pod labels. It returns nil
@@ -108,35 +138,37 @@ func (d *decoder) commonTitle() string {
 // a pool has too many instances.
 func (d *decoder) finish() {
 	d.topology.Title = d.commonTitle()
-	slices.SortStableFunc(d.pools, func(a, b *pool) int { return cmp.Compare(a.order, b.order) })
+	slices.SortStableFunc(d.pools, func(a, b *pool) int { return cmp.Compare(a.fileOrder, b.fileOrder) })
 	for _, p := range d.pools {
 		if p.Instances > topology.MaxInstances {
 			d.Report(model.Error, "E133", p.Pos, "Check its replica count.",
 				"%s has %d replicas, but the limit is %d.", p.Name, p.Instances, topology.MaxInstances)
 		}
-		// p.watched counts the addresses that p uses only for health checks.
-		if p.watched > 1 && len(p.Calls) == 0 && !p.called {
-			// This is a status page: it only checks the health of other services.
+		// A status page only checks the health of other services.
+		isStatusPage := p.healthChecks > 1 && len(p.Calls) == 0 && !p.called
+		switch {
+		case isStatusPage:
 			d.leaveOut(p.Name, topology.Operators) // this constant is the text "admin tool"
-			continue
-		}
-		if p.leftOut || (p.External && !p.called) { // no request needs it
-			continue
-		}
-		if p.onNodes && !p.called && p.Entry == "" {
-			// This is a DaemonSet that neither services nor users call.
+		case p.leftOut:
+			// It has already been recorded as left out.
+		case p.External && !p.called:
+			// No request needs it.
+		case p.daemonWithoutService && !p.called && p.Entry == "": // neither services nor users call it
 			d.leaveOut(p.Name, "node agent")
-			continue
+		default:
+			d.topology.Services = append(d.topology.Services, p.Service)
 		}
-		d.topology.Services = append(d.topology.Services, p.Service)
 	}
 	d.topology.AdoptStores() // gives each uncalled data store a caller with a matching name, as "geo" for "geo-db"
+	d.topology.LeftOut = firstOfEachName(d.topology.LeftOut)
+}
 
-	// List each name only once.
+// firstOfEachName removes from list the entries whose name appears earlier in it, and returns the shortened list.
+func firstOfEachName(list []topology.LeftOut) []topology.LeftOut {
 	seen := map[string]bool{}
-	d.topology.LeftOut = slices.DeleteFunc(d.topology.LeftOut, func(l topology.LeftOut) bool {
-		twice := seen[l.Name]
+	return slices.DeleteFunc(list, func(l topology.LeftOut) bool {
+		isRepeat := seen[l.Name]
 		seen[l.Name] = true
-		return twice
+		return isRepeat
 	})
 }

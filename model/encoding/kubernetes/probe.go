@@ -1,6 +1,9 @@
 package kubernetes
 
-import "nines/model/encoding/topology"
+import (
+	"nines/model/encoding/topology"
+	"nines/model/encoding/yaml"
+)
 
 // These are the Kubernetes defaults for a probe.
 const (
@@ -19,31 +22,37 @@ func slowestProbe(workloads []*workload, kind string) topology.Probe {
 		if n == nil {
 			return topology.Probe{}
 		}
-		// Kubernetes reads 0 as the default.
-		setting := func(name string, fallback int) int {
-			if value := n.Get(name).Int(fallback); value > 0 {
-				return value
-			}
-			return fallback
-		}
-		p := topology.Probe{
-			Period:       float64(setting("periodSeconds", defaultProbePeriod)),
-			Timeout:      float64(setting("timeoutSeconds", defaultProbeTimeout)),
-			Failures:     setting("failureThreshold", defaultFailureThreshold),
-			Successes:    setting("successThreshold", defaultSuccessThreshold),
-			InitialDelay: float64(setting("initialDelaySeconds", 0)),
-		}
-		if p.Period*float64(p.Failures) > slowest.Period*float64(slowest.Failures) {
+		if p := parseProbe(n); timeToDetect(p) > timeToDetect(slowest) {
 			slowest = p
 		}
 	}
 	return slowest
 }
 
-// detectionTime returns how many seconds the probes of the given kind, such as "livenessProbe", need to detect a hung
-// container in the workloads. That is the period times the failure threshold of the slowest probe. It returns 0 if any
-// workload has no such probe.
-func detectionTime(workloads []*workload, kind string) float64 {
-	p := slowestProbe(workloads, kind)
+// parseProbe reads the timing of a probe. Like Kubernetes, it uses the default for a setting that is missing or 0.
+func parseProbe(n *yaml.Node) topology.Probe {
+	setting := func(name string, fallback int) int {
+		if value := n.Get(name).Int(fallback); value > 0 {
+			return value
+		}
+		return fallback
+	}
+	return topology.Probe{
+		Period:       float64(setting("periodSeconds", defaultProbePeriod)),
+		Timeout:      float64(setting("timeoutSeconds", defaultProbeTimeout)),
+		Failures:     setting("failureThreshold", defaultFailureThreshold),
+		Successes:    setting("successThreshold", defaultSuccessThreshold),
+		InitialDelay: float64(setting("initialDelaySeconds", 0)),
+	}
+}
+
+// timeToDetect returns how many seconds p needs to detect a hung container: its period times its failure threshold.
+func timeToDetect(p topology.Probe) float64 {
 	return p.Period * float64(p.Failures)
+}
+
+// detectionTime returns how many seconds the slowest probe of the given kind, such as "livenessProbe", needs to detect
+// a hung container in the workloads. It returns 0 if any workload has no such probe.
+func detectionTime(workloads []*workload, kind string) float64 {
+	return timeToDetect(slowestProbe(workloads, kind))
 }

@@ -17,19 +17,20 @@ var zoneLabels = []string{"topology.kubernetes.io/zone", "failure-domain.beta.ku
 // zone returns the only zone in which the pods of w may run, or "" if they may run in several.
 func (w *workload) zone() string {
 	for _, label := range zoneLabels {
-		if zone := w.pod.Get("nodeSelector", label).Text(); zone != "" {
+		if zone := w.podSpec.Get("nodeSelector", label).Text(); zone != "" {
 			return zone
 		}
 	}
 	// A node must match any one of the terms, so each of them must allow only the same zone.
-	required := w.pod.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+	required := w.podSpec.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
 	zone := ""
 	for _, term := range required.Get("nodeSelectorTerms").Items() {
-		only := onlyZoneOf(term)
-		if only == "" || zone != "" && only != zone {
+		termZone := onlyZoneOf(term)
+		differsFromEarlier := zone != "" && termZone != zone
+		if termZone == "" || differsFromEarlier {
 			return ""
 		}
-		zone = only
+		zone = termZone
 	}
 	return zone
 }
@@ -58,7 +59,7 @@ func (w *workload) toleration() (seconds int, evicted bool) {
 	if w.kind == "DaemonSet" { // its controller adds a toleration without a time limit
 		return 0, false
 	}
-	for _, t := range w.pod.Get("tolerations").Items() {
+	for _, t := range w.podSpec.Get("tolerations").Items() {
 		key := t.Get("key").Text()
 		effect := t.Get("effect").Text()
 		// An empty key or effect matches all.
@@ -71,7 +72,10 @@ func (w *workload) toleration() (seconds int, evicted bool) {
 			continue
 		}
 		limit := t.Get("tolerationSeconds")
-		return max(limit.Int(0), 0), limit != nil
+		if limit == nil { // the pods tolerate the taint forever
+			return 0, false
+		}
+		return max(limit.Int(0), 0), true // a negative limit means at once
 	}
 	return defaultToleration, true
 }
@@ -83,27 +87,33 @@ func (w *workload) stopsAllPods() bool {
 	case strategy.Get("type").Text() == "Recreate":
 		return true
 	case w.kind == "StatefulSet":
-		// A pod is deleted before its replacement is created. A percentage is rounded up.
+		// A pod is deleted before its replacement is created, so at least one is unavailable.
 		limit := w.Get("spec", "updateStrategy", "rollingUpdate", "maxUnavailable")
-		// intOrPercent converts a count or a percentage to a number of pods.
-		return max(intOrPercent(limit, w.instances), 1) >= w.instances
-	case w.kind != "Deployment":
-		return false
+		unavailable := max(intOrPercent(limit, w.instances), 1)
+		return unavailable >= w.instances
+	case w.kind == "Deployment":
+		return maxUnavailable(strategy, w.instances) >= w.instances
 	}
+	return false
+}
+
+// maxUnavailable returns how many of a Deployment's instances its rolling update strategy can stop at the same time.
+func maxUnavailable(strategy *yaml.Node, instances int) int {
 	// Both limits default to 25%. The surge is rounded up, and the number of unavailable pods is rounded down.
+	const defaultPercent = 25
 	surge := strategy.Get("rollingUpdate", "maxSurge")
-	unavailable := w.instances / 4
+	unavailable := defaultPercent * instances / 100
 	if limit := strategy.Get("rollingUpdate", "maxUnavailable"); limit != nil {
-		if share, isPercent := percentage(limit); isPercent {
-			unavailable = share * w.instances / 100
+		if percent, isPercent := percentage(limit); isPercent {
+			unavailable = percent * instances / 100
 		} else {
 			unavailable = limit.Int(0)
 		}
 	}
-	if surge != nil && intOrPercent(surge, w.instances) == 0 {
+	if noSurge := surge != nil && intOrPercent(surge, instances) == 0; noSurge {
 		unavailable = max(unavailable, 1) // otherwise the deploy could not make progress
 	}
-	return unavailable >= w.instances
+	return unavailable
 }
 
 // percentage returns the number in a value such as "25%". The boolean is false for any other value.
@@ -132,10 +142,10 @@ func (p *pool) readScheduling() {
 	if longest != defaultToleration && !p.NeverEvicted {
 		p.MovedAfter = float64(nodeGracePeriod + longest + podStartTime)
 	}
-	switch {
-	case len(zones) == 1:
+	allPinned := !zones[""] // a workload that may run in several zones has the zone ""
+	if len(zones) == 1 {
 		p.Zone = p.workloads[0].zone()
-	case !zones[""]: // every workload is pinned, but not all to the same zone
+	} else if allPinned { // but not all to the same zone
 		p.Spread = topology.OverZones
 	}
 }

@@ -22,33 +22,33 @@ type service struct {
 // A pool is a set of interchangeable pods, or an external system. It becomes one service of the topology.
 type pool struct {
 	topology.Service
-	namespace string
-	workloads []*workload
-	order     int            // the index of its first workload in decoder.objects; external pools come last
-	leftOut   bool           // the model omits it, because no request needs it
-	called    bool           // some pool calls it
-	watched   int            // the number of addresses that it only uses for health checks
-	onNodes   bool           // it is a DaemonSet without a Service
-	calls     map[string]int // the index in Calls, by the name of the callee
+	namespace            string
+	workloads            []*workload
+	fileOrder            int            // the index of its first workload in decoder.objects; external pools come last
+	leftOut              bool           // the model omits it, because no request needs it
+	called               bool           // some pool calls it
+	healthChecks         int            // the number of addresses that it only uses for health checks
+	daemonWithoutService bool           // it is a DaemonSet without a Service
+	callIndex            map[string]int // the index in Calls, by the name of the callee
 }
 
-// assignName gives a unique name to p, a pool of interchangeable pods, and registers it in d.names. It uses the first
-// free one of name, name-NAMESPACE (if p has a namespace), name-2, name-3 and so on.
+// assignName gives a unique name to p, a pool of interchangeable pods, and registers it in d.poolByName. It uses the
+// first free one of name, name-NAMESPACE (if p has a namespace), name-2, name-3 and so on.
 func (d *decoder) assignName(p *pool, name string) {
 	unique := name
-	if d.names[unique] != nil && p.namespace != "" {
+	if d.poolByName[unique] != nil && p.namespace != "" {
 		unique += "-" + p.namespace
 	}
-	for i := 2; d.names[unique] != nil; i++ {
+	for i := 2; d.poolByName[unique] != nil; i++ {
 		unique = fmt.Sprintf("%s-%d", name, i)
 	}
-	d.names[unique] = p
+	d.poolByName[unique] = p
 	p.Name = unique
 }
 
 // findPools groups the workloads into pools of interchangeable pods, as groupWorkloads decides, and adds the pools to
 // d.pools. It records each Service in d.services, with the workloads and pools that it selects. It also names the
-// pools that operators run: each gets the name of its custom resource, with the kind appended if that is taken.
+// pools that operators run.
 func (d *decoder) findPools() {
 	var services []*service
 	for _, o := range d.objects {
@@ -76,13 +76,18 @@ func (d *decoder) findPools() {
 	for _, s := range services {
 		s.pools = poolsOf(s.workloads)
 	}
-	// Name the pools that operators run for custom resources.
-	for _, s := range d.operated {
-		name := s.name
-		if d.names[name] != nil {
-			name += "-" + strings.ToLower(s.kind)
+	d.nameOperatedPools()
+}
+
+// nameOperatedPools names the pools that operators run. Each gets the name of its custom resource, with the kind
+// appended if that name is taken.
+func (d *decoder) nameOperatedPools() {
+	for _, resource := range d.operatedResources {
+		name := resource.name
+		if d.poolByName[name] != nil {
+			name += "-" + strings.ToLower(resource.kind)
 		}
-		d.assignName(s.pools[0], name)
+		d.assignName(resource.pools[0], name) // a custom resource has exactly one pool
 	}
 }
 
@@ -113,12 +118,12 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	narrowest := map[*workload]int{} // for each workload: the fewest workloads that one of its Services selects
 	for _, s := range services {
 		for _, w := range s.workloads {
-			if n := narrowest[w]; n == 0 || n > len(s.workloads) {
+			if fewest, known := narrowest[w]; !known || len(s.workloads) < fewest {
 				narrowest[w] = len(s.workloads)
 			}
 		}
 	}
-	sets := model.NewDisjointSets(len(d.objects)) // indexed by a workload's order field, its index in d.objects
+	sets := model.NewDisjointSets(len(d.objects)) // a workload is represented by its index in d.objects
 	for _, s := range services {
 		headless := s.Get("spec", "clusterIP").Text() == "None"
 		sameProgram := true
@@ -127,16 +132,17 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 			sameProgram = sameProgram && imageName(w) == imageName(s.workloads[0])
 			allHaveNarrower = allHaveNarrower && narrowest[w] < len(s.workloads)
 		}
-		if allHaveNarrower && (headless || !sameProgram) {
+		haveDifferentRoles := allHaveNarrower && (headless || !sameProgram)
+		if haveDifferentRoles {
 			continue
 		}
 		for _, w := range s.workloads {
-			sets.Join(w.order, s.workloads[0].order)
+			sets.Join(w.index, s.workloads[0].index)
 		}
 	}
 	groupOf := map[*workload]int{}
 	for _, w := range d.workloads {
-		groupOf[w] = sets.Find(w.order)
+		groupOf[w] = sets.Find(w.index)
 	}
 	return groupOf
 }
@@ -179,7 +185,7 @@ const assumedNodes = 3
 // replicas.
 func (d *decoder) addPool(workloads []*workload, services []string) {
 	first := workloads[0]
-	p := &pool{namespace: first.namespace, workloads: workloads, order: first.order, leftOut: true}
+	p := &pool{namespace: first.namespace, workloads: workloads, fileOrder: first.index, leftOut: true}
 	p.Service = topology.Service{
 		Title:     first.software.Title,
 		Pos:       first.Pos(),
@@ -191,11 +197,12 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	for _, w := range workloads {
 		w.pool = p
 		p.leftOut = p.leftOut && w.software.LeftOut != "" // left out only if no request needs any workload
-		p.Instances += w.instances
-		if w.instances == 0 { // a DaemonSet
-			p.onNodes = len(services) == 0
+		if w.isDaemonSet() {
+			p.daemonWithoutService = len(services) == 0
 			p.Instances += assumedNodes
 			p.Remark = fmt.Sprintf("a DaemonSet, assumed to run on %d nodes", assumedNodes)
+		} else {
+			p.Instances += w.instances
 		}
 		p.Spread = min(p.Spread, d.spread(w))
 		p.Zonal = p.Zonal || d.hasDisk(w) // a disk ties an instance to one zone
@@ -203,19 +210,25 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 		p.Remark = cmp.Or(p.Remark, w.dataLossRemark())
 		if w.kind == "Pod" {
 			p.Alone = true // no controller moves a bare Pod off a failed node
-			p.StaysDown = p.StaysDown || cmp.Or(w.pod.Get("restartPolicy").Text(), "Always") != "Always"
+			p.StaysDown = p.StaysDown || !w.alwaysRestarts()
 		}
 	}
 	p.readScheduling()
 	agreement := first.software.Agreement // how the replicas of a data store work together
 	// Software with a primary fails over only if the pod's spec mentions a failover tool, such as Patroni.
-	failsOver := agreement == topology.Primary && p.Instances > 1 && mentions(first.pod, topology.Takeover())
+	failsOver := agreement == topology.Primary && p.Instances > 1 && mentions(first.podSpec, topology.Takeover())
 	p.Replicate(first.name, agreement, failsOver) // sets p.Agreement, or drops standbys that cannot take over
 	if p.Instances == 1 {
 		p.Spread = topology.Anywhere
 	}
 	d.assignName(p, poolName(workloads, services))
 	d.pools = append(d.pools, p)
+}
+
+// alwaysRestarts reports whether the pods of w have the restart policy "Always", which is the default.
+func (w *workload) alwaysRestarts() bool {
+	policy := w.podSpec.Get("restartPolicy").Text()
+	return policy == "" || policy == "Always"
 }
 
 // poolName chooses the name for a pool of workloads, given the Services that select it.
@@ -297,32 +310,32 @@ var routeKinds = []string{
 // this order: a LoadBalancer Service, an Ingress or route, and a NodePort Service. It then adds the
 // dependencies on the ingress controller.
 func (d *decoder) findEntries() {
-	markServices := func(serviceType string) {
-		for _, o := range d.objectsOf("Service") {
-			if o.group == "" && o.Get("spec", "type").Text() == serviceType {
-				d.markEntry(o, o.name)
-			}
-		}
-	}
-	markServices("LoadBalancer")
+	d.markServicesOfType("LoadBalancer")
 	for _, o := range d.objectsOf(routeKinds...) {
 		if !isMeshRoute(o) {
 			d.markBackends(o, tryGet(o.Node, "spec"))
 		}
 	}
-	markServices("NodePort")
+	d.markServicesOfType("NodePort")
 	d.addIngressController()
+}
+
+// markServicesOfType marks the pools behind each Service of the given type as entry points.
+func (d *decoder) markServicesOfType(serviceType string) {
+	for _, o := range d.objectsOf("Service") {
+		isCoreService := o.group == "" // as opposed to a Knative Service
+		if isCoreService && o.Get("spec", "type").Text() == serviceType {
+			d.markEntry(o, o.name)
+		}
+	}
 }
 
 // isMeshRoute reports whether the route o is only for calls within the cluster. That is so if all its
 // parents are Services, or if it is an Istio VirtualService without a gateway other than "mesh".
 func isMeshRoute(o object) bool {
 	parents := tryGet(o.Node, "spec", "parentRefs").Items()
-	onlyServices := parents != nil
-	for _, parent := range parents {
-		onlyServices = onlyServices && tryGet(parent, "kind").Text() == "Service"
-	}
-	if onlyServices {
+	isNotService := func(parent *yaml.Node) bool { return tryGet(parent, "kind").Text() != "Service" }
+	if parents != nil && !slices.ContainsFunc(parents, isNotService) {
 		return true
 	}
 	if o.kind != "VirtualService" {
@@ -399,11 +412,13 @@ func (d *decoder) markBackends(o object, n *yaml.Node) {
 // in "NodePort shop". It keeps an entry that is already recorded.
 func (d *decoder) markEntry(o object, host string) {
 	for _, p := range d.resolve(host, o.namespace) {
-		if p.Entry == "" {
-			p.Entry = o.kind + " " + o.name
-			if o.kind == "Service" {
-				p.Entry = o.Get("spec", "type").Text() + " " + o.name
-			}
+		if p.Entry != "" {
+			continue
 		}
+		kind := o.kind
+		if kind == "Service" {
+			kind = o.Get("spec", "type").Text()
+		}
+		p.Entry = kind + " " + o.name
 	}
 }

@@ -18,12 +18,18 @@ type label struct{ key, value string }
 type workload struct {
 	object                      // its manifest: kind, API group, name, namespace and YAML
 	labels    map[string]string // the labels of its pods
-	pod       *yaml.Node        // the spec of its pods
+	podSpec   *yaml.Node        // the spec of its pods
 	main      *yaml.Node        // the container that serves requests
 	software  topology.Software // the program in the main container
-	instances int               // the number of pods; 0 for a DaemonSet, which has one on each node
+	instances int               // the number of pods, or onePerNode
 	pool      *pool             // the set of interchangeable pods that its pods belong to
 }
+
+// onePerNode is the value of workload.instances for a DaemonSet, whose number of pods depends on the cluster.
+const onePerNode = 0
+
+// isDaemonSet reports whether w has one pod on each node.
+func (w *workload) isDaemonSet() bool { return w.instances == onePerNode }
 
 // isBuiltInGroup reports whether an API group is part of Kubernetes itself. Objects in these groups run
 // nothing unless they have a pod template.
@@ -48,8 +54,8 @@ func tryGet(n *yaml.Node, path ...string) *yaml.Node {
 }
 
 // replicaOverrides returns the number of instances for each workload that an autoscaler or an Argo
-// Rollout controls. For an autoscaler, that is its minimum, but at least 1. The keys are the workloads'
-// order fields, which are their indexes in d.objects.
+// Rollout controls. For an autoscaler, that is its minimum, but at least 1. The keys are the indexes of the workloads
+// in d.objects.
 func (d *decoder) replicaOverrides() map[int]int {
 	overrides := map[int]int{}
 	for _, o := range d.objects {
@@ -67,14 +73,15 @@ func (d *decoder) replicaOverrides() map[int]int {
 		default:
 			continue
 		}
-		w, found := d.find(cmp.Or(target.Get("kind").Text(), "Deployment"), target.Get("name").Text(), o.namespace)
+		targetKind := cmp.Or(target.Get("kind").Text(), "Deployment")
+		w, found := d.find(targetKind, target.Get("name").Text(), o.namespace)
 		if !found {
 			continue
 		}
 		if o.kind == "HorizontalPodAutoscaler" && tryGet(w.Node, "spec", "replicas").Text() == "0" {
 			continue // scaling to zero disables the autoscaler
 		}
-		overrides[w.order] = max(1, replicas)
+		overrides[w.index] = max(1, replicas)
 	}
 	return overrides
 }
@@ -95,7 +102,7 @@ func (d *decoder) findWorkloads() {
 		isHook := tryGet(o.Node, "metadata", "annotations", "helm.sh/hook") != nil
 		_, isOperated := operators[resourceType{kind: o.kind, group: o.group}]
 		switch {
-		case o.kind == "Job" || o.kind == "CronJob" || runsPods && isHook:
+		case o.kind == "Job", o.kind == "CronJob", runsPods && isHook:
 			d.leaveOut(o.name, topology.Job)
 		case o.name == "" && (runsPods || isOperated):
 			d.Report(model.Error, "E133", o.Pos(), "Give it a `metadata.name`.", "This %.60s has no name.", o.kind)
@@ -109,19 +116,19 @@ func (d *decoder) findWorkloads() {
 
 // addWorkload adds the workload o, whose pods have the given template, and indexes it by its pod labels. The number
 // of instances comes from overrides, which is the result of replicaOverrides, or else from spec.replicas. It is 1 by
-// default, and 0 for a DaemonSet. A workload that is scaled to zero is only recorded as left out.
+// default, and onePerNode for a DaemonSet. A workload that is scaled to zero is only recorded as left out.
 //
 // A workload that no request needs is added, but is also recorded as left out. That applies to known tools, and to
 // everything in the platformNamespaces except gateways.
 func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]int) {
-	w := &workload{object: o, labels: map[string]string{}, pod: template.Get("spec"), instances: 1}
+	w := &workload{object: o, labels: map[string]string{}, podSpec: template.Get("spec"), instances: 1}
 	for key, value := range template.Get("metadata", "labels").Entries() {
 		w.labels[key.Text()] = value.Text()
 	}
-	if replicas, ok := overrides[o.order]; ok {
+	if replicas, ok := overrides[o.index]; ok {
 		w.instances = replicas
 	} else if o.kind == "DaemonSet" {
-		w.instances = 0
+		w.instances = onePerNode
 	} else if o.kind != "Pod" {
 		w.instances = o.Get("spec", "replicas").Int(1)
 		if w.instances < 1 {
@@ -139,9 +146,9 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 	}
 
 	d.workloads = append(d.workloads, w)
-	d.byOrder[o.order] = w
+	d.workloadByIndex[o.index] = w
 	for key, value := range w.labels {
-		d.labels[key] = true // some pod template has this key
+		d.labelKeys[key] = true
 		l := label{key: key, value: value}
 		d.byLabel[l] = append(d.byLabel[l], w)
 	}
@@ -151,7 +158,7 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 // that name has priority. Otherwise it takes the first container that is neither a sidecar nor a tool that no request
 // needs, such as a metrics exporter.
 func (w *workload) chooseMain(preferred string) {
-	containers := w.pod.Get("containers").Items()
+	containers := w.podSpec.Get("containers").Items()
 	for _, c := range containers {
 		if isSidecar(c) && len(containers) > 1 {
 			continue
@@ -159,14 +166,19 @@ func (w *workload) chooseMain(preferred string) {
 		noneYet := w.main == nil
 		currentIsTool := w.software.LeftOut != ""
 		if noneYet || currentIsTool || (preferred != "" && c.Get("name").Text() == preferred) {
-			w.main = c
-			w.software = topology.SoftwareOf(w.name, c.Get("image").Text())
-			// The workload's name can hide a tool, because Helm puts the release name in front of it. The container's
-			// name and the component label have no such prefix, so check them too.
-			for _, name := range []string{c.Get("name").Text(), w.labels["app.kubernetes.io/component"]} {
-				w.software.LeftOut = cmp.Or(w.software.LeftOut, topology.SoftwareOf(name, "").LeftOut)
-			}
+			w.setMain(c)
 		}
+	}
+}
+
+// setMain makes container the main container of w, and identifies the software that it runs.
+func (w *workload) setMain(container *yaml.Node) {
+	w.main = container
+	w.software = topology.SoftwareOf(w.name, container.Get("image").Text())
+	// The workload's name can hide a tool, because Helm puts the release name in front of it. The container's
+	// name and the component label have no such prefix, so check them too.
+	for _, name := range []string{container.Get("name").Text(), w.labels["app.kubernetes.io/component"]} {
+		w.software.LeftOut = cmp.Or(w.software.LeftOut, topology.SoftwareOf(name, "").LeftOut)
 	}
 }
 
@@ -248,18 +260,22 @@ func (d *decoder) selectWorkloads(selector *yaml.Node, namespace string) []*work
 	candidates := d.workloads
 	conditions := 0 // the number of comparisons per candidate
 	for key, value := range labels.Entries() {
-		if d.labels[key.Text()] {
-			conditions++
-			if with := d.byLabel[label{key: key.Text(), value: value.Text()}]; len(with) < len(candidates) {
-				candidates = with
-			}
+		if !d.labelKeys[key.Text()] {
+			continue
+		}
+		conditions++
+		withLabel := d.byLabel[label{key: key.Text(), value: value.Text()}]
+		if len(withLabel) < len(candidates) {
+			candidates = withLabel
 		}
 	}
 	for _, e := range expressions {
 		conditions += 1 + len(e.Get("values").Items())
 	}
-	// spend charges the comparisons to the work limit, and returns false if that is exceeded.
-	if conditions == 0 || !d.spend(selector.Pos(), len(candidates)*conditions) {
+	if conditions == 0 {
+		return nil
+	}
+	if withinLimit := d.chargeWork(selector.Pos(), len(candidates)*conditions); !withinLimit {
 		return nil
 	}
 
@@ -277,7 +293,7 @@ func (d *decoder) selectWorkloads(selector *yaml.Node, namespace string) []*work
 func (d *decoder) hasLabels(w *workload, labels *yaml.Node) bool {
 	for key, value := range labels.Entries() {
 		got, has := w.labels[key.Text()]
-		if !d.labels[key.Text()] { // no pod template has this key
+		if !d.labelKeys[key.Text()] { // no pod template has this key
 			continue
 		}
 		if !has || got != value.Text() {
@@ -312,42 +328,46 @@ func (w *workload) satisfies(expressions []*yaml.Node) bool {
 // always spread at least over nodes.
 func (d *decoder) spread(w *workload) topology.Spread {
 	widest := topology.Anywhere
-	if w.instances == 0 { // a DaemonSet
+	if w.isDaemonSet() {
 		widest = topology.OverHosts
 	}
-	// apply widens the spread to that of one rule, if the rule selects the pods of w itself.
-	apply := func(term *yaml.Node) {
-		// An empty selector matches all pods, but a missing one matches none.
-		selector := term.Get("labelSelector")
-		matchesAll := selector != nil && selector.Get("matchLabels") == nil && selector.Get("matchExpressions") == nil
-		if !matchesAll && !slices.Contains(d.selectWorkloads(selector, w.namespace), w) {
-			return
-		}
-		switch key := term.Get("topologyKey").Text(); {
-		case key == "kubernetes.io/hostname":
-			widest = max(widest, topology.OverHosts)
-		case slices.Contains(zoneLabels, key) && w.zone() == "":
-			widest = max(widest, topology.OverZones)
-		}
-	}
-	antiAffinity := w.pod.Get("affinity", "podAntiAffinity")
+	antiAffinity := w.podSpec.Get("affinity", "podAntiAffinity")
 	for _, term := range antiAffinity.Get("requiredDuringSchedulingIgnoredDuringExecution").Items() {
-		apply(term)
+		widest = max(widest, d.spreadOfRule(w, term))
 	}
 	for _, preferred := range antiAffinity.Get("preferredDuringSchedulingIgnoredDuringExecution").Items() {
-		apply(preferred.Get("podAffinityTerm"))
+		widest = max(widest, d.spreadOfRule(w, preferred.Get("podAffinityTerm")))
 	}
-	for _, constraint := range w.pod.Get("topologySpreadConstraints").Items() {
-		apply(constraint)
+	for _, constraint := range w.podSpec.Get("topologySpreadConstraints").Items() {
+		widest = max(widest, d.spreadOfRule(w, constraint))
 	}
 	return widest
+}
+
+// spreadOfRule returns the separation that one anti-affinity term or topology spread constraint asks for among the
+// pods of w. That is topology.Anywhere if the rule does not select the pods of w itself.
+func (d *decoder) spreadOfRule(w *workload, rule *yaml.Node) topology.Spread {
+	// An empty selector matches all pods, but a missing one matches none.
+	selector := rule.Get("labelSelector")
+	matchesAll := selector != nil && selector.Get("matchLabels") == nil && selector.Get("matchExpressions") == nil
+	selectsOwnPods := matchesAll || slices.Contains(d.selectWorkloads(selector, w.namespace), w)
+	if !selectsOwnPods {
+		return topology.Anywhere
+	}
+	switch key := rule.Get("topologyKey").Text(); {
+	case key == "kubernetes.io/hostname":
+		return topology.OverHosts
+	case slices.Contains(zoneLabels, key) && w.zone() == "":
+		return topology.OverZones
+	}
+	return topology.Anywhere
 }
 
 // hasDisk reports whether the pods of w use a persistent volume that can be attached to only one node at
 // a time, which is any claim without ReadWriteMany. A claim that is not in the files is assumed to be such a volume.
 func (d *decoder) hasDisk(w *workload) bool {
 	claims := slices.Clone(w.Get("spec", "volumeClaimTemplates").Items())
-	for _, volume := range w.pod.Get("volumes").Items() {
+	for _, volume := range w.podSpec.Get("volumes").Items() {
 		if name := volume.Get("persistentVolumeClaim", "claimName").Text(); name != "" {
 			claim, _ := d.find("PersistentVolumeClaim", name, w.namespace)
 			claims = append(claims, claim.Node) // nil if not found, which has no access modes
@@ -377,7 +397,7 @@ func (w *workload) dataLossRemark() string {
 		mounted[mount.Get("name").Text()] = mount.Get("mountPath").Text() != "/tmp"
 	}
 	remark := "no volume, so its data is lost when the container restarts"
-	for _, volume := range w.pod.Get("volumes").Items() {
+	for _, volume := range w.podSpec.Get("volumes").Items() {
 		if !mounted[volume.Get("name").Text()] {
 			continue
 		}
