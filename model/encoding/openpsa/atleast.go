@@ -8,10 +8,10 @@ import "slices"
 // fewerUp returns the formula that is true when fewer than k children are up. Each element of children
 // is the formula for the failure of one child. A child can appear more than once.
 func (e *encoder) fewerUp(k int, children []formula) formula {
-	c := atLeastBuilder{encoder: e, times: map[string]int{}, known: map[[2]int]formula{}}
+	c := atLeastBuilder{encoder: e, appearances: map[string]int{}, known: map[subproblem]formula{}}
 	for _, f := range children {
-		c.times[f.key()]++
-		if c.times[f.key()] == 1 {
+		c.appearances[f.key()]++
+		if c.appearances[f.key()] == 1 {
 			c.args = append(c.args, f)
 		}
 	}
@@ -20,30 +20,34 @@ func (e *encoder) fewerUp(k int, children []formula) formula {
 	if 1 < minFailed && minFailed < len(children) {
 		c.entangled = e.entangled(c.args)
 	}
-	slices.SortStableFunc(c.args, func(f, g formula) int { return c.rank(g) - c.rank(f) })
+	byDecreasingRank := func(f, g formula) int { return c.rank(g) - c.rank(f) }
+	slices.SortStableFunc(c.args, byDecreasingRank)
 	return c.atLeast(minFailed, 0)
 }
 
 // An atLeastBuilder builds an atleast formula whose arguments may be repeated, or may become equal when
 // they are simplified. The fault tree tool SCRAM 0.16 gives wrong results for such formulas. The builder
 // takes those arguments out of the atleast by Shannon decomposition: it handles the cases that each one is
-// true and false separately.
+// true and false separately. For example, "at least 2 of (a, a, b, c)" becomes "a or at least 2 of (b, c)".
 type atLeastBuilder struct {
 	*encoder
-	args      []formula          // the distinct arguments, by decreasing rank
-	times     map[string]int     // how often each argument appears, by key
-	entangled map[string]bool    // by key: simplification could make the argument constant or equal to another
-	known     map[[2]int]formula // the results of atLeast, by its arguments
+	args        []formula              // the distinct arguments, by decreasing rank
+	appearances map[string]int         // how often each argument appears, by key
+	entangled   map[string]bool        // by key: simplification could make the argument constant or equal to another
+	known       map[subproblem]formula // the results of atLeast
 }
+
+// A subproblem holds the arguments of one call to atLeastBuilder.atLeast.
+type subproblem struct{ k, from int }
 
 // rank returns the sort key of the argument f. It is the number of times that f appears, plus one if simplification
 // could make f constant or equal to another argument. An argument of rank 1 can stay in the formula. An argument of a
 // higher rank is taken out, and split into its true and false cases.
 func (c *atLeastBuilder) rank(f formula) int {
 	if c.entangled[f.key()] {
-		return 1 + c.times[f.key()]
+		return 1 + c.appearances[f.key()]
 	}
-	return c.times[f.key()]
+	return c.appearances[f.key()]
 }
 
 // atLeast returns the formula that is true when at least k of c.args[from:] are true, counting each
@@ -56,17 +60,17 @@ func (c *atLeastBuilder) atLeast(k, from int) formula {
 		// The arguments are sorted by decreasing rank, so none of the rest needs decomposition.
 		return atLeastOf(k, c.args[from:])
 	}
-	at := [2]int{k, from}
+	at := subproblem{k: k, from: from}
 	if f, ok := c.known[at]; ok {
 		return f
 	}
 	f := c.args[from]
 	name := c.names.unique("g") // a new name for the helper gate
 	// If f is true, each of its appearances counts toward k.
-	with := and(f, c.atLeast(k-c.times[f.key()], from+1))
+	with := and(f, c.atLeast(k-c.appearances[f.key()], from+1))
 	// This case need not say "not f", because k other true arguments are enough whatever f is.
 	without := c.atLeast(k, from+1)
-	c.known[at] = c.define(name, "", or(with, without)) // a gate without a label
+	c.known[at] = c.define(name, noLabel, or(with, without))
 	return c.known[at]
 }
 
@@ -94,8 +98,9 @@ func (e *encoder) entangled(args []formula) map[string]bool {
 	for i, s := range supports {
 		hasShared := slices.ContainsFunc(s.events, func(event string) bool { return users[event] > 1 })
 		hasOwn := slices.ContainsFunc(s.events, func(event string) bool { return users[event] == 1 })
-		staysDistinct := hasOwn && s.op != "mixed"
-		found[args[i].key()] = budget < 0 || (hasShared && !staysDistinct)
+		staysDistinct := hasOwn && s.connective != mixedConnectives
+		gaveUp := budget < 0
+		found[args[i].key()] = gaveUp || (hasShared && !staysDistinct)
 	}
 	return found
 }
@@ -103,15 +108,17 @@ func (e *encoder) entangled(args []formula) map[string]bool {
 // A support collects the basic events that a formula depends on.
 type support struct {
 	*encoder
-	seen   map[string]bool // the keys of the gates and events visited
-	events []string
-	op     string // "and" or "or" if that is the only connective seen, "" if there is none, otherwise "mixed"
-	budget *int   // the number of formulas that may still be visited
+	seen       map[string]bool // the keys of the gates and events visited
+	events     []string
+	connective string // "and" or "or" if that is the only one seen, "" if there is none, or else mixedConnectives
+	budget     *int   // the number of formulas that may still be visited; shared by the supports of all arguments
 }
 
-// visit walks the formula f, following references to gates, and appends each new basic event or constant to s.events.
-// It sets s.op to "and" or "or" if that is the only connective so far, and otherwise to "mixed". Each formula that it
-// visits takes 1 from s.budget, and it stops when that runs out.
+// mixedConnectives is the connective of a formula that is neither a pure "and" nor a pure "or".
+const mixedConnectives = "mixed"
+
+// visit walks the formula f, following references to gates. It appends each new basic event or constant to s.events,
+// and updates s.connective. Each formula that it visits takes 1 from s.budget, and it stops when that runs out.
 func (s *support) visit(f formula) {
 	*s.budget--
 	if *s.budget < 0 {
@@ -131,10 +138,10 @@ func (s *support) visit(f formula) {
 		return
 	}
 	switch {
-	case s.op == "" && (f.op == "or" || f.op == "and"):
-		s.op = f.op
-	case s.op != f.op:
-		s.op = "mixed"
+	case s.connective == "" && (f.op == "or" || f.op == "and"):
+		s.connective = f.op
+	case s.connective != f.op:
+		s.connective = mixedConnectives
 	}
 	for _, arg := range f.args {
 		s.visit(arg)

@@ -19,22 +19,21 @@ const (
 // A causeModel is a parametric model of common cause failures. The package comment has the formulas.
 //
 // A level is a count of members that fail together, and a factor is the model's parameter for one level.
-// The type number holds a value in its field v, and 1 minus that value in its field c.
 type causeModel struct {
-	// lowest returns the lowest level that has a factor, in a group of n members.
-	lowest func(n int) int
-	// together returns Q_k for each k from 0 to n: the probability that exactly one particular set of k
+	// lowestLevel returns the lowest level that has a factor, in a group of n members.
+	lowestLevel func(n int) int
+	// setProbabilities returns Q_k for each k from 0 to n: the probability that exactly one particular set of k
 	// members fails together. It is given the factor for each level from 0 to n, and the total failure
 	// probability q of one member.
-	together func(factors []number, q number) []number
+	setProbabilities func(factors []number, q number) []number
 }
 
 // causeModels maps the values of the "model" attribute to the models.
 var causeModels = map[string]causeModel{
-	"beta-factor":  {lowest: func(n int) int { return n }, together: betaFactor},
-	"MGL":          {lowest: func(int) int { return 2 }, together: multipleGreekLetter},
-	"alpha-factor": {lowest: func(int) int { return 1 }, together: alphaFactor},
-	"phi-factor":   {lowest: func(int) int { return 1 }, together: phiFactor},
+	"beta-factor":  {lowestLevel: func(n int) int { return n }, setProbabilities: betaFactor},
+	"MGL":          {lowestLevel: func(int) int { return 2 }, setProbabilities: multipleGreekLetter},
+	"alpha-factor": {lowestLevel: func(int) int { return 1 }, setProbabilities: alphaFactor},
+	"phi-factor":   {lowestLevel: func(int) int { return 1 }, setProbabilities: phiFactor},
 }
 
 // betaFactor returns, for each k from 0 to n, the probability that exactly one particular set of k members of a common
@@ -56,15 +55,15 @@ func betaFactor(beta []number, q number) []number {
 func multipleGreekLetter(rho []number, q number) []number {
 	n := len(rho) - 1
 	together := make([]number, n+1)
+	atLeastK := q // the probability that a member fails in a set of at least k members
 	for k := 1; k <= n; k++ {
-		// Here q is the probability that a member fails in a set of at least k.
-		exactly := q
+		exactlyK := atLeastK // the probability that it fails in a set of exactly k
 		if k < n {
-			exactly = q.times(rho[k+1].complement())
-			q = q.times(rho[k+1])
+			exactlyK = atLeastK.times(rho[k+1].complement())
+			atLeastK = atLeastK.times(rho[k+1])
 		}
 		// That probability is split evenly among the C(n-1, k-1) sets of k that contain the member.
-		together[k] = exactly.times(newNumber(1 / binomial(n-1, k-1)))
+		together[k] = exactlyK.times(newNumber(1 / binomial(n-1, k-1)))
 	}
 	return together
 }
@@ -76,13 +75,13 @@ func alphaFactor(alpha []number, q number) []number {
 	n := len(alpha) - 1
 	total := 0.0 // the mean number of members that a failure event involves
 	for k, a := range alpha {
-		total += float64(k) * a.v
+		total += float64(k) * a.value
 	}
 	together := make([]number, n+1)
 	for k := 1; k <= n; k++ {
 		// k*alpha[k]/total is the share of a member's failures that involve exactly k members. It is split evenly
 		// among the C(n-1, k-1) sets of k that contain the member.
-		together[k] = q.times(newNumber(float64(k) * alpha[k].v / total / binomial(n-1, k-1)))
+		together[k] = q.times(newNumber(float64(k) * alpha[k].value / total / binomial(n-1, k-1)))
 	}
 	return together
 }
@@ -110,36 +109,48 @@ func (r *decoder) resolveMembers(g *definition) {
 			continue
 		}
 		for _, e := range part.children {
-			if e.name != "basic-event" {
-				r.unexpected(e, []string{"basic-event"})
-				continue
-			}
-			name, ok := r.nameOf(e)
-			if !ok {
-				continue
-			}
-			d := r.find(g.in, key{space: events, name: name}) // g.in is the scope in which g is defined
-			if d == nil {
-				d = &definition{kind: basicEvent, name: name, pos: e.pos, in: g.in, public: g.in.public}
-				r.declare(d)
-			}
-			var summary string
-			switch {
-			case d.kind != basicEvent:
-				summary = "is a " + d.String() + ", not a basic event"
-			case d.group != nil:
-				summary = "is already a member of common cause group " + quoted(d.group.name)
-			case len(d.body) > 0:
-				summary = "has its own probability, but a member must take its probability from the group"
-			default:
-				d.group = g
-				g.members = append(g.members, d)
-				continue
-			}
-			r.conflict("E110", e.pos, d.pos, "defined here", "%s %s.", quoted(name), summary).
-				Help = "Remove it from this group, or change its definition."
+			r.resolveMember(g, e)
 		}
 	}
+}
+
+// resolveMember adds the basic event that the element e names to the common cause group g, and defines the event if it
+// is not defined yet. It reports an error if the event cannot be a member.
+func (r *decoder) resolveMember(g *definition, e *element) {
+	if e.name != "basic-event" {
+		r.unexpected(e, []string{"basic-event"})
+		return
+	}
+	name, ok := r.nameOf(e)
+	if !ok {
+		return
+	}
+	d := r.find(g.scope, key{space: events, name: name})
+	if d == nil {
+		d = &definition{kind: basicEvent, name: name, pos: e.pos, scope: g.scope, public: g.scope.public}
+		r.declare(d)
+	}
+	if obstacle := whyNotMember(d); obstacle != "" {
+		r.conflict("E110", e.pos, d.pos, "defined here", "%s %s.", quoted(name), obstacle).
+			Help = "Remove it from this group, or change its definition."
+		return
+	}
+	d.group = g
+	g.members = append(g.members, d)
+}
+
+// whyNotMember returns the reason why d cannot join a common cause group, as the end of a sentence that starts with the
+// name of d. It returns "" if d can join.
+func whyNotMember(d *definition) string {
+	switch {
+	case d.kind != basicEvent:
+		return "is a " + d.kind.String() + ", not a basic event"
+	case d.group != nil:
+		return "is already a member of common cause group " + quoted(d.group.name)
+	case len(d.body) > 0:
+		return "has its own probability, but a member must take its probability from the group"
+	}
+	return ""
 }
 
 // expandGroup adds an independent component for each set of members of the common cause group g that can
@@ -158,27 +169,37 @@ func (r *decoder) expandGroup(g *definition) {
 			Help = "Add a <distribution> with the failure probability of one member."
 		return
 	}
-	x := r.arguments(distribution, 1, 1) // evaluate its children, of which there must be exactly 1; nil after an error
-	if x == nil || !r.checkProbability(distribution.pos, x[0], "distribution of common cause group "+quoted(g.name)) {
+	total, ok := r.probabilityIn(distribution, "distribution of common cause group "+quoted(g.name))
+	if !ok {
 		return
 	}
 	factors := r.factors(g)
 	if factors == nil {
 		return
 	}
-	for k, q := range causeModels[g.model].together(factors, x[0]) {
-		if k == 0 || q.v == 0 {
+	for k, q := range causeModels[g.model].setProbabilities(factors, total) {
+		if k == 0 || q.value == 0 {
 			continue
 		}
-		// r.combinations is the number of events that may still be added. The min keeps the int from overflowing.
-		r.combinations -= int(min(binomial(n, k), maxCombinations+1))
-		if r.combinations < 0 {
+		// There are C(n, k) sets of k members. The min keeps the int from overflowing.
+		r.combinationsLeft -= int(min(binomial(n, k), maxCombinations+1))
+		if r.combinationsLeft < 0 {
 			r.errorf("E110", g.pos, "The common cause groups expand to more than %d basic events.", maxCombinations).
 				Help = "Use fewer factors or smaller groups."
 			return
 		}
 		r.addCauses(g, k, make([]int, 0, k), q)
 	}
+}
+
+// probabilityIn evaluates the only child of e, which must be a probability. Otherwise an error is reported, and the
+// boolean is false. The argument what describes the value in the message.
+func (r *decoder) probabilityIn(e *element, what string) (number, bool) {
+	args := r.evaluateArguments(e, exactly(1))
+	if args == nil {
+		return undefined(), false
+	}
+	return args[0], r.checkProbability(e.pos, args[0], what)
 }
 
 // addCauses adds a component for each set of members of g that has the given size. The component is down with
@@ -202,8 +223,7 @@ func (r *decoder) addCauses(g *definition, size int, set []int, q number) {
 		return
 	}
 	name := r.names.unique(causeName(g, set))
-	// The component is up with the probability P, and down with the probability Q.
-	leaf := r.addLeaf(model.NewStaticPart(name, model.Prob{P: q.c, Q: q.v}), "", g.pos)
+	leaf := r.addLeaf(model.NewStaticPart(name, q.asUnavailability()), noTitle, g.pos)
 	for _, i := range set {
 		g.members[i].causes = append(g.members[i].causes, leaf)
 	}
@@ -241,74 +261,102 @@ func (r *decoder) factors(g *definition) []number {
 			Help = "Set `model` to beta-factor, MGL, alpha-factor or phi-factor."
 		return nil
 	}
-	lowest := kind.lowest(n)
-	body := element{children: g.body}
+	table := factorTable{
+		lowest:  kind.lowestLevel(n),
+		factors: make([]number, n+1),
+		from:    make([]*element, n+1),
+	}
+	for level := range table.factors {
+		table.factors[level] = newNumber(0)
+	}
+	if !r.readFactors(g, table) || !r.checkFactors(g, table) {
+		return nil
+	}
+	return table.factors
+}
+
+// A factorTable holds the factors of a common cause group. Its slices are indexed by level, from 0 to the number of
+// members.
+type factorTable struct {
+	lowest  int // the lowest level that has a factor in the group's model
+	factors []number
+	from    []*element // the <factor> that gave each factor, or nil if there is none
+}
+
+// readFactors fills in table from the <factor> elements of the group g. A factor without a "level" attribute has the
+// level after the previous one. If a factor is invalid, it reports an error and returns false.
+func (r *decoder) readFactors(g *definition, table factorTable) bool {
+	n := len(g.members)
 	// The <factor> elements are either inside <factors> or directly in the group.
-	if l := body.child("factors"); l != nil {
-		body = *l
+	parent := &element{children: g.body}
+	if list := parent.child("factors"); list != nil {
+		parent = list
 	}
-	factors := make([]number, n+1)
-	from := make([]*element, n+1) // the element that gave the factor of each level
-	for k := range factors {
-		factors[k] = newNumber(0)
-	}
-	next := lowest        // the level of the next factor, unless it has a "level" attribute
-	highest := lowest - 1 // the highest level with a factor so far
-	for _, e := range body.children {
+	level := table.lowest
+	for _, e := range parent.children {
 		if e.name != "factor" {
 			continue
 		}
 		text, given := e.attr("level")
 		if given {
-			next, _ = strconv.Atoi(text) // invalid text gives a level that is rejected below
+			level, _ = strconv.Atoi(text) // invalid text gives a level that is rejected below
 		}
-		if next < lowest || next > n {
-			wanted := strconv.Itoa(lowest)
-			if n > lowest {
+		if level < table.lowest || level > n {
+			wanted := strconv.Itoa(table.lowest)
+			if n > table.lowest {
 				wanted += " to " + strconv.Itoa(n)
 			}
-			r.errorf("E110", e.pos, "The level of this factor must be %s, but it is %s.",
-				wanted, quoted(cmp.Or(text, strconv.Itoa(next)))).
+			actual := cmp.Or(text, strconv.Itoa(level))
+			r.errorf("E110", e.pos, "The level of this factor must be %s, but it is %s.", wanted, quoted(actual)).
 				Help = "Set `level` to the number of members that fail together."
-			return nil
+			return false
 		}
-		if from[next] != nil {
-			r.conflict("E110", e.pos, from[next].pos, "first factor", "There are two factors for level %d.", next).
+		if first := table.from[level]; first != nil {
+			r.conflict("E110", e.pos, first.pos, "first factor", "There are two factors for level %d.", level).
 				Help = "Remove one of them, or change its `level`."
-			return nil
+			return false
 		}
-		x := r.arguments(e, 1, 1) // the value of its only child; nil after an error
-		if x == nil || !r.checkProbability(e.pos, x[0], "factor") {
-			return nil
+		factor, ok := r.probabilityIn(e, "factor")
+		if !ok {
+			return false
 		}
-		factors[next] = x[0]
-		from[next] = e
-		highest = max(highest, next)
-		next++
+		table.factors[level] = factor
+		table.from[level] = e
+		level++
 	}
+	return true
+}
 
-	gap := lowest // the first level without a factor
-	for gap <= n && from[gap] != nil {
+// checkFactors reports whether the factors of the group g can be used together. It reports an error if there are none,
+// if a level is skipped, or if all alpha factors are 0. It warns if phi factors do not add up to 1.
+func (r *decoder) checkFactors(g *definition, table factorTable) bool {
+	isGiven := func(e *element) bool { return e != nil }
+	if !slices.ContainsFunc(table.from, isGiven) {
+		r.errorf("E110", g.pos, "Common cause group %s has no factor.", quoted(g.name)).Help = "Add a <factor>."
+		return false
+	}
+	gap := table.lowest // the first level without a factor
+	for gap < len(table.from) && isGiven(table.from[gap]) {
 		gap++
 	}
-	switch total := sum(factors); {
-	case highest < lowest:
-		r.errorf("E110", g.pos, "Common cause group %s has no factor.", quoted(g.name)).Help = "Add a <factor>."
-		return nil
-	case gap < highest:
+	if hasHigherFactor := slices.ContainsFunc(table.from[gap:], isGiven); hasHigherFactor {
 		r.errorf("E110", g.pos, "Common cause group %s has no factor for level %d.", quoted(g.name), gap).
 			Help = fmt.Sprintf(`Add <factor level="%d">.`, gap)
-		return nil
-	case total == 0 && g.model == "alpha-factor":
+		return false
+	}
+	total := sum(table.factors)
+	if g.model == "alpha-factor" && total == 0 {
 		r.errorf("E110", g.pos, "The factors of common cause group %s are all 0.", quoted(g.name)).
 			Help = "Make at least one alpha factor larger than 0."
-		return nil
-	case g.model == "phi-factor" && math.Abs(total-1) > 1e-6:
+		return false
+	}
+	const tolerance = 1e-6 // for factors that were rounded
+	if g.model == "phi-factor" && math.Abs(total-1) > tolerance {
 		r.warnf("W154", g.pos, "The phi factors of common cause group %s add up to %v instead of 1.",
 			quoted(g.name), total).
 			Help = "Scale the factors so that they add up to 1."
 	}
-	return factors
+	return true
 }
 
 // binomial returns the binomial coefficient C(n, k).

@@ -26,22 +26,22 @@ type Options struct {
 // A decoder holds the state of one call to Decode.
 type decoder struct {
 	problems
-	open     func(from, name string) (File, error) // Options.Open
-	size     int                                   // the number of bytes read so far
-	budget   int                                   // the number of XML elements that may still be read
-	included map[string]bool                       // the names of the files that other files include
+	open         func(from, name string) (File, error) // Options.Open
+	size         int                                   // the number of bytes read so far
+	elementsLeft int                                   // the number of XML elements that may still be read
+	included     map[string]bool                       // the names of the files that other files include
 
 	root        *container               // the outermost scope of names: the whole model
 	public      map[key]*definition      // the definitions that are visible from every scope
 	definitions []*definition            // in file order
-	refers      map[*element]*definition // the definition that each reference resolves to
+	targetOf    map[*element]*definition // the definition that each reference resolves to
 	missing     map[key]bool             // the undefined names that have been reported
 
-	system       model.System
-	names        nameSet         // the names used in system
-	constants    map[bool]int    // the indexes of the nodes for the constant events true and false
-	combinations int             // the number of events that common cause groups may still add
-	noted        map[string]bool // the codes of the notes that have been reported
+	system           model.System
+	names            nameSet         // the names used in system
+	constants        map[bool]int    // the indexes of the nodes for the constant events true and false
+	combinationsLeft int             // the number of events that common cause groups may still add
+	noted            map[string]bool // the codes of the notes that have been reported
 }
 
 // Decode converts the fault trees in the given files to one system. Each top gate becomes a target, which is a node
@@ -49,19 +49,36 @@ type decoder struct {
 // if any diagnostic is an error.
 func Decode(opts Options, list ...File) (*model.System, []model.Diagnostic) {
 	r := &decoder{
-		open:         opts.Open,
-		budget:       maxElements,
-		included:     map[string]bool{},
-		root:         newContainer("", nil), // it has no name and no parent
-		public:       map[key]*definition{},
-		refers:       map[*element]*definition{},
-		missing:      map[key]bool{},
-		system:       model.System{Mission: cmp.Or(opts.Mission, model.Year)},
-		names:        nameSet{},
-		constants:    map[bool]int{},
-		combinations: maxCombinations,
-		noted:        map[string]bool{},
+		open:             opts.Open,
+		elementsLeft:     maxElements,
+		included:         map[string]bool{},
+		root:             newContainer("", nil), // it has no name and no parent
+		public:           map[key]*definition{},
+		targetOf:         map[*element]*definition{},
+		missing:          map[key]bool{},
+		system:           model.System{Mission: cmp.Or(opts.Mission, model.Year)},
+		names:            nameSet{},
+		constants:        map[bool]int{},
+		combinationsLeft: maxCombinations,
+		noted:            map[string]bool{},
 	}
+	r.collectFiles(list)
+	r.resolve()                   // link each reference to its definition
+	sorted := r.sortDefinitions() // each comes after those that it uses
+	r.assignNames()
+	for _, d := range sorted {
+		r.define(d) // evaluate it, or add its nodes to r.system
+	}
+	r.addTargets()
+	if r.failed {
+		return nil, r.diagnostics
+	}
+	return &r.system, r.diagnostics
+}
+
+// collectFiles parses the files, adds their definitions to r.root, and sets the title of the system. A file that
+// another file includes is added only as part of that file.
+func (r *decoder) collectFiles(list []File) {
 	roots := make([]*element, len(list))
 	for i, f := range list {
 		if !r.included[f.Name] {
@@ -73,24 +90,13 @@ func Decode(opts Options, list ...File) (*model.System, []model.Diagnostic) {
 		if root == nil || r.included[list[i].Name] {
 			continue
 		}
-		if r.root.pos.Line == 0 { // this is the first file
+		if isFirstFile := r.root.pos.Line == 0; isFirstFile {
 			r.root.pos = root.pos
 		}
 		name, _ := root.attr("name")
 		r.system.Title = cmp.Or(r.system.Title, root.label(), name)
 		r.collect(root, r.root)
 	}
-	r.resolve()                   // link each reference to its definition
-	sorted := r.sortDefinitions() // each comes after those that it uses
-	r.assignNames()
-	for _, d := range sorted {
-		r.define(d) // evaluate it, or add its nodes to r.system
-	}
-	r.addTargets()
-	if r.failed {
-		return nil, r.list
-	}
-	return &r.system, r.list
 }
 
 // canIgnore has an entry for each standard element that Decode does not support. The entry is true if
@@ -117,29 +123,16 @@ var canIgnore = map[string]bool{
 // the result, such as an event tree, and reports an error for any other unsupported or unknown element.
 func (r *decoder) collect(parent *element, c *container) {
 	for _, e := range parent.body() {
-		harmless, known := canIgnore[e.name]
-		switch k := slices.Index(definitionElements(), e.name); {
-		case k >= 0: // e is a definition, such as <define-gate>, and k is its kind
-			if name, ok := r.nameOf(e); ok {
-				d := &definition{
-					kind:   kind(k),
-					name:   name,
-					pos:    e.pos,
-					title:  e.label(),
-					in:     c,
-					public: r.isPublic(e, c),
-					body:   e.body(),
-					value:  undefined(), // NaN until it is evaluated
-				}
-				d.model, _ = e.attr("model") // only common cause groups have one, such as "beta-factor"
-				r.checkUnit(e)
-				r.declare(d)
-			}
+		harmless, isStandard := canIgnore[e.name]
+		k, isDefinition := kindDefinedBy(e.name)
+		switch {
+		case isDefinition:
+			r.collectDefinition(e, k, c)
 		case e.name == "model-data":
 			r.collect(e, c)
 		case e.name == "define-fault-tree" || e.name == "define-component":
 			r.collectContainer(e, c)
-		case !known:
+		case !isStandard:
 			r.unexpected(e, append(definitionElements(), "define-fault-tree", "define-component", "model-data"))
 		case harmless:
 			r.warnf("W151", e.pos,
@@ -150,6 +143,38 @@ func (r *decoder) collect(parent *element, c *container) {
 				Help = "Remove it, and express its effect with gates and events."
 		}
 	}
+}
+
+// kindDefinedBy returns the kind of definition that the named element is, such as gate for "define-gate". The boolean
+// is false for any other element.
+func kindDefinedBy(elementName string) (kind, bool) {
+	i := slices.Index(definitionElements(), elementName)
+	if i < 0 {
+		return 0, false
+	}
+	return kind(i), true
+}
+
+// collectDefinition adds e, a definition of kind k, to the container c. It reports an error if the name is invalid or
+// taken.
+func (r *decoder) collectDefinition(e *element, k kind, c *container) {
+	name, ok := r.nameOf(e)
+	if !ok {
+		return
+	}
+	d := &definition{
+		kind:   k,
+		name:   name,
+		pos:    e.pos,
+		title:  e.label(),
+		scope:  c,
+		public: r.isPublic(e, c),
+		body:   e.body(),
+		value:  undefined(), // NaN until it is evaluated
+	}
+	d.model, _ = e.attr("model") // only common cause groups have one, such as "beta-factor"
+	r.checkUnit(e)
+	r.declare(d)
 }
 
 // collectContainer adds the fault tree or component e to the container c, and collects the definitions
@@ -204,10 +229,13 @@ func (r *decoder) nameOf(e *element) (string, bool) {
 // of its container. An invalid role is reported.
 func (r *decoder) isPublic(e *element, in *container) bool {
 	role, given := e.attr("role")
-	if given && role != "public" && role != "private" {
+	if !given {
+		return in.public
+	}
+	if role != "public" && role != "private" {
 		r.errorf("E103", e.pos, "`role` must be public or private, but it is %s.", quoted(role))
 	}
-	return role == "public" || !given && in.public
+	return role == "public"
 }
 
 // checkUnit warns if e has a unit based on years or FIT (failures per 1e9 hours), because all values are
@@ -236,7 +264,7 @@ func (r *decoder) assignNames() {
 		if same[d.name] > 1 {
 			name = qualifiedName(d)
 		}
-		d.unique = r.names.unique(name)
+		d.uniqueName = r.names.unique(name)
 	}
 }
 
@@ -244,7 +272,7 @@ func (r *decoder) assignNames() {
 // than maxName, it returns the plain name.
 func qualifiedName(d *definition) string {
 	name := d.name
-	for c := d.in; c.parent != nil; c = c.parent { // the root container has no name to add
+	for c := d.scope; c.parent != nil; c = c.parent { // the root container has no name to add
 		name = c.name + "." + name
 		if len(name) > maxName {
 			return d.name
@@ -265,7 +293,7 @@ func (r *decoder) addTargets() {
 	var unused []*definition
 	for _, d := range r.definitions {
 		if d.kind == gate && !below[d] {
-			target := model.Target{Name: d.unique, Title: d.title, Kind: "system", Node: d.node, Pos: d.pos}
+			target := model.Target{Name: d.uniqueName, Title: d.title, Kind: "system", Node: d.node, Pos: d.pos}
 			r.system.Targets = append(r.system.Targets, target)
 		}
 		if d.namespace() == events && !d.used {
@@ -281,7 +309,7 @@ func (r *decoder) addTargets() {
 			Help = "Also give the file that contains the <define-gate> elements."
 	case len(unused) == 1:
 		r.warnf("W152", unused[0].pos, "The %s %s has no effect, because no gate uses it.",
-			unused[0], quoted(unused[0].name)).
+			unused[0].kind, quoted(unused[0].name)).
 			Help = "Add it to a gate, or remove it."
 	case len(unused) > 1:
 		r.warnf("W152", unused[0].pos, "%d events have no effect, because no gate uses them. The first is %s.",

@@ -33,13 +33,13 @@ import (
 // repair crews, start dependencies, and anything that depends on time.
 func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error {
 	e := &encoder{
-		system:  s,
-		down:    down,
-		names:   nameSet{},
-		failure: map[int]formula{},
-		parts:   map[int]formula{},
-		defined: map[string]formula{},
-		refused: map[UnsupportedError]bool{},
+		system:        s,
+		down:          down,
+		names:         nameSet{},
+		failureOfNode: map[int]formula{},
+		failureOfPart: map[int]formula{},
+		defined:       map[string]formula{},
+		refused:       map[UnsupportedError]bool{},
 	}
 	e.checkSystem()
 	e.addGates()
@@ -74,22 +74,20 @@ func (e *encoder) checkSystem() {
 func (e *encoder) addGates() {
 	s := e.system
 	var roots []int
-	parents := map[int]int{} // the number of nodes and targets that use each node
 	for _, t := range s.Targets {
 		e.targets = append(e.targets, e.names.unique(identifier(t.Name))) // targets get first choice of names
 		roots = append(roots, t.Node)
-		parents[t.Node]++
 	}
 	children := func(node int) []int { return s.Nodes[node].Children }
-	order := postorder(roots, children, func(path []int, k int) {
-		// This is called for each cycle: child k of the last node in path is already in path.
-		last := &s.Nodes[path[len(path)-1]]
-		n := &s.Nodes[last.Children[k]]
-		e.refuse(n.Pos, n.Name, "depends on itself, but a fault tree cannot have cycles")
-	})
+	order := postorder(roots, children, e.refuseCycle)
+
+	parents := map[int]int{} // the number of nodes and targets that use each node
+	for _, node := range roots {
+		parents[node]++
+	}
 	for _, node := range order {
-		for _, c := range s.Nodes[node].Children {
-			parents[c]++
+		for _, child := range s.Nodes[node].Children {
+			parents[child]++
 		}
 	}
 	// A node that only one target uses takes the name of that target.
@@ -102,44 +100,52 @@ func (e *encoder) addGates() {
 	for _, node := range order {
 		n := &s.Nodes[node]
 		if n.Kind == model.Leaf { // it represents the component with the index n.Part
-			e.failure[node] = e.partFailure(n.Part)
+			e.failureOfNode[node] = e.partFailure(n.Part)
 			continue
 		}
 		name, isTop := top[node]
 		if !isTop {
 			name = e.names.unique(identifier(n.Name))
 		}
-		e.failure[node] = e.define(name, label(n.Title, n.Name, name), e.nodeFailure(n, name))
+		e.failureOfNode[node] = e.define(name, label(n.Title, n.Name, name), e.nodeFailure(n, name))
 	}
 	for i, t := range s.Targets {
-		f := e.failure[t.Node]
-		// Add a gate for the target, unless its node already has the target's name.
-		if name := e.targets[i]; f.op != "gate" || f.name != name {
+		f := e.failureOfNode[t.Node]
+		name := e.targets[i]
+		if nodeHasTargetName := f.op == "gate" && f.name == name; !nodeHasTargetName {
 			e.gates = append(e.gates, entry{name: name, label: label(t.Title, t.Name, name), formula: f})
 		}
 	}
 }
 
+// refuseCycle records the error for a dependency cycle. path lists the indexes of nodes, each a child of the one
+// before. Child k of the last node is already in path.
+func (e *encoder) refuseCycle(path []int, k int) {
+	last := &e.system.Nodes[path[len(path)-1]]
+	n := &e.system.Nodes[last.Children[k]]
+	e.refuse(n.Pos, n.Name, "depends on itself, but a fault tree cannot have cycles")
+}
+
 // An encoder collects the gates and basic events of the fault tree for a system.
 type encoder struct {
-	system   *model.System
-	down     func(*model.Part) float64
-	names    nameSet            // the identifiers in use
-	targets  []string           // the name of each target's gate
-	failure  map[int]formula    // the formula for the failure of each node
-	parts    map[int]formula    // the formula for the failure of each component
-	defined  map[string]formula // the formula of each gate, by name
-	gates    []entry            // each gate comes after the gates that it uses
-	events   []entry
-	problems []error
-	refused  map[UnsupportedError]bool // the errors in problems
+	system        *model.System
+	down          func(*model.Part) float64
+	names         nameSet            // the identifiers in use
+	targets       []string           // the name of each target's gate
+	failureOfNode map[int]formula    // the formula for the failure of each node
+	failureOfPart map[int]formula    // the formula for the failure of each component
+	defined       map[string]formula // the formula of each gate, by name
+	gates         []entry            // each gate comes after the gates that it uses
+	events        []entry
+	problems      []error
+	refused       map[UnsupportedError]bool // the errors in problems
 }
 
 // An entry is a gate or a basic event to be written.
 type entry struct {
 	name, label string
 	formula     formula // for a gate
-	q           float64 // the probability of a basic event
+	probability float64 // the probability of a basic event
 }
 
 // An UnsupportedError reports a feature of a model that a fault tree cannot express. Encode joins one for each use.
@@ -166,10 +172,13 @@ func (e *encoder) refuse(pos model.Pos, name, why string) {
 	}
 }
 
+// noLabel is the label of a helper gate or event, which has none.
+const noLabel = ""
+
 // define adds a gate with the formula f, and returns a reference to it. If f is already a reference or a
 // constant, it returns f and adds nothing.
 func (e *encoder) define(name, label string, f formula) formula {
-	if f.name != "" { // only references and constants have names
+	if !f.isCompound() {
 		return f
 	}
 	e.gates = append(e.gates, entry{name: name, label: label, formula: f})
@@ -181,19 +190,19 @@ func (e *encoder) define(name, label string, f formula) formula {
 // derived from name.
 func (e *encoder) addEvent(name, title string, q float64) formula {
 	id := e.names.unique(identifier(name))
-	e.events = append(e.events, entry{name: id, label: label(title, name, id), q: q})
+	e.events = append(e.events, entry{name: id, label: label(title, name, id), probability: q})
 	return formula{op: "basic-event", name: id}
 }
 
-// nodeFailure returns the formula for the failure of the node n, whose children must already be in e.failure. A series
-// or service fails with any child, and a group fails when fewer children are up than it needs. A per-request chance,
-// such as a lost call, a bad deploy or a request that a fallback does not cover, becomes a new basic event. Helper
-// events and gates are named after name. It records an error if a fault tree cannot express n, as with a standby
+// nodeFailure returns the formula for the failure of the node n, whose children must already be in e.failureOfNode. A
+// series or service fails with any child, and a group fails when fewer children are up than it needs. A per-request
+// chance, such as a lost call, a bad deploy or a request that a fallback does not cover, becomes a new basic event.
+// Helper events and gates are named after name. It records an error if a fault tree cannot express n, as with a standby
 // group, a cache, a network, a capacity limit or leader elections.
 func (e *encoder) nodeFailure(n *model.Node, name string) formula {
-	var c []formula // the failures of the children
+	var children []formula // the failures of the children
 	for _, child := range n.Children {
-		c = append(c, e.failure[child])
+		children = append(children, e.failureOfNode[child])
 	}
 	if n.Over != nil { // the network between the children
 		e.refuse(n.Pos, n.Name, "depends on network connectivity, which the export does not support")
@@ -207,36 +216,63 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	if n.Loads != nil {
 		e.refuse(n.Pos, n.Name, "has a capacity limit, but a fault tree has no notion of load")
 	}
-	k := max(n.K, 1) // the number of children that must be up
+	// In the cases below, the field P of a probability is its value, and the field Q is 1 - P.
 	switch n.Kind {
 	case model.Series, model.Tolerant:
 		// A Tolerant node passes on the failure of its only child, since outage lengths play no part here.
-		return or(c...)
-	case model.AtLeast:
-		k = n.K // without the minimum of 1
+		return or(children...)
 	case model.Else:
-		// The fallback c[1] is tried when c[0] fails. n.Covers is the probability that a request can use it. Here
-		// and below, the field P of a probability is its value, and the field Q is 1 - P.
-		return and(c[0], or(c[1], e.chance(name+" not covered", n.Covers.Q)))
+		// The fallback is tried when the primary fails. n.Covers is the probability that a request can use it.
+		primary, fallback := children[0], children[1]
+		notCovered := e.randomEvent(name+" not covered", n.Covers.Q)
+		return and(primary, or(fallback, notCovered))
 	case model.Called:
-		// e.system.Through returns the probability that the call itself gets through, so Q is that it is lost.
-		return or(c[0], e.chance(name+" lost", e.system.Through(n.Call).Q))
+		getsThrough := e.system.Through(n.Call) // the probability that the call reaches the callee
+		lost := e.randomEvent(name+" lost", getsThrough.Q)
+		return or(children[0], lost)
 	case model.Not:
-		return negation(c[0])
+		return negation(children[0])
 	case model.Service:
 		if n.Deploys != model.None { // n.Deploys is an index in System.Deploys
-			// The number of live bad deploys has a Poisson distribution, so the probability that none affects a
-			// request is exp(-mean * share). Hits.P is the share of requests that one bad deploy affects.
-			d := &e.system.Deploys[n.Deploys]
-			c = append(c, e.chance(name+" hit by a deploy", -math.Expm1(-d.MeanLive()*d.Hits.P)))
+			children = append(children, e.randomEvent(name+" hit by a deploy", e.badDeployProbability(n.Deploys)))
 		}
-		return or(c...)
+		return or(children...)
 	case model.Mix: // each request goes to one child, which is chosen at random
-		return e.mixFailure(n, name, c)
+		return e.mixFailure(n, name, children)
+	}
+	e.checkGroup(n)
+	return e.fewerUp(membersNeeded(n), children)
+}
+
+// badDeployProbability returns the probability that some bad deploy affects a request, for an index in System.Deploys.
+// The number of live bad deploys has a Poisson distribution, so the probability that none does is exp(-mean * share).
+func (e *encoder) badDeployProbability(deploys int) float64 {
+	d := &e.system.Deploys[deploys]
+	share := d.Hits.P // the share of requests that one bad deploy affects
+	return -math.Expm1(-d.MeanLive() * share)
+}
+
+// membersNeeded returns how many children of the group n must be up.
+func membersNeeded(n *model.Node) int {
+	switch n.Kind {
+	case model.AtLeast:
+		return n.K // this can be 0
+	case model.BFT:
+		// Byzantine agreement needs all members except the floor((n-1)/3) faulty ones that it can mask.
+		return len(n.Children) - model.MaxFaulty(len(n.Children))
+	}
+	return max(n.K, 1)
+}
+
+// checkGroup records an error if the state of the node n depends on more than the number of its children that are up.
+func (e *encoder) checkGroup(n *model.Node) {
+	switch n.Kind {
+	case model.AtLeast, model.Vote, model.BFT:
+		// Only the number matters.
 	case model.Pool: // members behind a load balancer
 		// model.Lost is the condition of a member whose failure is undetected. A request that reaches such a member
 		// tries up to n.Retry others. That matters only if a request can run out of retries while the pool is up.
-		mayBeDown := len(c) - k
+		mayBeDown := len(n.Children) - membersNeeded(n)
 		if n.Retry < mayBeDown && e.anyMemberCanBe(n, model.Lost) {
 			e.refuse(n.Pos, n.Name,
 				"sends requests to members with undetected failures, but a fault tree cannot express load balancing")
@@ -248,16 +284,11 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 		if e.anyMemberCanBe(n, model.Stale) {
 			e.refuse(n.Pos, n.Name, "has members that can be stale, but a fault tree only has the states up and down")
 		}
-	case model.Vote: // needs k members, with no further conditions
-	case model.BFT:
-		// Byzantine agreement needs all members except the floor((n-1)/3) faulty ones that it can mask.
-		k = len(c) - model.MaxFaulty(len(c))
 	case model.Standby:
 		e.refuse(n.Pos, n.Name, "is a standby group, but a fault tree cannot express failover")
 	default:
 		e.refuse(n.Pos, n.Name, "is not supported by the export")
 	}
-	return e.fewerUp(k, c)
 }
 
 // mixFailure returns the formula for the failure of n, a node that sends each request to one of its branches at
@@ -273,25 +304,26 @@ func (e *encoder) mixFailure(n *model.Node, name string, branches []formula) for
 			continue
 		}
 		// This is the probability of branch i, given that no earlier branch was chosen.
-		chosen := e.chance(fmt.Sprintf("%s branch %d", name, i+1), n.Shares[i].P/remaining)
+		chosen := e.randomEvent(fmt.Sprintf("%s branch %d", name, i+1), n.Shares[i].P/remaining)
 		f = or(and(chosen, branches[i]), and(negation(chosen), f))
 		if i > 0 { // the caller defines the gate for the outermost formula
-			f = e.define(e.names.unique(fmt.Sprintf("%s-from-%d", name, i+1)), "", f)
+			gateName := e.names.unique(fmt.Sprintf("%s-from-%d", name, i+1))
+			f = e.define(gateName, noLabel, f)
 		}
 	}
 	return f
 }
 
-// chance returns a formula that is true with probability q. That is a constant if q is 0 or 1, and
+// randomEvent returns a formula that is true with probability q. That is a constant if q is 0 or 1, and
 // otherwise a new basic event.
-func (e *encoder) chance(name string, q float64) formula {
+func (e *encoder) randomEvent(name string, q float64) formula {
 	switch q {
 	case 0:
 		return never
 	case 1:
 		return always
 	}
-	return e.addEvent(name, "", q)
+	return e.addEvent(name, noTitle, q)
 }
 
 // anyMemberCanBe reports whether a component that is a child of n, or a domain around it, has a state
@@ -317,7 +349,7 @@ func canBe(p *model.Part, c model.Condition) bool {
 // own failure, with its failure domain, or from a common cause. It adds the events and gates on the
 // first call. It records an error if the component can return wrong results or has no known unavailability.
 func (e *encoder) partFailure(part int) formula {
-	if f, known := e.parts[part]; known {
+	if f, known := e.failureOfPart[part]; known {
 		return f
 	}
 	p := &e.system.Parts[part]
@@ -328,34 +360,41 @@ func (e *encoder) partFailure(part int) formula {
 		e.refuse(p.Pos, cmp.Or(p.Template, p.Name), // Template is the name that the replicas of a declaration share
 			"waits for a start dependency, but the events of a fault tree must be independent")
 	}
-	f := never
-	// A component with only one state never fails by itself. Static.Q is a fixed probability of being down.
-	if p.Static != nil || len(p.Automaton.States) > 1 {
-		q := math.NaN()
-		if p.Static != nil {
-			q = p.Static.Q
-		} else if e.down != nil {
-			q = e.down(p)
-		}
-		if !(q >= 0 && q <= 1) { // also true for NaN
-			e.refuse(p.Pos, p.Name, "has no known unavailability to use as its probability")
-		}
-		f = e.addEvent(p.Name, p.Title, q)
-	}
+	f := e.ownFailure(p)
 	if p.Place != model.None { // it is in a failure domain
 		name := identifier(p.Name + "-in-" + e.system.Parts[p.Place].Name)
 		domainFailure := e.partFailure(p.Place)
-		f = e.define(e.names.unique(name), "", or(f, domainFailure))
+		f = e.define(e.names.unique(name), noLabel, or(f, domainFailure))
 	}
 	if len(p.Causes) > 0 { // other components take it down while they are down
 		causes := []formula{f}
 		for _, cause := range p.Causes {
 			causes = append(causes, e.partFailure(cause))
 		}
-		f = e.define(e.names.unique(identifier(p.Name+"-or-cause")), "", or(causes...))
+		name := identifier(p.Name + "-or-cause")
+		f = e.define(e.names.unique(name), noLabel, or(causes...))
 	}
-	e.parts[part] = f
+	e.failureOfPart[part] = f
 	return f
+}
+
+// ownFailure adds and returns the basic event that the component p has failed by itself. It returns the constant false
+// if p cannot do so. It records an error if the probability is unknown.
+func (e *encoder) ownFailure(p *model.Part) formula {
+	canFail := p.Static != nil || len(p.Automaton.States) > 1
+	if !canFail {
+		return never
+	}
+	q := math.NaN() // unknown
+	if p.Static != nil {
+		q = p.Static.Q // the fixed probability of being down
+	} else if e.down != nil {
+		q = e.down(p)
+	}
+	if isProbability := q >= 0 && q <= 1; !isProbability {
+		e.refuse(p.Pos, p.Name, "has no known unavailability to use as its probability")
+	}
+	return e.addEvent(p.Name, p.Title, q)
 }
 
 // usedGates returns the gates that the targets depend on, and the set of all names that they use. The
@@ -407,7 +446,7 @@ func (e *encoder) document() []byte {
 	for _, event := range events {
 		fmt.Fprintf(b, "    <define-basic-event name=%q>\n", event.name)
 		writeLabel(b, "      ", event.label)
-		fmt.Fprintf(b, "      <float value=%q/>\n", strconv.FormatFloat(event.q, 'g', -1, 64))
+		fmt.Fprintf(b, "      <float value=%q/>\n", strconv.FormatFloat(event.probability, 'g', -1, 64))
 		b.WriteString("    </define-basic-event>\n")
 	}
 	b.WriteString("  </model-data>\n</opsa-mef>\n")

@@ -15,19 +15,19 @@ import (
 // A number is a value together with its complement, 1 minus the value. Calculating both directly
 // preserves the precision of probabilities that are close to 0 or to 1.
 type number struct {
-	v float64
-	c float64 // 1 - v
+	value    float64
+	oneMinus float64 // 1 - value
 }
 
 // newNumber returns a number that holds both v and its complement 1 - v, which it calculates by plain subtraction.
-func newNumber(v float64) number { return number{v: v, c: 1 - v} }
+func newNumber(v float64) number { return number{value: v, oneMinus: 1 - v} }
 
 // fromBool returns 1 for true and 0 for false.
 func fromBool(b bool) number {
 	if b {
-		return number{v: 1, c: 0}
+		return number{value: 1, oneMinus: 0}
 	}
-	return number{v: 0, c: 1}
+	return number{value: 0, oneMinus: 1}
 }
 
 // undefined returns the number NaN. It is the result of an operation outside its domain, or of an
@@ -35,55 +35,76 @@ func fromBool(b bool) number {
 func undefined() number { return newNumber(math.NaN()) }
 
 // isUndefined reports whether x is NaN.
-func (x number) isUndefined() bool { return math.IsNaN(x.v) }
+func (x number) isUndefined() bool { return math.IsNaN(x.value) }
 
 // complement returns 1 - x.
-func (x number) complement() number { return number{v: x.c, c: x.v} }
+func (x number) complement() number { return number{value: x.oneMinus, oneMinus: x.value} }
+
+// asUnavailability returns the probabilities of a component that is down (Q) with the probability x, and up (P)
+// otherwise.
+func (x number) asUnavailability() model.Prob { return model.Prob{P: x.oneMinus, Q: x.value} }
 
 // exp returns e^x, with an accurate complement.
-func exp(x float64) number { return number{v: math.Exp(x), c: -math.Expm1(x)} }
+func exp(x float64) number { return number{value: math.Exp(x), oneMinus: -math.Expm1(x)} }
 
 // times returns the product xy. It calculates the complement without cancellation, as (1-x) + x(1-y).
-func (x number) times(y number) number { return number{v: x.v * y.v, c: x.c + x.v*y.c} }
+func (x number) times(y number) number {
+	return number{value: x.value * y.value, oneMinus: x.oneMinus + x.value*y.oneMinus}
+}
 
 // evaluate returns the value of the expression e. A random deviate evaluates to its mean, and the mission time is in
 // hours. A note mentions each of these once. If e is invalid, is not supported or has no finite value, it reports an
 // error and returns undefined().
 func (r *decoder) evaluate(e *element) number {
-	var x number
-	var args []number
-	op, known := operations[e.name]
-	switch {
-	case e.name == "float" || e.name == "int": // an xsd:double or xsd:integer
-		text, _ := e.attr("value")
-		v, err := strconv.ParseFloat(text, 64)
-		// An overflow gives an error and an infinity. That is reported after the switch.
-		malformed := err != nil && v == 0
-		// ParseFloat also accepts words such as "inf".
-		notDecimal := strings.Trim(text, "+-.0123456789eE") != ""
-		if malformed || notDecimal {
-			r.errorf("E103", e.pos, "`value` must be a number, but it is %s.", quoted(text))
-			return undefined()
-		}
-		x = newNumber(v)
-	case e.name == "bool":
-		return r.boolean(e)
-	case e.name == "parameter":
-		if d := r.refers[e]; d != nil { // the parameter's definition, which has already been evaluated
+	switch e.name {
+	case "float", "int":
+		return r.evaluateLiteral(e)
+	case "bool":
+		return r.evaluateBool(e)
+	case "parameter":
+		if d := r.targetOf[e]; d != nil { // the parameter's definition, which has already been evaluated
 			return d.value
 		}
 		return undefined()
-	case e.name == "system-mission-time":
-		x = newNumber(r.system.Mission / 3600) // from seconds to hours
-		r.noteOnce(e, "N251", fmt.Sprintf("<system-mission-time> is evaluated as %v h.", x.v))
+	case "system-mission-time":
+		const secondsPerHour = 3600
+		hours := r.system.Mission / secondsPerHour
+		r.noteOnce(e, "N251", fmt.Sprintf("<system-mission-time> is evaluated as %v h.", hours))
 		r.checkUnit(e)
-	case e.name == "ite" || e.name == "switch":
+		return r.requireFinite(e, newNumber(hours))
+	case "ite", "switch":
 		return r.evaluateSwitch(e)
-	case e.name == "histogram":
-		x = r.histogram(e)
-		if x.isUndefined() && r.failed { // an error has already been reported
+	case "histogram":
+		x := r.evaluateHistogram(e)
+		if alreadyReported := x.isUndefined() && r.failed; alreadyReported {
 			return x
 		}
+		return r.requireFinite(e, x)
+	}
+	return r.evaluateOperation(e)
+}
+
+// evaluateLiteral returns the value of a <float> or an <int>, which is an xsd:double or an xsd:integer. If the value is
+// not a finite number, it reports an error and returns undefined().
+func (r *decoder) evaluateLiteral(e *element) number {
+	text, _ := e.attr("value")
+	v, err := strconv.ParseFloat(text, 64)
+	// An overflow gives an error and an infinity, which requireFinite reports.
+	malformed := err != nil && v == 0
+	// ParseFloat also accepts words such as "inf".
+	notDecimal := strings.Trim(text, "+-.0123456789eE") != ""
+	if malformed || notDecimal {
+		r.errorf("E103", e.pos, "`value` must be a number, but it is %s.", quoted(text))
+		return undefined()
+	}
+	return r.requireFinite(e, newNumber(v))
+}
+
+// evaluateOperation applies the entry of operations that e names to the values of the children of e. If there is no
+// such entry, or if the arguments are invalid, it reports an error and returns undefined().
+func (r *decoder) evaluateOperation(e *element) number {
+	op, known := operations[e.name]
+	switch {
 	case e.name == "periodic-test" && len(e.children) == 11:
 		r.errorf("E111", e.pos,
 			"<periodic-test> with 11 arguments is not supported, because its definition in the standard is tentative.").
@@ -97,17 +118,21 @@ func (r *decoder) evaluate(e *element) number {
 		others := []string{"float", "int", "bool", "parameter", "system-mission-time", "ite", "switch", "histogram"}
 		r.unexpected(e, append(others, slices.Sorted(maps.Keys(operations))...))
 		return undefined()
-	default:
-		args = r.arguments(e, op.least, op.most)
-		if args == nil {
-			return undefined()
-		}
-		if strings.HasSuffix(e.name, "-deviate") {
-			r.noteDeviate(e)
-		}
-		x = op.apply(args)
 	}
-	if math.IsNaN(x.v) || math.IsInf(x.v, 0) {
+	args := r.evaluateArguments(e, op.arity)
+	if args == nil {
+		return undefined()
+	}
+	if strings.HasSuffix(e.name, "-deviate") {
+		r.noteDeviate(e)
+	}
+	return r.requireFinite(e, op.apply(args), args...)
+}
+
+// requireFinite returns x, the value of the expression e for the given arguments. If x is NaN or infinite, it reports
+// an error and returns undefined() instead.
+func (r *decoder) requireFinite(e *element, x number, args ...number) number {
+	if math.IsNaN(x.value) || math.IsInf(x.value, 0) {
 		r.reportNotFinite(e, args)
 		return undefined()
 	}
@@ -118,7 +143,7 @@ func (r *decoder) evaluate(e *element) number {
 func (r *decoder) reportNotFinite(e *element, args []number) {
 	var values []string
 	for _, a := range args {
-		values = append(values, strconv.FormatFloat(a.v, 'g', -1, 64))
+		values = append(values, strconv.FormatFloat(a.value, 'g', -1, 64))
 	}
 	of := ""
 	if len(values) > 0 {
@@ -132,14 +157,14 @@ func (r *decoder) reportNotFinite(e *element, args []number) {
 // whose condition is true, or else the value of the last child. After an error, it returns undefined().
 func (r *decoder) evaluateSwitch(e *element) number {
 	if e.name == "ite" {
-		if !r.checkArity(e, 3, 3) { // a condition and two values
+		if !r.checkArity(e, exactly(3)) { // a condition and two values
 			return undefined()
 		}
 		// Rewrite it as a switch with one case.
 		onlyCase := &element{name: "case", children: e.children[:2]}
 		e = &element{children: []*element{onlyCase, e.children[2]}}
 	}
-	if !r.checkArity(e, 1, unlimited) { // any number of cases, and the default value
+	if !r.checkArity(e, orMore(1)) { // any number of cases, and the default value
 		return undefined()
 	}
 	last := len(e.children) - 1
@@ -148,49 +173,50 @@ func (r *decoder) evaluateSwitch(e *element) number {
 			r.unexpected(c, []string{"case"})
 			return undefined()
 		}
-		if !r.checkArity(c, 2, 2) { // a condition and a value
+		if !r.checkArity(c, exactly(2)) { // a condition and a value
 			return undefined()
 		}
 		condition := r.evaluate(c.children[0])
 		if condition.isUndefined() {
 			return condition
 		}
-		if condition.v != 0 {
+		if condition.value != 0 {
 			return r.evaluate(c.children[1])
 		}
 	}
 	return r.evaluate(e.children[last])
 }
 
-// histogram evaluates a <histogram>, which has a lower bound followed by bins that each have an upper
+// evaluateHistogram evaluates a <histogram>, which has a lower bound followed by bins that each have an upper
 // bound and a value. It returns the mean of the values, weighted by the widths of the bins. If the bins are
 // malformed or out of order, it reports an error and returns undefined().
-func (r *decoder) histogram(e *element) number {
-	if !r.checkArity(e, 2, unlimited) {
+func (r *decoder) evaluateHistogram(e *element) number {
+	if !r.checkArity(e, orMore(2)) {
 		return undefined()
 	}
 	r.noteDeviate(e)
 	lowest := r.evaluate(e.children[0])
-	from := lowest.v // the lower bound of the current bin
+	from := lowest.value // the lower bound of the current bin
 	area := 0.0
 	for _, bin := range e.children[1:] {
 		if bin.name != "bin" {
 			r.unexpected(bin, []string{"bin"})
 			return undefined()
 		}
-		x := r.arguments(bin, 2, 2) // the upper bound and the value
-		if x == nil || lowest.isUndefined() {
+		args := r.evaluateArguments(bin, exactly(2))
+		if args == nil || lowest.isUndefined() {
 			return undefined()
 		}
-		if x[0].v <= from {
-			r.errorf("E108", bin.pos, "The upper bound of this bin must be more than %v, but it is %v.", from, x[0].v).
+		to, height := args[0].value, args[1].value
+		if to <= from {
+			r.errorf("E108", bin.pos, "The upper bound of this bin must be more than %v, but it is %v.", from, to).
 				Help = "List the bins in increasing order."
 			return undefined()
 		}
-		area += (x[0].v - from) * x[1].v
-		from = x[0].v
+		area += (to - from) * height
+		from = to
 	}
-	return newNumber(area / (from - lowest.v))
+	return newNumber(area / (from - lowest.value))
 }
 
 // noteOnce reports a note at e, unless a note with the same code has already been reported.
@@ -207,9 +233,9 @@ func (r *decoder) noteDeviate(e *element) {
 		fmt.Sprintf("Uncertainty is ignored: <%s> and other random deviates are replaced by their means.", e.name))
 }
 
-// boolean returns the "value" attribute of e as 1 for true or 0 for false. It reports any other value,
+// evaluateBool returns the "value" attribute of e as 1 for true or 0 for false. It reports any other value,
 // and returns undefined().
-func (r *decoder) boolean(e *element) number {
+func (r *decoder) evaluateBool(e *element) number {
 	text, _ := e.attr("value")
 	switch text {
 	case "true", "1":
@@ -221,10 +247,10 @@ func (r *decoder) boolean(e *element) number {
 	return undefined()
 }
 
-// arguments evaluates the children of e. least and most are the bounds on their number. It returns nil if the number
-// is wrong, which it reports as an error, or if any child is undefined.
-func (r *decoder) arguments(e *element, least, most int) []number {
-	if !r.checkArity(e, least, most) {
+// evaluateArguments evaluates the children of e. It returns nil if their number is not as wanted, which it reports as
+// an error, or if any child is undefined.
+func (r *decoder) evaluateArguments(e *element, want arity) []number {
+	if !r.checkArity(e, want) {
 		return nil
 	}
 	x := make([]number, len(e.children))
@@ -237,30 +263,50 @@ func (r *decoder) arguments(e *element, least, most int) []number {
 	return x
 }
 
-// unlimited is the maximum number of arguments for an operation that takes any number.
+// An arity is the range of the number of arguments that an operation or a connective takes.
+type arity struct {
+	least int
+	most  int // can be unlimited
+}
+
+// unlimited is the value of arity.most if there is no maximum.
 const unlimited = -1
 
-// checkArity reports whether the number of children of e is within the bounds least and most. If not, it reports an
-// error. The upper bound can be the constant unlimited.
-func (r *decoder) checkArity(e *element, least, most int) bool {
-	n := len(e.children)
-	want := fmt.Sprintf("%d to %d", least, most)
-	switch {
-	case n >= least && (n <= most || most == unlimited):
-		return true
-	case most == unlimited:
-		want = fmt.Sprintf("at least %d", least)
-	case least == most:
-		want = strconv.Itoa(least)
+// exactly returns the arity of n arguments.
+func exactly(n int) arity { return arity{least: n, most: n} }
+
+// orMore returns the arity of at least n arguments.
+func orMore(n int) arity { return arity{least: n, most: unlimited} }
+
+// allows reports whether n is a valid number of arguments.
+func (a arity) allows(n int) bool { return n >= a.least && (n <= a.most || a.most == unlimited) }
+
+// describe returns the arity for a message, as in "2", "2 to 3" or "at least 2".
+func (a arity) describe() string {
+	switch a.most {
+	case unlimited:
+		return fmt.Sprintf("at least %d", a.least)
+	case a.least:
+		return strconv.Itoa(a.least)
 	}
-	r.errorf("E107", e.pos, "<%s> has the wrong number of arguments: it needs %s, but has %d.", e.name, want, n)
+	return fmt.Sprintf("%d to %d", a.least, a.most)
+}
+
+// checkArity reports whether e has the wanted number of children. If not, it reports an error.
+func (r *decoder) checkArity(e *element, want arity) bool {
+	n := len(e.children)
+	if want.allows(n) {
+		return true
+	}
+	r.errorf("E107", e.pos, "<%s> has the wrong number of arguments: it needs %s, but has %d.",
+		e.name, want.describe(), n)
 	return false
 }
 
 // An operation is an operator or built-in function in an expression.
 type operation struct {
-	least, most int // the number of arguments; most can be unlimited
-	apply       func(x []number) number
+	arity
+	apply func(x []number) number
 }
 
 // operations maps element names to operations. To support another one, add an entry here.
@@ -281,21 +327,21 @@ var operations = map[string]operation{
 	"sqrt":  unary(math.Sqrt),
 	"ceil":  unary(math.Ceil),
 	"floor": unary(math.Floor),
-	"exp":   {least: 1, most: 1, apply: func(x []number) number { return exp(x[0].v) }},
+	"exp":   {arity: exactly(1), apply: func(x []number) number { return exp(x[0].value) }},
 	"mod":   binary(math.Mod),
 	"pow":   binary(math.Pow),
-	"pi":    {least: 0, most: 0, apply: func([]number) number { return newNumber(math.Pi) }},
-	"add":   {least: 1, most: unlimited, apply: func(x []number) number { return newNumber(sum(x)) }},
-	"mean":  {least: 1, most: unlimited, apply: mean},
-	"sub":   {least: 2, most: unlimited, apply: fold(subtract)},
-	"mul":   {least: 1, most: unlimited, apply: fold(number.times)},
-	"div":   {least: 2, most: unlimited, apply: fold(func(x, y number) number { return newNumber(x.v / y.v) })},
-	"min":   {least: 1, most: unlimited, apply: func(x []number) number { return slices.MinFunc(x, compareNumbers) }},
-	"max":   {least: 1, most: unlimited, apply: func(x []number) number { return slices.MaxFunc(x, compareNumbers) }},
+	"pi":    {arity: exactly(0), apply: func([]number) number { return newNumber(math.Pi) }},
+	"add":   {arity: orMore(1), apply: func(x []number) number { return newNumber(sum(x)) }},
+	"mean":  {arity: orMore(1), apply: mean},
+	"sub":   {arity: orMore(2), apply: fold(subtract)},
+	"mul":   {arity: orMore(1), apply: fold(number.times)},
+	"div":   {arity: orMore(2), apply: fold(func(x, y number) number { return newNumber(x.value / y.value) })},
+	"min":   {arity: orMore(1), apply: func(x []number) number { return slices.MinFunc(x, compareNumbers) }},
+	"max":   {arity: orMore(1), apply: func(x []number) number { return slices.MaxFunc(x, compareNumbers) }},
 
-	"not": {least: 1, most: 1, apply: func(x []number) number { return fromBool(x[0].v == 0) }},
-	"and": {least: 1, most: unlimited, apply: allTrue},
-	"or":  {least: 1, most: unlimited, apply: anyTrue},
+	"not": {arity: exactly(1), apply: func(x []number) number { return fromBool(x[0].value == 0) }},
+	"and": {arity: orMore(1), apply: allTrue},
+	"or":  {arity: orMore(1), apply: anyTrue},
 	"eq":  comparison(func(x, y float64) bool { return x == y }),
 	"df":  comparison(func(x, y float64) bool { return x != y }),
 	"lt":  comparison(func(x, y float64) bool { return x < y }),
@@ -303,17 +349,17 @@ var operations = map[string]operation{
 	"leq": comparison(func(x, y float64) bool { return x <= y }),
 	"geq": comparison(func(x, y float64) bool { return x >= y }),
 
-	"exponential":   {least: 2, most: 2, apply: exponential},
-	"GLM":           {least: 4, most: 4, apply: glm},
-	"Weibull":       {least: 4, most: 4, apply: weibull},
-	"periodic-test": {least: 4, most: 5, apply: periodicTest},
+	"exponential":   {arity: exactly(2), apply: exponential},
+	"GLM":           {arity: exactly(4), apply: glm},
+	"Weibull":       {arity: exactly(4), apply: weibull},
+	"periodic-test": {arity: arity{least: 4, most: 5}, apply: periodicTest},
 
 	// A random deviate (a random variable with the named distribution) evaluates to its mean.
 	"uniform-deviate":   binary(func(low, high float64) float64 { return low/2 + high/2 }),
-	"normal-deviate":    {least: 2, most: 2, apply: func(x []number) number { return x[0] }},
-	"lognormal-deviate": {least: 2, most: 3, apply: lognormalMean},
+	"normal-deviate":    {arity: exactly(2), apply: func(x []number) number { return x[0] }},
+	"lognormal-deviate": {arity: arity{least: 2, most: 3}, apply: lognormalMean},
 	"gamma-deviate":     binary(func(shape, scale float64) float64 { return shape * scale }),
-	"beta-deviate":      {least: 2, most: 2, apply: betaMean},
+	"beta-deviate":      {arity: exactly(2), apply: betaMean},
 }
 
 // mean returns the arithmetic mean of x.
@@ -323,20 +369,20 @@ func mean(x []number) number {
 
 // subtract returns x - y. If x is 1, it uses the stored complement of y, which is more precise.
 func subtract(x, y number) number {
-	if x.v == 1 {
+	if x.value == 1 {
 		return y.complement()
 	}
-	return newNumber(x.v - y.v)
+	return newNumber(x.value - y.value)
 }
 
 // allTrue returns 1 if no element of x is zero, and 0 otherwise.
 func allTrue(x []number) number {
-	return fromBool(!slices.ContainsFunc(x, func(y number) bool { return y.v == 0 }))
+	return fromBool(!slices.ContainsFunc(x, func(y number) bool { return y.value == 0 }))
 }
 
 // anyTrue returns 1 if some element of x is not zero, and 0 otherwise.
 func anyTrue(x []number) number {
-	return fromBool(slices.ContainsFunc(x, func(y number) bool { return y.v != 0 }))
+	return fromBool(slices.ContainsFunc(x, func(y number) bool { return y.value != 0 }))
 }
 
 // lognormalMean returns the mean of a lognormal distribution. Three arguments are the mean, the error
@@ -345,34 +391,34 @@ func lognormalMean(x []number) number {
 	if len(x) == 3 {
 		return x[0]
 	}
-	mu, sigma := x[0].v, x[1].v
+	mu, sigma := x[0].value, x[1].value
 	return newNumber(math.Exp(mu + sigma*sigma/2))
 }
 
 // betaMean returns the mean of a beta distribution, whose two shape parameters are the arguments. It is
 // undefined unless both are positive.
 func betaMean(x []number) number {
-	alpha, beta := x[0].v, x[1].v
+	alpha, beta := x[0].value, x[1].value
 	if alpha <= 0 || beta <= 0 {
 		return undefined()
 	}
 	total := alpha + beta
-	return number{v: alpha / total, c: beta / total}
+	return number{value: alpha / total, oneMinus: beta / total}
 }
 
 // unary returns the operation that applies f to its one argument.
 func unary(f func(float64) float64) operation {
-	return operation{least: 1, most: 1, apply: func(x []number) number { return newNumber(f(x[0].v)) }}
+	return operation{arity: exactly(1), apply: func(x []number) number { return newNumber(f(x[0].value)) }}
 }
 
 // binary returns the operation that applies f to its two arguments.
 func binary(f func(x, y float64) float64) operation {
-	return operation{least: 2, most: 2, apply: func(x []number) number { return newNumber(f(x[0].v, x[1].v)) }}
+	return operation{arity: exactly(2), apply: func(x []number) number { return newNumber(f(x[0].value, x[1].value)) }}
 }
 
 // comparison returns the operation that compares its two arguments with f, and gives 1 for true or 0 for false.
 func comparison(f func(x, y float64) bool) operation {
-	return operation{least: 2, most: 2, apply: func(x []number) number { return fromBool(f(x[0].v, x[1].v)) }}
+	return operation{arity: exactly(2), apply: func(x []number) number { return fromBool(f(x[0].value, x[1].value)) }}
 }
 
 // fold returns a function that combines one or more numbers with f, from left to right.
@@ -390,21 +436,22 @@ func fold(f func(x, y number) number) func([]number) number {
 func sum(x []number) float64 {
 	total := 0.0
 	for _, y := range x {
-		total += y.v
+		total += y.value
 	}
 	return total
 }
 
 // compareNumbers orders numbers by increasing value.
-func compareNumbers(x, y number) int { return cmp.Compare(x.v, y.v) }
+func compareNumbers(x, y number) int { return cmp.Compare(x.value, y.value) }
 
 // exponential returns 1 - exp(-lambda t), the probability of failure by the time t at the constant rate
 // lambda. The arguments are lambda and t. The result is undefined if either is negative.
 func exponential(x []number) number {
-	if x[0].v < 0 || x[1].v < 0 {
+	lambda, t := x[0].value, x[1].value
+	if lambda < 0 || t < 0 {
 		return undefined()
 	}
-	return exp(-x[0].v * x[1].v).complement()
+	return exp(-lambda * t).complement()
 }
 
 // glm evaluates the standard's GLM function. It returns the unavailability at the time t of a component
@@ -417,8 +464,8 @@ func exponential(x []number) number {
 // argument is negative or gamma is above 1.
 func glm(x []number) number {
 	gamma := x[0]
-	lambda, mu, t := x[1].v, x[2].v, x[3].v
-	if gamma.v < 0 || gamma.v > 1 || lambda < 0 || mu < 0 || t < 0 {
+	lambda, mu, t := x[1].value, x[2].value, x[3].value
+	if gamma.value < 0 || gamma.value > 1 || lambda < 0 || mu < 0 || t < 0 {
 		return undefined()
 	}
 	rate := lambda + mu
@@ -428,8 +475,8 @@ func glm(x []number) number {
 	decay := exp(-rate * t)
 	// The initial state has the weight exp(-rate t), and the steady state has the rest.
 	return number{
-		v: gamma.v*decay.v + lambda/rate*decay.c,
-		c: gamma.c*decay.v + mu/rate*decay.c,
+		value:    gamma.value*decay.value + lambda/rate*decay.oneMinus,
+		oneMinus: gamma.oneMinus*decay.value + mu/rate*decay.oneMinus,
 	}
 }
 
@@ -437,7 +484,7 @@ func glm(x []number) number {
 // 1 - exp(-((t-t0)/alpha)^beta), or 0 before t0. The arguments are the scale alpha, the shape beta, t0 and
 // t. The result is undefined if an argument is negative, or if alpha or beta is 0.
 func weibull(x []number) number {
-	alpha, beta, t0, t := x[0].v, x[1].v, x[2].v, x[3].v
+	alpha, beta, t0, t := x[0].value, x[1].value, x[2].value, x[3].value
 	if alpha <= 0 || beta <= 0 || t0 < 0 || t < 0 {
 		return undefined()
 	}
@@ -450,9 +497,11 @@ func weibull(x []number) number {
 // The arguments are lambda, optionally mu, then tau, theta and t. The result is undefined if an argument
 // is negative or tau is 0.
 func periodicTest(x []number) number {
-	n := len(x)
-	lambda, tau, theta, t := x[0].v, x[n-3].v, x[n-2].v, x[n-1].v
-	if slices.ContainsFunc(x, func(y number) bool { return y.v < 0 }) || tau == 0 {
+	hasRepairRate := len(x) == 5
+	lambda := x[0].value
+	times := x[len(x)-3:]
+	tau, theta, t := times[0].value, times[1].value, times[2].value
+	if slices.ContainsFunc(x, func(y number) bool { return y.value < 0 }) || tau == 0 {
 		return undefined()
 	}
 	if t <= theta {
@@ -460,18 +509,18 @@ func periodicTest(x []number) number {
 	}
 	tests := math.Ceil((t - theta) / tau) // the number of tests before t
 	since := t - theta - (tests-1)*tau    // the time since the last test
-	if n == 4 {                           // repairs are instant
+	if !hasRepairRate {
 		return exp(-lambda * since).complement()
 	}
-	mu := x[1].v
+	mu := x[1].value
 	repair := inRepair(lambda, mu, tau, theta, tests)
 	survives := exp(-lambda * since)
 	up := repairedAndUp(lambda, mu, since)
 	// Just after the last test, the component was either working or in repair. In the first case it is down
 	// if it has failed since. In the second case it is down unless it has been repaired and is still up.
 	return number{
-		v: (1-repair)*survives.c + repair*(1-up),
-		c: (1-repair)*survives.v + repair*up,
+		value:    (1-repair)*survives.oneMinus + repair*(1-up),
+		oneMinus: (1-repair)*survives.value + repair*up,
 	}
 }
 

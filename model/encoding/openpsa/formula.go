@@ -23,10 +23,12 @@ var (
 	always = formula{op: "constant", name: "true"}
 )
 
-// key returns a string that identifies a gate, a basic event or a constant. It returns "" for any other
-// formula.
+// isCompound reports whether f has a connective and arguments. Otherwise it is a gate, a basic event or a constant.
+func (f formula) isCompound() bool { return f.name == "" }
+
+// key returns a string that identifies a gate, a basic event or a constant. It returns "" for a compound formula.
 func (f formula) key() string {
-	if f.name == "" {
+	if f.isCompound() {
 		return ""
 	}
 	return f.op + " " + f.name
@@ -70,8 +72,7 @@ func distinct(args []formula) []formula {
 	seen := map[string]bool{}
 	kept := make([]formula, 0, len(args))
 	for _, f := range args {
-		isCompound := f.name == ""
-		if isCompound || !seen[f.key()] {
+		if f.isCompound() || !seen[f.key()] {
 			seen[f.key()] = true
 			kept = append(kept, f)
 		}

@@ -11,6 +11,9 @@ import (
 // This file converts the events and gates of a fault tree to the nodes of a system. A fault tree describes failure,
 // and a system describes success. So the node of an event or formula is up while that event or formula is false.
 
+// noTitle is the title of an event that the files do not define, such as a common cause.
+const noTitle = ""
+
 // define processes one definition of the file. For a parameter, it stores the value of its expression in d.value. For
 // a gate, a basic or house event, or a common cause group, it adds the components and nodes to the system. The
 // definitions that d uses must have been defined first.
@@ -35,7 +38,7 @@ func (r *decoder) define(d *definition) {
 
 // defineNode adds n to the system as the node of the event d, with the name, title and position of d.
 func (r *decoder) defineNode(d *definition, n model.Node) {
-	n.Name = d.unique // its name, made unique in the system
+	n.Name = d.uniqueName
 	n.Title = d.title
 	n.Pos = d.pos
 	d.node = r.addNode(n)
@@ -64,8 +67,7 @@ func (r *decoder) defineBasicEvent(d *definition) {
 	}
 	q := r.evaluate(e)
 	if r.checkProbability(d.pos, q, "value of basic event "+quoted(d.name)) && d.used {
-		// The component is down (Q) with the event's probability q.v, and up (P) with the complement q.c.
-		d.node = r.addLeaf(model.NewStaticPart(d.unique, model.Prob{P: q.c, Q: q.v}), d.title, d.pos)
+		d.node = r.addLeaf(model.NewStaticPart(d.uniqueName, q.asUnavailability()), d.title, d.pos)
 	}
 }
 
@@ -82,11 +84,16 @@ func (r *decoder) defineHouseEvent(d *definition) {
 			r.unexpected(e, []string{"constant"})
 			return
 		}
-		value = r.boolean(e).v == 1 // boolean returns 1 for true
+		value = r.isTrue(e)
 	}
 	if d.used {
-		d.node = r.addHouseEvent(d.unique, d.title, d.pos, value)
+		d.node = r.addHouseEvent(d.uniqueName, d.title, d.pos, value)
 	}
+}
+
+// isTrue reports whether the "value" attribute of a <constant> is true. It reports an error if that is not a Boolean.
+func (r *decoder) isTrue(constant *element) bool {
+	return r.evaluateBool(constant) == fromBool(true)
 }
 
 // onlyChild returns the only element in the body of d. If there is not exactly one, it reports an error
@@ -94,7 +101,7 @@ func (r *decoder) defineHouseEvent(d *definition) {
 func (r *decoder) onlyChild(d *definition, want string) *element {
 	if len(d.body) != 1 {
 		r.errorf("E107", d.pos, "The %s %s must contain exactly one %s, but it has %d elements.",
-			d, quoted(d.name), want, len(d.body))
+			d.kind, quoted(d.name), want, len(d.body))
 		return nil
 	}
 	return d.body[0]
@@ -103,12 +110,12 @@ func (r *decoder) onlyChild(d *definition, want string) *element {
 // checkProbability reports whether q is between 0 and 1. If not, it reports an error, unless q is
 // undefined because of an earlier error. The argument what describes q in the message.
 func (r *decoder) checkProbability(pos model.Pos, q number, what string) bool {
-	if q.v >= 0 && q.v <= 1 {
+	if q.value >= 0 && q.value <= 1 {
 		return true
 	}
 	alreadyReported := q.isUndefined() && r.failed
 	if !alreadyReported {
-		r.errorf("E108", pos, "The %s must be a probability from 0 to 1, but it is %v.", what, q.v)
+		r.errorf("E108", pos, "The %s must be a probability from 0 to 1, but it is %v.", what, q.value)
 	}
 	return false
 }
@@ -133,7 +140,7 @@ func (r *decoder) constantNode(value bool, pos model.Pos) int {
 		if value {
 			name = "certain"
 		}
-		node = r.addHouseEvent(r.names.unique(name), "", pos, value)
+		node = r.addHouseEvent(r.names.unique(name), noTitle, pos, value)
 		r.constants[value] = node
 	}
 	return node
@@ -163,13 +170,13 @@ func (r *decoder) addNode(n model.Node) int {
 func (r *decoder) nodeIndex(e *element) int {
 	// Check whether e is a reference to an event, such as <gate name="g"/>.
 	if space, refers := references[e.name]; refers && space == events {
-		if d := r.refers[e]; d != nil { // the definition that e refers to
+		if d := r.targetOf[e]; d != nil {
 			return d.node
 		}
 		return 0 // the undefined name has already been reported
 	}
 	if e.name == "constant" {
-		return r.constantNode(r.boolean(e).v == 1, e.pos)
+		return r.constantNode(r.isTrue(e), e.pos)
 	}
 	n := r.formulaNode(e)
 	n.Pos = e.pos
@@ -184,12 +191,12 @@ func (r *decoder) formulaNode(e *element) model.Node {
 	if slices.Contains(simple, e.name) {
 		return series(r.nodeIndex(e)) // a series of one child is up while that child is up
 	}
-	c, known := connectives[e.name]
+	wantedArgs, known := connectives[e.name]
 	if !known {
 		r.unexpected(e, append(slices.Sorted(maps.Keys(connectives)), simple...))
 		return model.Node{}
 	}
-	if !r.checkArity(e, c.least, c.most) {
+	if !r.checkArity(e, wantedArgs) {
 		return model.Node{}
 	}
 	children := make([]int, len(e.children))
@@ -199,21 +206,18 @@ func (r *decoder) formulaNode(e *element) model.Node {
 	return r.connectiveNode(e, children)
 }
 
-// An arity is the number of arguments that a connective takes. The maximum can be unlimited.
-type arity struct{ least, most int }
-
-// connectives lists the Boolean connectives that connectiveNode supports.
+// connectives lists the Boolean connectives that connectiveNode supports, with their numbers of arguments.
 var connectives = map[string]arity{
-	"and":         {least: 1, most: unlimited},
-	"or":          {least: 1, most: unlimited},
-	"not":         {least: 1, most: 1},
-	"nand":        {least: 1, most: unlimited},
-	"nor":         {least: 1, most: unlimited},
-	"xor":         {least: 1, most: unlimited},
-	"iff":         {least: 2, most: 2},
-	"imply":       {least: 2, most: 2},
-	"atleast":     {least: 1, most: unlimited},
-	"cardinality": {least: 1, most: unlimited},
+	"and":         orMore(1),
+	"or":          orMore(1),
+	"not":         exactly(1),
+	"nand":        orMore(1),
+	"nor":         orMore(1),
+	"xor":         orMore(1),
+	"iff":         exactly(2),
+	"imply":       exactly(2),
+	"atleast":     orMore(1),
+	"cardinality": orMore(1),
 }
 
 // connectiveNode returns a node that is up while the connective e is false, given the nodes of its
@@ -272,7 +276,8 @@ func (r *decoder) parity(children []int) model.Node {
 		return series(children[0])
 	case 2:
 		bothUp := r.addNode(series(children...))
-		bothDown := r.addNode(not(r.addNode(atLeast(1, children...))))
+		someUp := r.addNode(atLeast(1, children...))
+		bothDown := r.addNode(not(someUp))
 		return atLeast(1, bothUp, bothDown)
 	case 3: // the default case would wrap the first child in a needless node
 		rest := r.addNode(r.parity(children[1:]))

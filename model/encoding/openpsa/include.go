@@ -46,19 +46,12 @@ func (r *decoder) expandIncludes(e *element, includers []string) {
 // xpointer(/opsa-mef/model-data/*). After an error, it returns nil.
 func (r *decoder) include(e *element, includers []string) []*element {
 	name, _ := e.attr("href")
-	// The only supported XPointer has the form "xpointer(/opsa-mef/" + path + "*)". Remove its prefix and suffix.
-	// That leaves a path such as "model-data/", or "" for the children of the root.
-	path, hasPointer := e.attr("xpointer")
-	if !hasPointer {
-		path = "xpointer(/opsa-mef/*)"
-	}
-	path, hasPrefix := strings.CutPrefix(path, "xpointer(/opsa-mef/")
-	path, hasSuffix := strings.CutSuffix(path, "*)")
+	path, isSupported := pointerPath(e)
 	switch {
 	case name == "":
 		r.errorf("E103", e.pos, "<include> needs an `href` attribute.")
 		return nil
-	case !hasPrefix || !hasSuffix:
+	case !isSupported:
 		r.errorf("E111", e.pos, "This form of `xpointer` is not supported.").
 			Help = "Remove it, or write it like `xpointer(/opsa-mef/model-data/*)`."
 		return nil
@@ -83,6 +76,19 @@ func (r *decoder) include(e *element, includers []string) []*element {
 		return nil
 	}
 	return selectPath(root, path)
+}
+
+// pointerPath returns the path in the "xpointer" attribute of an <include>. For "xpointer(/opsa-mef/model-data/*)",
+// that is "model-data/". Without the attribute, it is "", which selects the children of the root. The boolean is false
+// if the attribute has any other form.
+func pointerPath(include *element) (string, bool) {
+	pointer, given := include.attr("xpointer")
+	if !given {
+		return "", true
+	}
+	path, hasPrefix := strings.CutPrefix(pointer, "xpointer(/opsa-mef/")
+	path, hasSuffix := strings.CutSuffix(path, "*)")
+	return path, hasPrefix && hasSuffix
 }
 
 // selectPath returns the contents of the elements at a path below root, such as "model-data/". For the empty path, it

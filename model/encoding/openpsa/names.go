@@ -112,7 +112,7 @@ type definition struct {
 	name   string
 	pos    model.Pos
 	title  string
-	in     *container // the scope in which it is defined
+	scope  *container // the scope in which it is defined
 	public bool
 	body   []*element
 	uses   []use       // the references in body
@@ -123,9 +123,9 @@ type definition struct {
 	members []*definition // for a group: its basic events
 	causes  []int         // for a member of a group: the indexes of the nodes for the causes of its failure
 
-	unique string // for an event: its unique name in the resulting model.System
-	value  number // for a parameter: its value
-	node   int    // for an event that is used: the index of its node
+	uniqueName string // for an event: its unique name in the resulting model.System
+	value      number // for a parameter: its value
+	node       int    // for an event that is used: the index of its node
 }
 
 // A use is a reference from one definition to another.
@@ -163,7 +163,7 @@ func (c *container) findPath(k key) *definition {
 // name is taken.
 func (r *decoder) declare(d *definition) {
 	k := key{space: d.namespace(), name: d.name}
-	first := d.in.members[k]
+	first := d.scope.members[k]
 	if first == nil && d.public {
 		first = r.public[k]
 	}
@@ -172,7 +172,7 @@ func (r *decoder) declare(d *definition) {
 			d.kind, quoted(d.name), first.kind).Help = "Rename one of the two."
 		return
 	}
-	d.in.members[k] = d
+	d.scope.members[k] = d
 	if d.public {
 		r.public[k] = d
 	}
@@ -219,7 +219,7 @@ func (r *decoder) resolveReferences(d *definition, e *element) {
 	r.checkUnit(e)
 	k := key{space: space, name: name}
 	want := strings.ReplaceAll(e.name, "-", " ") // the expected kind, spelled as kind.String does
-	target := r.find(d.in, k)
+	target := r.find(d.scope, k)
 	if target == nil {
 		if !r.missing[k] { // report each undefined name only once
 			r.missing[k] = true
@@ -232,20 +232,21 @@ func (r *decoder) resolveReferences(d *definition, e *element) {
 	if typed, ok := e.attr("type"); ok && want == "event" {
 		want = strings.ReplaceAll(typed, "-", " ")
 	}
-	if want != "event" && want != target.String() {
-		r.conflict("E104", e.pos, target.pos, "defined here", "%s is a %s, not a %s.", quoted(name), target, want).
-			Help = fmt.Sprintf("Refer to it with <%s>.", strings.ReplaceAll(target.String(), " ", "-"))
+	actual := target.kind.String()
+	if want != "event" && want != actual {
+		r.conflict("E104", e.pos, target.pos, "defined here", "%s is a %s, not a %s.", quoted(name), actual, want).
+			Help = fmt.Sprintf("Refer to it with <%s>.", strings.ReplaceAll(actual, " ", "-"))
 		return
 	}
-	r.refers[e] = target
+	r.targetOf[e] = target
 	d.uses = append(d.uses, use{reference: e, target: target})
 }
 
 // suggestName returns a "Did you mean" help for an undefined name. It returns "" if no defined name is
 // close, or if many errors have already been reported.
 func (r *decoder) suggestName(k key) string {
-	const maxSearches = 20                  // each search looks at every name
-	if r.shown[model.Error] > maxSearches { // the number of errors so far
+	const maxSearches = 20 // each search looks at every name
+	if r.count[model.Error] > maxSearches {
 		return ""
 	}
 	var names []string
@@ -296,8 +297,9 @@ func (r *decoder) reportCycle(path []*definition, k int) {
 		}
 		names = append(names, quoted(d.name))
 	}
-	r.conflict("E106", u.reference.pos, u.target.pos, "defined here", "The %s %s depends on itself: %s -> %s.",
-		u.target, quoted(u.target.name), strings.Join(names, " -> "), quoted(u.target.name)).
+	cycle := strings.Join(names, " -> ") + " -> " + quoted(u.target.name)
+	r.conflict("E106", u.reference.pos, u.target.pos, "defined here", "The %s %s depends on itself: %s.",
+		u.target.kind, quoted(u.target.name), cycle).
 		Help = "Remove a reference to break the cycle."
 }
 
@@ -305,39 +307,62 @@ func (r *decoder) reportCycle(path []*definition, k int) {
 // depth first, without recursion. If child k of the last vertex on the current path is already on that
 // path, it calls cycle(path, k) and ignores that edge.
 func postorder[T comparable](roots []T, children func(T) []T, cycle func(path []T, k int)) []T {
-	const finished = -1
-	var sorted, path []T
-	var pathChildren [][]T // the children of each vertex on the path
-	next := map[T]int{}    // the index of the next child to visit for each vertex, or finished
-	enter := func(v T) {
-		if _, seen := next[v]; !seen {
-			next[v] = 0
-			path = append(path, v)
-			pathChildren = append(pathChildren, children(v))
-		}
-	}
+	s := depthFirstSearch[T]{children: children, onPath: map[T]bool{}, seen: map[T]bool{}}
 	for _, root := range roots {
-		enter(root)
-		for len(path) > 0 {
-			last := len(path) - 1
-			v := path[last]
-			k := next[v]
-			if k == len(pathChildren[last]) {
-				next[v] = finished
-				sorted = append(sorted, v)
-				path = path[:last]
-				pathChildren = pathChildren[:last]
+		s.enter(root)
+		for len(s.path) > 0 {
+			top := &s.frames[len(s.frames)-1]
+			k := top.next
+			if k == len(top.children) {
+				s.leave()
 				continue
 			}
-			next[v]++
-			child := pathChildren[last][k]
-			if state, seen := next[child]; seen && state != finished {
-				cycle(path, k)
+			top.next++
+			child := top.children[k]
+			if s.onPath[child] {
+				cycle(s.path, k)
 			}
-			enter(child)
+			s.enter(child)
 		}
 	}
-	return sorted
+	return s.finished
+}
+
+// A depthFirstSearch holds the state of one call to postorder.
+type depthFirstSearch[T comparable] struct {
+	children func(T) []T
+	path     []T              // the vertices from the current root to the current vertex
+	frames   []searchFrame[T] // one for each vertex in path
+	onPath   map[T]bool
+	seen     map[T]bool // the vertices that have been entered
+	finished []T        // the vertices that have been left, in that order
+}
+
+// A searchFrame holds the children of a vertex, and the index of the next one to visit.
+type searchFrame[T any] struct {
+	children []T
+	next     int
+}
+
+// enter appends v to the path, unless v has been entered before.
+func (s *depthFirstSearch[T]) enter(v T) {
+	if s.seen[v] {
+		return
+	}
+	s.seen[v] = true
+	s.onPath[v] = true
+	s.path = append(s.path, v)
+	s.frames = append(s.frames, searchFrame[T]{children: s.children(v)})
+}
+
+// leave moves the last vertex of the path to s.finished.
+func (s *depthFirstSearch[T]) leave() {
+	last := len(s.path) - 1
+	v := s.path[last]
+	delete(s.onPath, v)
+	s.finished = append(s.finished, v)
+	s.path = s.path[:last]
+	s.frames = s.frames[:last]
 }
 
 // A nameSet holds the names in use. The value for a name is the highest number that has been appended to it, such as

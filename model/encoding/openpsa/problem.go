@@ -12,10 +12,10 @@ const maxProblems = 100
 
 // problems collects the diagnostics of one call to Decode.
 type problems struct {
-	list      []model.Diagnostic
-	shown     [model.Note + 1]int // by severity: the number reported, even if they were over the limit and not shown
-	failed    bool                // an error has been reported
-	discarded model.Diagnostic    // holds a diagnostic that is over the limit, and so is not in list
+	diagnostics []model.Diagnostic
+	count       [model.Note + 1]int // by severity: the number of diagnostics, including those over the limit
+	failed      bool                // an error has been reported
+	discarded   model.Diagnostic    // holds a diagnostic that is over the limit, and so is not in list
 }
 
 // report adds a diagnostic, unless maxProblems is exceeded. The last diagnostic within that limit is
@@ -23,12 +23,12 @@ type problems struct {
 // can set more fields, until the next call.
 func (p *problems) report(d model.Diagnostic) *model.Diagnostic {
 	p.failed = p.failed || d.Severity == model.Error
-	p.shown[d.Severity]++
+	p.count[d.Severity]++
 	switch {
-	case p.shown[d.Severity] > maxProblems:
+	case p.count[d.Severity] > maxProblems:
 		p.discarded = d
 		return &p.discarded
-	case p.shown[d.Severity] == maxProblems:
+	case p.count[d.Severity] == maxProblems:
 		d = model.Diagnostic{
 			Severity: d.Severity,
 			Code:     d.Code,
@@ -36,12 +36,12 @@ func (p *problems) report(d model.Diagnostic) *model.Diagnostic {
 			Summary:  "There is another problem here. Any further problems are not shown.",
 		}
 	}
-	p.list = append(p.list, d)
-	return &p.list[len(p.list)-1]
+	p.diagnostics = append(p.diagnostics, d)
+	return &p.diagnostics[len(p.diagnostics)-1]
 }
 
 // full reports whether the limit on errors has been reached, so that further errors need no detailed help.
-func (p *problems) full() bool { return p.shown[model.Error] >= maxProblems }
+func (p *problems) full() bool { return p.count[model.Error] >= maxProblems }
 
 // errorf reports an error with a formatted message, and returns it so that the caller can add help.
 func (p *problems) errorf(code string, at model.Pos, format string, args ...any) *model.Diagnostic {

@@ -119,18 +119,13 @@ var westernDeclaration = regexp.MustCompile(`(?i)^<\?xml [^>]*encoding=.(iso-885
 // an error, but parsing continues.
 func (r *decoder) parse(f File) *element {
 	text := f.Data
-	if westernDeclaration.Match(text[:min(len(text), 100)]) { // a declaration is at the very start
+	const maxDeclaration = 100 // bytes; a declaration is at the very start of the file
+	if westernDeclaration.Match(text[:min(len(text), maxDeclaration)]) {
 		text = textfile.FromWindows(text)
 	}
 	at := cursor{file: f.Name, text: text, line: 1, column: 1}
 	tokens := xml.NewDecoder(bytes.NewReader(text))
-	// The text is already UTF-8, so a supported encoding in the declaration needs no further conversion.
-	tokens.CharsetReader = func(name string, in io.Reader) (io.Reader, error) {
-		if slices.Contains(convertedEncodings, strings.ToLower(name)) {
-			return in, nil
-		}
-		return nil, errors.New("save the file as UTF-8")
-	}
+	tokens.CharsetReader = acceptConverted
 	outside := &element{}       // a placeholder for the parent of the root
 	open := []*element{outside} // the elements whose end tags have not been read
 	for {
@@ -163,17 +158,12 @@ func (r *decoder) parse(f File) *element {
 			if text == "" {
 				continue
 			}
-			switch {
-			case within == outside:
+			if within == outside {
 				r.errorf("E101", pos, "There is text outside <opsa-mef>: %s.", quoted(text)).
 					Help = "Remove the text, or make it an XML comment."
 				return nil
-			case within.name != "label" && within.name != "attribute":
-				r.errorf("E102", pos, "<%s> cannot contain text, but it contains %s.", within.name, quoted(text)).
-					Help = "Remove the text, or move it into a <label>."
-			case len(within.text) < maxLabel:
-				within.text = strings.TrimSpace(within.text + " " + text)
 			}
+			r.addText(within, text, pos)
 		case xml.Directive:
 			if bytes.ContainsRune(t, '[') { // a DOCTYPE has its declarations in brackets
 				r.errorf("E101", pos, "Declarations in a DOCTYPE are not supported.").
@@ -181,6 +171,28 @@ func (r *decoder) parse(f File) *element {
 				return nil
 			}
 		}
+	}
+}
+
+// acceptConverted is the CharsetReader of the XML decoder. The text is already UTF-8, so an encoding in
+// convertedEncodings needs no further conversion. Any other encoding is an error.
+func acceptConverted(encoding string, in io.Reader) (io.Reader, error) {
+	if slices.Contains(convertedEncodings, strings.ToLower(encoding)) {
+		return in, nil
+	}
+	return nil, errors.New("save the file as UTF-8")
+}
+
+// addText appends text to the element e, unless e already has maxLabel bytes. It reports an error if e is neither a
+// <label> nor an <attribute>.
+func (r *decoder) addText(e *element, text string, pos model.Pos) {
+	if e.name != "label" && e.name != "attribute" {
+		r.errorf("E102", pos, "<%s> cannot contain text, but it contains %s.", e.name, quoted(text)).
+			Help = "Remove the text, or move it into a <label>."
+		return
+	}
+	if len(e.text) < maxLabel {
+		e.text = strings.TrimSpace(e.text + " " + text)
 	}
 }
 
@@ -200,10 +212,10 @@ func describeXMLError(err error) string {
 // The slice named open lists the ancestors of e, starting with the placeholder above the root. If e is not acceptable,
 // checkElement reports an error and returns false.
 func (r *decoder) checkElement(e *element, open []*element) bool {
-	r.budget-- // the number of elements that may still be read
+	r.elementsLeft--
 	isRoot := len(open) == 1
 	switch {
-	case r.budget < 0:
+	case r.elementsLeft < 0:
 		r.errorf("E101", e.pos, "The files are too large: they have more than %d elements.", maxElements)
 		return false
 	case len(open) > maxDepth:
