@@ -51,13 +51,13 @@ type Row struct {
 // A table holds the state of one call to Read.
 type table struct {
 	model.Problems
-	name    string
-	text    []byte
-	factor  int // multiplies maxBytes and maxRows
-	in      *csv.Reader
-	line    int              // the last line for which a position was calculated, from 1
-	start   int              // the byte offset of that line
-	columns map[string][]int // the indexes of the cells for each Column.Name; a header can repeat a name
+	name       string
+	text       []byte
+	sizeFactor int // multiplies maxBytes and maxRows
+	reader     *csv.Reader
+	line       int              // the last line for which a position was calculated, from 1
+	lineStart  int              // the byte offset of that line
+	columns    map[string][]int // the indexes of the cells for each Column.Name; a header can repeat a name
 }
 
 // Read calls row for each data row of a table, and returns the problems that it finds. The name of the
@@ -66,7 +66,8 @@ type table struct {
 // It skips empty rows, horizontal rules, repeated headers, lines that start with #, and any title above
 // the header. Column names are compared without regard to case, accents, spaces and punctuation.
 func Read(name string, text []byte, columns []Column, row func(*Row)) []model.Diagnostic {
-	return read(name, text, columns, 1, row) // 1 leaves the size limits as they are
+	const sizeFactor = 1 // leaves the size limits as they are
+	return read(name, text, columns, sizeFactor, row)
 }
 
 // ReadLong is like Read, but allows a much longer table, such as a time series.
@@ -84,7 +85,7 @@ func HasHeader(text []byte, columns []Column) bool {
 
 // read implements Read, with its limits on bytes and rows multiplied by factor.
 func read(name string, text []byte, columns []Column, factor int, row func(*Row)) []model.Diagnostic {
-	t := &table{name: name, text: text, factor: factor, line: 1}
+	t := &table{name: name, text: text, sizeFactor: factor, line: 1}
 	if !t.checkText() {
 		return t.Diagnostics
 	}
@@ -97,10 +98,16 @@ func read(name string, text []byte, columns []Column, factor int, row func(*Row)
 			return t.Diagnostics
 		}
 	}
-	t.in = t.newReader(comma)
+	t.reader = t.newReader(comma)
 	t.readRows(columns, titleRows, row)
 	return t.Diagnostics
 }
+
+// These are the first bytes of an .xlsx workbook, which is a ZIP archive, and of an .xls workbook.
+const (
+	xlsxSignature = "PK\x03\x04"
+	xlsSignature  = "\xd0\xcf\x11\xe0"
+)
 
 // checkText reports whether the file is UTF-8 text that could be a table and is within the size limit. If not, it
 // records an error. A spreadsheet workbook, JSON, XML, HTML and text with a NUL character cannot be tables.
@@ -109,10 +116,10 @@ func (t *table) checkText() bool {
 	whole := model.Pos{File: t.name}
 	nul := bytes.IndexByte(text, 0)
 	switch {
-	case len(text) > t.factor*maxBytes:
+	case len(text) > t.sizeFactor*maxBytes:
 		t.errorf(whole, "Remove the columns or rows that you do not need.",
-			"The table is larger than the limit of %d MiB.", t.factor*maxBytes>>20)
-	case bytes.HasPrefix(text, []byte("PK\x03\x04")), bytes.HasPrefix(text, []byte("\xd0\xcf\x11\xe0")): // .xlsx, .xls
+			"The table is larger than the limit of %d MiB.", t.sizeFactor*maxBytes>>20)
+	case bytes.HasPrefix(text, []byte(xlsxSignature)), bytes.HasPrefix(text, []byte(xlsSignature)):
 		t.errorf(whole, "Open it in your spreadsheet program and save the sheet as CSV.",
 			"The file looks like a spreadsheet workbook, which nines cannot read.")
 	case otherFormat.Match(text):
@@ -137,10 +144,10 @@ func (t *table) checkText() bool {
 func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 	var header []string
 	for n := 0; !t.Full(); n++ { // Full means that the limit on errors has been reached
-		cells, err := t.in.Read()
+		cells, err := t.reader.Read()
 		var invalid *csv.ParseError
 		switch {
-		case n < titleRows:
+		case n < titleRows: // a title need not be valid CSV, so ignore any error
 			continue
 		case err == io.EOF && header == nil:
 			t.errorf(model.Pos{File: t.name}, headerHelp(columns), "The table is empty.")
@@ -152,9 +159,9 @@ func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 				`Put the whole cell in quotes, and write "" for each quote inside it.`,
 				"This row is not valid CSV: %v.", invalid.Err)
 			return
-		case n > t.factor*maxRows:
-			t.errorf(t.position(t.in.FieldPos(0)), "Remove the rows that you do not need.",
-				"The table has more than %d rows.", t.factor*maxRows)
+		case n > t.sizeFactor*maxRows:
+			t.errorf(t.cellPosition(0), "Remove the rows that you do not need.",
+				"The table has more than %d rows.", t.sizeFactor*maxRows)
 			return
 		}
 		for i := range cells {
@@ -163,20 +170,12 @@ func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 
 		if header == nil {
 			header = cells
-			var missing string
-			t.columns, missing = findColumns(columns, header)
-			if missing != "" {
-				t.errorf(t.position(t.in.FieldPos(0)), headerHelp(columns), "The table has no `%s` column.", missing)
+			if !t.readHeader(columns, header) {
 				return
 			}
 			continue
 		}
-
-		surplus := cells[min(len(header), len(cells)):] // the cells beyond the last column of the header
-		if i := slices.IndexFunc(surplus, func(cell string) bool { return cell != "" }); i >= 0 {
-			t.errorf(t.position(t.in.FieldPos(len(header)+i)),
-				fmt.Sprintf("Put quotes around any cell that contains %q.", t.in.Comma),
-				"This row has more cells than the header, which has %d.", len(header))
+		if !t.checkRowLength(cells, len(header)) {
 			continue
 		}
 		// Skip repeated headers, empty rows and horizontal rules.
@@ -184,6 +183,30 @@ func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 			row(&Row{table: t, cells: cells})
 		}
 	}
+}
+
+// readHeader sets t.columns from the header row, which must be the row that was read last. If a required column is
+// missing, it reports an error and returns false.
+func (t *table) readHeader(columns []Column, header []string) bool {
+	var missing string
+	t.columns, missing = findColumns(columns, header)
+	if missing != "" {
+		t.errorf(t.cellPosition(0), headerHelp(columns), "The table has no `%s` column.", missing)
+	}
+	return missing == ""
+}
+
+// checkRowLength reports whether the row that was read last has no values beyond the last column of the header. If it
+// has any, it reports an error.
+func (t *table) checkRowLength(cells []string, headerLength int) bool {
+	for i := headerLength; i < len(cells); i++ {
+		if cells[i] != "" {
+			t.errorf(t.cellPosition(i), fmt.Sprintf("Put quotes around any cell that contains %q.", t.reader.Comma),
+				"This row has more cells than the header, which has %d.", headerLength)
+			return false
+		}
+	}
+	return true
 }
 
 // hasData reports whether a cell is neither empty nor part of a horizontal rule such as "---" or a code fence.
@@ -200,7 +223,7 @@ func (t *table) newReader(comma rune) *csv.Reader {
 
 	// IndexByte only saves time: it is much faster than the pattern.
 	if bytes.IndexByte(t.text, '#') >= 0 && hashColumn.Match(t.text) {
-		in.Comment = 0
+		in.Comment = 0 // no character starts a comment
 	}
 	return in
 }
@@ -219,19 +242,7 @@ var hashColumn = regexp.MustCompile(`(?m)^#(?:N/A|NV|NAME\?|[A-Z/0]+!|#{3,})?[,;
 // in the first line that is neither blank nor a comment.
 func (t *table) detectLayout(columns []Column) (comma rune, titleRows int, found bool) {
 	const maxTitleRows = 30
-	var first []byte
-	for line := range bytes.Lines(t.text) {
-		line = bytes.TrimSpace(line)
-		if len(line) > 0 && (line[0] != '#' || hashColumn.Match(line)) {
-			first = line
-			break
-		}
-	}
-	delimiters := []rune(",;\t|")
-	// Try the most frequent delimiter first.
-	slices.SortStableFunc(delimiters, func(a, b rune) int {
-		return bytes.Count(first, []byte(string(b))) - bytes.Count(first, []byte(string(a)))
-	})
+	delimiters := t.delimitersByFrequency()
 	for _, comma := range delimiters {
 		in := t.newReader(comma)
 		for above := range maxTitleRows {
@@ -247,6 +258,24 @@ func (t *table) detectLayout(columns []Column) (comma rune, titleRows int, found
 	return delimiters[0], 0, false
 }
 
+// delimitersByFrequency returns the possible delimiters, starting with the one that is most frequent in the first line
+// that is neither blank nor a comment.
+func (t *table) delimitersByFrequency() []rune {
+	var first []byte
+	for line := range bytes.Lines(t.text) {
+		line = bytes.TrimSpace(line)
+		isComment := bytes.HasPrefix(line, []byte("#")) && !hashColumn.Match(line)
+		if len(line) > 0 && !isComment {
+			first = line
+			break
+		}
+	}
+	frequency := func(delimiter rune) int { return bytes.Count(first, []byte(string(delimiter))) }
+	delimiters := []rune(",;\t|")
+	slices.SortStableFunc(delimiters, func(a, b rune) int { return frequency(b) - frequency(a) })
+	return delimiters
+}
+
 // findColumns returns the indexes in header of each wanted column, keyed by Column.Name. For each column, it uses the
 // first of its Name and Others that the header has, ignoring case, accents, spaces and punctuation. It also returns
 // the name of the first required column that is missing, or "".
@@ -257,22 +286,31 @@ func findColumns(columns []Column, header []string) (at map[string][]int, missin
 	}
 	at = map[string][]int{}
 	for _, c := range columns {
-		// Use the most preferred name that the header has.
-		for _, name := range append([]string{c.Name}, c.Others...) {
-			for i := range names {
-				if names[i] == normalizeName(name) {
-					at[c.Name] = append(at[c.Name], i)
-				}
-			}
-			if at[c.Name] != nil {
-				break
-			}
+		if indexes := indexesOf(c, names); indexes != nil {
+			at[c.Name] = append(at[c.Name], indexes...)
 		}
 		if at[c.Name] == nil && c.Required && missing == "" {
 			missing = c.Name
 		}
 	}
 	return at, missing
+}
+
+// indexesOf returns the indexes at which the most preferred name of c appears among the normalized names of a header.
+// It returns nil if none of its names appears.
+func indexesOf(c Column, names []string) []int {
+	for _, wanted := range append([]string{c.Name}, c.Others...) {
+		var indexes []int
+		for i, name := range names {
+			if name == normalizeName(wanted) {
+				indexes = append(indexes, i)
+			}
+		}
+		if indexes != nil {
+			return indexes
+		}
+	}
+	return nil
 }
 
 // headerHelp returns a help text that lists the required columns.
@@ -294,7 +332,7 @@ func normalizeName(name string) string {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)
 		}
-		return -1
+		return -1 // drops the character
 	}, norm.NFD.String(name))
 }
 
@@ -302,12 +340,17 @@ func normalizeName(name string) string {
 // characters. The line numbers of successive calls must not decrease.
 func (t *table) position(line, column int) model.Pos {
 	for ; t.line < line; t.line++ {
-		t.start += bytes.IndexByte(t.text[t.start:], '\n') + 1
+		t.lineStart += bytes.IndexByte(t.text[t.lineStart:], '\n') + 1
 	}
 	// column is in bytes and counts from 1.
-	offset := t.start + max(column-1, 0)
-	before := t.text[t.start:min(offset, len(t.text))]
+	offset := t.lineStart + max(column-1, 0)
+	before := t.text[t.lineStart:min(offset, len(t.text))]
 	return model.Pos{File: t.name, Line: line, Column: 1 + utf8.RuneCount(before)}
+}
+
+// cellPosition returns the position of the cell with the given index in the row that was read last.
+func (t *table) cellPosition(i int) model.Pos {
+	return t.position(t.reader.FieldPos(i))
 }
 
 // errorf reports an error in the table, with a help text and a formatted message.
@@ -336,14 +379,14 @@ func (r *Row) Cells(column string) []string {
 }
 
 // Delimiter returns the character that separates the cells.
-func (r *Row) Delimiter() rune { return r.table.in.Comma }
+func (r *Row) Delimiter() rune { return r.table.reader.Comma }
 
 // At returns the position of the row's cell in the named column, or of the row's first cell if it has no
 // such cell.
 func (r *Row) At(column string) model.Pos {
-	i := 0
-	if at := r.table.columns[column]; at != nil && at[0] < len(r.cells) {
-		i = at[0]
+	indexes := r.table.columns[column]
+	if indexes == nil || indexes[0] >= len(r.cells) {
+		return r.table.cellPosition(0)
 	}
-	return r.table.position(r.table.in.FieldPos(i))
+	return r.table.cellPosition(indexes[0])
 }
