@@ -27,26 +27,34 @@ import (
 func Read(data []byte) (text []byte, ends string) {
 	text = bytes.TrimPrefix(fromUTF16(data), []byte("\ufeff"))
 	text = removeControlCodes(text)
-	lineFeeds := bytes.Count(text, []byte("\n"))
-	returns := bytes.Count(text, []byte("\r"))
-	ends = "\n"
-	if returns > 0 {
-		crlfs := bytes.Count(text, []byte("\r\n"))
-		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
-		if returns > crlfs { // some "\r" is not followed by "\n"
-			text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
-		}
-		switch {
-		case lineFeeds == 0:
-			ends = "\r"
-		case 2*crlfs > lineFeeds: // most lines end this way
-			ends = "\r\n"
-		}
-	}
+	text, ends = normalizeLineEndings(text)
 	if isASCII(text) || !utf8.Valid(text) {
 		return text, ends
 	}
-	return norm.NFC.Bytes([]byte(spaceReplacer.Replace(string(text)))), ends
+	text = []byte(spaceReplacer.Replace(string(text)))
+	return norm.NFC.Bytes(text), ends
+}
+
+// normalizeLineEndings returns text with each "\r\n" and "\r" replaced by "\n". It also returns the usual line ending
+// of the original.
+func normalizeLineEndings(text []byte) (normalized []byte, ends string) {
+	returns := bytes.Count(text, []byte("\r"))
+	if returns == 0 {
+		return text, "\n"
+	}
+	lineFeeds := bytes.Count(text, []byte("\n"))
+	crlfs := bytes.Count(text, []byte("\r\n"))
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	if returns > crlfs { // some "\r" is not followed by "\n"
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
+	switch {
+	case lineFeeds == 0:
+		return text, "\r"
+	case 2*crlfs > lineFeeds: // most lines end this way
+		return text, "\r\n"
+	}
+	return text, "\n"
 }
 
 // colorCodes matches the ANSI escape sequences that set a terminal's colors or erase a line.
@@ -55,11 +63,17 @@ var colorCodes = regexp.MustCompile("\x1b\\[[0-9;]*[mK]")
 // removeControlCodes removes terminal colors, other escape characters and a trailing DOS end-of-file
 // character from text. If text is valid UTF-8, it also replaces form feeds with spaces.
 func removeControlCodes(text []byte) []byte {
-	if bytes.IndexByte(text, 0x1b) >= 0 { // the escape character
-		text = bytes.ReplaceAll(colorCodes.ReplaceAll(text, nil), []byte("\x1b"), nil)
+	const (
+		escape       = '\x1b'
+		dosEndOfFile = "\x1a"
+		zipSignature = "PK\x03\x04"
+	)
+	if bytes.IndexByte(text, escape) >= 0 {
+		text = colorCodes.ReplaceAll(text, nil)
+		text = bytes.ReplaceAll(text, []byte{escape}, nil)
 	}
-	if !bytes.HasPrefix(text, []byte("PK\x03\x04")) { // in a ZIP archive, such as a workbook, the last bytes are data
-		text = bytes.TrimRight(text, "\x1a")
+	if !bytes.HasPrefix(text, []byte(zipSignature)) { // in a ZIP archive, such as a workbook, the last bytes are data
+		text = bytes.TrimRight(text, dosEndOfFile)
 	}
 	if bytes.IndexByte(text, '\f') >= 0 && utf8.Valid(text) {
 		text = bytes.ReplaceAll(text, []byte("\f"), []byte(" "))
@@ -98,10 +112,11 @@ func Seen(text string) string {
 		return strings.TrimSpace(text)
 	}
 	if strings.Contains(text, "<") {
-		text = tag.ReplaceAllString(lineBreak.ReplaceAllString(text, "\n"), "")
+		text = lineBreak.ReplaceAllString(text, "\n")
+		text = tag.ReplaceAllString(text, "")
 	}
-	// Remove the colors, and then decode each entity such as "&amp;".
-	text = entity.ReplaceAllStringFunc(colorCodes.ReplaceAllString(text, ""), html.UnescapeString)
+	text = colorCodes.ReplaceAllString(text, "")
+	text = entity.ReplaceAllStringFunc(text, html.UnescapeString)
 	return strings.TrimSpace(inlineSpace.ReplaceAllString(text, " "))
 }
 
@@ -117,7 +132,8 @@ func WithEnds(text []byte, ends string) []byte {
 // Americas, and normalizes it like Read. It returns data unchanged if it is valid UTF-8, or if it looks
 // like a binary file.
 func FromWindows(data []byte) []byte {
-	if utf8.Valid(data) || bytes.ContainsAny(data, "\x00\x01\x02\x03\x04\x05\x06\x07\x08") {
+	const binaryCodes = "\x00\x01\x02\x03\x04\x05\x06\x07\x08" // control characters that text does not contain
+	if utf8.Valid(data) || bytes.ContainsAny(data, binaryCodes) {
 		return data
 	}
 	decoded, err := charmap.Windows1252.NewDecoder().Bytes(data)
@@ -148,18 +164,21 @@ const typographicDashes = "\u2010\u2011\u2012\u2013\u2014\u2212"
 // dashesInLine writes one line of a model to out, with each typographic dash outside comments and quoted strings
 // replaced by "-".
 func dashesInLine(out *strings.Builder, line string) {
-	var quoted, comment, escaped bool
+	var inString, inComment, afterBackslash bool
 	for _, c := range line {
 		switch {
-		case comment || escaped:
-			escaped = false
-		case quoted:
-			escaped = c == '\\'
-			quoted = c != '"'
+		case inComment:
+			// A comment continues to the end of the line.
+		case afterBackslash:
+			afterBackslash = false
+		case inString && c == '\\':
+			afterBackslash = true
 		case c == '"':
-			quoted = true
+			inString = !inString
+		case inString:
+			// Keep the character.
 		case c == '#':
-			comment = true
+			inComment = true
 		case strings.ContainsRune(typographicDashes, c):
 			c = '-'
 		}
