@@ -52,24 +52,22 @@ func Addresses(setting, value string) []Address {
 		return nil
 	}
 	words := Words(setting)
-	if len(words) > 0 && words[len(words)-1] == "image" { // a tag such as redis:6379 is not a port
+	if lastWord(words) == "image" { // a tag such as redis:6379 is not a port
 		return nil
 	}
 
 	// Take out the URLs first, because they can contain commas and equals signs.
 	var found addressList
-	// A space before each scheme keeps one match from covering several URLs.
-	value = schemePattern().ReplaceAllString(value, " $0") // $0 is the matched scheme
-	value = urlPattern().ReplaceAllStringFunc(withoutUserInfo(value), func(url string) string {
+	urls, value := cutURLs(value)
+	for _, url := range urls {
 		found.addURL(words, url)
-		return " "
-	})
+	}
 
 	// A plain name, in a setting that is not named like an address, is only a mention.
 	whole := strings.TrimSpace(value)
 	isPlainName := isHostName(strings.ToLower(whole))
 	if isPlainName && len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords) {
-		found.add(words, "", whole, false) // of unknown kind, and not certain
+		found.add(words, hostText{hostPort: whole})
 		if len(found) == 1 && found[0].For == Ask {
 			found[0].For = Mention
 		}
@@ -87,9 +85,29 @@ func Addresses(setting, value string) []Address {
 	return found
 }
 
+// cutURLs returns the URLs in text without their users and passwords, and text with a space in place of each URL.
+func cutURLs(text string) (urls []string, rest string) {
+	// A space before each scheme keeps one match from covering several URLs.
+	text = schemePattern().ReplaceAllString(text, " $0") // $0 is the matched scheme
+	text = withoutUserInfo(text)
+	rest = urlPattern().ReplaceAllStringFunc(text, func(url string) string {
+		urls = append(urls, url)
+		return " "
+	})
+	return urls, rest
+}
+
+// lastWord returns the last of the words, or "" if there are none.
+func lastWord(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
+	return words[len(words)-1]
+}
+
 // namesAddress reports whether the last word in the name of a setting is one such as "host" or "url".
 func namesAddress(words []string) bool {
-	return len(words) > 0 && slices.Contains(addressWords, words[len(words)-1])
+	return slices.Contains(addressWords, lastWord(words))
 }
 
 // An addressList collects the distinct hosts of one setting. Its methods take the words in the name of
@@ -109,7 +127,7 @@ func (l *addressList) addURL(words []string, url string) {
 	}
 	hosts := authority[strings.LastIndexByte(authority, '@')+1:] // drop any "user:password@"
 	for host := range strings.SplitSeq(hosts, ",") {
-		l.add(words, storeOfScheme(scheme), host, true) // a host in a URL is certain
+		l.add(words, hostText{hostPort: host, kind: storeOfScheme(scheme), certain: true})
 	}
 }
 
@@ -127,27 +145,48 @@ func (l *addressList) addItem(words []string, item string) {
 		item = item[i+1:]
 	}
 	host, _, hasPath := strings.Cut(item, "/")
-	if strings.Contains(host, ":") || lookupPrefix().MatchString(host) {
-		l.add(words, "", host, namesAddress(words))
-	} else if namesAddress(words) && !hasPath && !slices.Contains(nonHostValues, strings.ToLower(host)) {
-		l.add(words, "", host, true) // of unknown kind, but certain
+	hasPortOrPrefix := strings.Contains(host, ":") || lookupPrefix().MatchString(host)
+	if hasPortOrPrefix {
+		l.add(words, hostText{hostPort: host, certain: namesAddress(words)})
+		return
+	}
+	isCommonValue := slices.Contains(nonHostValues, strings.ToLower(host))
+	if namesAddress(words) && !hasPath && !isCommonValue {
+		l.add(words, hostText{hostPort: host, certain: true})
 	}
 }
 
-// add adds an address of the form "host" or "host:port". It skips an address that is malformed or already listed, and
-// any beyond the first maxHosts. It also skips the address if words, the words in the setting's name, contains one of
-// the ignoredWords, such as "cors" or "otel".
-//
-// The argument kind becomes Address.Kind. If it is "", the port decides. The argument certain becomes
-// Address.Certain, except in a setting for telemetry or for the program's own address.
-func (l *addressList) add(words []string, kind, hostPort string, certain bool) {
-	host, ports, hasPort := strings.Cut(lookupPrefix().ReplaceAllString(hostPort, ""), ":")
-	firstPort, secondPort, hasSecond := strings.Cut(ports, ":") // ZooKeeper's peers have two ports
-	port, err := strconv.Atoi(firstPort)
-	if hasPort && (err != nil || port < minPort || port > 65535) {
-		return
+// A hostText is a piece of a setting that may be an address.
+type hostText struct {
+	hostPort string // "host" or "host:port"
+	kind     string // becomes Address.Kind; if it is "", the port decides
+	certain  bool   // becomes Address.Certain, except in a setting for telemetry or for the program's own address
+}
+
+// splitHostPort splits a text of the form "host", "host:port" or "host:port:port", as ZooKeeper's peers have it. It
+// returns the first port, or 0 if there is none. ok is false if a port is not a number, or the first is out of range.
+func splitHostPort(text string) (host string, port int, ok bool) {
+	host, ports, hasPort := strings.Cut(text, ":")
+	if !hasPort {
+		return host, 0, true
 	}
-	if _, err := strconv.Atoi(secondPort); hasSecond && err != nil {
+	first, second, hasSecond := strings.Cut(ports, ":")
+	port, err := strconv.Atoi(first)
+	if err != nil || port < minPort || port > maxPort {
+		return "", 0, false
+	}
+	if _, err := strconv.Atoi(second); hasSecond && err != nil {
+		return "", 0, false
+	}
+	return host, port, true
+}
+
+// add adds the address in text to l. It skips an address that is malformed or already listed, and any beyond the first
+// maxHosts. It also skips the address if words, the words in the setting's name, contains one of the ignoredWords, such
+// as "cors" or "otel".
+func (l *addressList) add(words []string, text hostText) {
+	host, port, ok := splitHostPort(lookupPrefix().ReplaceAllString(text.hostPort, ""))
+	if !ok {
 		return
 	}
 	// The function Whole turns the host of one replica of a managed service into a name for the whole service.
@@ -159,8 +198,8 @@ func (l *addressList) add(words []string, kind, hostPort string, certain bool) {
 	a := Address{
 		Host:    host,
 		Port:    port,
-		Certain: certain && !containsAny(words, ownAddressWords),
-		Kind:    cmp.Or(kind, defaultPorts[port]),
+		Certain: text.certain && !containsAny(words, ownAddressWords),
+		Kind:    cmp.Or(text.kind, defaultPorts[port]),
 	}
 	if containsAny(words, healthCheckWords) {
 		a.For = Watch
@@ -180,9 +219,7 @@ func (l *addressList) add(words []string, kind, hostPort string, certain bool) {
 func AddressesIn(text string) []Address {
 	var found []Address
 	seenHosts := map[string]bool{}
-	groupNames := map[string]bool{} // the names of upstreams and backends
-	group := ""                     // the line that opened the current list of servers
-	groupIndent := 0
+	lists := serverLists{names: map[string]bool{}}
 	for line := range strings.Lines(text) {
 		indent := len(line) - len(strings.TrimLeft(line, " \t"))
 		line, _, _ = strings.Cut(line, " #")
@@ -190,17 +227,7 @@ func AddressesIn(text string) []Address {
 		if line == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "//") {
 			continue
 		}
-		if m := serverListStart().FindStringSubmatch(line); m != nil {
-			group = line
-			groupIndent = indent
-			groupNames[strings.ToLower(m[1])] = true
-		} else if endsServerList(line, indent, groupIndent) {
-			group = ""
-		}
-		lineGroup := group
-		if strings.HasPrefix(line, "reverse_proxy ") { // Caddy lists all servers on one line
-			lineGroup = line
-		}
+		group := lists.advance(line, indent)
 
 		setting, value, isPair := strings.Cut(line, ": ")
 		if !isPair {
@@ -210,16 +237,40 @@ func AddressesIn(text string) []Address {
 			if !seenHosts[a.Host] && a.For != Mention {
 				seenHosts[a.Host] = true
 				a.Certain = false
-				a.Group = lineGroup
+				a.Group = group
 				found = append(found, a)
 			}
 		}
 	}
 
 	// A host without a port that has the name of an upstream only refers to that upstream, so drop it.
-	found = slices.DeleteFunc(found, func(a Address) bool { return groupNames[a.Host] && a.Port == 0 })
+	found = slices.DeleteFunc(found, func(a Address) bool { return lists.names[a.Host] && a.Port == 0 })
 	clearSingleGroups(found)
 	return found
+}
+
+// serverLists follows the lists of interchangeable servers, such as nginx upstreams, through a configuration file.
+type serverLists struct {
+	names   map[string]bool // the names of the lists so far, in lower case
+	opening string          // the line that opened the current list, or "" outside a list
+	indent  int             // the indentation of that line
+}
+
+// advance moves on to the next line of the file, which is trimmed and had the given indentation. It returns the Group
+// for the addresses in that line. That is the line that opened their list, or "" if they are in no list.
+func (s *serverLists) advance(line string, indent int) (group string) {
+	if m := serverListStart().FindStringSubmatch(line); m != nil {
+		name := m[1]
+		s.names[strings.ToLower(name)] = true
+		s.opening = line
+		s.indent = indent
+	} else if endsServerList(line, indent, s.indent) {
+		s.opening = ""
+	}
+	if strings.HasPrefix(line, "reverse_proxy ") { // Caddy lists all servers on one line
+		return line
+	}
+	return s.opening
 }
 
 // endsServerList reports whether a line of a configuration file is past the end of a list of servers. indent is the
@@ -256,12 +307,15 @@ func lazyRegexp(pattern string) func() *regexp.Regexp {
 
 // serverListStart matches the start of a list of interchangeable servers: an nginx upstream, an HAProxy
 // backend, Traefik's servers or Kong's targets. It captures the name of the list, if there is one.
-var serverListStart = lazyRegexp(`^(?:upstream|backend|listen) +([^\s{]+)|^(?:- )?(?:servers|targets):$`)
+var serverListStart = lazyRegexp(
+	`^(?:upstream|backend|listen) +([^\s{]+)` + // nginx and HAProxy, as in "upstream shop {"
+		`|^(?:- )?(?:servers|targets):$`) // Traefik and Kong, in YAML
 
 const (
 	maxValue = 64 << 10 // bytes in the value of a setting
 	maxHosts = 100      // hosts in one setting
 	minPort  = 21       // lower numbers are more likely to be versions, as in postgres:16
+	maxPort  = 65535
 )
 
 // schemeSyntax is the pattern of a URL scheme, such as "https://".
@@ -271,17 +325,22 @@ var (
 	schemePattern = lazyRegexp(schemeSyntax)
 	// urlPattern matches a URL up to its query or fragment, or up to a space, quote, angle bracket or semicolon.
 	urlPattern = lazyRegexp(schemeSyntax + `[^\s"'<>?#;]*`)
-	// hostPattern matches labels with dots between them. A label starts and ends with a lower-case letter or a digit,
-	// and can also have "_" and "-" inside.
-	hostPattern = lazyRegexp(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9_-]*[a-z0-9])?)*$`)
+	// hostPattern matches labels with dots between them.
+	hostPattern = lazyRegexp(`^` + labelSyntax + `(\.` + labelSyntax + `)*$`)
 )
 
-// lookupPrefix matches the text before a host name that says how to look it up. That is one or both of these, in this
-// order:
-//
-//   - "dns+", "dnssrv+" or "dnssrvnoa+", which Thanos and Grafana's servers accept
-//   - the port and protocol of a DNS SRV name, such as "_http._tcp."
-var lookupPrefix = lazyRegexp(`^(?:(?:dns(?:srv|srvnoa)?\+)?_[\w-]+\._(?:tcp|udp)\.|dns(?:srv|srvnoa)?\+)`)
+// labelSyntax is the pattern of one label of a host name. It starts and ends with a lower-case letter or a digit, and
+// can also have "_" and "-" inside.
+const labelSyntax = `[a-z0-9]([a-z0-9_-]*[a-z0-9])?`
+
+// These are the patterns of the texts before a host name that say how to look it up.
+const (
+	resolverSyntax = `dns(?:srv|srvnoa)?\+`    // "dns+", "dnssrv+" or "dnssrvnoa+", as in Thanos and Grafana
+	srvSyntax      = `_[\w-]+\._(?:tcp|udp)\.` // the port and protocol of a DNS SRV name, such as "_http._tcp."
+)
+
+// lookupPrefix matches a resolver, the start of an SRV name, or both in that order, as in "dnssrv+_http._tcp.".
+var lookupPrefix = lazyRegexp(`^(?:(?:` + resolverSyntax + `)?` + srvSyntax + `|` + resolverSyntax + `)`)
 
 // These lists classify a setting by the words in its name.
 var (
@@ -377,12 +436,14 @@ func isHostName(host string) bool {
 // or "Redis". It infers that from the host name, the scheme or the port, and returns "" if none of them
 // shows it.
 func (a Address) Software() string {
-	name, _, _ := strings.Cut(a.Host, ".")
-	title := cmp.Or(Managed(a.Host), a.Kind)
-	if s := SoftwareOf(name, ""); title == "" && s.Store {
-		title = cmp.Or(s.Title, "database")
+	if title := cmp.Or(Managed(a.Host), a.Kind); title != "" {
+		return title
 	}
-	return title
+	name, _, _ := strings.Cut(a.Host, ".")
+	if s := SoftwareOf(name, ""); s.Store {
+		return cmp.Or(s.Title, "database")
+	}
+	return ""
 }
 
 // Words splits the name of a setting into lower-case words, and drops digits. For example,

@@ -13,10 +13,11 @@ var (
 	userAndPassword = lazyRegexp(`^[^/:@,\[]*:\d*[^\d/?#;,]`)
 	// urlParameter matches the start of a parameter, such as "?user=".
 	urlParameter = lazyRegexp(`[?&;][\w.-]+=`)
-	// passwordPair matches "password", "passwd" or "pwd", an equals sign, and a value. The value is in single quotes,
-	// in double quotes, or unquoted. An unquoted value ends with the text, at a space or semicolon, or at a comma
-	// before another key. Group 1 captures that ending.
-	passwordPair = lazyRegexp(`(?i)(?:password|passwd|pwd) *= *(?:'[^']*'|"[^"]*"|[^\s;]*?($|[\s;]|,[\w.-]+[=:]))`)
+	// passwordPair matches a key for a password with its value, such as "pwd=secret;". Group 1 captures the separator
+	// after an unquoted value.
+	passwordPair = lazyRegexp(`(?i)(?:password|passwd|pwd) *= *` +
+		`(?:'[^']*'|"[^"]*"` + // a quoted value
+		`|[^\s;]*?($|[\s;]|,[\w.-]+[=:]))`) // or else up to the end, a space, a semicolon, or a comma and another key
 	// keyWithSpaces matches a key of a connection string that has several words, such as ";User Id=".
 	keyWithSpaces = lazyRegexp(`(?:^|;) *\w+(?: \w+)+=`)
 )

@@ -50,10 +50,13 @@ var readReplicaName = lazyRegexp(`-(read|readonly|ro|replicas?|secondary|slaves?
 //
 // A single instance is left unchanged. So are the read replicas of a primary, which have a name such as "db-ro".
 func (s *Service) Replicate(name string, a Agreement, takeover bool) {
-	if s.Instances < 2 || (a == Primary && readReplicaName().MatchString(name)) {
+	if s.Instances < 2 {
 		return
 	}
-	if a != Primary || takeover {
+	if areReadReplicas := a == Primary && readReplicaName().MatchString(name); areReadReplicas {
+		return
+	}
+	if allInstancesCount := a != Primary || takeover; allInstancesCount {
 		s.Agreement = a
 		return
 	}
@@ -180,13 +183,9 @@ func (s *Service) IsStore() bool {
 //
 // Anything else gives the zero Software.
 func SoftwareOf(service, image string) Software {
-	image, _, _ = strings.Cut(image, "@") // drop the digest
-	path := strings.Split(strings.ToLower(image), "/")
-	last := len(path) - 1
-	path[last], _, _ = strings.Cut(path[last], ":") // drop the tag
+	ownerAndName, imageName := splitImage(image)
 	service = strings.ReplaceAll(strings.ToLower(service), "_", "-")
-	// Try "owner/name" of the image, then its name alone, then the name of the service.
-	names := []string{strings.Join(path[max(0, last-1):], "/"), path[last], service}
+	names := []string{ownerAndName, imageName, service} // in order of precedence
 	for _, name := range names {
 		if s, known := knownSoftware[name]; known {
 			return s
@@ -194,15 +193,11 @@ func SoftwareOf(service, image string) Software {
 	}
 	for _, name := range names {
 		name = strings.ReplaceAll(name, "_", "-")
-		// Require known software before the suffix, to exclude names such as "tour-operator".
-		if subject, ok := strings.CutSuffix(name, "-operator"); ok && knownSoftware[subject].Title != "" {
+		if isOperator(name) {
 			return Software{LeftOut: Cluster}
 		}
-		if subject, ok := strings.CutSuffix(name, "-exporter"); ok {
-			_, known := knownSoftware[subject]
-			if known || slices.Contains([]string{"node", "mysqld", "blackbox", "process", "snmp"}, subject) {
-				return Software{LeftOut: Telemetry}
-			}
+		if isExporter(name) {
+			return Software{LeftOut: Telemetry}
 		}
 	}
 	// Guess that a name such as "orders-db" is a database with one primary.
@@ -210,4 +205,37 @@ func SoftwareOf(service, image string) Software {
 		return Software{Store: true, Agreement: Primary}
 	}
 	return Software{}
+}
+
+// splitImage returns "owner/name" and "name" for an image such as "quay.io/owner/name:tag@digest", in lower case. If
+// the image has no owner, both results are its name.
+func splitImage(image string) (ownerAndName, name string) {
+	image, _, _ = strings.Cut(image, "@") // drop the digest
+	path := strings.Split(strings.ToLower(image), "/")
+	name, _, _ = strings.Cut(path[len(path)-1], ":") // drop the tag
+	if len(path) == 1 {
+		return name, name
+	}
+	owner := path[len(path)-2]
+	return owner + "/" + name, name
+}
+
+// isOperator reports whether name is that of a Kubernetes operator for known software, such as "redis-operator". Other
+// names with that suffix, such as "tour-operator", can be application services.
+func isOperator(name string) bool {
+	subject, ok := strings.CutSuffix(name, "-operator")
+	return ok && knownSoftware[subject].Title != ""
+}
+
+// exporterSubjects are the things that common metrics exporters monitor, apart from the knownSoftware.
+var exporterSubjects = []string{"node", "mysqld", "blackbox", "process", "snmp"}
+
+// isExporter reports whether name is that of a metrics exporter, such as "redis-exporter" or "node-exporter".
+func isExporter(name string) bool {
+	subject, ok := strings.CutSuffix(name, "-exporter")
+	if !ok {
+		return false
+	}
+	_, known := knownSoftware[subject]
+	return known || slices.Contains(exporterSubjects, subject)
 }

@@ -156,21 +156,24 @@ func (t *Topology) Unconnected() []string {
 	called := t.callees()
 	var names []string
 	for i := range t.Services {
-		s := &t.Services[i]
-		calls := len(s.Calls)
-		if s.Behind { // one call is to the ingress controller
-			calls--
-		}
-		idleApplication := s.Title == "" && calls == 0 // only well-known software has a Title
-		needsCaller := idleApplication || s.IsStore()
-		if s.External { // in a service catalog, these are the resources, such as databases
-			needsCaller = t.Platform == Catalogue
-		}
-		if !called[s.Name] && needsCaller {
+		if s := &t.Services[i]; !called[s.Name] && t.expectsCaller(s) {
 			names = append(names, s.Name)
 		}
 	}
 	return names
+}
+
+// expectsCaller reports whether s would serve no purpose if nothing called it.
+func (t *Topology) expectsCaller(s *Service) bool {
+	if s.External {
+		return t.Platform == Catalogue // in a service catalog, these are the resources, such as databases
+	}
+	calls := len(s.Calls)
+	if s.Behind { // one call is to the ingress controller
+		calls--
+	}
+	isApplication := s.Title == "" // only well-known software has a Title
+	return s.IsStore() || (isApplication && calls == 0)
 }
 
 // callees returns the set of the names that some service calls.
