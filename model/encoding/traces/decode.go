@@ -38,44 +38,69 @@ const (
 	maxCalls = 100_000  // pairs of services
 )
 
-// A service mesh can count the same request at the client and at the server. These constants index the
-// two counts. Other sources use only byClient.
-const (
-	byClient = 0
-	byServer = 1
-)
+// A pair identifies a call by the names of its client and server.
+type pair struct{ client, server string }
 
 // A call sums up the requests from one service to another.
 type call struct {
 	client, server string
-	at             model.Pos  // where the pair first appears
-	seen           [2]float64 // the number of requests, indexed by byClient or byServer
-	total, failed  [2]float64 // all requests and failed requests, without the sources that do not count failures
-	direct         bool       // some requests did not go through a message broker
-	traced         bool       // the server reports traces too, so it is not an external system
-	store          bool       // the server is a database or message broker, even if a service has the same name
+	at             model.Pos // where the pair first appears
+
+	// A service mesh can count the same request at the client and at the server. Other sources use only byClient.
+	byClient, byServer counts
+
+	direct       bool // some requests did not go through a message broker
+	serverTraced bool // the server reports traces too, so it is not an external system
+	toStore      bool // the server is a database or message broker, even if a service has the same name
 }
 
-// add counts one request from the client of c to its server, and counts it as a failure too if failed is set. It is
-// for spans, so it adds to the counts at the index byClient.
-func (c *call) add(failed bool) {
-	c.seen[byClient]++
-	c.total[byClient]++
+// counts holds the numbers of requests that one side of a call has recorded.
+type counts struct {
+	requests    float64 // all requests
+	withOutcome float64 // the requests from sources that also count failures, which Jaeger's dependencies do not
+	failed      float64 // the failures among withOutcome
+}
+
+// add adds the numbers in other to n.
+func (n *counts) add(other counts) {
+	n.requests += other.requests
+	n.withOutcome += other.withOutcome
+	n.failed += other.failed
+}
+
+// failureShare returns the share of the requests with a known outcome that failed, or 0 if there are none.
+func (n counts) failureShare() float64 {
+	if n.withOutcome > 0 {
+		return min(n.failed/n.withOutcome, 1)
+	}
+	return 0
+}
+
+// countSpan counts one request that a span shows, and counts it as a failure too if failed is set.
+func (c *call) countSpan(failed bool) {
+	c.byClient.requests++
+	c.byClient.withOutcome++
 	if failed {
-		c.failed[byClient]++
+		c.byClient.failed++
 	}
 }
+
+// requests returns the number of requests. Both sides may have counted the same ones, so it is the larger count.
+func (c *call) requests() float64 { return max(c.byClient.requests, c.byServer.requests) }
+
+// untracedUser is the name that service graphs use for a client that sends no traces.
+const untracedUser = "user"
 
 // A decoder holds the state of one call to Decode.
 type decoder struct {
 	model.Problems
-	spans    spanStore
-	records  int                 // the number of spans, series and list entries that have been counted as calls
-	apiError string              // the error message in an API response, if there is one
-	calls    map[[2]string]*call // by client and server
-	order    []*call             // the values of calls, in order of appearance
+	spans       spanStore
+	callRecords int            // the number of spans, series and list entries that have been counted as calls
+	apiError    string         // the error message in an API response, if there is one
+	callsByPair map[pair]*call // by client and server
+	calls       []*call        // the values of callsByPair, in order of appearance
 
-	unassigned int // the number of calls without a server span, to an address that several services share
+	ambiguousCalls int // the number of calls without a server span, to an address that several services share
 
 	// These maps are for Istio's metric. Each key and value is a name joined with its namespace.
 	serviceOfWorkload map[string]string // the Kubernetes Service that selects a workload or application
@@ -92,7 +117,7 @@ func (r *decoder) errorf(at model.Pos, help, format string, args ...any) {
 // must be JSON, and has no size limit. The topology is nil if any diagnostic is an error.
 func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	r := &decoder{
-		calls:             map[[2]string]*call{},
+		callsByPair:       map[pair]*call{},
 		serviceOfWorkload: map[string]string{},
 		workloadBehind:    map[string]string{},
 		callerNames:       map[string]string{},
@@ -127,7 +152,7 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 // if the file is not UTF-8, is malformed, or has neither calls nor spans.
 func (r *decoder) readFile(file topology.File, text []byte) {
 	whole := model.Pos{File: file.Name}
-	callsBefore := r.records
+	callsBefore := r.callRecords
 	spansBefore := r.spans.count
 	switch start := bytes.TrimLeft(text, " \t\r\n"); {
 	case file.Stream != nil:
@@ -135,14 +160,14 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 	case !utf8.Valid(text):
 		r.errorf(whole, "Export the data as JSON or as Prometheus text.", "The file is not UTF-8 text.")
 	case len(start) > 0 && (start[0] == '{' || start[0] == '['):
-		if r.checkJSON(text, positionFunc(file.Name, text)) {
-			r.readJSON(whole, bytes.NewReader(text), positionFunc(file.Name, text))
+		if r.checkJSON(text, newLocator(file.Name, text)) {
+			r.readJSON(whole, bytes.NewReader(text), newLocator(file.Name, text))
 		}
 	default:
 		r.readMetrics(file.Name, string(text))
 	}
 
-	addedData := r.records != callsBefore || r.spans.count != spansBefore
+	addedData := r.callRecords != callsBefore || r.spans.count != spansBefore
 	if r.Failed || addedData {
 		return
 	}
@@ -151,9 +176,9 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 			"The file contains an error response instead of data: %.200s.", r.apiError)
 		return
 	}
-	r.errorf(whole, "Export JSON spans, Jaeger or Zipkin dependencies, or the metric "+totalMetric+" or "+istioMetric+
-		", for a period that had traffic.",
-		"The file contains no calls between services.")
+	const help = "Export JSON spans, Jaeger or Zipkin dependencies, or the metric " + totalMetric + " or " +
+		istioMetric + ", for a period that had traffic."
+	r.errorf(whole, help, "The file contains no calls between services.")
 }
 
 // linkSpans counts the calls that the stored spans show. It reports an error if there are no calls at all, and a note
@@ -162,10 +187,10 @@ func (r *decoder) linkSpans(at model.Pos) {
 	r.spans.countCalls(r, at)
 	unnamed := r.spans.countUnnamed()
 	switch {
-	case r.records == 0 && unnamed > 0:
+	case r.callRecords == 0 && unnamed > 0:
 		r.errorf(at, serviceNameHelp,
 			"No calls were found: %d of %d spans have no service name.", unnamed, r.spans.count)
-	case r.records == 0:
+	case r.callRecords == 0:
 		r.errorf(at, "Export the traces of all services, for a period that had traffic.",
 			"The spans (%d in all) show no call from one service to another.", r.spans.count)
 	case unnamed > 0:
@@ -184,20 +209,20 @@ const (
 )
 
 // callBetween returns the totals for the requests from client to server. If the pair is new, it creates them with the
-// given position. It also increments r.records, which shows that the input had calls. It reports an error if there
+// given position. It also increments r.callRecords, which shows that the input had calls. It reports an error if there
 // are more than maxCalls pairs.
 func (r *decoder) callBetween(at model.Pos, client, server string) *call {
-	r.records++
-	key := [2]string{client, server}
-	c := r.calls[key]
+	r.callRecords++
+	key := pair{client: client, server: server}
+	c := r.callsByPair[key]
 	if c == nil {
-		if len(r.order) == maxCalls {
+		if len(r.calls) == maxCalls {
 			r.errorf(at, "Export the calls of fewer services at a time.",
 				"The files have calls between more than %d pairs of services.", maxCalls)
 		}
 		c = &call{client: client, server: server, at: at}
-		r.calls[key] = c
-		r.order = append(r.order, c)
+		r.callsByPair[key] = c
+		r.calls = append(r.calls, c)
 	}
 	return c
 }
@@ -213,10 +238,10 @@ func (r *decoder) topology() *topology.Topology {
 		called:   map[string]bool{},
 		index:    map[string]int{},
 	}
-	for _, c := range r.order {
+	for _, c := range r.calls {
 		b.called[c.server] = true
 	}
-	for _, c := range r.order {
+	for _, c := range r.calls {
 		b.addCall(c)
 	}
 	return b.topology
@@ -269,8 +294,8 @@ func (b *topologyBuilder) addCall(c *call) {
 	if client == server {
 		return // a call between instances of one service
 	}
-	// Service graphs use the name "user" for a client that sends no traces.
-	user := c.client == "user" && !c.traced && !b.called["user"]
+	// If the calls from "user" are traced, or something calls it, then it is a real service with that name.
+	user := c.client == untracedUser && !c.serverTraced && !b.called[untracedUser]
 	from := notListed
 	if !user {
 		from = b.serviceIndex(c.client, c.at)
@@ -283,12 +308,12 @@ func (b *topologyBuilder) addCall(c *call) {
 		return
 	}
 	service := &t.Services[to]
-	if c.traced || user {
+	if c.serverTraced || user {
 		service.External = false
 	}
 	if from == notListed {
-		// topology.Drives marks the software as a load generator.
-		if user || topology.SoftwareOf(client, "").LeftOut == topology.Drives {
+		isLoadGenerator := topology.SoftwareOf(client, "").LeftOut == topology.Drives
+		if user || isLoadGenerator {
 			service.Entry = "calls from " + client
 		}
 		return
@@ -298,7 +323,7 @@ func (b *topologyBuilder) addCall(c *call) {
 		Optional: !c.direct, // with a message broker between them, the client does not wait
 		Source:   "traces",
 		Pos:      c.at,
-		Seen:     max(c.seen[byClient], c.seen[byServer]),
+		Seen:     c.requests(),
 		Failures: c.failureShare(),
 	})
 }
@@ -306,13 +331,7 @@ func (b *topologyBuilder) addCall(c *call) {
 // failureShare returns the share of the requests that failed, or 0 if no source counts failures. If both
 // the client and the server counted them, it returns the larger share.
 func (c *call) failureShare() float64 {
-	share := 0.0
-	for by := range c.total { // byClient and byServer
-		if c.total[by] > 0 {
-			share = max(share, min(c.failed[by]/c.total[by], 1))
-		}
-	}
-	return share
+	return max(c.byClient.failureShare(), c.byServer.failureShare())
 }
 
 // namespaced matches a name of the form "service.namespace".
@@ -323,39 +342,41 @@ var namespaced = regexp.MustCompile(`^([a-z0-9-]+)\.([a-z0-9-]+)$`)
 // a service mesh. A name that is not shortened, for example because the result would be ambiguous, has no entry.
 func (r *decoder) shortNames() map[string]string {
 	short := map[string]string{}
-	services := map[string]int{} // the number of services in each namespace
-	names := map[string]int{}    // the number of uses of each short name
-	managed := map[string]bool{} // the short names of managed cloud services
-	mesh := false                // some namespace has several services
-	for _, c := range r.order {
-		for _, name := range []string{c.client, c.server} {
-			if short[name] != "" {
+	inNamespace := map[string]int{} // the number of services in each namespace
+	uses := map[string]int{}        // the number of uses of each short name
+	managed := map[string]bool{}    // the short names of managed cloud services
+	isMesh := false                 // some namespace has several services
+	for _, c := range r.calls {
+		for _, long := range []string{c.client, c.server} {
+			if short[long] != "" {
 				continue
 			}
-			if topology.Managed(name) != "" {
-				short[name], _, _ = strings.Cut(name, ".")
-				names[short[name]]++
-				managed[short[name]] = true
+			if topology.Managed(long) != "" {
+				firstLabel, _, _ := strings.Cut(long, ".")
+				short[long] = firstLabel
+				uses[firstLabel]++
+				managed[firstLabel] = true
 				continue
 			}
-			parts := namespaced.FindStringSubmatch(name) // parts[1] is the service, and parts[2] the namespace
-			if parts == nil || !c.traced {
+			m := namespaced.FindStringSubmatch(long)
+			if m == nil || !c.serverTraced {
 				continue
 			}
-			short[name] = parts[1]
-			names[parts[1]]++
-			services[parts[2]]++
-			mesh = mesh || services[parts[2]] > 1
+			service, namespace := m[1], m[2]
+			short[long] = service
+			uses[service]++
+			inNamespace[namespace]++
+			isMesh = isMesh || inNamespace[namespace] > 1
 		}
 	}
 	// Count the original names too, because a short name must not collide with one of them.
-	for _, c := range r.order {
-		names[c.client]++
-		names[c.server]++
+	for _, c := range r.calls {
+		uses[c.client]++
+		uses[c.server]++
 	}
 	maps.DeleteFunc(short, func(_, name string) bool {
-		wanted := mesh || managed[name]
-		ambiguous := names[name] > 1
+		wanted := isMesh || managed[name]
+		ambiguous := uses[name] > 1
 		return !wanted || ambiguous
 	})
 	return short

@@ -13,35 +13,41 @@ import (
 // "cart-v2". To connect the two, meshEndpoints records which Service each workload is behind. The client is therefore
 // provisional until resolveNames has run.
 func (r *decoder) meshEndpoints(labels map[string]string) (client, server string) {
-	// firstService returns the value of the first of the listed labels that names something.
-	server = identity(
-		firstService(labels, "destination_service_name", "destination_canonical_service", "destination_app",
-			"destination_workload"),
-		firstService(labels, "destination_service_namespace", "destination_workload_namespace"))
+	serverName := firstKnownLabel(labels,
+		"destination_service_name", "destination_canonical_service", "destination_app", "destination_workload")
+	serverNamespace := firstKnownLabel(labels, "destination_service_namespace", "destination_workload_namespace")
+	server = identity(serverName, serverNamespace)
+	r.recordWorkloadsBehind(server, labels)
+
+	namespace := firstKnownLabel(labels, "source_workload_namespace")
+	client = identity(firstKnownLabel(labels, "source_workload", "source_canonical_service", "source_app"), namespace)
+	if application := firstKnownLabel(labels, "source_canonical_service", "source_app"); application != "" {
+		r.callerNames[client] = identity(application, namespace)
+	}
+	return client, server
+}
+
+// recordWorkloadsBehind records that the destination workload in the labels of a series, and its application, are
+// behind the given Kubernetes Service.
+func (r *decoder) recordWorkloadsBehind(service string, labels map[string]string) {
+	namespace := firstKnownLabel(labels, "destination_workload_namespace")
 	for _, label := range []string{"destination_workload", "destination_canonical_service", "destination_app"} {
-		workload := identity(firstService(labels, label), firstService(labels, "destination_workload_namespace"))
+		workload := identity(firstKnownLabel(labels, label), namespace)
 		if workload == "" {
 			continue
 		}
 		// Of several Services for one workload, such as "cart" and "cart-headless", prefer the shortest.
 		known := r.serviceOfWorkload[workload]
-		if known == "" || isShorterOrFirst(server, known) {
-			r.serviceOfWorkload[workload] = server
+		if known == "" || isShorterOrFirst(service, known) {
+			r.serviceOfWorkload[workload] = service
 		}
 		// Of several workloads behind one Service, keep the first in alphabetical order.
 		if label == "destination_workload" {
-			if first := r.workloadBehind[server]; first == "" || workload < first {
-				r.workloadBehind[server] = workload
+			if first := r.workloadBehind[service]; first == "" || workload < first {
+				r.workloadBehind[service] = workload
 			}
 		}
 	}
-
-	namespace := firstService(labels, "source_workload_namespace")
-	client = identity(firstService(labels, "source_workload", "source_canonical_service", "source_app"), namespace)
-	if name := firstService(labels, "source_canonical_service", "source_app"); name != "" {
-		r.callerNames[client] = identity(name, namespace)
-	}
-	return client, server
 }
 
 // isShorterOrFirst reports whether a is shorter than b, or is equally long and comes first in alphabetical order.
@@ -58,7 +64,7 @@ func isShorterOrFirst(a, b string) bool {
 // r.callerNames maps each client to its application. If a Service selects that application, joinMeshServices makes
 // the client map to the Service instead.
 func (r *decoder) joinMeshServices() {
-	for _, c := range r.order { // each pair of a client and a server
+	for _, c := range r.calls {
 		if workload := r.workloadBehind[c.server]; workload != "" {
 			c.server = r.serviceOfWorkload[workload]
 		}
@@ -94,7 +100,8 @@ func behindWaypoint(x *span) string {
 		return ""
 	}
 	node := cmp.Or(readTags(x.Tags)["node_id"], readTags(x.Attributes)["node_id"])
-	if !strings.HasPrefix(node, "waypoint~") && !strings.Contains(before, "inbound-vip|") {
+	isWaypoint := strings.HasPrefix(node, "waypoint~") || strings.Contains(before, "inbound-vip|")
+	if !isWaypoint {
 		return ""
 	}
 	return before[strings.LastIndexAny(before, "| ")+1:] // the text after the last "|" or space

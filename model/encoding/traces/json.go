@@ -13,24 +13,35 @@ import (
 	"nines/model"
 )
 
-// positionFunc returns a function that converts a byte offset in text to the position of the next JSON
-// value. It skips commas and white space. The offsets of successive calls must not decrease.
-func positionFunc(file string, text []byte) func(offset int) model.Pos {
-	line, column := 1, 1
-	counted := 0 // the offset to which line and column refer
-	return func(offset int) model.Pos {
-		// Advance the offset past any commas and white space.
-		offset = len(text) - len(bytes.TrimLeft(text[offset:], ", \t\r\n"))
-		for ; counted < offset; counted++ {
-			if text[counted] == '\n' {
-				line++
-				column = 1
-			} else if utf8.RuneStart(text[counted]) {
-				column++
-			}
+// A locator converts a byte offset in a file to a position.
+type locator func(offset int) model.Pos
+
+// newLocator returns a locator for text that gives the position of the next JSON value at or after an offset. It
+// skips commas and white space. The offsets of successive calls must not decrease.
+func newLocator(file string, text []byte) locator {
+	c := &cursor{file: file, text: text, line: 1, column: 1}
+	return c.advanceToValue
+}
+
+// A cursor keeps track of the line and column of a byte offset in a text.
+type cursor struct {
+	file                 string
+	text                 []byte
+	offset, line, column int
+}
+
+// advanceToValue moves the cursor forward to offset, and on past any commas and white space. It returns that position.
+func (c *cursor) advanceToValue(offset int) model.Pos {
+	rest := bytes.TrimLeft(c.text[offset:], ", \t\r\n")
+	for end := len(c.text) - len(rest); c.offset < end; c.offset++ {
+		if b := c.text[c.offset]; b == '\n' {
+			c.line++
+			c.column = 1
+		} else if utf8.RuneStart(b) {
+			c.column++
 		}
-		return model.Pos{File: file, Line: line, Column: column}
 	}
+	return model.Pos{File: c.file, Line: c.line, Column: c.column}
 }
 
 // stripComments returns JSON text without the comment lines above it or a Markdown code fence around it.
@@ -60,9 +71,8 @@ func stripComments(text []byte) []byte {
 	return append(blank, body...)
 }
 
-// checkJSON reports whether text is a sequence of valid JSON values. If not, it reports the first syntax error. The
-// function place converts a byte offset to a position.
-func (r *decoder) checkJSON(text []byte, place func(int) model.Pos) bool {
+// checkJSON reports whether text is a sequence of valid JSON values. If not, it reports the first syntax error.
+func (r *decoder) checkJSON(text []byte, locate locator) bool {
 	in := json.NewDecoder(bytes.NewReader(text))
 	for {
 		start := int(in.InputOffset())
@@ -70,19 +80,27 @@ func (r *decoder) checkJSON(text []byte, place func(int) model.Pos) bool {
 		if err == io.EOF {
 			return true
 		}
+		if err == nil {
+			continue
+		}
 		// Parse the value again with Unmarshal, whose errors have an exact offset.
-		var syntax *json.SyntaxError
-		if err != nil && errors.As(json.Unmarshal(text[start:], new(json.RawMessage)), &syntax) {
-			// syntax.Offset counts from start and includes the offending byte. Clamp the result to the text.
-			at := min(max(start+int(syntax.Offset)-1, 0), len(text))
-			help := ""
-			if bytes.HasSuffix(bytes.TrimRight(text[:at], " \t\n"), []byte(",")) {
-				help = "Remove the comma before this point, or add the missing value."
-			}
-			r.errorf(place(at), help, "This is not valid JSON: %v.", syntax)
+		err = json.Unmarshal(text[start:], new(json.RawMessage))
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			// syntax.Offset counts from start and includes the offending byte.
+			at := start + int(syntax.Offset) - 1
+			at = min(max(at, 0), len(text))
+			r.errorf(locate(at), syntaxHelp(text[:at]), "This is not valid JSON: %v.", syntax)
 			return false
 		}
 	}
+}
+
+// syntaxHelp returns the help for a JSON syntax error after the given text. That is "" unless the text ends in a comma.
+func syntaxHelp(before []byte) string {
+	if bytes.HasSuffix(bytes.TrimRight(before, " \t\n"), []byte(",")) {
+		return "Remove the comma before this point, or add the missing value."
+	}
+	return ""
 }
 
 // An entry is an element of a JSON list in any of the supported formats. Only one group of its fields is set.
@@ -121,13 +139,16 @@ func (e *entry) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, (*plain)(e))
 }
 
+// noKey is the key of a JSON value that is at the top level or in a list.
+const noKey = ""
+
 // readJSON reads the calls and spans in a sequence of JSON values. Syntax errors are reported at the position whole,
-// which refers to the whole file. The function place converts the byte offset of an entry to its position.
-func (r *decoder) readJSON(whole model.Pos, text io.Reader, place func(offset int) model.Pos) {
+// which refers to the whole file. Problems with an entry are reported at the entry's own position.
+func (r *decoder) readJSON(whole model.Pos, text io.Reader, locate locator) {
 	in := json.NewDecoder(text)
 	for !r.Failed {
 		start := in.InputOffset()
-		err := r.readValue(in, "", place, 0) // a top-level value has no key, and the depth 0
+		err := r.readValue(in, noKey, locate, 0) // a top-level value has the depth 0
 		if err == io.EOF {
 			if in.InputOffset() == start { // the text ends between two values
 				return
@@ -145,7 +166,7 @@ var wrapperKeys = strings.Fields("data result trace traces batches resourceSpans
 
 // readValue reads the next JSON value, which is stored under key at the given depth. It adds the entries of a list to
 // r. In an object, it looks for lists under the wrapperKeys, such as "data" and "result". It ignores any other value.
-func (r *decoder) readValue(in *json.Decoder, key string, place func(offset int) model.Pos, depth int) error {
+func (r *decoder) readValue(in *json.Decoder, key string, locate locator, depth int) error {
 	opening, err := in.Token()
 	if err != nil {
 		return err
@@ -153,13 +174,13 @@ func (r *decoder) readValue(in *json.Decoder, key string, place func(offset int)
 	switch opening {
 	case json.Delim('{'):
 		for in.More() {
-			if err := r.readField(in, place, depth); err != nil {
+			if err := r.readField(in, locate, depth); err != nil {
 				return err
 			}
 		}
 	case json.Delim('['):
 		for in.More() && !r.Failed {
-			if err := r.readItem(in, key, place); err != nil {
+			if err := r.readItem(in, key, locate); err != nil {
 				return err
 			}
 		}
@@ -175,7 +196,7 @@ func (r *decoder) readValue(in *json.Decoder, key string, place func(offset int)
 
 // readField reads one key and its value in an object at the given depth. It descends into the wrapperKeys, such as
 // "data" and "result", remembers a top-level error message, and skips everything else.
-func (r *decoder) readField(in *json.Decoder, place func(offset int) model.Pos, depth int) error {
+func (r *decoder) readField(in *json.Decoder, locate locator, depth int) error {
 	const maxDepth = 10
 	token, err := in.Token()
 	if err != nil {
@@ -183,7 +204,7 @@ func (r *decoder) readField(in *json.Decoder, place func(offset int) model.Pos, 
 	}
 	switch key, _ := token.(string); {
 	case slices.Contains(wrapperKeys, key) && depth < maxDepth:
-		return r.readValue(in, key, place, depth+1)
+		return r.readValue(in, key, locate, depth+1)
 	case depth == 0 && strings.HasPrefix(key, "error"):
 		var message json.RawMessage
 		err := in.Decode(&message)
@@ -196,20 +217,22 @@ func (r *decoder) readField(in *json.Decoder, place func(offset int) model.Pos, 
 }
 
 // readItem reads one element of the list that is stored under key, and adds its calls or spans to r.
-func (r *decoder) readItem(in *json.Decoder, key string, place func(offset int) model.Pos) error {
+func (r *decoder) readItem(in *json.Decoder, key string, locate locator) error {
 	// These keys hold OpenTelemetry resources.
 	if key == "batches" || strings.HasPrefix(key, "resource") {
 		return r.readResource(in)
 	}
-	at := place(int(in.InputOffset()))
+	at := locate(int(in.InputOffset()))
 	var e entry
-	err := in.Decode(&e)
-	// Decoding can continue after a value of the wrong type, which addEntry reports.
-	if err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
-		return err
+	if err := in.Decode(&e); err != nil {
+		if _, wrongType := errors.AsType[*json.UnmarshalTypeError](err); !wrongType {
+			return err
+		}
+		r.errorf(at, callHelp, "This entry cannot be read as a call or a span: one of its values has the wrong type.")
+		return nil // the JSON itself is valid
 	}
-	// A list of dependencies under the key "data" comes from Jaeger.
-	r.addEntry(at, &e, err, key == "data")
+	fromJaeger := key == "data"
+	r.addEntry(at, &e, fromJaeger)
 	return nil
 }
 
@@ -238,7 +261,7 @@ func (r *decoder) readResource(in *json.Decoder) error {
 	// Spans refer to their service by its index in r.spans.names. The name can come after the spans, so reserve a slot.
 	service := int32(len(r.spans.names))
 	r.spans.names = append(r.spans.names, "")
-	return r.walkResource(in, service, "")
+	return r.walkResource(in, service, noKey)
 }
 
 // walkResource reads the next JSON value, which is stored under key somewhere inside a resource. It adds
@@ -262,7 +285,7 @@ func (r *decoder) walkResource(in *json.Decoder, service int32, key string) erro
 				r.spans.add(service, &x)
 			}
 		case isList:
-			err = r.walkResource(in, service, "")
+			err = r.walkResource(in, service, noKey)
 		case isObject:
 			err = r.readResourceField(in, service)
 		}
@@ -304,19 +327,13 @@ func (r *decoder) readResourceField(in *json.Decoder, service int32) error {
 }
 
 // addEntry adds the calls or spans of a list entry to r, or reports why the entry is invalid. The spans of a trace,
-// or a single span, are only stored, to be linked later. A Prometheus series or a dependency is counted at once. Of
-// several samples in a series, only the last counts.
-//
-// The typeErr argument is the error from decoding the entry, if any. The jaeger flag means that a dependency comes
-// from Jaeger, which does not count failures.
-func (r *decoder) addEntry(at model.Pos, e *entry, typeErr error, jaeger bool) {
+// or a single span, are only stored, to be linked later. A Prometheus series or a dependency is counted at once.
+// fromJaeger says whether the list is a response of Jaeger's API.
+func (r *decoder) addEntry(at model.Pos, e *entry, fromJaeger bool) {
 	switch {
-	case typeErr != nil:
-		r.errorf(at, callHelp, "This entry cannot be read as a call or a span: one of its values has the wrong type.")
 	case e.trace != nil: // a Zipkin trace
 		for i := range e.trace {
-			// intern returns the index of a service's name, by which spans refer to the service.
-			r.spans.add(r.spans.intern(e.trace[i].LocalEndpoint.ServiceName), &e.trace[i])
+			r.addSpan(e.trace[i].LocalEndpoint.ServiceName, &e.trace[i])
 		}
 	case e.Spans != nil: // a Jaeger trace
 		services := map[string]string{} // by the ID of the process
@@ -324,36 +341,56 @@ func (r *decoder) addEntry(at model.Pos, e *entry, typeErr error, jaeger bool) {
 			services[id] = identity(process.ServiceName, readTags(process.Tags)["service.namespace"])
 		}
 		for i := range e.Spans {
-			r.spans.add(r.spans.intern(services[e.Spans[i].ProcessID]), &e.Spans[i])
+			r.addSpan(services[e.Spans[i].ProcessID], &e.Spans[i])
 		}
 	case e.TraceID != "": // a single span
-		r.spans.add(r.spans.intern(e.LocalEndpoint.ServiceName), &e.span)
+		r.addSpan(e.LocalEndpoint.ServiceName, &e.span)
 	case e.Metric != nil:
-		// A Prometheus series. If it has several samples, use the last one.
-		if len(e.Values) > 0 {
-			e.Value = e.Values[len(e.Values)-1]
-		}
-		if len(e.Value) != 2 {
-			r.errorf(at, "Import the unchanged response of Prometheus's /api/v1/query.",
-				"This metric needs a timestamp and a value.")
-			return
-		}
-		r.addSeries(at, e.Metric, fmt.Sprint(e.Value[1]))
-	case e.Parent == "" || e.Child == "":
-		r.errorf(at, callHelp, "This call needs both a `parent` and a `child`.")
-	case !(e.CallCount >= 0 && e.ErrorCount >= 0): // at least one count is negative
-		r.errorf(at, "", "`callCount` and `errorCount` cannot be negative.")
+		r.addSeriesEntry(at, e)
 	default:
-		c := r.callBetween(at, e.Parent, e.Child)
-		// A list of dependencies has only services that send traces. It does not show message brokers, so
-		// every call counts as direct.
-		c.direct = true
-		c.traced = true
-		c.seen[byClient] += e.CallCount // seen counts requests as client and server saw them; a list has only one count
-		if !jaeger {
-			// Unlike c.seen, c.total leaves out the sources that do not count failures.
-			c.total[byClient] += e.CallCount
-			c.failed[byClient] += e.ErrorCount
-		}
+		r.addDependency(at, e, fromJaeger)
+	}
+}
+
+// addSpan stores a span of the named service.
+func (r *decoder) addSpan(service string, x *span) {
+	r.spans.add(r.spans.intern(service), x)
+}
+
+// addSeriesEntry counts the calls in an entry that is a Prometheus series. Of several samples, only the last counts.
+// It reports an error if the sample is malformed.
+func (r *decoder) addSeriesEntry(at model.Pos, e *entry) {
+	sample := e.Value // a timestamp and a value
+	if len(e.Values) > 0 {
+		sample = e.Values[len(e.Values)-1]
+	}
+	if len(sample) != 2 {
+		r.errorf(at, "Import the unchanged response of Prometheus's /api/v1/query.",
+			"This metric needs a timestamp and a value.")
+		return
+	}
+	r.addSeries(at, e.Metric, fmt.Sprint(sample[1]))
+}
+
+// addDependency counts the calls in an entry from a list of dependencies. Jaeger's list does not count failures. It
+// reports an error if a name is missing or a count is negative.
+func (r *decoder) addDependency(at model.Pos, e *entry, fromJaeger bool) {
+	if e.Parent == "" || e.Child == "" {
+		r.errorf(at, callHelp, "This call needs both a `parent` and a `child`.")
+		return
+	}
+	if e.CallCount < 0 || e.ErrorCount < 0 {
+		r.errorf(at, "", "`callCount` and `errorCount` cannot be negative.")
+		return
+	}
+	c := r.callBetween(at, e.Parent, e.Child)
+	// A list of dependencies has only services that send traces. It does not show message brokers, so
+	// every call counts as direct.
+	c.direct = true
+	c.serverTraced = true
+	c.byClient.requests += e.CallCount
+	if !fromJaeger {
+		c.byClient.withOutcome += e.CallCount
+		c.byClient.failed += e.ErrorCount
 	}
 }

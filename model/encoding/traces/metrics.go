@@ -23,32 +23,38 @@ func (r *decoder) readMetrics(file, text string) {
 			continue
 		}
 		labels := map[string]string{"__name__": name}
-		// at returns the position that parsing has reached in the line.
-		at := func() model.Pos {
-			parsed := line[:len(line)-len(rest)]
-			return model.Pos{File: file, Line: number, Column: 1 + utf8.RuneCountInString(parsed)}
+		rest, valid := cutLabels(rest, labels)
+		parsed := line[:len(line)-len(rest)]
+		at := model.Pos{File: file, Line: number, Column: 1 + utf8.RuneCountInString(parsed)}
+		if !valid {
+			r.errorf(at, "Write it like `client=\"shop\"`.", "This is not a valid Prometheus label.")
+			return
 		}
-		rest = strings.TrimLeft(rest, " \t")
-		// Each iteration consumes one label="value" pair.
-		for rest != "" && rest[0] != '}' {
-			label, value, _ := strings.Cut(rest, "=")
-			value = strings.TrimLeft(value, " \t")
-			quoted, err := strconv.QuotedPrefix(value)
-			if err != nil || quoted[0] != '"' {
-				r.errorf(at(), "Write it like `client=\"shop\"`.", "This is not a valid Prometheus label.")
-				return
-			}
-			labels[strings.TrimSpace(label)], _ = strconv.Unquote(quoted)
-			rest = strings.TrimLeft(value[len(quoted):], ", \t")
-		}
-		fields := strings.Fields(strings.TrimPrefix(rest, "}"))
+		fields := strings.Fields(strings.TrimPrefix(rest, "}")) // the value, and an optional timestamp
 		if len(fields) == 0 {
-			r.errorf(at(), "Add the number of calls after the closing `}`.",
+			r.errorf(at, "Add the number of calls after the closing `}`.",
 				"This metric has no value after its labels.")
 			return
 		}
-		r.addSeries(at(), labels, fields[0])
+		r.addSeries(at, labels, fields[0])
 	}
+}
+
+// cutLabels adds the label="value" pairs at the start of text to labels, and returns the text from the closing brace
+// on. If a pair is malformed, valid is false, and rest starts with that pair.
+func cutLabels(text string, labels map[string]string) (rest string, valid bool) {
+	rest = strings.TrimLeft(text, " \t")
+	for rest != "" && rest[0] != '}' {
+		label, value, _ := strings.Cut(rest, "=")
+		value = strings.TrimLeft(value, " \t")
+		quoted, err := strconv.QuotedPrefix(value)
+		if err != nil || quoted[0] != '"' {
+			return rest, false
+		}
+		labels[strings.TrimSpace(label)], _ = strconv.Unquote(quoted)
+		rest = strings.TrimLeft(value[len(quoted):], ", \t")
+	}
+	return rest, true
 }
 
 // These are the names of the metrics that count calls.
@@ -72,10 +78,7 @@ func isCallMetric(name string) bool {
 // It ignores other metrics, and series that have no calls, no client or no server. It reports an error if the value is
 // not a valid count.
 func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string) {
-	// mesh is true if the series comes from Istio. An aggregation loses the name, so check the labels too.
-	mesh := labels["__name__"] == istioMetric ||
-		labels["destination_service_name"] != "" || labels["destination_workload"] != "" ||
-		labels["destination_canonical_service"] != ""
+	mesh := isFromIstio(labels)
 	name := cmp.Or(labels["__name__"], totalMetric)
 	if !isCallMetric(name) {
 		return
@@ -87,47 +90,63 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 		client, server = r.meshEndpoints(labels)
 	}
 	n, err := strconv.ParseFloat(value, 64)
-	switch {
-	case err != nil || !(n >= 0) || math.IsInf(n, 0): // !(n >= 0) also catches NaN
+	isCount := err == nil && n >= 0 && !math.IsInf(n, 0)
+	if !isCount {
 		r.errorf(at, "", "The number of calls must be 0 or more, but it is %.60q.", value)
 		return
-	case n == 0 || client == "" || server == "":
+	}
+	if n == 0 || client == "" || server == "" {
 		return
 	}
 	c := r.callBetween(at, client, server) // the totals for this pair of services
-	kind := labels["connection_type"]
-	by := byClient // which side counted the requests
+	c.noteConnectionType(labels["connection_type"])
+	side := &c.byClient // the side that counted the requests
 	if reporter := labels["reporter"]; reporter == "destination" || reporter == "waypoint" {
-		by = byServer
-	}
-	if kind != "messaging_system" {
-		c.direct = true // some requests do not go through a message broker
-	}
-	if kind != "virtual_node" && kind != "database" {
-		c.traced = true // the server sends traces itself
-	}
-	if kind == "database" {
-		c.store = true // the server is a data store
+		side = &c.byServer
 	}
 	if strings.HasSuffix(name, failedMetric) {
-		c.failed[by] += n
+		side.failed += n
 		return
 	}
-	// c.seen counts all requests. c.total counts only those from sources that also count failures, as metrics do.
-	c.seen[by] += n
-	c.total[by] += n
+	side.requests += n
+	side.withOutcome += n
 	// Istio has no separate metric for failures.
 	if mesh && isMeshFailure(labels) {
-		c.failed[by] += n
+		side.failed += n
+	}
+}
+
+// isFromIstio reports whether a series with these labels comes from Istio. An aggregation loses the name of the metric,
+// so it also checks for the labels that only Istio sets.
+func isFromIstio(labels map[string]string) bool {
+	return labels["__name__"] == istioMetric ||
+		labels["destination_service_name"] != "" ||
+		labels["destination_workload"] != "" ||
+		labels["destination_canonical_service"] != ""
+}
+
+// noteConnectionType records in c what the connection_type label of a series says about the server.
+func (c *call) noteConnectionType(connectionType string) {
+	switch connectionType {
+	case "messaging_system": // the server is a consumer behind a message broker
+		c.serverTraced = true
+	case "virtual_node": // the server sends no traces
+		c.direct = true
+	case "database":
+		c.direct = true
+		c.toStore = true
+	default: // an ordinary request between two services
+		c.direct = true
+		c.serverTraced = true
 	}
 }
 
 // meshPlaceholders are the label values that Istio uses if it does not know the service.
 var meshPlaceholders = []string{"unknown", "PassthroughCluster", "BlackHoleCluster"}
 
-// firstService returns the value of the first of the named labels that is neither empty nor one of Istio's
+// firstKnownLabel returns the value of the first of the named labels that is neither empty nor one of Istio's
 // placeholders, such as "unknown". It returns "" if there is none.
-func firstService(labels map[string]string, names ...string) string {
+func firstKnownLabel(labels map[string]string, names ...string) string {
 	for _, name := range names {
 		if value := labels[name]; value != "" && !slices.Contains(meshPlaceholders, value) {
 			return value

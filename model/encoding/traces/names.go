@@ -12,8 +12,8 @@ import (
 // This file decides which names in the data mean the same service. Until resolveNames has run, the client and the
 // server of a call are identities. An identity is a name and a namespace in one string.
 //
-// A call sums up the requests from one client to one server, and r.order lists all calls. A call is "traced" if its
-// server reports data itself. Otherwise the server may be known only by its address.
+// A call sums up the requests from one client to one server. Its server is "traced" if it reports data itself.
+// Otherwise the server may be known only by its address.
 
 // identity joins the name of a service and its namespace with a NUL byte. It returns just the name if either is "".
 func identity(name, namespace string) string {
@@ -37,8 +37,8 @@ func hostOf(address string) string {
 	return address
 }
 
-// isNameless reports whether an address is an IP address or localhost, which does not show what runs there.
-func isNameless(address string) bool {
+// isIPOrLocalhost reports whether an address is an IP address or localhost, which does not show what runs there.
+func isIPOrLocalhost(address string) bool {
 	host := hostOf(address)
 	_, err := netip.ParseAddr(strings.Trim(host, "[]"))
 	return err == nil || host == "localhost"
@@ -83,20 +83,27 @@ func (d directory) serviceAt(address, client string) string {
 		}
 		return identity(host, namespace)
 	}
-	// Try the names of Kubernetes: [pod.]service.namespace[.svc...].
-	local, _, isLocal := strings.Cut(host+".", ".svc.")
+	return d.serviceAtClusterHost(host, clientNamespace)
+}
+
+// serviceAtClusterHost returns the identity of the service in d that a Kubernetes host name refers to, or "" if there
+// is none. The host has the form "service.namespace", or "[pod.]service.namespace.svc" with an optional cluster domain.
+func (d directory) serviceAtClusterHost(host, clientNamespace string) string {
+	local, _, hasSvcSuffix := strings.Cut(host+".", ".svc.") // the added dot also finds ".svc" at the end
 	labels := strings.Split(strings.TrimSuffix(local, "."), ".")
-	if len(labels) < 2 || (len(labels) > 2 && !isLocal) {
+	isClusterHost := len(labels) == 2 || (len(labels) > 2 && hasSvcSuffix)
+	if !isClusterHost {
 		return ""
 	}
 	name, namespace := labels[len(labels)-2], labels[len(labels)-1]
+	namespaces, known := d[name]
+	isUnambiguous := known && len(namespaces) < 2
 	switch {
 	case d[name+"."+namespace] != nil: // as some service meshes name their services
 		return name + "." + namespace
-	case d[name][namespace]:
+	case namespaces[namespace]:
 		return identity(name, namespace)
-	case d[name] != nil && len(d[name]) < 2 && (isLocal || namespace == clientNamespace):
-		// The name is unambiguous, and the address ends in ".svc" or in the client's namespace.
+	case isUnambiguous && (hasSvcSuffix || namespace == clientNamespace): // otherwise it may be an internet host
 		return name
 	}
 	return ""
@@ -106,54 +113,61 @@ func (d directory) serviceAt(address, client string) string {
 // A server that is known only by its address becomes the service at that address. Calls to other IP addresses are
 // dropped, with a note at the given position.
 func (r *decoder) resolveNames(at model.Pos) {
-	services := directory{}
-	for _, c := range r.order {
+	for _, c := range r.calls {
 		// In data from Istio, the client is a workload. Replace it with its Service, or else with its application.
 		c.client = cmp.Or(r.serviceOfWorkload[c.client], r.callerNames[c.client], c.client)
-		services.add(c.client)
-		if c.traced {
-			services.add(c.server)
-		}
 	}
-	for _, name := range r.spans.names {
-		if r.spans.senders[name] { // the service has spans of its own
-			services.add(name)
-		}
-	}
+	services := r.tracedServices()
 
-	calls := r.order
-	r.order = nil
-	clear(r.calls)
+	// Start a new list of calls, and add the old ones to it under their final names.
+	calls := r.calls
+	r.calls = nil
+	clear(r.callsByPair)
 	dropped := 0.0
 	for _, c := range calls {
 		// Look for the service at the server's address, unless the server is a data store. Skip the calls from "user",
 		// the placeholder for a client without traces. Marking them as traced would make "user" look like a service.
-		if !c.traced && !c.store && c.client != "user" {
+		if !c.serverTraced && !c.toStore && c.client != untracedUser {
 			if service := services.serviceAt(c.server, c.client); service != "" {
 				c.server = service
-				c.traced = true
+				c.serverTraced = true
 			}
 		}
-		if !c.traced && isNameless(c.server) {
-			dropped += max(c.seen[byClient], c.seen[byServer]) // both sides may have counted the same requests
+		if !c.serverTraced && isIPOrLocalhost(c.server) {
+			dropped += c.requests()
 			continue
 		}
 		sum := r.callBetween(c.at, services.nameOf(c.client), services.nameOf(c.server))
 		sum.direct = sum.direct || c.direct
-		sum.traced = sum.traced || c.traced
-		for by := range c.seen {
-			sum.seen[by] += c.seen[by]
-			sum.total[by] += c.total[by]
-			sum.failed[by] += c.failed[by]
-		}
+		sum.serverTraced = sum.serverTraced || c.serverTraced
+		sum.byClient.add(c.byClient)
+		sum.byServer.add(c.byServer)
 	}
-	dropped += float64(r.unassigned) // calls to an address that several services share
+	dropped += float64(r.ambiguousCalls) // calls to an address that several services share
 	switch {
-	case len(r.order) == 0 && dropped > 0:
+	case len(r.calls) == 0 && dropped > 0:
 		r.errorf(at, peerNameHelp, "No calls were found, except to addresses that do not identify a service.")
 	case dropped > 0:
 		r.Report(model.Note, "N233", at, peerNameHelp,
-			"Dependencies may be missing: calls to addresses that do not identify a service were ignored (%.0f in all).",
-			dropped)
+			"Dependencies may be missing: calls to addresses that do not identify a service were ignored "+
+				"(%.0f in all).", dropped)
 	}
+}
+
+// tracedServices returns the directory of the services that report data themselves. These are all clients, the traced
+// servers, and the services that have spans.
+func (r *decoder) tracedServices() directory {
+	services := directory{}
+	for _, c := range r.calls {
+		services.add(c.client)
+		if c.serverTraced {
+			services.add(c.server)
+		}
+	}
+	for _, name := range r.spans.names {
+		if r.spans.hasSpans[name] {
+			services.add(name)
+		}
+	}
+	return services
 }

@@ -52,13 +52,7 @@ func readTags(t tags) map[string]string {
 		if !slices.Contains(usedTags, name) {
 			return
 		}
-		// Try the form {"stringValue": "b"}. If that fails, use the value itself, without its quotes.
-		var typed struct{ StringValue string }
-		json.Unmarshal(value, &typed)
-		if typed.StringValue == "" {
-			typed.StringValue = strings.Trim(string(value), `"`)
-		}
-		found[name] = typed.StringValue
+		found[name] = tagText(value)
 	}
 	if bytes.HasPrefix(t, []byte("{")) {
 		var named map[string]json.RawMessage
@@ -79,15 +73,30 @@ func readTags(t tags) map[string]string {
 	return found
 }
 
+// tagText returns the text of a tag's value, which has the form {"stringValue": "b"} or is a plain JSON value.
+func tagText(value json.RawMessage) string {
+	var typed struct{ StringValue string }
+	json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	if typed.StringValue != "" {
+		return typed.StringValue
+	}
+	return strings.Trim(string(value), `"`)
+}
+
 // A spanRecord is the part of a span that is stored. It is small, because there can be millions.
 type spanRecord struct {
-	id, parent uint64 // results of hashID; 0 means none
+	id, parent uint64 // results of hashID, which can be noID
 	service    int32  // an index in spanStore.names
-	peer       int32  // the index in spanStore.names of the system that the span says it calls, or -1
+	peer       int32  // the index in spanStore.names of the system that the span says it calls, or noPeer
 	kind       spanKind
 	failed     bool
 	toStore    bool // the peer is a database or a message broker
 }
+
+const (
+	noID   = 0  // the hash of a missing ID, such as the parent of a root span
+	noPeer = -1 // the peer of a span that names none
+)
 
 // A spanKind is the role of a span in a call. The values are in the order that OpenTelemetry uses.
 type spanKind uint8
@@ -121,18 +130,24 @@ func parseKind(value any) spanKind {
 		return spanKind(text[0] - '1')
 	}
 	name := strings.ToLower(strings.TrimPrefix(text, "SPAN_KIND_"))
-	return spanKind(max(0, slices.Index(kindNames, name))) // -1 for an unknown name becomes internal
+	if i := slices.Index(kindNames, name); i >= 0 {
+		return spanKind(i)
+	}
+	return internal
 }
 
 // A spanStore holds the spans that have been read.
 type spanStore struct {
-	lists [256][]spanRecord // split by the top byte of the ID, so that no single slice grows very large
-	names []string          // the names of services; a name can appear more than once
-	index map[string]int32  // the index in names of each name that intern has added
-	count int               // the number of spans
+	shards [256][]spanRecord // split by shardOf, so that no single slice grows very large
+	names  []string          // the names of services; a name can appear more than once
+	index  map[string]int32  // the index in names of each name that intern has added
+	count  int               // the number of spans
 
-	senders map[string]bool // the names of the services that have spans; set by countCalls
+	hasSpans map[string]bool // the names of the services that have spans; set by countCalls
 }
+
+// shardOf returns the index of the shard that holds the spans with the given ID. That is the top byte of the ID.
+func shardOf(id uint64) uint8 { return uint8(id >> 56) }
 
 // intern returns the index of a service name in s.names, and adds the name if it is new.
 func (s *spanStore) intern(text string) int32 {
@@ -148,18 +163,18 @@ func (s *spanStore) intern(text string) int32 {
 	return i
 }
 
-// hashID combines a trace ID and a span ID into a nonzero 64-bit hash. It returns 0 if the span ID is
+// hashID combines a trace ID and a span ID into a 64-bit hash. It returns noID if, and only if, the span ID is
 // empty or all zeros, in hexadecimal or Base64.
 func (s *spanStore) hashID(trace, id string) uint64 {
 	// An ID of zero consists of "0" in hexadecimal, and of "A" and the padding "=" in Base64.
 	if strings.Trim(id, "0A=") == "" {
-		return 0
+		return noID
 	}
 	h := fnv.New64a()
 	io.WriteString(h, strings.TrimLeft(trace, "0")) // ignore any zero padding of the trace ID
 	io.WriteString(h, " ")
 	io.WriteString(h, id)
-	return max(1, h.Sum64())
+	return max(h.Sum64(), noID+1)
 }
 
 // sameService reports whether two spans belong to services with the same name.
@@ -175,22 +190,15 @@ func (s *spanStore) add(service int32, x *span) {
 	if destination := behindWaypoint(x); destination != "" {
 		service = s.intern(destination)
 	}
-	parent := cmp.Or(x.ParentSpanID, x.ParentID)
-	// Jaeger lists the parent among the references. Use a FOLLOWS_FROM link only if there is no other.
-	for _, r := range x.References {
-		if r.RefType != "FOLLOWS_FROM" || parent == "" {
-			parent = r.SpanID
-		}
-	}
 	tag := map[string]string{}
 	if x.Tags != nil {
 		tag = readTags(x.Tags)
 	}
 	record := spanRecord{
 		id:      s.hashID(x.TraceID, cmp.Or(x.SpanID, x.ID)),
-		parent:  s.hashID(x.TraceID, parent),
+		parent:  s.hashID(x.TraceID, x.parentID()),
 		service: service,
-		peer:    -1,
+		peer:    noPeer,
 		kind:    parseKind(cmp.Or[any](x.Kind, tag["span.kind"])),
 	}
 	// Decoding the attributes doubles the time per span, so do it only if they can name a peer.
@@ -206,15 +214,27 @@ func (s *spanStore) add(service int32, x *span) {
 		identity(tag["service.peer.name"], tag["service.peer.namespace"]), // joins the two into one string
 		x.RemoteEndpoint.ServiceName, tag["peer.service"], tag["server.address"], tag["net.peer.name"], system,
 	)
-	if record.toStore && isNameless(peer) { // "redis" is a better name than an IP address or localhost
+	if record.toStore && isIPOrLocalhost(peer) { // "redis" is a better name than an IP address or localhost
 		peer = system
 	}
 	if peer != "" && record.kind.sends() {
 		record.peer = s.intern(peer)
 	}
 	s.count++
-	list := &s.lists[record.id>>56] // the top byte of the ID
+	list := &s.shards[shardOf(record.id)]
 	*list = append(*list, record)
+}
+
+// parentID returns the ID of the parent of x in any of the formats, or "" if it has none.
+func (x *span) parentID() string {
+	parent := cmp.Or(x.ParentSpanID, x.ParentID)
+	// Jaeger lists the parent among the references. Use a FOLLOWS_FROM link only if there is no other.
+	for _, reference := range x.References {
+		if reference.RefType != "FOLLOWS_FROM" || parent == "" {
+			parent = reference.SpanID
+		}
+	}
+	return parent
 }
 
 // spanFailed reports whether the status of x, or its decoded tags, show an error.
@@ -235,9 +255,9 @@ func spanFailed(x *span, tag map[string]string) bool {
 
 // all yields every stored span.
 func (s *spanStore) all(yield func(*spanRecord) bool) {
-	for i := range s.lists {
-		for k := range s.lists[i] {
-			if !yield(&s.lists[i][k]) {
+	for i := range s.shards {
+		for k := range s.shards[i] {
+			if !yield(&s.shards[i][k]) {
 				return
 			}
 		}
@@ -258,8 +278,8 @@ func (s *spanStore) countUnnamed() int {
 // sortByID sorts the stored spans by their ID, so that withID can search them. If a client and a server span share an
 // ID, the client comes first.
 func (s *spanStore) sortByID() {
-	for i := range s.lists {
-		slices.SortFunc(s.lists[i], func(a, b spanRecord) int {
+	for i := range s.shards {
+		slices.SortFunc(s.shards[i], func(a, b spanRecord) int {
 			// Kinds are in decreasing order, because the constant client is greater than server.
 			return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(b.kind, a.kind))
 		})
@@ -268,7 +288,7 @@ func (s *spanStore) sortByID() {
 
 // withID returns the spans that have the given ID. The store must be sorted.
 func (s *spanStore) withID(id uint64) []spanRecord {
-	list := s.lists[id>>56] // the top byte of the ID
+	list := s.shards[shardOf(id)]
 	start, _ := slices.BinarySearchFunc(list, id, func(d spanRecord, id uint64) int { return cmp.Compare(d.id, id) })
 	end := start
 	for end < len(list) && list[end].id == id {
@@ -284,13 +304,13 @@ func (s *spanStore) withID(id uint64) []spanRecord {
 //   - If child.parent is such a shared ID, the parent is normally the server span. But if child itself receives a
 //     request or message, the parent is the client span.
 func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
-	if child.kind.receives() && child.id != 0 {
+	if child.kind.receives() && child.id != noID {
 		shared := s.withID(child.id)
 		if len(shared) > 1 && shared[0].kind == client && !s.sameService(&shared[0], child) {
 			return &shared[0]
 		}
 	}
-	if child.parent == 0 {
+	if child.parent == noID {
 		return nil
 	}
 	parents := s.withID(child.parent)
@@ -306,36 +326,39 @@ func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
 // A route is a calling service together with an address that it calls.
 type route struct{ caller, peer string }
 
+// severalServices takes the place of the service that answers on a route, if more than one does.
+const severalServices = ""
+
 // countCalls adds to r the calls that the stored spans show. New calls get the given position.
 //
 // A span whose parent is in another service is a call between the two. A server span without a parent is a call from
 // "user". A client or producer span without a child in another service is a call to the peer that it names.
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
-	firstNew := len(r.order) // r.order lists the calls, and callBetween appends new ones to it
+	firstNew := len(r.calls) // callBetween appends the new calls to this list
 	s.sortByID()
 	answered, answering := s.countAnswered(r, at)
 	s.countUnanswered(r, at, answered, answering)
 
 	// The spans are in the order of their hashes, so sort the new calls by name.
-	slices.SortFunc(r.order[firstNew:], func(a, b *call) int {
+	slices.SortFunc(r.calls[firstNew:], func(a, b *call) int {
 		return cmp.Or(cmp.Compare(a.client, b.client), cmp.Compare(a.server, b.server))
 	})
 }
 
-// countAnswered adds to r the calls for which the callee has a span, and sets s.senders. It returns the IDs of the
-// spans that have a child in another service. It also returns the service that answered each route, which is "" if
-// several did.
+// countAnswered adds to r the calls for which the callee has a span, and sets s.hasSpans. It returns the IDs of the
+// spans that have a child in another service. It also returns the service that answered each route, or
+// severalServices.
 func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64]bool, answering map[route]string) {
 	answered = map[uint64]bool{}
 	answering = map[route]string{}
-	s.senders = map[string]bool{}
+	s.hasSpans = map[string]bool{}
 	for child := range s.all {
 		service := s.names[child.service]
-		s.senders[service] = service != ""
+		s.hasSpans[service] = service != ""
 		parent := s.parentOf(child)
 		if parent == nil {
-			if child.parent == 0 && child.kind == server && service != "" {
-				r.callBetween(at, "user", service).add(child.failed)
+			if child.parent == noID && child.kind == server && service != "" {
+				r.callBetween(at, untracedUser, service).countSpan(child.failed)
 			}
 			continue
 		}
@@ -348,15 +371,15 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 			continue
 		}
 		c := r.callBetween(at, caller, service)
-		c.traced = true // the callee sends traces itself
-		c.add(child.failed)
+		c.serverTraced = true
+		c.countSpan(child.failed)
 		c.direct = c.direct || child.kind != consumer // direct means without a message broker
 
 		// If the client span names the address that it called, remember which service answered there.
-		if parent.peer >= 0 && parent.kind == client && !parent.toStore {
+		if parent.peer != noPeer && parent.kind == client && !parent.toStore {
 			to := route{caller: caller, peer: s.names[parent.peer]}
 			if other, known := answering[to]; known && other != service {
-				answering[to] = ""
+				answering[to] = severalServices
 			} else {
 				answering[to] = service
 			}
@@ -369,21 +392,21 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 // two arguments are the results of countAnswered.
 //
 // The callee is the service that answered other calls on the same route, or else the peer that the span names. If
-// several services answered and the peer has no spans of its own, the call is only counted in r.unassigned.
+// several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls.
 func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, answering map[route]string) {
 	for x := range s.all {
-		if x.peer < 0 || answered[x.id] {
+		if x.peer == noPeer || answered[x.id] {
 			continue
 		}
 		service, peer := s.names[x.service], s.names[x.peer]
 		callee, known := answering[route{caller: service, peer: peer}]
-		severalAnswered := known && callee == ""
-		if severalAnswered && !s.senders[peer] {
-			r.unassigned++
+		severalAnswered := known && callee == severalServices
+		if severalAnswered && !s.hasSpans[peer] {
+			r.ambiguousCalls++
 		} else if service != "" && service != peer {
 			c := r.callBetween(at, service, cmp.Or(callee, peer))
-			c.store = c.store || x.toStore
-			c.add(x.failed)
+			c.toStore = c.toStore || x.toStore
+			c.countSpan(x.failed)
 			c.direct = c.direct || x.kind != producer
 		}
 	}
