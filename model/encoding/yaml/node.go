@@ -131,10 +131,10 @@ func (n *Node) reportType(what string) {
 // key is missing.
 func (n *Node) Get(path ...string) *Node {
 	for _, key := range path {
-		i := -1
-		if n.checkKind(mapping) {
-			i = n.find(key)
+		if !n.checkKind(mapping) {
+			return nil
 		}
+		i := n.find(key)
 		if i < 0 {
 			return nil
 		}

@@ -48,14 +48,7 @@ type Reader struct {
 // Read returns the non-empty documents in a file. If the file is invalid or too large, it records an
 // error and returns nil.
 func (r *Reader) Read(file string, text []byte) []*Node {
-	// Limit the parser's memory in advance. For each separator, it creates at most three values of 200 bytes.
-	r.bytes += len(text)
-	for _, c := range text {
-		if c == '\n' || c == ',' || c == '[' || c == '{' {
-			r.separators++
-		}
-	}
-	if r.bytes > maxBytes || r.separators > maxSeparators {
+	if withinLimits := r.countInput(text); !withinLimits {
 		r.Report(model.Error, "E131", model.Pos{File: file, Line: 1, Column: 1},
 			"Leave out files that define no workloads, such as custom resource definitions.",
 			"The files are too large to import.")
@@ -76,15 +69,11 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 			return documents
 		}
 		if err != nil {
-			// The error is in the last line that the parser asked for. Point at its first visible character.
-			indent := utf8.RuneCount(feed.last) - utf8.RuneCount(bytes.TrimLeft(feed.last, " \t"))
-			at := model.Pos{File: file, Line: max(feed.count, 1), Column: 1 + indent}
-			r.Report(model.Error, "E131", at, syntaxHelp(err, feed.before, feed.last),
-				"This is not valid YAML: %s.", errorPrefix.ReplaceAllString(err.Error(), ""))
+			r.reportSyntaxError(file, feed, err)
 			return nil
 		}
 		b := builder{source: &source{reader: r, file: file}, anchors: map[*yaml.Node]*Node{}}
-		root := b.node(document.Content[0], 0) // a document has one value, at depth 0
+		root := b.convert(document.Content[0], 0) // a document has one value, at depth 0
 		if b.failed {
 			return nil
 		}
@@ -92,6 +81,28 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 			documents = append(documents, root)
 		}
 	}
+}
+
+// countInput adds the bytes and separators of text to the totals of r, and reports whether those are within the limits.
+// That bounds the parser's memory in advance. For each separator, it creates at most three values of 200 bytes.
+func (r *Reader) countInput(text []byte) bool {
+	r.bytes += len(text)
+	for _, c := range text {
+		if c == '\n' || c == ',' || c == '[' || c == '{' {
+			r.separators++
+		}
+	}
+	return r.bytes <= maxBytes && r.separators <= maxSeparators
+}
+
+// reportSyntaxError reports an error of the parser. It points at the first visible character of the last line that the
+// parser has read from feed.
+func (r *Reader) reportSyntaxError(file string, feed *lineReader, err error) {
+	indent := len(feed.current) - len(bytes.TrimLeft(feed.current, " \t"))
+	at := model.Pos{File: file, Line: max(feed.lineNumber, 1), Column: 1 + indent}
+	reason := errorPrefix.ReplaceAllString(err.Error(), "")
+	help := syntaxHelp(err, feed.previous, feed.current)
+	r.Report(model.Error, "E131", at, help, "This is not valid YAML: %s.", reason)
 }
 
 // errorPrefix matches the package name and line number at the start of the parser's errors.
@@ -132,10 +143,10 @@ func decodeNext(decoder *yaml.Decoder, target *yaml.Node) (err error) {
 // give only the start of the enclosing block, but the last line that it asked for is the line with the
 // error.
 type lineReader struct {
-	rest         []byte // the lines after the current one
-	unread       []byte // the remainder of the current line
-	before, last []byte // the previous and the current line
-	count        int    // the number of the current line
+	rest              []byte // the lines after the current one
+	unread            []byte // the remainder of the current line
+	previous, current []byte // the previous and the current line
+	lineNumber        int    // the number of the current line
 }
 
 // Read implements io.Reader. It never reads beyond the end of a line.
@@ -144,15 +155,15 @@ func (l *lineReader) Read(to []byte) (int, error) {
 		if len(l.rest) == 0 {
 			return 0, io.EOF
 		}
-		end := bytes.IndexByte(l.rest, '\n') + 1
-		if end == 0 {
-			end = len(l.rest)
+		end := len(l.rest)
+		if i := bytes.IndexByte(l.rest, '\n'); i >= 0 {
+			end = i + 1
 		}
-		l.before = l.last
-		l.last = l.rest[:end]
-		l.unread = l.last
+		l.previous = l.current
+		l.current = l.rest[:end]
+		l.unread = l.current
 		l.rest = l.rest[end:]
-		l.count++
+		l.lineNumber++
 	}
 	n := copy(to, l.unread)
 	l.unread = l.unread[n:]
@@ -199,27 +210,20 @@ func (b *builder) errorf(at *yaml.Node, help, format string, args ...any) *Node 
 	return nil
 }
 
-// node converts a value of the parser that is nested at the given depth. An alias becomes the node of
+// convert converts a value of the parser that is nested at the given depth. An alias becomes the node of
 // its anchor. It returns nil for null. After an error, b.failed is set and the result must not be used.
-func (b *builder) node(from *yaml.Node, depth int) *Node {
+func (b *builder) convert(from *yaml.Node, depth int) *Node {
 	if b.failed {
 		return nil
 	}
 	if from.Kind == yaml.AliasNode {
-		// An anchor is recorded only when its value is finished, so an alias inside that value finds none.
-		to, known := b.anchors[from.Alias]
-		if !known {
-			return b.errorf(from, "Replace the alias with a value.",
-				"The alias `*%.40s` refers to a value that contains it.", from.Value)
-		}
-		b.count(from, to.size())
-		return to
+		return b.resolveAlias(from)
 	}
 	if depth > maxDepth {
 		return b.errorf(from, "Leave this file out of the import.",
 			"Values are nested more than %d levels deep.", maxDepth)
 	}
-	b.count(from, 1)
+	b.countValues(from, 1)
 	n := &Node{source: b.source, line: int32(from.Line), column: int32(from.Column), expandedSize: 1, tag: from.Tag}
 	switch from.Kind {
 	case yaml.ScalarNode:
@@ -230,7 +234,7 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 	case yaml.SequenceNode:
 		n.kind = list
 		for _, item := range from.Content {
-			n.items = append(n.items, b.node(item, depth+1))
+			n.items = append(n.items, b.convert(item, depth+1))
 		}
 	case yaml.MappingNode:
 		n.kind = mapping
@@ -247,9 +251,21 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 	return n
 }
 
-// count adds values to the number of YAML values that b.reader has read from all files, with aliases expanded. If that
-// total exceeds maxValues, it reports an error at the given node.
-func (b *builder) count(at *yaml.Node, values int) {
+// resolveAlias returns the node of the anchor that an alias refers to, and counts its values again.
+func (b *builder) resolveAlias(alias *yaml.Node) *Node {
+	// An anchor is recorded only when its value is finished, so an alias inside that value finds none.
+	n, known := b.anchors[alias.Alias]
+	if !known {
+		return b.errorf(alias, "Replace the alias with a value.",
+			"The alias `*%.40s` refers to a value that contains it.", alias.Value)
+	}
+	b.countValues(alias, n.size())
+	return n
+}
+
+// countValues adds values to the number of YAML values that b.reader has read from all files, with aliases expanded. If
+// that total exceeds maxValues, it reports an error at the given node.
+func (b *builder) countValues(at *yaml.Node, values int) {
 	b.reader.values += values
 	if b.reader.values > maxValues {
 		b.errorf(at, "Import fewer files at a time.",
@@ -272,28 +288,35 @@ func (b *builder) fillMap(n *Node, from *yaml.Node, depth int) {
 			b.errorf(from.Content[i], templateHelp, "A key must be text, but this one is a list or a map.")
 			return
 		}
-		converted := b.node(value, depth+1)
-		switch earlier := n.find(key.Value); { // the index of the same key, or -1
-		case key.Tag == "!!merge" && converted.IsList():
+		converted := b.convert(value, depth+1)
+		switch {
+		case key.Tag != "!!merge":
+			b.setEntry(n, key, converted)
+		case converted.IsList():
 			merged = append(merged, converted.items...)
-		case key.Tag == "!!merge":
-			merged = append(merged, converted)
-		case earlier >= 0:
-			b.reader.Report(model.Warning, "W161", model.Pos{File: b.file, Line: key.Line, Column: key.Column},
-				"Remove one of them.", "The key %.60q appears twice. Only its last value is used.", key.Value)
-			n.items[earlier] = converted
 		default:
-			keyNode := &Node{
-				source:       n.source,
-				text:         key.Value,
-				line:         int32(key.Line),
-				column:       int32(key.Column),
-				expandedSize: 1,
-			}
-			n.put(keyNode, converted)
+			merged = append(merged, converted)
 		}
 	}
 	b.mergeMaps(n, from, merged)
+}
+
+// setEntry adds a scalar key and its value to the map n. For a repeated key, it replaces the value with a warning.
+func (b *builder) setEntry(n *Node, key *yaml.Node, value *Node) {
+	if earlier := n.find(key.Value); earlier >= 0 {
+		b.reader.Report(model.Warning, "W161", model.Pos{File: b.file, Line: key.Line, Column: key.Column},
+			"Remove one of them.", "The key %.60q appears twice. Only its last value is used.", key.Value)
+		n.items[earlier] = value
+		return
+	}
+	keyNode := &Node{
+		source:       n.source,
+		text:         key.Value,
+		line:         int32(key.Line),
+		column:       int32(key.Column),
+		expandedSize: 1,
+	}
+	n.put(keyNode, value)
 }
 
 // mergeMaps adds to n the entries of the merged maps for keys that n does not have yet. It reports an error if a merged
@@ -307,7 +330,7 @@ func (b *builder) mergeMaps(n *Node, from *yaml.Node, merged []*Node) {
 		}
 		for key, value := range m.Entries() {
 			if n.find(key.text) < 0 {
-				b.count(from, value.size())
+				b.countValues(from, value.size())
 				if b.failed {
 					return
 				}
