@@ -47,25 +47,11 @@ func (p *planner) selectCandidates(before float64) error {
 	// Start with twice as many as the search takes, because the ranking below can differ.
 	together, rivals := p.splitCompatible(p.truncate(list, 2*maxCandidates))
 
-	// A component that shares a failure domain with others saves little alone, but much once the others are redundant
-	// too. So also measure what such a change saves as the last of all.
 	withAll := p.outcomeOf(editsOf(together)).down // the unavailability with all of them; +Inf if it is unknown
-	for i := range together {
-		c := &together[i]
-		namesDomain := c.Where != "" // the change puts something into a failure domain
-		// Each measurement costs an evaluation. So other changes are measured only if they add a component, and only
-		// during the first quarter of the budget.
-		if namesDomain || (c.Change.Adds() && p.budgetUsed() < 0.25) {
-			others := slices.Concat(together[:i], together[i+1:])
-			saves := p.outcomeOf(editsOf(others)).down - withAll
-			if saves > c.maxSaving && !math.IsInf(saves, 0) {
-				c.maxSaving = saves
-			}
-		}
-	}
-
 	// A saving is negligible relative to the downtime at which the plan will end: the goal, or what all changes reach.
 	minSaving := negligible * min(before, max(withAll, p.opts.Allowed))
+	p.measureAsLast(together, withAll, minSaving)
+
 	var useful []candidate
 	for _, c := range slices.Concat(together, rivals) {
 		if c.maxSaving >= minSaving {
@@ -75,6 +61,60 @@ func (p *planner) selectCandidates(before float64) error {
 	slices.SortStableFunc(useful, func(a, b candidate) int { return largerFirst(a.maxSaving, b.maxSaving) })
 	p.setUpSearch(p.truncate(useful, cmp.Or(p.opts.candidates, maxCandidates)))
 	return nil
+}
+
+// measureAsLast raises the maxSaving of candidates that save more as the last of all changes than alone. For example, a
+// replica of a component that shares a failure domain with others saves little until the others are redundant too.
+// withAll is the unavailability with all the candidates, which must be compatible.
+//
+// Each measurement costs an evaluation, so it measures only some candidates:
+//
+//   - those that put something into a failure domain, and
+//   - those that add a component, during the first quarter of the budget.
+//
+// It skips the candidates that negligibleAsLast rules out.
+func (p *planner) measureAsLast(all []candidate, withAll, minSaving float64) {
+	ruledOut := p.negligibleAsLast(all, withAll, minSaving)
+	for i := range all {
+		c := &all[i]
+		namesDomain := c.Where != ""
+		worthMeasuring := namesDomain || (c.Change.Adds() && p.budgetUsed() < 0.25)
+		if !worthMeasuring || ruledOut[i] {
+			continue
+		}
+		saves := p.outcomeOf(editsWithout(all, i)).down - withAll
+		if saves > c.maxSaving && !math.IsInf(saves, 0) {
+			c.maxSaving = saves
+		}
+	}
+}
+
+// negligibleAsLast reports, for each candidate, whether it is known to save less than minSaving even as the last of
+// all changes. withAll is the unavailability with all the candidates.
+//
+// It considers the additions that save little alone, and leaves out a batch of them at a time. If the whole batch saves
+// less than minSaving, so does each member. A large model can have dozens of such additions, one for each service.
+func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) []bool {
+	const minBatch, maxBatch = 3, 8
+	var minor []int // indexes into all
+	for i, c := range all {
+		// A harmful addition could hide the saving of another one in its batch.
+		if c.Change.Adds() && c.alone >= 0 && c.alone < minSaving {
+			minor = append(minor, i)
+		}
+	}
+	ruledOut := make([]bool, len(all))
+	for batch := range slices.Chunk(minor, maxBatch) {
+		// Simulated results are too noisy to show that a saving is this small.
+		if len(batch) < minBatch || p.events > 0 {
+			break
+		}
+		saves := p.outcomeOf(editsWithout(all, batch...)).down - withAll
+		for _, i := range batch {
+			ruledOut[i] = math.Abs(saves) < minSaving // false for NaN and infinity, which mean unknown
+		}
+	}
+	return ruledOut
 }
 
 // largerFirst compares two savings for a descending sort. It uses single precision, so that rounding errors do not
@@ -131,15 +171,19 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 	return opts
 }
 
-// solverFixes returns the fixes that the solver suggests. before is the unavailability without changes.
+// solverFixes returns the fixes that the solver suggests and that wanted accepts. The solver spends no work on the
+// others. before is the unavailability without changes.
 //
 // rated reports whether the savings of the fixes hold for the model as it is. It is false if the model had to be
 // simplified, the solver hit a limit, or components age. The list then also gets fixes that follow from the structure
 // of the model.
 //
 // solverFixes also sets p.untried, and adds the softenings that save at least minSofteningShare to p.softenings.
-func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated bool, err error) {
+func (p *planner) solverFixes(
+	before float64, wanted func(model.Improvement) bool,
+) (fixes []model.Improvement, rated bool, err error) {
 	opts := p.explainOptions()
+	opts.Only = wanted
 	if p.opts.Quick {
 		opts.Work = p.steps
 	}
@@ -179,12 +223,17 @@ func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated 
 //
 // Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.open instead.
 func (p *planner) propose(before float64) ([]candidate, error) {
-	fixes, rated, err := p.solverFixes(before)
+	bulk := p.bulkChanges()
+	// A plan has no use for a fix without edits, such as a component that never fails, or for a part of a bulk change.
+	usable := func(fix model.Improvement) bool {
+		includesFix := func(change model.Improvement) bool { return slices.Contains(change.Edits, fix.Edits[0]) }
+		return fix.Edits != nil && !slices.ContainsFunc(bulk, includesFix)
+	}
+	fixes, rated, err := p.solverFixes(before, usable)
 	if err != nil {
 		return nil, err
 	}
 	var list []candidate
-	bulk := p.bulkChanges()
 	for _, change := range slices.Concat(p.opts.Soften, p.opts.Text.Scenarios(), bulk) {
 		if p.isForbidden(change) {
 			continue
@@ -197,9 +246,7 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		}
 	}
 	for _, fix := range fixes {
-		includesFix := func(change model.Improvement) bool { return slices.Contains(change.Edits, fix.Edits[0]) }
-		// Skip a fix that has no edits, is part of a bulk change, or is forbidden.
-		if fix.Edits == nil || slices.ContainsFunc(bulk, includesFix) || p.isForbidden(fix) {
+		if !usable(fix) || p.isForbidden(fix) {
 			continue
 		}
 		needsEvaluation := !rated || math.IsNaN(fix.Saved)
@@ -445,6 +492,17 @@ func editsOf(list []candidate) []model.Edit {
 		edits = append(edits, c.Edits)
 	}
 	return mergeEdits(edits)
+}
+
+// editsWithout returns the edits of the candidates in list, except for those with the given indexes.
+func editsWithout(list []candidate, indexes ...int) []model.Edit {
+	var others []candidate
+	for i, c := range list {
+		if !slices.Contains(indexes, i) {
+			others = append(others, c)
+		}
+	}
+	return editsOf(others)
 }
 
 // overlap reports whether an edit in a conflicts with an edit in b.

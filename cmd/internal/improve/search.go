@@ -220,10 +220,13 @@ func (s *search) greedy() set {
 		}
 		chosen |= 1 << i
 	}
-	if !s.reaches(chosen) && s.reaches(s.all()) {
-		chosen = s.all()
+	switch {
+	case s.reaches(chosen):
+		return s.prune(chosen)
+	case s.reaches(s.all()):
+		return s.prune(s.all())
 	}
-	return s.prune(chosen)
+	return chosen
 }
 
 // bestAddition returns the candidate that is worth the most when added to chosen.

@@ -217,6 +217,9 @@ func (a *adviser) tryPerfect(c *candidate) {
 		return
 	}
 	fix := c.newImprovement(a.sys, model.Perfect)
+	if !a.opts.allows(fix) {
+		return
+	}
 	if c.needsNewDiagram {
 		a.evaluateChange(fix, c.applyTo(a.sys, model.Perfect))
 	} else {
@@ -321,9 +324,12 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// evaluateEdits loads the model with the text edits of fix, and passes it to evaluateChange.
+// evaluateEdits loads the model with the text edits of fix, and passes it to evaluateChange. It does not load the model
+// for a fix that Options.Only rejects.
 func (a *adviser) evaluateEdits(fix model.Improvement) {
-	a.evaluateChange(fix, a.loadEdited(fix.Edits))
+	if a.opts.allows(fix) {
+		a.evaluateChange(fix, a.loadEdited(fix.Edits))
+	}
 }
 
 // evaluateChange evaluates fix. The argument changed is the system with that fix applied. The fix goes to
