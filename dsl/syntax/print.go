@@ -239,11 +239,11 @@ func (p *printer) originalWords(words []lexer.Token) {
 			minDepth = 1 // a continuation line is indented even outside braces
 		}
 		// A line that starts with a closing brace is indented one level less.
+		level := max(depth, minDepth)
 		if first.Value == "}" {
-			depth--
-			minDepth--
+			level--
 		}
-		p.indent = indent + max(depth, minDepth)
+		p.indent = indent + level
 		p.put(joinTokens(tokens))
 		depth = braceDepthAfter(tokens, depth)
 	}

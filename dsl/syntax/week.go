@@ -166,6 +166,7 @@ func (r *reader) atAllWeek() bool {
 type clockTime struct {
 	text    string  // as it is printed, such as "8:30pm UTC"
 	seconds float64 // since midnight
+	half    string  // "am" or "pm" if the time is written with one of them, and otherwise ""
 }
 
 // clock reads a time of day such as "08:30" or "8:30pm", or a whole hour such as "8". A time zone can follow. It
@@ -192,10 +193,11 @@ func (r *reader) clock() (clockTime, error) {
 		invalid.help = "Write a time from `00:00` to `24:00`."
 		return clockTime{}, invalid
 	}
+	half := halfOfDay(text[strings.IndexByte(text, ':')+1:]) // It follows the minutes, if there are any.
 	if timeZones[r.peekWord()] && !r.firstOnLine() {
 		text += " " + r.Next().Value
 	}
-	return clockTime{text: text, seconds: seconds}, nil
+	return clockTime{text: text, seconds: seconds, half: half}, nil
 }
 
 // secondsSinceMidnight converts a time of day such as "08:30", "8:30pm" or "8pm". It returns false if the text is
@@ -267,10 +269,8 @@ func (r *reader) timeRange(startDay int) (clockRange, error) {
 		return clockRange{}, e
 	}
 	// In "1-5pm", the start could be in the morning or in the afternoon. In "9-5pm", it cannot be 9pm.
-	endHasPM := strings.Contains(strings.ToLower(closes.text), "pm")
-	startHasAMOrPM := strings.ContainsAny(opens.text, "mM")
 	startCouldBePM := from+noon < to
-	if endHasPM && !startHasAMOrPM && startCouldBePM {
+	if closes.half == "pm" && opens.half == "" && startCouldBePM {
 		e := errorAt(r.span(start), codeUnexpected, "It is not clear whether these hours begin before or after noon.")
 		e.Help = "Add `am` or `pm` to both times, as in `1pm-5pm`."
 		return clockRange{}, e
