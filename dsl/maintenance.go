@@ -412,11 +412,19 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	// A system or `let` has no instances. The instances of a group are its members, which partsOf finds.
 	hasNoInstances := kind == systemKind || kind == letKind
 	takesGroupMembers := kind != serviceKind && how == takeInstances
-	if hasNoInstances || takesGroupMembers {
+	symbols := r.all
+	switch {
+	case takesGroupMembers && b.stackedMembers(r.symbol) != nil:
+		symbols = b.withStackedMembers(r.all) // as if the maintenance listed the services of the standby
+	case hasNoInstances || takesGroupMembers:
 		return b.partsOf(ref)
 	}
 	var taken []int
-	for _, sym := range r.all {
+	for _, sym := range symbols {
+		if sym.kind == systemKind || sym.kind == letKind {
+			b.reportNoParts(ref, r.symbol, sym)
+			return nil
+		}
 		parts, copies := b.instancesOf(sym, how)
 		if len(parts)+len(copies) == 0 { // it has no instances, so take it out as a whole
 			copies = []*symbol{sym}

@@ -39,7 +39,7 @@ func (s shock) hasEffect() bool {
 }
 
 // partsOf returns the parts that ref names. These can be the members of an array, group or service, or all replicas of
-// a component. It returns nil after an error.
+// a component. A standby of services represents the parts of those services. It returns nil after an error.
 func (b *builder) partsOf(ref *syntax.Ref) []int {
 	r := b.resolve(ref)
 	switch {
@@ -47,22 +47,35 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 		return nil
 	case r.namesParts():
 		return b.listParts(r, ref)
-	case len(r.symbol.members) > 0:
-		var parts []int
-		for _, sym := range r.all {
-			b.countListItems(len(sym.members), ref) // count the list toward the limit on the size of the model
-			parts = append(parts, sym.members...)
-		}
-		return parts
-	case r.symbol.kind == systemKind || r.symbol.kind == letKind || r.symbol.kind == serviceKind:
-		b.report("E022", ref.Span,
-			"`%s` is a %s with no components of its own, but components are needed here.",
-			refText(ref), r.symbol.kind).
-			related(b.declaredAt(r.symbol)).
-			help("List the components, domains or groups by name.")
 	}
-	b.failWithoutMessage()
-	return nil
+	var parts []int
+	for _, sym := range b.withStackedMembers(r.all) {
+		if len(sym.members) == 0 {
+			b.reportNoParts(ref, r.symbol, sym)
+			return nil
+		}
+		b.countListItems(len(sym.members), ref) // count the list toward the limit on the size of the model
+		parts = append(parts, sym.members...)
+	}
+	return parts
+}
+
+// reportNoParts reports that ref cannot be used as a list of components, because empty has no components of its own.
+// named is the declaration that ref names. It is empty itself, one of its copies, or a standby with empty as a member.
+func (b *builder) reportNoParts(ref *syntax.Ref, named, empty *symbol) {
+	isComposite := empty.kind == systemKind || empty.kind == letKind || empty.kind == serviceKind
+	if !isComposite && b.hasErrors() { // A group is empty if its members have an error.
+		b.failWithoutMessage()
+		return
+	}
+	subject := "`" + refText(ref) + "`"
+	if empty.decl != named.decl {
+		subject = "`" + empty.fullName + "`, a member of " + subject + ","
+	}
+	b.report("E022", ref.Span,
+		"%s is a %s with no components of its own, but components are needed here.", subject, empty.kind).
+		related(b.declaredAt(empty)).
+		help("List the components, domains or groups by name.")
 }
 
 // distinctParts returns the parts that refs name, in order and without duplicates.

@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"fmt"
 	"testing"
 
 	"nines/model"
@@ -78,5 +79,52 @@ system s = series(p, b)`, Options{})
 	}
 	if a := sys.Parts[partOf(t, sys, "p.a[1]")]; len(a.Modes) != 1 || len(a.Automaton.States) != 2 {
 		t.Errorf("a %+v", a)
+	}
+}
+
+// TestListsOfStackedStandbys checks that naming a standby of services in a list of components is the same as naming
+// its members.
+func TestListsOfStackedStandbys(t *testing.T) {
+	const declarations = `
+component pod { fails every 30d repair 10m }
+component d { fails every 60d repair 1h }
+service a { fails every 90d repair 1h }
+service b { runs pod x 2  fails every 90d repair 1h }
+service c { runs pod x 3 }
+standby inner { b, c }
+standby outer { %s }
+system s = series(outer, a, inner, d)
+%s`
+	statements := []string{
+		"shock every 20d hits %s each 50%% repair 5h",
+		"crew ops x 1 { repairs %s }",
+		"maintenance work { takes %s every 1w for 1h }",
+	}
+	// listed describes the parts that the statement affects.
+	listed := func(members, statement, list string) string {
+		sys := load(t, fmt.Sprintf(declarations, members, fmt.Sprintf(statement, list)), Options{})
+		var parts [][]int
+		for _, shock := range sys.Shocks {
+			parts = append(parts, shock.Parts)
+		}
+		for _, crew := range sys.Crews {
+			parts = append(parts, crew.Parts)
+		}
+		for _, m := range sys.Maintenances {
+			parts = append(parts, m.Takes)
+		}
+		if len(parts) == 0 || len(parts[0]) == 0 {
+			t.Errorf("%q has no effect on %s", statement, list)
+		}
+		return fmt.Sprint(parts)
+	}
+	for members, list := range map[string]string{"a, b": "a, b", "d, a": "d, a", "a, inner": "a, b, c"} {
+		for _, statement := range statements {
+			got := listed(members, statement, "outer")
+			want := listed(members, statement, list)
+			if got != want {
+				t.Errorf("%q with a standby of %s affects the parts %s, want %s", statement, members, got, want)
+			}
+		}
 	}
 }

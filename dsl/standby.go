@@ -50,6 +50,49 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	return n
 }
 
+// withStackedMembers returns symbols with each standby replaced by those of its members that are not components, such
+// as services. It does the same for a standby among those members. A standby stays in the list if it has components as
+// members too.
+func (b *builder) withStackedMembers(symbols []*symbol) []*symbol {
+	var list []*symbol
+	pending := slices.Clone(symbols)
+	seen := map[*symbol]bool{} // the members so far; standbys can form a dependency cycle, which is reported later
+	for len(pending) > 0 {
+		sym := pending[0]
+		pending = pending[1:]
+		stacked := b.stackedMembers(sym)
+		if stacked == nil || len(sym.members) > 0 {
+			list = append(list, sym)
+		}
+		for _, member := range stacked {
+			if !seen[member] {
+				seen[member] = true
+				pending = append(pending, member)
+			}
+		}
+	}
+	return list
+}
+
+// stackedMembers returns the services, systems and groups that are members of the standby sym. It returns nil if sym
+// is not a standby, or if all its members are components.
+func (b *builder) stackedMembers(sym *symbol) []*symbol {
+	if sym.kind != standbyKind || sym.node == model.None {
+		return nil
+	}
+	var stacked []*symbol
+	for _, child := range b.sys.Nodes[sym.node].Children {
+		if child == model.None || b.sys.Nodes[child].Kind == model.Leaf {
+			continue
+		}
+		declaresChild := func(other *symbol) bool { return other.servingNode() == child }
+		if i := slices.IndexFunc(b.symbols, declaresChild); i >= 0 {
+			stacked = append(stacked, b.symbols[i])
+		}
+	}
+	return stacked
+}
+
 // activeCount returns how many members of the standby n are active at once. Its K is 0 unless the model has `k of`.
 func activeCount(n *model.Node) int { return max(n.K, 1) }
 
