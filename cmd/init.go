@@ -4,11 +4,11 @@ import (
 	_ "embed"
 	"fmt"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/failure"
+	"nines/cmd/internal/shell"
 )
 
 //go:embed starter.nines
@@ -44,7 +44,7 @@ overwritten. Use - as FILE to print the model instead.`,
 			if err := p.write(file, starter); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(p.stdout, initNextSteps, file, shellFileName(file))
+			_, err := fmt.Fprintf(p.stdout, initNextSteps, file, shell.QuoteFile(file))
 			return err
 		},
 	}
@@ -57,16 +57,3 @@ const initNextSteps = `Created %[1]s. Edit it to describe your system, then run:
   nines check %[2]s    # whether the SLO is met (for CI)
   nines explain %[2]s  # which fixes would help most
 `
-
-// shellFileName returns a file name in a form that can be pasted into a shell as an argument. It puts "./" before a
-// leading dash, and single quotes around a name with white space or special characters.
-func shellFileName(file string) string {
-	if strings.HasPrefix(file, "-") {
-		file = "./" + file
-	}
-	if !strings.ContainsAny(file, " \t\n'\"`$&|;<>()*?[]{}#!~") {
-		return file
-	}
-	// Use single quotes. A quote in the name becomes '\'', which ends the quoting, adds a quote, and starts again.
-	return "'" + strings.ReplaceAll(file, "'", `'\''`) + "'"
-}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/present"
+	"nines/cmd/internal/shell"
 )
 
 // reportFlags holds the flags of `nines report`.
@@ -82,12 +83,12 @@ func (p *program) writeReport(files []string, f *reportFlags) error {
 func (f *reportFlags) commandLine(files []string) string {
 	words := []string{"nines", "report"}
 	for _, file := range files {
-		words = append(words, quoteForShell(file))
+		words = append(words, shell.QuoteFile(file))
 	}
 	addFlags := func(names ...string) {
 		for _, name := range names {
 			for _, value := range flagValues(f.flags, name) {
-				words = append(words, "--"+name, quoteForShell(value))
+				words = append(words, "--"+name, shell.Quote(value))
 			}
 		}
 	}
@@ -98,12 +99,4 @@ func (f *reportFlags) commandLine(files []string) string {
 	}
 	addFlags("seed")
 	return strings.Join(words, " ")
-}
-
-// quoteForShell puts a word in single quotes if it is empty or has special characters, and escapes the quotes within it.
-func quoteForShell(word string) string {
-	if word != "" && !strings.ContainsAny(word, " \t\r\n\"'$&|<>;()*?[]#~\\!{}`") {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

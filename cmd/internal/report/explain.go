@@ -10,6 +10,7 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/shell"
 	"nines/cmd/internal/summary"
 	"nines/model"
 )
@@ -217,7 +218,7 @@ func (v targetView) improveSuggestion() string {
 	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
 	ambiguous := len(v.Explanations) > 1 && !v.MissesSLO
 	if v.Selected || ambiguous {
-		command += " --system " + shellWord(chart.Clean(v.Target.Name))
+		command += " --system " + shell.Quote(chart.Clean(v.Target.Name))
 		purpose = " combines fixes."
 	}
 	switch {
@@ -227,14 +228,6 @@ func (v targetView) improveSuggestion() string {
 		return command + " --to " + nextNine(v.Down) + purpose
 	}
 	return ""
-}
-
-// shellWord puts a name in single quotes if it contains a space or a bracket, so that it can be pasted into a shell.
-func shellWord(name string) string {
-	if strings.ContainsAny(name, " [") {
-		return "'" + name + "'"
-	}
-	return name
 }
 
 // nineNines is the unavailability of nine nines. Below it, no further nine is suggested.

@@ -9,6 +9,7 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/shell"
 	"nines/cmd/internal/summary"
 	"nines/model"
 )
@@ -278,7 +279,7 @@ func softenHint(p *model.Plan) string {
 	if len(p.Softenable) == 0 || alreadyMet {
 		return ""
 	}
-	first := shellWord(chart.Clean(p.Softenable[0]))
+	first := shell.Quote(chart.Clean(p.Softenable[0]))
 	names := chart.Clean(model.JoinNames(p.Softenable))
 	return "Depending less on " + names + " would help. If your product allows it, add " +
 		"--soften " + first + " to make it optional, or --soften " + first + "=15m for a queue or cache."
