@@ -23,6 +23,8 @@ type evaluator struct {
 	openFile   func(from, name string) (File, error) // Options.Open
 	samples    map[samplesKey]dist.Law               // the empirical distributions read so far; nil for an invalid file
 
+	literals map[string]quantity // the values of the valid numbers so far, by their text
+
 	quantiles        map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
 	inlineRangeNames map[*syntax.Guess]string // the names of the params generated for inline ranges
 	uncertainReads   int                      // counts reads of uncertain params, so that callers can detect them
@@ -31,16 +33,27 @@ type evaluator struct {
 // maxBits limits the numerator and denominator of an exact value, to about 2,400 digits.
 const maxBits = 8192
 
+// evalNumber returns the exact value of a literal, or reports why it is invalid. A large model repeats the same few
+// literals many times, so equal literals share one value. The caller must not modify it.
+func (v *evaluator) evalNumber(n *syntax.Number) quantity {
+	if value, known := v.literals[n.Text]; known {
+		return value
+	}
+	value, err := parseTerms(n.Terms())
+	if err != nil {
+		v.reportLiteral(n.Span, err)
+		return value
+	}
+	v.literals[n.Text] = value
+	return value
+}
+
 // eval returns the exact value of an expression of any dimension. After an error, the result is invalid.
 func (v *evaluator) eval(q syntax.Quantity) quantity {
 	var result quantity
 	switch q := q.(type) {
 	case *syntax.Number:
-		n, err := parseTerms(q.Terms())
-		if err != nil {
-			v.reportLiteral(q.Span, err)
-		}
-		return n
+		return v.evalNumber(q)
 	case *syntax.Name:
 		return v.evalName(q)
 	case *syntax.ParenQuantity:

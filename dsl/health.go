@@ -254,7 +254,7 @@ func (b *builder) applyHealth() {
 	b.setRequestGaps()
 	crewed := b.partsWithCrew()
 	triggered := b.modesTriggeredByShocks()
-	cache := &b.root.source.health          // keeps rewritten modes between loads of the same file
+	cache := b.root.source.health           // keeps rewritten modes between loads of the same file
 	latest := map[model.Pos]rewrittenPart{} // by the position of the part's first failure mode
 	for i := range b.sys.Parts {
 		p := &b.sys.Parts[i]

@@ -75,14 +75,28 @@ type Source struct {
 	reading sync.Mutex         // guards used
 	used    map[string]*Source // the files that it uses, by the path written after `use`
 
-	health model.HealthCache // shared by all loads
+	health *model.HealthCache // shared by all loads, and by all sources from one Parser
 }
 
 // Parse parses the model text src. The name is the file name to use in positions. Syntax errors are reported later,
 // by Source.Load.
 func Parse(name string, src []byte) *Source {
 	file, errs := syntax.Parse(name, src)
-	return &Source{name: name, text: src, file: file, errs: errs}
+	return &Source{name: name, text: src, file: file, errs: errs, health: new(model.HealthCache)}
+}
+
+// A Parser parses many versions of one model file, such as the file with each of several fixes. It is faster than the
+// function Parse, because it reuses the work on the statements that have not changed. The zero value is ready for use.
+// A Parser is not safe for concurrent use.
+type Parser struct {
+	statements syntax.StatementCache
+	health     model.HealthCache
+}
+
+// Parse returns the same as the function Parse.
+func (p *Parser) Parse(name string, src []byte) *Source {
+	file, errs := p.statements.Parse(name, src)
+	return &Source{name: name, text: src, file: file, errs: errs, health: &p.health}
 }
 
 // Load parses and loads a model in one step. See Source.Load for the results.
@@ -151,6 +165,7 @@ func newBuilder(src *Source, opts Options) *builder {
 	return &builder{
 		evaluator: &evaluator{
 			scope:     &scope{reporter: newReporter(src), here: root, maybeUnparsed: map[string]bool{}},
+			literals:  map[string]quantity{},
 			openFile:  opts.Open,
 			samples:   map[samplesKey]dist.Law{},
 			quantiles: opts.Quantiles,

@@ -27,6 +27,8 @@ type Text struct {
 	files map[string][]byte // by the file names that positions use
 	opts  dsl.Options
 
+	parser dsl.Parser // for the edited versions of the main file
+
 	// parseFiles sets these.
 	at       map[start]syntax.Node    // by position: the statements and clauses that can be changed
 	bad      map[start]bool           // the positions where a param is used as the share of bad deploys
@@ -82,7 +84,7 @@ func (t *Text) Load(edits []model.Edit) *model.System {
 	if !known {
 		text = t.files[t.name]
 	}
-	sys, _ := dsl.Load(t.name, text, opts)
+	sys, _ := t.parser.Parse(t.name, text).Load(opts)
 	return sys
 }
 

@@ -5,7 +5,8 @@ import "github.com/alecthomas/participle/v2/lexer"
 const (
 	maxDepth     = 200     // nested brackets
 	maxStatement = 1 << 19 // tokens in one statement
-	batchSize    = 1 << 8  // a batch ends at the first top-level statement after this many tokens
+
+	defaultBatchSize = 1 << 8 // tokens
 )
 
 // A batcher groups the tokens of a source into batches of whole statements, so that only one batch is in
@@ -16,6 +17,8 @@ type batcher struct {
 	comments []*Comment    // all comments so far
 	tokens   []lexer.Token // tokens that have been scanned but not yet returned in a batch
 	window   tokenWindow
+
+	batchSize int // a batch ends at the first top-level statement after this many tokens
 
 	// These fields describe the position of window.current.
 	depth           int  // number of open brackets of any kind
@@ -55,7 +58,7 @@ type indexedToken struct {
 }
 
 // nextBatch returns the next batch of tokens, and the token that follows the batch. A batch ends before the first
-// top-level statement after batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the
+// top-level statement after b.batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the
 // last case, the following token is EOF. Comments are moved to b.comments.
 func (b *batcher) nextBatch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	for {
@@ -168,7 +171,7 @@ func (b *batcher) endsBefore(w indexedToken) bool {
 		b.statementStart = b.window.current.index // not w.index, because stopDropping renumbers the tokens
 		b.awaitsBody = opensDomain(w.Value) || w.Value == "service"
 		if b.statementBodies == 0 && w.Value != "up" { // "up at" may continue a system statement
-			batchIsFull := b.statementStart >= batchSize
+			batchIsFull := b.statementStart >= b.batchSize
 			return batchIsFull
 		}
 	}

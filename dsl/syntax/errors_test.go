@@ -184,7 +184,7 @@ func TestAmbiguousMistakes(t *testing.T) {
 // error, about the `let`, and no statement may be lost.
 func TestMisplacedStatementAtEndOfBatch(t *testing.T) {
 	const service = "service s {\n  needs a\n  let t = a\n  needs b\n  up at 90%\n}\nparam last = 1"
-	for n := range batchSize / 4 {
+	for n := range defaultBatchSize / 4 {
 		f, errs := Parse("f", []byte(strings.Repeat("param p = 1\n", n)+service))
 		if len(errs) != 1 || errs[0].Message != "`let` is not allowed inside a service." {
 			t.Errorf("after %d params: got %v", n, errs)

@@ -51,26 +51,46 @@ func Parse(name string, src []byte) (*File, []Error) {
 // ends at the first statement that is not indented. The result unclosed reports whether the source ended
 // inside a domain.
 func parse(name string, src []byte, useIndent bool) (file *File, errs []Error, unclosed bool) {
-	p := &parser{reported: map[int]bool{}, useIndent: useIndent, lastSynonym: noSynonym}
-	p.batcher = &batcher{scanner: newScanner(name, string(src), p.recordError)}
-	file = &File{Span: Span{Pos: p.pos}}
-	for p.lex == nil || !p.afterBatch.EOF() { // p.lex is nil until the first batch has been read
-		p.lex, p.afterBatch = p.nextBatch()
-		for !p.lex.Peek().EOF() && !p.stopped {
-			if s := p.statement(); s != nil {
-				file.Statements = append(file.Statements, s)
-			}
-		}
-	}
-	file.EndPos = p.pos
-	file.Comments = p.comments
-	file.Guessed = p.mayHaveRange
-	file.Copied = p.copied
+	p := newParser(name, src)
+	p.useIndent = useIndent
+	file = p.file(p.statementsOfBatch)
 
 	// Sort p.errs in place, except for the error about too many errors, which stays last.
 	ordinary := p.errs[:min(len(p.errs), maxErrors)]
 	slices.SortStableFunc(ordinary, func(a, b Error) int { return cmp.Compare(a.Pos.Offset, b.Pos.Offset) })
 	return file, p.errs, p.unclosedDomain
+}
+
+// newParser returns a parser at the start of src. The name of the file is used only in positions.
+func newParser(name string, src []byte) *parser {
+	p := &parser{reported: map[int]bool{}, lastSynonym: noSynonym}
+	p.batcher = &batcher{scanner: newScanner(name, string(src), p.recordError), batchSize: defaultBatchSize}
+	return p
+}
+
+// file reads the whole source, and returns its tree. It calls readBatch to get the statements of each batch of tokens.
+func (p *parser) file(readBatch func() []Statement) *File {
+	file := &File{Span: Span{Pos: p.pos}}
+	for p.lex == nil || !p.afterBatch.EOF() { // p.lex is nil until the first batch has been read
+		p.lex, p.afterBatch = p.nextBatch()
+		file.Statements = append(file.Statements, readBatch()...)
+	}
+	file.EndPos = p.pos
+	file.Comments = p.comments
+	file.Guessed = p.mayHaveRange
+	file.Copied = p.copied
+	return file
+}
+
+// statementsOfBatch reads the current batch of tokens, and returns its valid statements.
+func (p *parser) statementsOfBatch() []Statement {
+	var statements []Statement
+	for !p.lex.Peek().EOF() && !p.stopped {
+		if s := p.statement(); s != nil {
+			statements = append(statements, s)
+		}
+	}
+	return statements
 }
 
 // recordError records an error. It ignores a second error at the same position, which is usually a consequence

@@ -1,0 +1,61 @@
+package syntax
+
+import (
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// checkCache parses src with and without the cache c, and requires identical trees and errors.
+func checkCache(t *testing.T, c *StatementCache, src string) {
+	t.Helper()
+	want, wantErrs := Parse("test", []byte(src))
+	got, gotErrs := c.Parse("test", []byte(src))
+	if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(gotErrs, wantErrs) {
+		t.Fatalf("the cache changes the tree or the errors of:\n%s", src)
+	}
+}
+
+// TestCache parses each example, and then versions of it in which a line is added, removed or lengthened.
+func TestCache(t *testing.T) {
+	files, _ := filepath.Glob("../../examples/*.nines")
+	if len(files) == 0 {
+		t.Fatal("found no examples")
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, name := range files {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var c StatementCache
+		checkCache(t, &c, string(text))
+		if len(c.parsed) < 2 {
+			t.Errorf("%s: the cache holds %d statements, want several", name, len(c.parsed))
+		}
+		lines := strings.SplitAfter(string(text), "\n")
+		for range 3 {
+			i := random.IntN(len(lines))
+			for _, replacement := range []string{"", "param added = 1\n" + lines[i], strings.Replace(lines[i], "1", "100", 1)} {
+				edited := slices.Clone(lines)
+				edited[i] = replacement
+				checkCache(t, &c, strings.Join(edited, ""))
+			}
+		}
+		checkCache(t, &c, string(text)) // The shifted copies must have left the cached trees unchanged.
+	}
+}
+
+// FuzzCache checks that the cache never changes a tree, also after the whole source has moved down.
+func FuzzCache(f *testing.F) {
+	seeds(f)
+	f.Fuzz(func(t *testing.T, src []byte) {
+		var c StatementCache
+		checkCache(t, &c, string(src))
+		checkCache(t, &c, "# moved\n\n"+string(src))
+	})
+}
