@@ -10,7 +10,7 @@ import "math"
 // aging components out of that stream.
 //
 // A module is one of the independent state machines of the system, and a rule defines its transitions. A pool is a set
-// of modules from which failures are drawn. A way is an index of process.transitions.
+// of modules from which failures are drawn.
 //
 // A program is the compiled system, and a process is the state of one worker's simulation of it. The targets are the
 // systems and services whose results are reported. A plain run simulates events in order, without any bias.
@@ -19,8 +19,7 @@ import "math"
 // failure may be exponential, and each must have a hazard rate that rare-event simulation can use. No shock (a common
 // cause of several failures) may hit the component.
 func (x *process) ages(r *rule) bool {
-	// r.laws holds the distributions of the times to failure. Only an independent component has them.
-	if r.laws == nil || len(r.set.Shocks) > 0 {
+	if !r.isIndependentComponent() || len(r.set.Shocks) > 0 {
 		return false
 	}
 	for _, law := range r.laws {
@@ -48,7 +47,7 @@ func (p *program) planAging(x *process) {
 // ageless, which do not age. Both are per second. It also sets x.excessRate, the total by which modules in the pool
 // fail faster than they did initially. drawFailure needs that number.
 func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
-	// Start from the rate with all modules in their initial states. Then correct it for the modules in x.away, which
+	// Start from the rate with all modules in their initial states. Then correct it for the perturbed modules, which
 	// are recovering or have a changed failure rate. rateDeficit is the initial failure rate minus the current one.
 	failure = ageless.rate
 	x.excessRate = 0
@@ -60,7 +59,7 @@ func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
 			x.excessRate += max(0, -a.rateDeficit)
 		}
 	}
-	if failure <= 1e-3*ageless.rate { // the subtraction has lost too many digits
+	if failure <= cancellationLimit*ageless.rate { // the subtraction has lost too many digits
 		failure = x.sumFailureRates(ageless)
 	}
 	return recovery, failure
@@ -103,9 +102,9 @@ func (x *process) runAging(end float64) {
 		x.elapsed += stay
 
 		switch {
-		case stay == toExpiry:
+		case stay == toExpiry: // a timer wins a tie with a failure
 			x.expireTimers()
-		case stay < toRandom:
+		case stay < toRandom: // the wear-out failure comes first
 			x.now += stay
 			x.wearOut()
 		default:
@@ -113,7 +112,7 @@ func (x *process) runAging(end float64) {
 			x.fireRandom(ageless, recoveryRate, failureRate)
 		}
 		x.expireDueTimers()
-		if x.visible || x.timeDependent { // what the targets deliver may have changed
+		if x.visible || x.timeDependent {
 			x.observe()
 		}
 	}
@@ -123,18 +122,17 @@ func (x *process) runAging(end float64) {
 func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	u := x.stream.Float64() * (failureRate + recoveryRate)
 	if u >= recoveryRate && failureRate > 0 {
-		// A wear-out failure is fired by its timer instead.
-		if module, way := x.drawFailure(p, failureRate); !x.transitions[way].wears {
+		module, way := x.drawFailure(p, failureRate)
+		if !x.transitions[way].wears { // a wear-out failure is fired by its timer instead
 			x.fire(module, way)
 		}
 		return
 	}
-	module := x.away[0].module // if only one module is away, it is the one that recovers
+	module := x.away[0].module // if only one module is perturbed, it is the one that recovers
 	if len(x.away) > 1 {
 		module = x.drawRecovering(u)
 	}
 	s := &x.states[x.modules[module].state]
-	// The transitions from s.firstOther on are the exponential ones that are not failures.
 	x.fireQuickly(module, x.drawTransition(s.firstOther, s.others))
 }
 
@@ -160,8 +158,9 @@ func (x *process) fireQuickly(module, way int32) {
 // case, updateWearTimer does nothing and reports false.
 func (x *process) updateWearTimer(module int32, timers []stateTimer) bool {
 	m := &x.modules[module]
+	hasWearTimer := m.wear <= math.MaxFloat64 // m.nextWearOut is +Inf without one
 	switch {
-	case len(timers) == 0 && len(m.timers) == 1 && m.wear <= math.MaxFloat64: // a finite m.wear means a wear-out timer
+	case len(timers) == 0 && len(m.timers) == 1 && hasWearTimer: // the component's life ends
 		m.timers = m.timers[:0]
 		m.wear = math.Inf(1)
 		return true

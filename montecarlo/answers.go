@@ -19,7 +19,7 @@ import (
 // answers caches what the targets deliver in the states that a process has met, and accumulates the time spent in
 // them. A target is a system or service whose results are reported. A process is the state of one worker's simulation.
 type answers struct {
-	evs       []*evaluator // evs[0] evaluates the system; evs[1], if present, ignores announced maintenance
+	evs       []*evaluator // indexed by mainEvaluator and, if it is present, unannouncedEvaluator
 	observers []observer   // by target: reads what it delivers from the evaluators
 	buffers   []buffer     // the dependencies whose short outages are tolerated
 	ledgers   []ledger     // for the targets that count only certain hours or only long outages
@@ -32,18 +32,30 @@ type answers struct {
 	hash      uint64           // the sum of hashes
 	row       int32            // the row of the state that was evaluated last
 
-	passages     []passage          // the transitions between rows that have occurred
-	passageIndex map[[2]int32]int32 // the indexes of the passages, by their two rows
-	passageCache [1 << 10]int32     // a direct-mapped cache for passageIndex; each entry is the index plus 1, or 0
+	passages     []passage                    // the transitions between rows that have occurred
+	passageIndex map[rowPair]int32            // the indexes of the passages
+	passageCache [1 << passageCacheBits]int32 // a direct-mapped cache for passageIndex: each index plus 1, or 0
 
 	visitedRows     []int32 // the rows with time in this run
 	countedPassages []int32 // the passages with a count in this run
 }
 
+// The indexes of answers.evaluators.
+const (
+	mainEvaluator        = 0 // evaluates the system as it is
+	unannouncedEvaluator = 1 // ignores announced maintenance; present only when measuring its downtime
+)
+
+// passageCacheBits is the number of bits in an index of answers.passageCache.
+const passageCacheBits = 10
+
+// A rowPair identifies the passage from one row to another.
+type rowPair struct{ from, to int32 }
+
 // A knownAnswer is an entry of the cache from states to rows.
 type knownAnswer struct {
-	key uint64
-	row int32 // the index of the row plus 1; 0 if the entry is empty
+	key uint64 // the hash of the state
+	row int32  // 0 if the entry is empty
 }
 
 // An answerRow is what the targets deliver in a state.
@@ -125,7 +137,7 @@ func (a *answers) forget() {
 	a.rows = nil
 	a.rowByHash = map[uint64]int32{}
 	a.passages = nil
-	a.passageIndex = map[[2]int32]int32{}
+	a.passageIndex = map[rowPair]int32{}
 	a.visitedRows = nil
 	a.countedPassages = nil
 	a.row = a.find()
@@ -155,7 +167,9 @@ func (a *answers) find() int32 {
 		r.unanswered = append(r.unanswered, a.evs[b.evaluator].unansweredShare(b.node))
 	}
 	for t := range a.observers {
-		if w := &a.observers[t]; !w.up || w.dead || w.rates != (timeRates{}) { // skip healthy targets
+		w := &a.observers[t]
+		isHealthy := w.up && !w.dead && w.rates == (timeRates{})
+		if !isHealthy {
 			r.targets = append(r.targets, w.targetAnswer)
 		}
 	}
@@ -197,15 +211,17 @@ func (a *answers) read(t int32) {
 
 // currentRow returns the index of the row that says what the targets deliver in the current state.
 func (x *process) currentRow() int32 {
-	if x.timeDependent { // buffers or the time of the week matter too, and x.key does not cover them
+	if x.timeDependent { // buffers or the time of the week matter too, and the hash does not cover them
 		return x.currentRowInTime()
 	}
-	return x.rowOf(x.key) // x.key is a hash of the current state
+	return x.rowOf(x.key)
 }
 
 // slot returns the cache entry for the state with the given key. The entry may be empty or hold another state.
-// The high half of the key is folded into the low half, whose lowest bits are the index.
-func (a *answers) slot(key uint64) *knownAnswer { return &a.rowCache[(key^key>>32)&(knownAnswers-1)] }
+func (a *answers) slot(key uint64) *knownAnswer {
+	folded := key ^ key>>32 // so that the high half of the key affects the index too
+	return &a.rowCache[folded%knownAnswers]
+}
 
 // rowOf returns the index of the row for the current state, which has the given key. It evaluates the state unless the
 // row is cached.
@@ -233,7 +249,6 @@ func (a *answers) of(row, target int32) *targetAnswer {
 // one of the independent state machines of the system. It clears x.changed. The changes take effect in the next call
 // of answers.refresh.
 func (x *process) syncStructure() {
-	// x.changed lists the modules that have changed. A part is a component, a failure domain or a link.
 	for _, b := range x.p.buffers { // each buffer passes on only the failures that have outlasted its tolerated time
 		x.answers.evs[b.evaluator].setPassedShare(b.node, x.bufferedShare(&b))
 	}
@@ -250,18 +265,20 @@ func (x *process) syncStructure() {
 			switch {
 			case r.counted != nil: // a large standby, whose state only counts its members
 				ev.setGroup(r.counted.node, r.counted.outcome(joint))
-			case r.set == nil: // the bad deploys of a service: add the change in the number that are live
-				ev.addLive(int(spec.deploys), r.live(joint)-ev.live[spec.deploys])
+			case r.set == nil: // the bad deploys of a service
+				ev.setLiveDeploys(int(spec.deploys), r.live(joint))
 			case spec.part != model.None:
 				// A single component. Identical components share a rule, so only spec says which one this is.
-				// The rule's set has just one part, with the index 0.
-				ev.setPart(int(spec.part), r.set.Own(joint, 0))
-			case i > 0: // evs[1]
-				// Interacting components, in the evaluator that ignores announced maintenance. The outcomes of their
-				// groups come from the state in which PutBack has undone that maintenance.
-				ev.publish(r.set, joint, r.set.PutBack(joint))
-			default: // interacting components: their conditions and the outcomes of their groups come from one state
-				ev.publish(r.set, joint, joint)
+				ev.setPart(int(spec.part), r.soleCondition(joint))
+			case i == unannouncedEvaluator:
+				// Interacting components. The outcomes of their groups come from the state in which announced
+				// maintenance is undone.
+				withoutMaintenance := r.set.PutBack(joint)
+				ev.publishParts(r.set, joint)
+				ev.publishGroups(r.set, withoutMaintenance)
+			default: // interacting components
+				ev.publishParts(r.set, joint)
+				ev.publishGroups(r.set, joint)
 			}
 		}
 	}
@@ -287,25 +304,32 @@ func (a *answers) spend(row int32, time float64) {
 // records how well each target serves requests in a state. The passage is created on first use, and lists the targets
 // that go down in it.
 func (a *answers) pass(from, to int32, weight float64) *passage {
-	// Hash the two rows to 32 bits. The shift keeps the top 10 bits, which index the 1<<10 entries of the cache.
-	slot := &a.passageCache[(uint32(from)*0x9e3779b1^uint32(to)*0x85ebca6b)>>22]
-	isCached := *slot != 0 && a.passages[*slot-1].from == from && a.passages[*slot-1].to == to
+	hash := uint32(from)*0x9e3779b1 ^ uint32(to)*0x85ebca6b // arbitrary odd multipliers, which scatter the bits
+	slot := &a.passageCache[hash>>(32-passageCacheBits)]
+	index := *slot - 1 // negative if the slot is empty
+	isCached := index >= 0 && a.passages[index].from == from && a.passages[index].to == to
 	if !isCached {
-		number, known := a.passageIndex[[2]int32{from, to}]
-		if !known {
-			number = int32(len(a.passages))
-			a.passageIndex[[2]int32{from, to}] = number
-			a.passages = append(a.passages, a.newPassage(from, to))
-		}
-		*slot = number + 1
+		index = a.findOrAddPassage(from, to)
+		*slot = index + 1
 	}
-	index := *slot - 1
 	p := &a.passages[index]
 	if p.count == 0 {
 		a.countedPassages = append(a.countedPassages, index)
 	}
 	p.count += weight
 	return p
+}
+
+// findOrAddPassage returns the index in a.passages of the passage between two rows, and adds the passage if it is new.
+func (a *answers) findOrAddPassage(from, to int32) int32 {
+	rows := rowPair{from: from, to: to}
+	index, known := a.passageIndex[rows]
+	if !known {
+		index = int32(len(a.passages))
+		a.passageIndex[rows] = index
+		a.passages = append(a.passages, a.newPassage(from, to))
+	}
+	return index
 }
 
 // newPassage returns the passage (transition) between two rows, with a count of 0. It lists the targets that go from up
@@ -336,7 +360,7 @@ func (a *answers) compare(from, to int32, visit func(target int32, was, now *tar
 		visit(t.target, a.of(from, t.target), a.of(to, t.target))
 	}
 	for _, t := range a.rows[to].targets {
-		if a.of(from, t.target) == &healthy { // the first loop has not visited it
+		if a.of(from, t.target) == &healthy { // the row from does not list it, so the first loop has not visited it
 			visit(t.target, &healthy, a.of(to, t.target))
 		}
 	}
@@ -352,9 +376,7 @@ func (a *answers) add(sums []vector) {
 		total += r.time
 		for i := range r.targets {
 			t := &r.targets[i]
-			// These are the statistics that grow with time: downtime, failed requests, wrong answers, degraded time,
-			// and calls that are lost in transit.
-			for f := downTime; f <= transitLoss; f++ {
+			for f := range t.rates { // the statistics that grow with time, such as downtime
 				sums[t.target][f] += r.time * t.rates[f]
 			}
 		}
@@ -371,11 +393,16 @@ func (a *answers) add(sums []vector) {
 		p.count = 0
 	}
 	for t := range sums {
-		sums[t][length] += total // length is the statistic for the simulated time
+		sums[t][length] += total
 	}
 	a.causes.flush()
 	for i := range a.ledgers {
 		a.ledgers[i].close(&sums[a.ledgers[i].number], a.causes)
 	}
-	a.visitedRows, a.countedPassages = a.visitedRows[:0], a.countedPassages[:0]
+	a.visitedRows = a.visitedRows[:0]
+	a.countedPassages = a.countedPassages[:0]
 }
+
+// discardRecorded clears the time and the outages that x.answers has recorded, so that they do not count in x.sums. It
+// overwrites x.windowSums.
+func (x *process) discardRecorded() { x.answers.add(x.window) }

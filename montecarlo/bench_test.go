@@ -94,7 +94,7 @@ func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 	x := newProcess(p)
 	x.meanStays = (&study{kind: k, program: p, anyLength: true}).meanStays()
 	x.stream.start(1, 2, 3)
-	x.beginRun(true)
+	x.beginRun(fromSteadyState)
 	b.ReportAllocs()
 	first, started := x.events, cpuTime()
 	for span := 1000 / p.eventRate(); b.Loop(); {

@@ -25,9 +25,8 @@ import (
 // only a probability of being up.
 //
 // A module is one of the independent state machines of the system. A timer is a pending transition whose time is not
-// exponential. A way is the index of a transition. An initiator is a failure that can begin a busy period. A wear-out
-// failure has a hazard that depends on age. A row is the index of a cached record of how well each target serves
-// requests in a state (answers.go).
+// exponential. An initiator is a failure that can begin a busy period. A wear-out failure has a hazard that depends on
+// age. A row is the index of a cached record of how well each target serves requests in a state (answers.go).
 //
 // A standby is a group whose spares take over from its active members. Strata and placements are choices of these
 // active members (leaders.go and placements.go).
@@ -38,7 +37,7 @@ type branches struct {
 	likelihoodRatio float64        // of the biased draws since it was last set to 1
 	draws           int            // the number of biased draws in this branch
 	longDraws       int            // the number of recovery times in this branch that were biased toward their tail
-	forcing         int            // indexes program.branching.forcings: how many failures this branch is forced to have
+	forcing         int            // an index of branching.forcings: how many failures this branch is forced to have
 	survival        []float64      // by forcing: the probability of having survived the roulette so far
 	balanceWeight   float64        // 1 over the mean of these probabilities
 	parts           []int32        // scratch: the parts that are failed
@@ -52,17 +51,21 @@ type branches struct {
 	firstFailures   []float64      // by target: the total weight of the branches in which it goes down
 
 	// Failovers between strata or placements.
-	strata     *strata                // nil if there are none
-	placements *placementPlan         // if not nil, the branches estimate the rates between its placements instead
-	discovers  bool                   // new strata or placements are added as they are met
-	from       int                    // the stratum or placement in which the branches begin
-	flows      [maxStrata + 1]float64 // by other stratum or placement: the total weight of the branches that end in it
-	handovers  int                    // the number of branches that end in another stratum or placement
+	strata     *strata        // nil if there are none
+	placements *placementPlan // if not nil, the branches estimate the rates between its placements instead
+	discovers  bool           // new strata or placements are added as they are met
+	from       int            // the stratum or placement in which the branches begin
+	flows      flowWeights    // of the branches that end in another stratum or placement
+	handovers  int            // the number of these branches
 
 	// survivals is like flows, but has an entry for each target. That entry counts only the branches in which the target
 	// stayed up. survivals is nil if it is not wanted.
-	survivals [][maxStrata + 1]float64
+	survivals []flowWeights
 }
+
+// flowWeights holds, for each stratum or placement, the total weight of the branches that end in it. The extra element
+// is for the stratum whose discovery shows that there are too many.
+type flowWeights [maxStrata + 1]float64
 
 // A branchOutage records when a target first went down in a branch.
 type branchOutage struct {
@@ -104,13 +107,12 @@ func (x *process) runBranchesFrom(stratum int) {
 	plan := &x.p.branching
 	b.seed = x.stream.Uint64()
 	x.reset()
-	const biased = true // toward parts that are down
-	weight := x.drawStaticStates(biased)
+	weight := x.drawStaticStates(biasedStatics)
 	// Start at a random time of the week. A program with working hours gets here only to estimate failover rates.
 	if x.p.weekly {
 		x.week = x.stream.Float64() * model.Week
 	}
-	x.warmUp(plan.sets, true) // simulate each set of interacting components until it is in an idle steady state
+	x.warmUp(plan.sets, mustEndIdle) // simulate each set of interacting components until it is in its steady state
 	x.enterStratum(&plan.strata, stratum)
 	x.suspend(plan.strata.modules) // their rates count only within branches
 	x.mergeTimers()
@@ -121,8 +123,6 @@ func (x *process) runBranchesFrom(stratum int) {
 	sums := x.sums
 	first := x.answers.causes.mark() // where this run's charges to causes of downtime begin
 	x.answers.add(sums)
-	// span is the statistic for the time before a first outage, and failures counts the first outages. length is the
-	// whole simulated time.
 	for t := range sums {
 		sums[t][idleSeconds] = idle
 		sums[t][span] = max(0, sums[t][length]-b.afterFailure[t])
@@ -135,7 +135,7 @@ func (x *process) runBranchesFrom(stratum int) {
 		}
 	}
 	weigh(sums, weight)
-	x.answers.causes.weigh(first, x.answers.causes.mark(), weight)
+	x.answers.causes.weighSince(first, weight)
 }
 
 // followIdlePath simulates the modules on the path for the idle time of one run, and begins the run's branches at
@@ -145,90 +145,123 @@ func (x *process) runBranchesFrom(stratum int) {
 // An event on the path that cannot be forced, such as an expiring timer, begins an extra branch with the weight 1.
 func (x *process) followIdlePath() (start int32, idle float64) {
 	plan := &x.p.branching
-	n := plan.count
-	failureOffset := x.stream.Float64()
-	timeOffset := x.stream.Float64()
-	forcingOffset := x.stream.Float64()
-	left := float64(n) * plan.gap // the idle time until the end of the run
-	due := timeOffset * plan.gap  // the idle time until the next branch
-	next := 0                     // the number of that branch
+	schedule := branchSchedule{left: plan.idleTime()}
+	schedule.failureOffset = x.stream.Float64()
+	schedule.due = x.stream.Float64() * plan.gap
+	schedule.forcingOffset = x.stream.Float64()
 	x.keepPlacement()
 	start = x.currentRow()
-	for left > 0 && x.mayContinue() {
+	for schedule.left > 0 && x.mayContinue() {
 		x.keepPlacement()
 		for _, b := range x.p.buffers { // buffers hide short outages of a dependency, and the path does not follow them
 			x.modules[b.module].timers = x.modules[b.module].timers[:0]
 		}
 		row := x.currentRow()
 
-		// Find the time until each kind of event on the path.
 		_, failureRate := x.totalRates(&plan.path)
-		// The mean time is enough unless the failure races against timers. x.timed lists the modules with timers.
-		toFailure := 1 / failureRate
+		wait := pathWait{failure: 1 / failureRate} // the mean time is enough unless the failure races against timers
 		if len(x.timed) > 0 && failureRate > 0 {
-			toFailure *= x.stream.rng.ExpFloat64()
+			wait.failure *= x.stream.rng.ExpFloat64()
 		}
-		toExpiry := x.nextExpiry - x.now
-		toWear := x.nextWear() - x.now
+		wait.expiry = x.nextExpiry - x.now
+		wait.wear = x.nextWear() - x.now
 
-		// Begin the branches that are due before the first of these events.
-		toEvent := max(0, min(toFailure, toExpiry, toWear))
-		for {
-			passed := min(toEvent, due, left)
-			x.spend(row, passed)
-			idle += passed
-			toEvent -= passed
-			due -= passed
-			left -= passed
-			toFailure -= passed
-			toExpiry -= passed
-			toWear -= passed
-			if len(x.timed) > 0 {
-				x.now += passed
-			}
-			runComplete := left <= 0 && next >= n
-			if due > 0 || runComplete { // if due > 0, the event comes before the next branch
-				break
-			}
-			due = plan.gap
-			if next < n {
-				x.nthBranch(row, next, failureOffset, forcingOffset)
-				next++
-			}
-		}
-
-		switch {
-		case left <= 0:
+		x.idleUntilEvent(row, &schedule, &wait)
+		if schedule.left <= 0 {
 			continue
-		case toExpiry <= min(toFailure, toWear): // a timer cannot be forced, so it begins a branch when it expires
-			x.rebase() // count time from now, to limit rounding
-			x.now = x.nextExpiry
-			// Weight 1, because it occurs naturally.
-			x.branchAt(row, 1, plan.forcingAt(x.stream.Float64()), x.expireTimers)
-			x.expireTimers()
-		case toWear <= toFailure:
-			x.wearOut()
-			x.expireDueTimers()
-		default:
-			x.totalRates(&plan.path) // restores x.excessRate, which the branches have overwritten
-			module, way := x.drawFailure(&plan.path, failureRate)
-			if x.transitions[way].wears { // a wear-out failure is fired by its timer instead
-				continue
-			}
-			if x.p.initiatorOf(module, x.transitions[way].clock) < 0 { // no other branch begins with this failure
-				x.branchAt(row, 1, plan.forcingAt(x.stream.Float64()), func() { x.fire(module, way) })
-			}
-			x.fire(module, way)
-			x.expireDueTimers()
 		}
-		// Run through the path's own busy period without counting it. x.busy modules are still recovering.
-		for x.busy > 0 {
-			if !x.step(&plan.path, math.Inf(1)) {
-				break
-			}
+		if fired := x.firePathEvent(row, &wait, failureRate); fired {
+			x.skipBusyPeriod()
 		}
 	}
-	return start, idle
+	return start, schedule.idle
+}
+
+// A branchSchedule tracks when the branches of a run begin. Its times count only idle time, in seconds.
+type branchSchedule struct {
+	idle float64 // since the start of the run
+	left float64 // until the end of the run
+	due  float64 // until the next branch
+	next int     // the number of that branch
+
+	failureOffset, forcingOffset float64 // see nthBranch
+}
+
+// A pathWait holds the seconds until each kind of event on the idle path.
+type pathWait struct {
+	failure float64 // an exponential failure
+	expiry  float64 // the expiry of a timer
+	wear    float64 // a wear-out failure
+}
+
+// idleUntilEvent lets idle time pass in row until the first event in wait, or until the run ends. It simulates the
+// branches that are due meanwhile, and counts the time down in schedule and wait.
+func (x *process) idleUntilEvent(row int32, schedule *branchSchedule, wait *pathWait) {
+	plan := &x.p.branching
+	toEvent := max(0, min(wait.failure, wait.expiry, wait.wear))
+	for {
+		passed := min(toEvent, schedule.due, schedule.left)
+		x.spend(row, passed)
+		toEvent -= passed
+		schedule.idle += passed
+		schedule.due -= passed
+		schedule.left -= passed
+		wait.failure -= passed
+		wait.expiry -= passed
+		wait.wear -= passed
+		if len(x.timed) > 0 {
+			x.now += passed
+		}
+		eventComesFirst := schedule.due > 0
+		runComplete := schedule.left <= 0 && schedule.next >= plan.count
+		if eventComesFirst || runComplete {
+			return
+		}
+		schedule.due = plan.gap
+		if schedule.next < plan.count {
+			x.nthBranch(row, schedule.next, schedule.failureOffset, schedule.forcingOffset)
+			schedule.next++
+		}
+	}
+}
+
+// firePathEvent fires the event of the idle path that has the shortest time in wait. failureRate is the total rate of
+// the path's failures. If no scheduled branch can begin with the event, it first gets a branch of its own.
+// firePathEvent reports false if it drew a failure that must not be fired.
+func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) bool {
+	const naturalWeight = 1 // of an event that is not forced
+	plan := &x.p.branching
+	switch {
+	case wait.expiry <= min(wait.failure, wait.wear): // a timer cannot be forced, so it begins a branch when it expires
+		x.rebase() // count time from now, to limit rounding
+		x.now = x.nextExpiry
+		x.branchAt(row, naturalWeight, x.drawForcing(), x.expireTimers)
+		x.expireTimers()
+	case wait.wear <= wait.failure:
+		x.wearOut()
+		x.expireDueTimers()
+	default:
+		x.totalRates(&plan.path) // restores x.excessRate, which the branches have overwritten
+		module, way := x.drawFailure(&plan.path, failureRate)
+		if x.transitions[way].wears { // a wear-out failure is fired by its timer instead
+			return false
+		}
+		if !x.p.isInitiator(module, x.transitions[way].clock) {
+			x.branchAt(row, naturalWeight, x.drawForcing(), func() { x.fire(module, way) })
+		}
+		x.fire(module, way)
+		x.expireDueTimers()
+	}
+	return true
+}
+
+// skipBusyPeriod simulates the modules on the idle path until none of them is recovering, and does not count that time.
+func (x *process) skipBusyPeriod() {
+	for x.busy > 0 {
+		if !x.step(&x.p.branching.path, math.Inf(1)) {
+			return
+		}
+	}
 }
 
 // keepPlacement restores the run's placement, which is the choice of active members of standbys that the run began with
@@ -247,6 +280,7 @@ func (x *process) keepPlacement() {
 const stride = 7919
 
 // forcingStep is the step of the low-discrepancy sequence that chooses how many failures each branch is forced to have.
+// It is 1/ρ², where ρ is the plastic number. The fractional parts of its multiples cover [0, 1) evenly.
 const forcingStep = 0.5698402909980532
 
 // nthBranch simulates the nth branch of a run of the steady state. A branch is a forced failure and the recovery from
@@ -273,27 +307,29 @@ func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float
 // run. slot selects the slice, and failureOffset is the position within it. row and forcingOffset are as for nthBranch.
 func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingOffset, gap float64) {
 	plan := &x.p.branching
-	_, u := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
-	i := plan.firstFailure.at((float64(slot%plan.count) + failureOffset) / float64(plan.count))
+	_, forcingQuantile := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
+	failureQuantile := (float64(slot%plan.count) + failureOffset) / float64(plan.count)
+	i := plan.firstFailure.at(failureQuantile)
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	way := x.failureByClock(m.rule, m.state, x.clockByRole(o))
-	if way < 0 {
+	if way == noTransition {
 		return
 	}
 	if rate := x.rateNow(o.module, way); rate > 0 {
 		// The weight is the expected number of these failures in gap seconds, divided by the probability of the draw.
-		x.branchAt(row, gap*rate/plan.firstFailure.share[i], plan.forcingAt(u), func() { x.fire(o.module, way) })
+		weight := gap * rate / plan.firstFailure.share[i]
+		x.branchAt(row, weight, plan.forcingAt(forcingQuantile), func() { x.fire(o.module, way) })
 	}
 }
 
-// rateNow returns the current rate, per second, of the failure transition way of a module. That is its hazard if the
-// age of the component is known, and its mean rate otherwise.
+// rateNow returns the current rate, per second, of the failure x.transitions[transitionID] of a module. That is its
+// hazard if the age of the component is known, and its mean rate otherwise.
 func (x *process) rateNow(module, way int32) float64 {
 	m := &x.modules[module]
 	t := &x.transitions[way]
-	// The age is known for a component that interacts with others (laws is nil), and for one whose timers are running.
-	if t.wears && (x.tables[m.rule].laws == nil || len(m.timers) > 0) {
+	// The age is known for a component that interacts with others, and for one whose timers are running.
+	if t.wears && (!x.tables[m.rule].isIndependentComponent() || len(m.timers) > 0) {
 		x.rebase()
 		return x.hazard(module, t.clock)
 	}
@@ -322,7 +358,10 @@ func (x *process) clockByRole(o *initiator) int32 {
 	}
 	initial := x.leader(r, m.initial, roles[0].Group)
 	current := x.leader(r, m.state, roles[0].Group)
-	if initial < 0 || current < 0 || x.p.kinds[r.set.Parts[initial]] != x.p.kinds[r.set.Parts[current]] {
+	if initial == noLeader || current == noLeader {
+		return o.clock
+	}
+	if x.p.kinds[r.set.Parts[initial]] != x.p.kinds[r.set.Parts[current]] {
 		return o.clock
 	}
 	switch i {
@@ -348,19 +387,11 @@ func (x *process) branchAt(row int32, weight float64, forcing int, event func())
 	x.takeovers = x.takeovers[:0]
 	// Each branch has its own random numbers. So when two models are compared, a branch that differs between them does
 	// not affect the later branches.
-	path := x.stream.state
+	pathRandomState := x.stream.state
 	b.seed++
 	x.stream.state = mix(b.seed)
 	x.inBranch = true
-	b.likelihoodRatio = 1
-	b.draws = 0
-	b.forcing = forcing
-	b.balanceWeight = 1
-	b.survival = b.survival[:0]
-	b.longDraws = 0
-	for range x.p.branching.forcings {
-		b.survival = append(b.survival, 1)
-	}
+	b.begin(forcing, len(x.p.branching.forcings))
 	x.resume(x.p.branching.strata.modules)
 	event()
 	x.expireDueTimers()
@@ -368,12 +399,26 @@ func (x *process) branchAt(row int32, weight float64, forcing int, event func())
 	x.rollBack(0) // undo all changes of the branch
 	x.suspend(x.p.branching.strata.modules)
 	x.inBranch = false
-	x.stream.state = path
+	x.stream.state = pathRandomState
 	x.now = now
 	for _, f := range b.firstOutages {
 		b.failed[f.target] = false
 	}
 	b.firstOutages = b.firstOutages[:0]
+}
+
+// begin resets the weights and counters for a new branch. The branch uses the forcing with the given index, among
+// numForcings.
+func (b *branches) begin(forcing, numForcings int) {
+	b.likelihoodRatio = 1
+	b.balanceWeight = 1
+	b.draws = 0
+	b.longDraws = 0
+	b.forcing = forcing
+	b.survival = b.survival[:0]
+	for range numForcings {
+		b.survival = append(b.survival, 1)
+	}
 }
 
 // followBranch simulates a branch whose first event has just led out of row, and records its time and outages with the
@@ -396,27 +441,11 @@ func (x *process) followBranch(row int32, weight float64) {
 			return
 		}
 
-		// A high chance means that many failures follow, and their likelihood ratios multiply. So the bias is weakened
-		// to limit the variance. It is 1 (full strength) up to a chance of 1/5, and then falls to a minimum of (1/3)³.
-		bias := min(1, max(1.0/3, 1.25*(1-chance)))
-		bias *= bias * bias
-		// Pick the moment of the next failure from a mixture of the two reservoirs. total becomes its weight.
-		at := &natural.moment
-		if biased.total > 0 {
-			share := 0.5          // of the picks that come from biased
-			if x.p.focus != nil { // the branch is steered toward data loss
-				share = lossMomentShare
-			}
-			share *= bias * x.biasShare()
-			if x.stream.Float64() < share {
-				at = &biased.moment
-			}
-			// The divisor is the probability of picking this moment, relative to its weight in natural.
-			total = 1 / ((1-share)/total + share*at.bias/biased.total)
-		}
+		bias := biasStrength(chance)
+		at, momentWeight := x.pickMoment(&natural, &biased, bias)
 		x.goBack(at)
 		row = x.currentRow()
-		weight = math.Copysign(total, weight) // a forced wear-out failure can make the weight negative
+		weight = math.Copysign(momentWeight, weight) // a forced wear-out failure can make the weight negative
 		if at.focused {
 			weight *= x.failTowardsLoss(bias)
 		} else {
@@ -426,6 +455,39 @@ func (x *process) followBranch(row int32, weight float64) {
 			return
 		}
 	}
+}
+
+// biasStrength returns how strongly to bias the next failure of a branch, given the true chance of that failure.
+//
+// A high chance means that many failures follow, and their likelihood ratios multiply. So the bias is weakened to
+// limit the variance. It is 1 (full strength) up to a chance of 1/5, and then falls to a minimum of (1/3)³.
+func biasStrength(chance float64) float64 {
+	cubeRoot := min(1, max(1.0/3, 1.25*(1-chance)))
+	return cubeRoot * (cubeRoot * cubeRoot)
+}
+
+// biasedMomentShare is the share of the moments that come from the biased reservoir, at full bias.
+const biasedMomentShare = 0.5
+
+// pickMoment picks the moment of the next failure from a mixture of the two reservoirs that followSegment has filled.
+// It also returns the absolute weight with which the branch goes on from there. bias is the result of biasStrength.
+func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *moment, weight float64) {
+	at = &natural.moment
+	if !(biased.total > 0) {
+		return at, natural.total
+	}
+	share := biasedMomentShare
+	if x.p.focus != nil {
+		share = lossMomentShare
+	}
+	share *= bias * x.biasShare()
+	if x.stream.Float64() < share {
+		at = &biased.moment
+	}
+	// A moment with the weight p in natural has the weight p·at.bias in biased. So it is picked with the probability
+	// p·density, and its new weight is p/(p·density).
+	density := (1-share)/natural.total + share*at.bias/biased.total
+	return at, 1 / density
 }
 
 // followSegment simulates recoveries until the system is idle, as if nothing else could fail, and records the time and
@@ -487,7 +549,8 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 				at.bias = loss.momentBias(maxForced)
 				biased.offer(&at, p*at.bias, &x.stream)
 			} else if maxForced > 2 {
-				at.bias *= math.Pow(biasPerFailure, float64(min(x.countRelevantFailures(), maxForced+1)))
+				failed := min(x.countRelevantFailures(), maxForced+1)
+				at.bias *= math.Pow(biasPerFailure, float64(failed))
 				biased.offer(&at, p*at.bias, &x.stream)
 			}
 			natural.offer(&at, p, &x.stream)
@@ -502,23 +565,12 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 			x.now = x.nextExpiry
 			x.expireTimers()
 		default:
-			if x.branchKeepsTime() {
-				stay := x.drawStay(rate, toExpiry)
-				if stay >= toExpiry {
-					x.now = x.nextExpiry
-					x.expireTimers()
-					break // leaves the switch, not the loop
-				}
-				x.now += stay
-			}
-			noFailure *= freeRate / rate
-			u := x.stream.Float64() * freeRate
-			if u >= repairRate && loss.backgroundRate > 0 {
-				x.failInBackground(u - repairRate)
+			if timerFirst := x.advanceToNextEvent(rate, toExpiry); timerFirst {
+				x.expireTimers()
 			} else {
-				x.fireRecovery(u)
+				noFailure *= freeRate / rate
+				x.fireFreeEvent(freeRate, repairRate, loss.backgroundRate)
 			}
-			x.expireDueTimers()
 		}
 		if noFailure == 0 { // the segment cannot go on without a failure
 			break
@@ -531,6 +583,34 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 		x.countHandover(weight * noFailure * b.balanceWeight)
 	}
 	return weight
+}
+
+// advanceToNextEvent draws the time of the next exponential event of a branch, whose total rate is given. The next timer
+// expires in toExpiry seconds. advanceToNextEvent sets x.now to the earlier of the two, and reports whether that is the
+// timer. It fires neither. If the branch keeps no time, it does nothing and reports false.
+func (x *process) advanceToNextEvent(rate, toExpiry float64) (timerFirst bool) {
+	if !x.branchKeepsTime() {
+		return false
+	}
+	stay := x.drawStay(rate, toExpiry)
+	if stay >= toExpiry {
+		x.now = x.nextExpiry
+		return true
+	}
+	x.now += stay
+	return false
+}
+
+// fireFreeEvent fires an exponential event that is not forced, and then the timers that are due. The event is a
+// recovery or a background failure, in proportion to their rates. freeRate is the sum of the other two rates.
+func (x *process) fireFreeEvent(freeRate, recoveryRate, backgroundRate float64) {
+	u := x.stream.Float64() * freeRate
+	if u >= recoveryRate && backgroundRate > 0 {
+		x.failInBackground(u - recoveryRate)
+	} else {
+		x.fireRecovery(u)
+	}
+	x.expireDueTimers()
 }
 
 // countHandover records a handover: a branch that ends in another stratum or placement than it began in. It adds weight
@@ -561,9 +641,9 @@ func (x *process) countHandover(weight float64) {
 // variance of the product of the likelihood ratios would grow without bound.
 func (x *process) biasShare() float64 {
 	x.branches.draws++
-	// more is 1 for the fully biased draws, and then grows by 1 with each draw.
-	more := float64(max(1, x.branches.draws-freeDraws*(1+x.p.branching.maxForced())))
-	return 1 / (more * more)
+	fullyBiased := freeDraws * (1 + x.p.branching.maxForced())
+	excess := float64(max(1, x.branches.draws-fullyBiased))
+	return 1 / (excess * excess)
 }
 
 // freeDraws is the number of fully biased draws in a branch, for each failure of the largest forcing.
@@ -583,6 +663,9 @@ func (b *branching) forcingAt(u float64) int {
 	return drawBy(len(b.forcings), u, func(i int) float64 { return b.forcings[i].share })
 }
 
+// drawForcing returns a random index of x.p.branching.forcings, chosen by their shares.
+func (x *process) drawForcing() int { return x.p.branching.forcingAt(x.stream.Float64()) }
+
 // maxForced returns the largest number of failures that any branch is forced to have.
 func (b *branching) maxForced() int { return b.forcings[len(b.forcings)-1].failures }
 
@@ -598,15 +681,15 @@ func (b *branches) survivesRoulette(forcings []forcing, failures int, chance flo
 	mean := 0.0
 	own := 1.0 // the probability of surviving under this branch's forcing
 	for i := range forcings {
-		next := 1.0
-		// more is 1 for the first failure beyond the forced ones, 2 for the second, and so on.
-		if more := float64(failures - forcings[i].failures + 1); more > 0 {
-			next = min(1, max(minSurvival/(more*more), chance))
+		survives := 1.0
+		beyondForced := float64(failures - forcings[i].failures + 1) // n in the formula above
+		if beyondForced > 0 {
+			survives = min(1, max(minSurvival/(beyondForced*beyondForced), chance))
 		}
-		b.survival[i] *= next
+		b.survival[i] *= survives
 		mean += forcings[i].share * b.survival[i]
 		if i == b.forcing {
-			own = next
+			own = survives
 		}
 	}
 	b.balanceWeight = 1 / mean
@@ -669,7 +752,6 @@ func (x *process) recordPassage(row int32, weight float64) int32 {
 // drawRecovering returns the module that recovers next, chosen in proportion to the recovery rates. u must be uniform
 // between 0 and the total recovery rate.
 func (x *process) drawRecovering(u float64) int32 {
-	// x.away includes all modules that are recovering.
 	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].recoveryRate })].module
 }
 
@@ -679,7 +761,6 @@ func (x *process) drawRecovering(u float64) int32 {
 func (x *process) fireRecovery(u float64) {
 	module := x.drawRecovering(u)
 	s := &x.states[x.modules[module].state]
-	// s.uneven says that some of these events are rare.
 	if !s.uneven || !x.inBranch {
 		x.fire(module, x.drawTransition(s.firstOther, s.others))
 		return
@@ -691,7 +772,8 @@ func (x *process) fireRecovery(u float64) {
 	} else {
 		way = x.drawTransition(way, s.others)
 	}
-	// relative is the probability of this transition under the mixture, divided by its true probability.
+	// The mixture picks this transition with the probability (1-even)·rate/recoveryRate + even/numRecoveries. relative
+	// is that probability divided by the true one, rate/recoveryRate.
 	relative := 1 - even + even*s.recoveryRate/float64(s.others)/x.transitions[way].rate
 	x.branches.likelihoodRatio /= relative
 	x.fire(module, way)
@@ -703,8 +785,9 @@ func (x *process) fireRecovery(u float64) {
 // If the timer rarely expires first, the draw is biased toward it and the likelihood ratio is updated. Otherwise hardly
 // any simulated outage would outlast a limit such as a tolerated time.
 func (x *process) drawStay(rate, until float64) float64 {
-	// Draw without bias if the timer practically never wins, or if it wins often enough by itself.
-	if rate*until > neverWins || rate*until < -math.Log(seldomWins) {
+	neverFirst := rate*until > neverWins
+	oftenFirst := rate*until < -math.Log(seldomWins) // that is, exp(-rate·until) > rareWinChance
+	if neverFirst || oftenFirst {
 		return x.stream.rng.ExpFloat64() / rate
 	}
 	wins := math.Exp(-rate * until)               // the true probability that the timer expires first

@@ -44,9 +44,14 @@ func (p *program) addBuffers() {
 			continue
 		}
 		tail := node.HasTail()
-		p.buffers = append(p.buffers, buffer{module: p.addTimers(), node: int32(n), evaluator: 0, tail: tail})
-		if p.unplanned != nil { // there is a second evaluator, which ignores announced maintenance
-			p.buffers = append(p.buffers, buffer{module: p.addTimers(), node: int32(n), evaluator: 1, tail: tail})
+		p.buffers = append(p.buffers, buffer{module: p.addTimers(), node: int32(n), evaluator: mainEvaluator, tail: tail})
+		if p.measuresPlannedDowntime() {
+			p.buffers = append(p.buffers, buffer{
+				module:    p.addTimers(),
+				node:      int32(n),
+				evaluator: unannouncedEvaluator,
+				tail:      tail,
+			})
 		}
 		p.longestStay = max(p.longestStay, node.Recovers)
 	}
@@ -60,7 +65,7 @@ func (p *program) addBuffers() {
 // negation, or both a standby and a capacity limit.
 func (p *program) buffersDrainWhileIdle() bool {
 	for _, b := range p.buffers {
-		below := p.graph.cone(int(b.node)) // the node and its hard dependencies
+		below := p.graph.cone(int(b.node))
 		for _, part := range below.parts {
 			for _, mode := range p.sys.Parts[part].Modes {
 				if mode.Inspection != nil { // the failure stays hidden until an inspection
@@ -168,7 +173,6 @@ func (x *process) recordBufferShare(b *buffer, share float64) {
 // exhaustBuffer handles the expiry of a timer in a buffer's module. It drops the first timer, so that the share of the
 // next one applies from now on. With `tolerates`, that share is larger. With `recovers in`, it is smaller.
 func (x *process) exhaustBuffer(module int32) {
-	const endsEpisode = true // in a narrated run (a story), this line is the last about the subject's trouble
 	x.saveUndo(module)
 	m := &x.modules[module]
 	m.timers = slices.Delete(m.timers, 0, 1)
@@ -184,9 +188,9 @@ func (x *process) exhaustBuffer(module int32) {
 		}
 		return
 	}
-	m.timers[0].expiry = math.Inf(1)
+	m.timers[0].expiry = math.Inf(1) // the first timer holds the share that is passed on, and never expires
 	if x.log != nil {
-		x.log.add(subject, 0, 1) // a rise from 0 to 1 counts as a failure
+		x.log.addFailure(subject)
 		if x.log.story {
 			x.log.narrate(subject, endsEpisode, "has failed for longer than is tolerated")
 		}
@@ -196,8 +200,8 @@ func (x *process) exhaustBuffer(module int32) {
 // unansweredShare returns the share of requests that the dependency of the Tolerant node n does not answer, not
 // counting calls that are lost in transit.
 func (ev *evaluator) unansweredShare(n int32) float64 {
-	// g.delivered maps the dependency to its copy in which no call is lost.
-	return ev.nodes[ev.g.delivered[ev.g.nodes[n].rule.Children[0]]].value.None
+	dependency := ev.g.nodes[n].rule.Children[0]
+	return ev.nodes[ev.g.delivered[dependency]].value.None
 }
 
 // setPassedShare sets the largest share of failing requests that the Tolerant node n passes on.

@@ -14,9 +14,6 @@ import (
 //
 // A process is the state of one worker's simulation, and does one run at a time. A weighted time is a time in seconds,
 // multiplied by the weight with which it counts in the results, such as a likelihood ratio or the level of traffic.
-//
-// The statistics of a run are stored in a vector, which constants index. This file uses two of them: length is the
-// simulated time, and unserved is the time weighted by the share of requests that fail.
 
 // An account collects the failed requests of one target that are due to one cause.
 type account struct {
@@ -62,7 +59,7 @@ type causeLog struct {
 }
 
 // mark returns the number of charges in l, or 0 if l is nil. A charge is downtime that is attributed to one cause.
-// Callers pass the result to weigh or discard, to select the charges that were added since.
+// Callers pass the result to weighSince or discard, to select the charges that were added since.
 func (l *causeLog) mark() int {
 	if l == nil {
 		return 0
@@ -77,6 +74,10 @@ func (l *causeLog) weigh(from, to int, weight float64) {
 		l.charges[i].amount *= weight
 	}
 }
+
+// weighSince multiplies the downtime of each charge by weight, if the charge was added since the method mark returned
+// from. l may be nil.
+func (l *causeLog) weighSince(from int, weight float64) { l.weigh(from, l.mark(), weight) }
 
 // discard truncates l.charges, the downtime attributed to causes in this run, to the length from. l may be nil.
 func (l *causeLog) discard(from int) {
@@ -173,7 +174,7 @@ func addCharge(list []charge, to account, amount float64) []charge {
 
 // accountSums holds the sums over all runs of x, the downtime on one account in a run.
 type accountSums struct {
-	first, second, third float64 // of x, x² and x³
+	first, second, third float64 // Σx, Σx² and Σx³
 	withLength           float64 // of x times the length of the run
 	peak                 float64 // the largest x
 	runs                 int     // in which x is not 0
@@ -208,7 +209,7 @@ func (all causeSums) addRun(charges []charge, sums []vector) {
 			first:      x,
 			second:     x * x,
 			third:      x * x * x,
-			withLength: x * sums[to.target][length], // length is the statistic for the simulated time
+			withLength: x * sums[to.target][length],
 			peak:       x,
 			runs:       1,
 		})
@@ -228,8 +229,8 @@ func (all causeSums) merge(other causeSums) {
 // sampleOf returns the statistics of one account as a sample, from which a confidence interval can be calculated. whole
 // is the sample of the account's target.
 //
-// A sample has no index for the downtime of an account. So the result stores it at the index unserved, which normally
-// holds the downtime of the whole target. The statistics at the index length are copied from whole.
+// A sample has no index for the downtime of an account. So the result stores it at the index unservedTime, which
+// normally holds the downtime of the whole target. The statistics at the index simulatedTime are copied from whole.
 func (s accountSums) sampleOf(whole sample) sample {
 	n := whole.runs
 	mean := s.first / n
@@ -237,7 +238,11 @@ func (s accountSums) sampleOf(whole sample) sample {
 	m.mean[length] = whole.mean[length]
 	m.comoments[length][length] = whole.comoments[length][length]
 	m.mean[unserved] = mean
-	// Convert the raw sums to sums of squares, products and cubes of deviations from the mean.
+	// Convert the raw sums to sums over the deviations from the means. With L for the length of a run:
+	//
+	//	Σ(x-mean)²         = Σx² - mean·Σx
+	//	Σ(x-mean)(L-meanL) = ΣxL - meanL·Σx
+	//	Σ(x-mean)³         = Σx³ - 3·mean·Σx² + 2·mean²·Σx
 	m.comoments[unserved][unserved] = max(0, s.second-mean*s.first)
 	m.comoments[length][unserved] = s.withLength - whole.mean[length]*s.first
 	m.third[unserved] = s.third - 3*mean*s.second + 2*mean*mean*s.first
@@ -257,8 +262,7 @@ func (s *simulation) planCauses(long *study) {
 	p := long.program
 	var targets []int32
 	for t := range p.sys.Targets {
-		// p.data means that the program simulates whether a store loses its data (see model.System.DataView). Such a
-		// program has no downtime to divide.
+		// A program that simulates whether a store loses its data has no downtime to divide.
 		if !p.data && slices.Contains(s.Causes, p.sys.Targets[t].Name) {
 			targets = append(targets, int32(t))
 		}
@@ -314,10 +318,9 @@ func (s accountSums) interval(whole sample, year float64) (low, high float64) {
 	}
 	// The total is zero or negative, because a failure can also reduce downtime, for example under a `not`. The
 	// interval for the odds needs a positive total, so use the mean plus or minus Student's t times its standard error.
-	// variance takes a linear combination of statistics. amount holds its coefficients: 1 at the index unserved, and 0
-	// elsewhere. So the result is the variance of the account's mean downtime per run.
-	amount := unit(unserved)
-	half := student(own.runs-1, 0.5+own.confidence/2) * math.Sqrt(own.variance(&amount))
+	downtime := unit(unserved)
+	standardError := math.Sqrt(own.variance(&downtime)) // of the account's mean downtime per run
+	half := student(own.runs-1, 0.5+own.confidence/2) * standardError
 	scale := year / own.mean[length]
 	return (own.mean[unserved] - half) * scale, (own.mean[unserved] + half) * scale
 }

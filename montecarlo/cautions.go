@@ -16,33 +16,63 @@ const CautionCode = "N223"
 // results of each target.
 func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 	var notes []model.Diagnostic
-	// add appends one note that names all chosen targets to which it applies, at the position of the first of them.
-	add := func(code string, applies func(*finding) bool, format, help string) {
-		note := model.Diagnostic{Severity: model.Note, Code: code, Help: help}
+	for _, c := range possibleCautions() {
+		note := model.Diagnostic{Severity: model.Note, Code: c.code, Help: c.help}
 		var names []string
 		for _, t := range chosen {
-			if f := &s.findings[t]; applies(f) {
-				if names == nil {
-					note.Pos = f.Target.Pos
-				}
-				names = append(names, f.Target.Name)
+			f := &s.findings[t]
+			if !c.applies(f) {
+				continue
 			}
+			if names == nil { // the note points at the first target that it names
+				note.Pos = f.Target.Pos
+			}
+			names = append(names, f.Target.Name)
 		}
 		if names != nil {
-			note.Summary = fmt.Sprintf(format, model.JoinNames(names))
+			note.Summary = fmt.Sprintf(c.format, model.JoinNames(names))
 			notes = append(notes, note)
 		}
 	}
-	add(CautionCode, func(f *finding) bool { return f.fewRuns },
-		"The confidence intervals for %s may be too narrow: most of the downtime comes from a few rare outages.", "")
-	add(CautionCode, func(f *finding) bool { return f.missedRegular },
-		"The downtime of %s may be too low: a component fails at fixed times, too rarely to show in the simulated time.",
-		"")
-	add(CautionCode, func(f *finding) bool { return f.widened },
-		"The results for %s depend on which member of a standby is active, and failovers are too rare to simulate. "+
-			"The confidence intervals were widened by an estimate of that difference.",
-		"For narrower intervals, simulate with a horizon that covers at least 20 failovers.")
-	add(model.RunTooLong.Code(), func(f *finding) bool { return f.longWindows },
-		"The downtime per window is unknown for %s: "+model.RunTooLong.Because()+".", "Use a shorter window.")
 	return notes
+}
+
+// A caution is one kind of problem with the results of a target.
+type caution struct {
+	code    string
+	applies func(*finding) bool
+	format  string // the summary, with %s for the names of the targets
+	help    string // may be empty
+}
+
+// possibleCautions returns all kinds of problem, in the order in which they are reported.
+func possibleCautions() []caution {
+	return []caution{
+		{
+			code:    CautionCode,
+			applies: func(f *finding) bool { return f.fewRuns },
+			format: "The confidence intervals for %s may be too narrow: " +
+				"most of the downtime comes from a few rare outages.",
+		},
+		{
+			code:    CautionCode,
+			applies: func(f *finding) bool { return f.missedRegular },
+			format: "The downtime of %s may be too low: " +
+				"a component fails at fixed times, too rarely to show in the simulated time.",
+		},
+		{
+			code:    CautionCode,
+			applies: func(f *finding) bool { return f.widened },
+			format: "The results for %s depend on which member of a standby is active, " +
+				"and failovers are too rare to simulate. " +
+				"The confidence intervals were widened by an estimate of that difference.",
+			help: "For narrower intervals, simulate with a horizon that covers at least 20 failovers.",
+		},
+		{
+			code:    model.RunTooLong.Code(),
+			applies: func(f *finding) bool { return f.longWindows },
+			format:  "The downtime per window is unknown for %s: " + model.RunTooLong.Because() + ".",
+			help:    "Use a shorter window.",
+		},
+	}
 }

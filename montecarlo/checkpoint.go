@@ -81,8 +81,9 @@ func (c *coder) same(x uint64) {
 func list[T any](c *coder, items *[]T, item func(*T)) {
 	n := len(*items)
 	c.numbers(&n)
-	// Every item takes at least 8 bytes, so a longer list means that the data is damaged.
-	if n < 0 || c.read && n > len(c.data)/8 {
+	const minItemBytes = 8
+	exceedsData := c.read && n > len(c.data)/minItemBytes
+	if n < 0 || exceedsData { // the data is damaged
 		c.fail()
 		n = 0
 	}
@@ -106,58 +107,67 @@ func (s *study) code(c *coder) {
 	c.same(uint64(s.kind))
 	c.same(s.number)
 	c.same(uint64(len(s.totals)))
-	// A subject is something that can begin an outage: a part, a service's deploys, a node or a shock. Subjects are
-	// numbered in this order, so the number after the last shock is their total.
-	subjectCount := s.program.shockSubject(len(s.program.sys.Shocks))
-	c.same(uint64(subjectCount))
+	c.same(uint64(s.program.numSubjects())) // the parts, deploys, nodes and shocks that can begin an outage
 	c.same(math.Float64bits(s.end))
 	c.same(math.Float64bits(s.windowLength))
 	c.same(uint64(s.perRun))
-	g := &s.stage
-	c.numbers(&s.runs, &s.events, &s.looks, &s.done, &g.first, &g.runs, &g.base, &g.batches, &g.next)
+
+	c.numbers(&s.runs, &s.events, &s.looks, &s.done)
+	c.numbers(&s.stage.first, &s.stage.runs, &s.stage.base, &s.stage.batches, &s.stage.next)
 	for t := range s.abandoned {
 		c.numbers(&s.abandoned[t])
 	}
-	// A block holds the sums of 2^level consecutive batches of runs, starting with the batch first.
-	list(c, (*[]block)(&s.batchSums), func(b *block) {
-		c.numbers(&b.first, &b.level)
-		if c.read {
-			b.sums = make([]moments, len(s.totals))
+	list(c, (*[]block)(&s.batchSums), func(b *block) { b.code(c, len(s.totals)) })
+	for t := range s.records {
+		s.records[t].code(c)
+	}
+}
+
+// code encodes or decodes b, which holds the sums of some consecutive batches of runs for each of numTargets targets.
+func (b *block) code(c *coder, numTargets int) {
+	c.numbers(&b.first, &b.level)
+	if c.read {
+		b.sums = make([]moments, numTargets)
+	}
+	for t := range b.sums {
+		m := &b.sums[t]
+		c.numbers(&m.runs)
+		for i := range m.mean {
+			// comoments is symmetric, so only its upper triangle is stored.
+			c.numbers(&m.mean[i], &m.third[i], &m.peak[i], &m.nonzero[i], &m.belowLength[i], m.comoments[i][i:])
 		}
-		for t := range b.sums {
-			m := &b.sums[t]
-			c.numbers(&m.runs)
-			for i := range m.mean {
-				// comoments is symmetric, so only its upper triangle is stored.
-				c.numbers(&m.mean[i], &m.third[i], &m.peak[i], &m.nonzero[i], &m.belowLength[i], m.comoments[i][i:])
-			}
+	}
+}
+
+// code encodes or decodes r, which holds the histograms of one target, such as the lengths of its outages.
+func (r *record) code(c *coder) {
+	for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.cut} {
+		d.code(c)
+	}
+	list(c, &r.met, func(b *bin) { b.code(c) }) // the windows that meet each limit on downtime
+	// For each subject (a part, deploys, a node or a shock), the numbers of outages that it began and ended.
+	subjects := slices.Sorted(maps.Keys(r.causes))
+	list(c, &subjects, func(subject *int32) {
+		// When decoding, these two start with placeholders, which c.numbers overwrites.
+		number := int64(*subject)
+		count := r.causes[*subject]
+		c.numbers(&number, &count.begins, &count.ends)
+		if c.read {
+			r.add(int32(number), count)
 		}
 	})
-	// A record holds the histograms of one target, such as the lengths of its outages.
-	for t := range s.records {
-		r := &s.records[t]
-		for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.cut} {
-			bins := d.sorted()
-			c.numbers(&d.runs, &d.count, &d.squares)
-			list(c, &bins, func(b *bin) {
-				b.code(c)
-				if c.read {
-					d.put(*b)
-				}
-			})
+}
+
+// code encodes or decodes the histogram d. When decoding, d must be empty.
+func (d *quantileSketch) code(c *coder) {
+	bins := d.sorted()
+	c.numbers(&d.runs, &d.count, &d.squares)
+	list(c, &bins, func(b *bin) {
+		b.code(c)
+		if c.read {
+			d.put(*b)
 		}
-		list(c, &r.met, func(b *bin) { b.code(c) }) // the windows that meet each limit on downtime
-		// For each subject (a part, deploys, a node or a shock), the numbers of outages that it began and ended.
-		subjects := slices.Sorted(maps.Keys(r.causes))
-		list(c, &subjects, func(subject *int32) {
-			number := int64(*subject)
-			count := r.causes[*subject]
-			c.numbers(&number, &count.begins, &count.ends)
-			if c.read {
-				r.add(int32(number), count)
-			}
-		})
-	}
+	})
 }
 
 // state returns the encoded progress and results of all studies, followed by a checksum.
@@ -194,8 +204,9 @@ func (s *simulation) code(c *coder) {
 	}
 }
 
-// restore loads state, a result of the method state, into the planned studies of s. It records the saved runs, events
-// and effort in s.before and s.spent. It returns ErrState if the data is damaged or belongs to a different simulation.
+// restore loads state, a result of encodeState, into the planned studies of s. It records the saved runs, events and
+// effort in s.resumed and s.resumedEffort. It returns ErrState if the data is damaged or belongs to a different
+// simulation.
 func (s *simulation) restore(state []byte) error {
 	end := len(state) - 8 // the checksum takes the last 8 bytes
 	if end < 0 || checksum(state[:end]) != binary.LittleEndian.Uint64(state[end:]) {
@@ -236,37 +247,45 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 	}
 	for _, study := range s.studies {
 		for study.runs < s.Runs && !study.done {
-			// Each shard does its share of the batches of every stage.
-			study.beginStage(s.stageOf(study))
-			from := study.stage.batches * shard / shards
-			to := study.stage.batches * (shard + 1) / shards
-			// A lifetime study simulates until the first outage. Its first stage is a trial, which finds the targets
-			// that stay up too long to simulate. Every shard must know them, so each does the whole trial. Only the
-			// first shard keeps the trial's results.
-			trial := study.kind == lifetime && study.runs == 0
-			if trial {
-				from, to = 0, study.stage.batches
-			}
-			study.stage.next = from
-			study.runStage(ctx, to, s.Seed, s.reportProgress)
-			if err := cmp.Or(study.workerError(), ctx.Err()); err != nil {
+			if err := s.runShardOfStage(ctx, study, shard, shards); err != nil {
 				return nil, err
-			}
-			study.stage.next = study.stage.batches // skip the batches of the other shards
-			study.runs = study.stage.first + study.stage.runs
-			study.done = false
-			if trial {
-				worthContinuing := study.abandon() // gives up the targets that stay up too long
-				study.done = !worthContinuing
-			}
-			if trial && shard > 0 {
-				study.events = 0
-				study.batchSums = nil
-				clear(study.records)
 			}
 		}
 	}
 	return s.state(), nil
+}
+
+// runShardOfStage begins the next stage of study, and does one shard's share of its batches. It then moves the study to
+// the end of the stage, as if the batches of the other shards had been done too.
+func (s *simulation) runShardOfStage(ctx context.Context, study *study, shard, shards int) error {
+	study.beginStage(s.stageOf(study))
+	from := study.stage.batches * shard / shards
+	to := study.stage.batches * (shard + 1) / shards
+	// A lifetime study simulates until the first outage. Its first stage is a trial, which finds the targets that stay
+	// up too long to simulate. Every shard must know them, so each does the whole trial.
+	trial := study.kind == lifetime && study.runs == 0
+	if trial {
+		from, to = 0, study.stage.batches
+	}
+	study.stage.next = from
+	study.runStage(ctx, to, s.Seed, s.reportProgress)
+	if err := cmp.Or(study.workerError(), ctx.Err()); err != nil {
+		return err
+	}
+	study.stage.next = study.stage.batches // skip the batches of the other shards
+	study.runs = study.stage.first + study.stage.runs
+	study.done = false
+	if !trial {
+		return nil
+	}
+	worthContinuing := study.abandon() // gives up the targets that stay up too long
+	study.done = !worthContinuing
+	if shard > 0 { // only the first shard keeps the trial's results
+		study.events = 0
+		study.batchSums = nil
+		clear(study.records)
+	}
+	return nil
 }
 
 // Merge returns the report of a sharded simulation. states holds the results of Shard for all shards, in any order. sys
@@ -291,54 +310,75 @@ func Merge(ctx context.Context, sys *model.System, opts Options, states [][]byte
 		}
 		for k, study := range s.studies {
 			other := shard.studies[k]
-			// All shards must have reached the same stage, and must have given up on the same targets.
-			matches := study.stage == other.stage && study.done == other.done &&
-				slices.Equal(study.abandoned, other.abandoned)
-			if i > 0 && !matches {
+			if i > 0 && !study.hasSameProgress(other) {
 				return nil, ErrState
 			}
-			study.events += other.events
-			study.runs = other.runs
-			study.stage = other.stage
-			study.done = other.done
-			copy(study.abandoned, other.abandoned)
-			study.batchSums = append(study.batchSums, other.batchSums...)
-			for t := range study.records {
-				study.records[t].merge(&other.records[t])
-			}
+			study.addShard(other)
 		}
 	}
 	for _, study := range s.studies {
-		blocks := study.batchSums
-		study.batchSums = nil
-		slices.SortFunc(blocks, func(a, b block) int { return cmp.Compare(a.first, b.first) })
-		next := 0 // the blocks must cover all batches without gaps
-		for _, b := range blocks {
-			if b.first != next {
-				return nil, ErrState
-			}
-			next += 1 << b.level // a block holds 2^level batches
-			study.batchSums.push(b)
-		}
-		if next != study.stage.base+study.stage.batches { // the batches before the last stage, and in it
-			return nil, ErrState
+		if err := study.joinBlocks(); err != nil {
+			return nil, err
 		}
 		study.updateTotals()
 	}
 	return s.conclude(chosen), nil
 }
 
+// hasSameProgress reports whether s and other have reached the same stage, and have given up on the same targets.
+func (s *study) hasSameProgress(other *study) bool {
+	return s.stage == other.stage && s.done == other.done && slices.Equal(s.abandoned, other.abandoned)
+}
+
+// addShard adds the results of shard, the same study on one machine, to s. It also copies the shard's progress. Call
+// joinBlocks after the last shard.
+func (s *study) addShard(shard *study) {
+	s.events += shard.events
+	s.runs = shard.runs
+	s.stage = shard.stage
+	s.done = shard.done
+	copy(s.abandoned, shard.abandoned)
+	s.batchSums = append(s.batchSums, shard.batchSums...)
+	for t := range s.records {
+		s.records[t].merge(&shard.records[t])
+	}
+}
+
+// joinBlocks sorts the sums of batches that the shards have contributed to s.batchSums, and merges them as a single
+// simulation would have. It returns ErrState unless they cover every batch exactly once.
+func (s *study) joinBlocks() error {
+	blocks := s.batchSums
+	s.batchSums = nil
+	slices.SortFunc(blocks, func(a, b block) int { return cmp.Compare(a.first, b.first) })
+	nextBatch := 0
+	for _, b := range blocks {
+		if b.first != nextBatch {
+			return ErrState
+		}
+		nextBatch += b.numBatches()
+		s.batchSums.push(b)
+	}
+	if nextBatch != s.stage.base+s.stage.batches {
+		return ErrState
+	}
+	return nil
+}
+
 // saveEvery is the longest interval between two saves. Saves are more frequent at the start of a simulation.
 const saveEvery = 5 * time.Second
 
-// save passes the current state to s.Save, if that is set and either now is true or a save is due. A save is due when
-// the time since the last save reaches saveEvery, or half of the time since the simulation started.
-func (s *simulation) save(now bool) {
-	if s.Save == nil {
-		return
-	}
-	if now || time.Since(s.lastSave) >= min(saveEvery, time.Since(s.started)/2) {
+// save passes the current state to s.Save, if that is set.
+func (s *simulation) save() {
+	if s.Save != nil {
 		s.Save(s.state())
 		s.lastSave = time.Now()
+	}
+}
+
+// saveIfDue calls save if the time since the last save has reached saveEvery, or half of the time since the simulation
+// started.
+func (s *simulation) saveIfDue() {
+	if s.Save != nil && time.Since(s.lastSave) >= min(saveEvery, time.Since(s.started)/2) {
+		s.save()
 	}
 }

@@ -45,12 +45,15 @@ type coinBranch struct {
 // coinFunctions holds the decision diagrams of one evaluator.
 type coinFunctions struct {
 	branches []coinBranch
-	shares   []model.Shares                   // by coinFunction: the probability of each outcome
-	numbers  map[coinBranch]coinFunction      // finds an existing branch
-	picks    map[[4]coinFunction]coinFunction // the cached results of pick
-	epoch    int                              // the number of calls of forget
-	full     bool                             // pick has reached maxPicks, so its results are invalid
+	shares   []model.Shares              // by coinFunction: the probability of each outcome
+	numbers  map[coinBranch]coinFunction // finds an existing branch
+	picks    map[pickArgs]coinFunction   // the cached results of pick
+	epoch    int                         // the number of calls of forget
+	full     bool                        // pick has reached maxPicks, so its results are invalid
 }
+
+// pickArgs holds the arguments of pick, in their order.
+type pickArgs [4]coinFunction
 
 // newCoinFunctions returns a store that holds only the constant functions.
 func newCoinFunctions() *coinFunctions {
@@ -69,7 +72,7 @@ func (c *coinFunctions) forget() {
 		c.shares = append(c.shares, model.Always(o))
 	}
 	c.numbers = map[coinBranch]coinFunction{}
-	c.picks = map[[4]coinFunction]coinFunction{}
+	c.picks = map[pickArgs]coinFunction{}
 	c.epoch++
 	c.full = false
 }
@@ -120,7 +123,7 @@ func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 	case none == noAnswer && wrong == wrongAnswer && ok == rightAnswer: // each outcome maps to itself
 		return f
 	}
-	args := [...]coinFunction{f, none, wrong, ok}
+	args := pickArgs{f, none, wrong, ok}
 	if found, known := c.picks[args]; known {
 		return found
 	}
@@ -129,7 +132,7 @@ func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 		return noAnswer
 	}
 
-	// Split all arguments on the highest coin that any of them tests.
+	// Split all arguments on the highest coin that any of them tests (Shannon expansion).
 	top := f
 	for _, g := range args {
 		if c.branches[g].coin > c.branches[top].coin {
@@ -137,13 +140,15 @@ func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 		}
 	}
 	b := c.branches[top]
-	yes, no := args, args
+	yes, no := args, args // an argument that does not test the coin is the same on both sides
 	for i, g := range args {
 		if at := &c.branches[g]; at.coin == b.coin {
 			yes[i], no[i] = at.yes, at.no
 		}
 	}
-	found := c.branch(b.coin, b.p, c.pick(yes[0], yes[1], yes[2], yes[3]), c.pick(no[0], no[1], no[2], no[3]))
+	ifYes := c.pick(yes[0], yes[1], yes[2], yes[3])
+	ifNo := c.pick(no[0], no[1], no[2], no[3])
+	found := c.branch(b.coin, b.p, ifYes, ifNo)
 	c.picks[args] = found
 	return found
 }
@@ -185,16 +190,10 @@ func (ev *evaluator) function(n int32) coinFunction {
 func (ev *evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.g.nodes[n]
-	// coin returns the position, in the order of all coins, of this node's coin with the given number.
-	coin := func(value int) int64 { return int64(node.rank)*valuesOfCoin - int64(value) }
-	// A group is a node such as a pool or quorum. node.timed marks a standby or a quorum that elects a leader.
+	// A group is a node such as a pool, a quorum or a standby.
 	isGroupOrNetwork := node.timed || node.kind.IsGroup() || node.kind == model.Connected
-	if isGroupOrNetwork && !node.selects { // selects marks a standby that delivers what its active members deliver
-		// A group draws its own outcome, independently of all other coins.
-		s := ev.nodes[n].value.Shares
-		wrong := model.Prob{P: s.Wrong / (s.Wrong + s.None), Q: s.None / (s.Wrong + s.None)}
-		failed := c.branch(coin(1), wrong, wrongAnswer, noAnswer)
-		return c.branch(coin(0), model.Prob{P: s.OK, Q: s.Wrong + s.None}, rightAnswer, failed)
+	if isGroupOrNetwork && !node.selects {
+		return c.independent(node, ev.nodes[n].value.Shares)
 	}
 	// children has an element for each child. It is stored in the array few if it fits, which avoids an allocation.
 	var few [16]coinFunction
@@ -217,49 +216,82 @@ func (ev *evaluator) compose(n int32) coinFunction {
 		return all
 	case model.Service: // a request must get past bad deploys and the capacity limit
 		admitted := ev.admitted(n)
-		return c.branch(coin(0), model.Prob{P: admitted.OK, Q: admitted.None}, all, noAnswer)
-	case model.AtLeast: // enough[k] is the function of "at least k" over the children so far
-		enough := make([]coinFunction, node.rule.K+1)
-		enough[0] = rightAnswer
-		for _, f := range children {
-			for k := node.rule.K; k >= 0; k-- {
-				more := enough[max(k-1, 0)] // the result if f answers: k-1 of the earlier children are then enough
-				// If f gives no answer, k earlier children are still needed. A wrong f counts, but spoils the answer.
-				enough[k] = c.pick(f, enough[k], c.series(more, wrongAnswer), more)
-			}
-		}
-		return enough[node.rule.K]
+		return c.branch(node.coin(0), model.Prob{P: admitted.OK, Q: admitted.None}, all, noAnswer)
+	case model.AtLeast:
+		return c.atLeast(node.rule.K, children)
 	case model.Else: // the fallback gets the unanswered requests that it covers
-		covered := c.branch(coin(0), node.rule.Covers, children[1], noAnswer)
-		return c.pick(children[0], covered, wrongAnswer, rightAnswer)
-	case model.Cached: // child 0 is the cache, and child 1 gets every request that the cache does not serve
-		hit := c.branch(coin(0), node.rule.Hit, children[0], noAnswer)
-		return c.pick(hit, children[1], children[1], rightAnswer)
-	case model.Called: // through is the probability that the call is not lost in transit
-		return c.branch(coin(0), node.through, children[0], noAnswer)
+		primary, fallback := children[0], children[1]
+		covered := c.branch(node.coin(0), node.rule.Covers, fallback, noAnswer)
+		return c.ifUnanswered(primary, covered)
+	case model.Cached: // the origin gets every request that the cache does not serve correctly
+		cache, origin := children[0], children[1]
+		hit := c.branch(node.coin(0), node.rule.Hit, cache, noAnswer)
+		return c.pick(hit, origin, origin, rightAnswer)
+	case model.Called: // the call may be lost in transit
+		return c.branch(node.coin(0), node.through, children[0], noAnswer)
 	case model.Tolerant:
 		if node.rule.HasTail() { // an answered request fails if the caller has not recovered
-			return c.branch(coin(0), ev.passesTail(n), children[0], noAnswer)
+			return c.branch(node.coin(0), ev.passesTail(n), children[0], noAnswer)
 		}
 		// An unanswered request succeeds if the node tolerates it.
-		tolerated := c.branch(coin(0), ev.toleratedShare(n), rightAnswer, noAnswer)
-		return c.pick(children[0], tolerated, wrongAnswer, rightAnswer)
+		tolerated := c.branch(node.coin(0), ev.toleratedShare(n), rightAnswer, noAnswer)
+		return c.ifUnanswered(children[0], tolerated)
 	case model.Not: // swaps success and no answer
 		return c.pick(children[0], rightAnswer, wrongAnswer, noAnswer)
-	case model.Mix: // coin i decides between child i and all later children
-		last := len(children) - 1
-		f := children[last]
-		rest := node.rule.Shares[last].P // the share of the children after i
-		for i := last - 1; i >= 0; i-- {
-			share := node.rule.Shares[i].P
-			if total := share + rest; total > 0 {
-				f = c.branch(coin(i), model.Prob{P: share / total, Q: rest / total}, children[i], f)
-				rest = total
-			}
-		}
-		return f
+	case model.Mix:
+		return c.mixture(node, children)
 	}
 	return unknown
+}
+
+// coin returns the position, in the order of all coins, of the node's coin with the given number. A node's coin 0 is
+// tested before its coin 1, and both before the coins of nodes with a lower rank.
+func (n *node) coin(number int) int64 { return int64(n.rank)*valuesOfCoin - int64(number) }
+
+// ifUnanswered returns the function that equals f where f answers, rightly or wrongly, and equals fallback elsewhere.
+func (c *coinFunctions) ifUnanswered(f, fallback coinFunction) coinFunction {
+	return c.pick(f, fallback, wrongAnswer, rightAnswer)
+}
+
+// independent returns a function with the shares s that depends only on two coins of n. Coin 0 decides whether a
+// request succeeds. If it does not, coin 1 decides between a wrong answer and no answer.
+func (c *coinFunctions) independent(n *node, s model.Shares) coinFunction {
+	failing := s.Wrong + s.None
+	wrongIfFailing := model.Prob{P: s.Wrong / failing, Q: s.None / failing}
+	failed := c.branch(n.coin(1), wrongIfFailing, wrongAnswer, noAnswer)
+	return c.branch(n.coin(0), model.Prob{P: s.OK, Q: failing}, rightAnswer, failed)
+}
+
+// atLeast returns the function of a node that needs answers from the given number of its children.
+func (c *coinFunctions) atLeast(needed int, children []coinFunction) coinFunction {
+	// enough[k] is the function of "at least k" over the children so far. It starts as noAnswer, except for k = 0.
+	enough := make([]coinFunction, needed+1)
+	enough[0] = rightAnswer
+	for _, child := range children {
+		for k := needed; k >= 0; k-- {
+			ifUnanswered := enough[k]              // k of the earlier children are still needed
+			ifOK := enough[max(k-1, 0)]            // k-1 of them are enough
+			ifWrong := c.series(ifOK, wrongAnswer) // the child counts, but spoils the answer
+			enough[k] = c.pick(child, ifUnanswered, ifWrong, ifOK)
+		}
+	}
+	return enough[needed]
+}
+
+// mixture returns the function of n, a node that sends a fixed share of its requests to each child. Coin i decides
+// between child i and all later children.
+func (c *coinFunctions) mixture(n *node, children []coinFunction) coinFunction {
+	last := len(children) - 1
+	f := children[last]
+	rest := n.rule.Shares[last].P // the share of the children after i
+	for i := last - 1; i >= 0; i-- {
+		share := n.rule.Shares[i].P
+		if total := share + rest; total > 0 {
+			f = c.branch(n.coin(i), model.Prob{P: share / total, Q: rest / total}, children[i], f)
+			rest = total
+		}
+	}
+	return f
 }
 
 // valueByCoins returns the value of node n from its function of the coins, and stores that function. If there is no

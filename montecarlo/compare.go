@@ -52,9 +52,7 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 			return nil, err
 		}
 		changes = append(changes,
-			// The statistic unserved is the downtime in seconds, so its value per second is the unavailability.
-			pair.change(name, model.Unavailability, unserved, 1, opts.Confidence),
-			// The statistic outages is a count. model.Year converts it from per second to per year.
+			pair.unavailabilityChange(name, opts.Confidence),
 			pair.change(name, model.Outages, outages, model.Year, opts.Confidence))
 	}
 	return changes, nil
@@ -63,7 +61,7 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 // twins simulates two systems that differ only in their times, rates and probabilities. Each system is compiled into a
 // program, and has a process that holds the state of its simulation.
 type twins struct {
-	processes [2]*process
+	processes [2]*process // for the system before the change, and the system after it
 
 	// moments holds the means and covariances over the pairs of runs. Each pair adds one vector of statistics. That
 	// vector holds the first secondOffset statistics of process 0, followed by the same statistics of process 1.
@@ -102,7 +100,8 @@ func newTwins(
 		if !program.branchesApply() { // branches are the forced failures of rare-event simulation
 			return nil, fmt.Errorf("cannot compare the versions of %s: that %s", name, rareConditions)
 		}
-		if err := program.planFailovers(ctx, program.branching.sets, 0); err != nil { // 0: no horizon was asked for
+		const noHorizon = 0
+		if err := program.planFailovers(ctx, program.branching.sets, noHorizon); err != nil {
 			return nil, err
 		}
 		x := program.planner // reuse the process from planning, which has already cached the common states
@@ -119,7 +118,8 @@ func newTwins(
 	// members of a standby and the other follows them individually, start over and make both follow all members.
 	bothOrNeither := func(a, b *countedStandby) bool { return (a == nil) == (b == nil) }
 	if !followsMembers && !slices.EqualFunc(first.counted, second.counted, bothOrNeither) {
-		return newTwins(ctx, before, after, target, events, true) // with followsMembers set
+		const followAll = true
+		return newTwins(ctx, before, after, target, events, followAll)
 	}
 	// Modules are the independent state machines of a program, and initiators are the failures that can begin a branch.
 	if len(first.modules) != len(second.modules) || len(first.initiators) != len(second.initiators) {
@@ -148,8 +148,9 @@ func (p *twins) run(ctx context.Context, opts *Options) error {
 				return nil
 			}
 		}
-		c := p.change("", model.Unavailability, unserved, 1, opts.Confidence)
-		if c.Difference.High-c.Difference.Value <= goal*math.Abs(c.Before) { // the half-width is small enough
+		c := p.unavailabilityChange("", opts.Confidence) // the name of the target is not needed
+		halfWidth := c.Difference.High - c.Difference.Value
+		if halfWidth <= goal*math.Abs(c.Before) {
 			return nil
 		}
 	}
@@ -161,16 +162,24 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 	var both vector
 	for i, x := range p.processes {
 		clear(x.sums)
-		x.stream.start(seed, 0, uint64(p.runs)) // the same random numbers for both
+		const study = 0
+		x.stream.start(seed, study, uint64(p.runs)) // the same random numbers for both
 		x.runBranches()
 		if x.err() != nil || x.stopped {
 			return cmp.Or(x.err(), ctx.Err())
 		}
-		x.sums[0][unserved] = x.sums[0].downtime() // include the calls that are lost in transit
-		copy(both[i*secondOffset:], x.sums[0][:secondOffset])
+		sums := &x.sums[0]               // of the only target
+		sums[unserved] = sums.downtime() // include the calls that are lost in transit
+		copy(both[i*secondOffset:], sums[:secondOffset])
 	}
 	p.add(&both)
 	return nil
+}
+
+// unavailabilityChange compares the unavailability of the two systems. target only labels the result.
+func (p *twins) unavailabilityChange(target string, confidence float64) Change {
+	const perSecond = 1 // the downtime per second is the unavailability
+	return p.change(target, model.Unavailability, unserved, perSecond, confidence)
 }
 
 // change compares the two systems by one statistic of their runs. The parameter total is the index of that statistic
@@ -178,8 +187,8 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 // difference comes from the delta method. target and m only label the result.
 func (p *twins) change(target string, m model.Measure, total int, scale, confidence float64) Change {
 	var values [2]float64
-	var slopes vector // the partial derivatives of the difference with respect to each mean
-	for i, sign := range [...]float64{-1, 1} {
+	var slopes vector                          // the partial derivatives of the difference with respect to each mean
+	for i, sign := range [...]float64{-1, 1} { // the difference is -Before + After
 		// The indexes of the statistic and of the simulated time, for process i. The value is the ratio of their
 		// means.
 		amount, time := i*secondOffset+total, i*secondOffset+length

@@ -70,17 +70,21 @@ func (p *program) isCountable(set *model.Coupled) bool {
 	if len(set.Crews) > 0 || len(set.Shocks) > 0 || len(set.Maintenances) > 0 || set.Risky {
 		return false
 	}
+	// Counting supports only these features of a system. See hasOnlyFields.
 	const systemFields = "Title Mission Params Parts Nodes Deploys Crews Shocks Maintenances Answers Networks " +
 		"Detectors Stores Targets Requirements"
+	if !setsOnly(p.sys, systemFields) {
+		return false
+	}
 	node := &p.sys.Nodes[set.Groups[0]]
-	if !setsOnly(p.sys, systemFields) || !promotesAnyMember(node) || len(node.Children) != len(set.Parts) {
+	if !promotesAnyMember(node) || len(node.Children) != len(set.Parts) {
 		return false
 	}
 	first := &p.sys.Parts[set.Parts[0]]
 	for i, part := range set.Parts {
 		member := &p.sys.Parts[part]
-		// Roles lists the groups that the member belongs to.
-		if len(set.Ties[i].Roles) != 1 || !p.mattersOnlyToStandby(part) || !isSimpleMember(member) {
+		isInOneGroup := len(set.Ties[i].Roles) == 1
+		if !isInOneGroup || !p.mattersOnlyToStandby(part) || !isSimpleMember(member) {
 			return false
 		}
 		if !reflect.DeepEqual(member.Automaton, first.Automaton) {
@@ -95,12 +99,17 @@ func (p *program) isCountable(set *model.Coupled) bool {
 // the members in their order, so that their identity would matter.
 func promotesAnyMember(node *model.Node) bool {
 	w := node.Waiting // the failover settings
-	if node.Kind != model.Standby || node.K <= 1 || w == nil || w.Detect == nil || w.Switch == nil {
+	if node.Kind != model.Standby || node.K <= 1 {
 		return false
 	}
-	return setsOnly(node, "Kind Name Title Children Part K Waiting Health Deploys UpAt Pos") &&
-		setsOnly(w, "Rate Detect Switch Succeeds Else Fenced") &&
-		(w.Succeeds.Q == 0 || w.Else != nil) // Q is the probability that a promotion fails
+	if w == nil || w.Detect == nil || w.Switch == nil {
+		return false
+	}
+	// Any further option might make the members' identity matter. See hasOnlyFields.
+	hasNoOtherOptions := setsOnly(node, "Kind Name Title Children Part K Waiting Health Deploys UpAt Pos") &&
+		setsOnly(w, "Rate Detect Switch Succeeds Else Fenced")
+	promotionCanFail := w.Succeeds.Q != 0
+	return hasNoOtherOptions && (!promotionCanFail || w.Else != nil)
 }
 
 // mattersOnlyToStandby reports whether no node, reported service or other part depends on part. The standby that part
@@ -124,7 +133,10 @@ func isSimpleMember(part *model.Part) bool {
 	// Health and Declared only record where Modes came from.
 	const partFields = "Name Title Bought Template Group Owner Place Modes Automaton Health Declared Pos"
 	states := part.Automaton.States
-	if !setsOnly(part, partFields) || part.Place != model.None || len(states) < 2 || !part.Automaton.Repairable() {
+	if !setsOnly(part, partFields) || part.Place != model.None {
+		return false
+	}
+	if len(states) < 2 || !part.Automaton.Repairable() {
 		return false
 	}
 	for i := range part.Modes {
@@ -204,10 +216,12 @@ func (c *countedStandby) extraCost(member *equilibrium) float64 {
 func (p *program) mergeCountedPartners() {
 	for _, partners := range p.partners {
 		for i, part := range partners {
-			if module := p.moduleOf[part]; module != model.None {
-				if c := p.rules[p.modules[module].rule].counted; c != nil {
-					partners[i] = c.healthyPart()
-				}
+			module := p.moduleOf[part]
+			if module == model.None {
+				continue
+			}
+			if c := p.rules[p.modules[module].rule].counted; c != nil {
+				partners[i] = c.healthyPart()
 			}
 		}
 	}

@@ -67,10 +67,26 @@ const (
 // So a repair precedes a step of a failover that is due at the same moment, as it does in model.Coupled.
 const firstSlotClock = 1 << 30
 
+// The first blocks of the members' clocks; see firstSlotClock.
+const (
+	activeBlock    = 0 // the healthy active members
+	firstFreeBlock = 1 // the free members in state 0, which are the healthy spares
+)
+
+// memberUp is the state of a member's automaton in which the member is healthy. It is also the index of the word that
+// counts the healthy spares.
+const memberUp = 0
+
+// notQueued is the word entryPlace of a slot that is not in the queue for a spare.
+const notQueued = 0
+
+// firstEntryBlock returns the block of clocks that belongs to the member of entry 0; see firstSlotClock.
+func (c *countedStandby) firstEntryBlock() int { return firstFreeBlock + len(c.states) }
+
 // start returns the state in which all members are healthy and all slots are filled.
 func (c *countedStandby) start() model.Joint {
 	s := make(model.Joint, len(c.states))
-	s[0] = uint16(len(c.members) - c.slots) // the spares are free and up
+	s[memberUp] = uint16(len(c.members) - c.slots) // the spares are free and up
 	return s
 }
 
@@ -92,7 +108,7 @@ func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 // entryOf returns the index of the entry of the member that owns clock, the number of a pending failure or recovery. An
 // entry describes a member that the standby's state lists individually. The result is negative if the clock belongs to
 // members that are only counted. The numbering of clocks is described at firstSlotClock.
-func (c *countedStandby) entryOf(clock int) int { return clock/c.stride - 1 - len(c.states) }
+func (c *countedStandby) entryOf(clock int) int { return clock/c.stride - c.firstEntryBlock() }
 
 // troubledSlots returns the number of slots in s that lack a healthy active member.
 func (c *countedStandby) troubledSlots(s model.Joint) int {
@@ -108,11 +124,11 @@ func (c *countedStandby) troubledSlots(s model.Joint) int {
 // failed returns the number of members that are down in s.
 func (c *countedStandby) failed(s model.Joint) int {
 	n := 0
-	for _, count := range s[1:len(c.states)] {
+	for _, count := range s[memberUp+1 : len(c.states)] {
 		n += int(count)
 	}
 	for e := range c.entries(s) {
-		if c.entry(s, e)[entryState] != 0 {
+		if c.entry(s, e)[entryState] != memberUp {
 			n++
 		}
 	}
@@ -142,20 +158,21 @@ func (c *countedStandby) running(s model.Joint, dst []model.Running) []model.Run
 			dst = append(dst, model.Running{Clock: block*c.stride + k, Law: clock.Law, Speed: speed})
 		}
 	}
-	add(0, 0, float64(c.slots-c.troubledSlots(s))) // the healthy active members
-	add(1, 0, float64(s[0])*c.failover.Rate)       // the healthy spares, whose failure rate is scaled by Rate
-	for state := 1; state < len(c.states); state++ {
+	add(activeBlock, memberUp, float64(c.slots-c.troubledSlots(s)))
+	spareSpeed := c.failover.Rate // how fast a spare fails, relative to an active member
+	add(firstFreeBlock, memberUp, float64(s[memberUp])*spareSpeed)
+	for state := memberUp + 1; state < len(c.states); state++ {
 		if s[state] > 0 {
-			add(1+state, uint16(state), float64(s[state]))
+			add(firstFreeBlock+state, uint16(state), float64(s[state]))
 		}
 	}
 	for e := range c.entries(s) {
 		w := c.entry(s, e)
-		block := 1 + len(c.states) + e
-		if w[entryState] != 0 {
+		block := c.firstEntryBlock() + e
+		if w[entryState] != memberUp {
 			add(block, w[entryState], 1)
 		} else if w[entryRole] == roleSwitching || w[entryRole] == roleManual { // the member is still a spare
-			add(block, 0, c.failover.Rate)
+			add(block, memberUp, spareSpeed)
 		}
 	}
 	for e := range c.entries(s) {
@@ -185,9 +202,10 @@ func (c *countedStandby) isFailure(s model.Joint, clock int) bool {
 		return false
 	}
 	if e := c.entryOf(clock); e >= 0 {
-		return c.entry(s, e)[entryState] == 0
+		return c.entry(s, e)[entryState] == memberUp
 	}
-	return clock/c.stride <= 1 // blocks 0 and 1 belong to the healthy active members and the healthy spares
+	block := clock / c.stride
+	return block == activeBlock || block == firstFreeBlock+memberUp
 }
 
 // continues reports whether a clock that runs in both s and next, and has not fired, keeps its timer.
@@ -207,7 +225,7 @@ func (c *countedStandby) completesFailover(s, next model.Joint, clock int) bool 
 	}
 	// A slot's clock ends a detection or a promotion. The member is down during a detection. So if it is healthy, a
 	// promotion has ended, and has succeeded unless a manual promotion follows.
-	return c.entry(s, e)[entryState] == 0 && c.entry(next, e)[entryRole] != roleManual
+	return c.entry(s, e)[entryState] == memberUp && c.entry(next, e)[entryRole] != roleManual
 }
 
 // next returns the state that follows s when clock fires. It calls occurs to decide whether a promotion works. s is not
@@ -229,11 +247,11 @@ func (c *countedStandby) next(s model.Joint, clock int, occurs func(model.Prob) 
 }
 
 // isUnused reports whether the entry w describes neither a member nor a slot.
-func isUnused(w model.Joint) bool { return w[entryState] == 0 && w[entryRole] == roleFree }
+func isUnused(w model.Joint) bool { return w[entryState] == memberUp && w[entryRole] == roleFree }
 
 // add records a member or an active position (slot) in the first unused entry of the standby's state s. It returns s,
 // which may have grown. state is the state of the member's automaton, and role is its step in a failover, such as
-// roleDetecting. place is the slot's position in the queue for a spare, or 0.
+// roleDetecting. place is the slot's position in the queue for a spare, or notQueued.
 func (c *countedStandby) add(s model.Joint, state, role, place uint16) model.Joint {
 	e := 0
 	for e < c.entries(s) && !isUnused(c.entry(s, e)) {
@@ -256,28 +274,29 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	// after returns the state to which clock leads a member from the given state.
 	after := func(state int) uint16 { return uint16(c.states[state].Clocks[clock%c.stride].To) }
 	block := clock / c.stride
-	if block == 0 { // an active member fails
-		return c.add(s, after(0), roleDetecting, 0)
+	if block == activeBlock { // an active member fails
+		return c.add(s, after(memberUp), roleDetecting, notQueued)
 	}
 	e := c.entryOf(clock)
 	if e < 0 { // a free member that is only counted changes its state
-		state := block - 1
-		s[state]--
-		if after(state) != 0 && !c.countsFailed {
-			return c.add(s, after(state), roleFree, 0)
+		from := block - firstFreeBlock
+		to := after(from)
+		s[from]--
+		if to != memberUp && !c.countsFailed { // it needs an entry for its timers
+			return c.add(s, to, roleFree, notQueued)
 		}
-		s[after(state)]++
+		s[to]++
 		return s
 	}
 	w := c.entry(s, e) // the member has its own entry
 	w[entryState] = after(int(w[entryState]))
-	if w[entryState] != 0 {
+	if w[entryState] != memberUp {
 		return s
 	}
 	// The member has recovered.
 	switch w[entryRole] {
 	case roleFree:
-		s[0]++
+		s[memberUp]++
 	case roleDetecting, rolePending: // the member is active again
 		c.leaveQueue(s, w)
 		w[entryRole] = roleFree
@@ -295,9 +314,9 @@ func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) 
 	case w[entryRole] == roleDetecting:
 		w[entryPlace] = c.queueLength(s) + 1
 		w[entryRole] = rolePending
-	case w[entryState] != 0: // the member has failed during its promotion, so the slot needs another
+	case w[entryState] != memberUp: // the member has failed during its promotion, so the slot needs another
 		w[entryRole] = roleFree
-		return c.add(s, 0, roleVacant, c.queueLength(s)+1)
+		return c.add(s, memberUp, roleVacant, c.queueLength(s)+1)
 	case w[entryRole] == roleSwitching && promotionFails(c.failover.Succeeds, occurs):
 		w[entryRole] = roleManual
 	default: // the member is active, so it needs no entry
@@ -320,9 +339,9 @@ func (c *countedStandby) countFreeMembers(s model.Joint) {
 		return
 	}
 	for e := range c.entries(s) {
-		if w := c.entry(s, e); w[entryRole] == roleFree && w[entryState] != 0 {
+		if w := c.entry(s, e); w[entryRole] == roleFree && w[entryState] != memberUp {
 			s[w[entryState]]++
-			w[entryState] = 0
+			w[entryState] = memberUp // together with roleFree, this marks the entry as unused
 		}
 	}
 }
@@ -330,7 +349,7 @@ func (c *countedStandby) countFreeMembers(s model.Joint) {
 // serveQueue begins a promotion for each slot in the queue, in order, as long as s has healthy free members. It returns
 // s, which may have grown.
 func (c *countedStandby) serveQueue(s model.Joint) model.Joint {
-	for s[0] > 0 && c.queueLength(s) > 0 {
+	for s[memberUp] > 0 && c.queueLength(s) > 0 {
 		e := 0 // the entry at the head of the queue
 		for c.entry(s, e)[entryPlace] != 1 {
 			e++
@@ -339,8 +358,8 @@ func (c *countedStandby) serveQueue(s model.Joint) model.Joint {
 		c.leaveQueue(s, w)
 		w[entryRole] = roleFree // a pending slot gives up its failed member
 		c.countFreeMembers(s)
-		s[0]--
-		s = c.add(s, 0, roleSwitching, 0)
+		s[memberUp]--
+		s = c.add(s, memberUp, roleSwitching, notQueued)
 	}
 	return s
 }
@@ -357,10 +376,10 @@ func (c *countedStandby) queueLength(s model.Joint) uint16 {
 // leaveQueue takes the slot of w, an entry of s, out of the queue for a spare if it is in it. Those behind it move up.
 func (c *countedStandby) leaveQueue(s, w model.Joint) {
 	left := w[entryPlace]
-	if left == 0 {
+	if left == notQueued {
 		return
 	}
-	w[entryPlace] = 0
+	w[entryPlace] = notQueued
 	for e := range c.entries(s) {
 		if other := c.entry(s, e); other[entryPlace] > left {
 			other[entryPlace]--

@@ -8,27 +8,26 @@ import (
 // components that interact in time, and a model.Joint is a state of a set. The groups of a set are its standbys and the
 // quorums that elect a leader. The outcome of a group is success, a wrong answer or no answer.
 
-// publish gives the evaluator the state of set. It takes the conditions of the components, such as up or down, from
-// partState. It takes the outcomes of the groups from groupState. The two states differ only for the evaluator that
-// ignores announced maintenance.
-func (ev *evaluator) publish(set *model.Coupled, partState, groupState model.Joint) {
+// publishParts gives the evaluator the condition, such as up or down, that each component of set has in the given
+// state.
+func (ev *evaluator) publishParts(set *model.Coupled, state model.Joint) {
 	for i, part := range set.Parts {
-		ev.setPart(part, set.Own(partState, i)) // its condition without the effect of its failure domains
+		ev.setPart(part, set.Own(state, i)) // its condition without the effect of its failure domains
 	}
-	ev.publishGroups(set, groupState)
 }
 
 // publishGroups gives the evaluator the outcome that each group of set has in the given state. It also passes on the
 // active members of a standby, if they affect the standby's answers or its capacity.
 func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	for g, node := range set.Groups {
-		// selects marks a standby of whole services, which answers as its active members do. Agreement is what the
-		// standby itself contributes, such as a wrong answer during a split brain.
-		if ev.g.nodes[node].selects {
+		switch n := &ev.g.nodes[node]; {
+		case n.selects:
+			// A standby of whole services answers as its active members do. Agreement is what the standby itself
+			// contributes, such as a wrong answer during a split brain.
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))
-		} else if ev.g.nodes[node].rule.CapacityVaries() { // the active members decide only the capacity
+		case n.rule.CapacityVaries(): // the active members decide only the capacity
 			ev.setActive(node, set.Active(state, g), set.Outcome(state, g))
-		} else {
+		default:
 			ev.setGroup(node, set.Outcome(state, g))
 		}
 	}

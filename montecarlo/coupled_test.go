@@ -35,7 +35,7 @@ func passages(t *testing.T, sys *model.System, end float64) []string {
 	}
 	x := newProcess(p)
 	x.stream.start(1, 2, 3)
-	x.beginRun(false)
+	x.beginRun(fromNewSystem)
 	var log []string
 	for up := true; x.advance(end - x.elapsed); {
 		if x.upNow(0) != up {

@@ -57,8 +57,7 @@ func newCauseTable(p *program, targets []int32) *causeTable {
 		if sys.Nodes[node].Loads != nil { // it has a limited capacity
 			c.add(sys.DemandEvent(node), model.None)
 		}
-		// through.Q is the probability that the call is lost.
-		if through := p.graph.nodes[node].through; sys.Nodes[node].Kind == model.Called && through.Q > 0 {
+		if sys.Nodes[node].Kind == model.Called && p.graph.nodes[node].through.Q > 0 { // the call can be lost
 			c.addCall(sys, node)
 		}
 	}

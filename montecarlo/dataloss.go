@@ -13,8 +13,8 @@ import (
 // failures are called background failures. They occur at their natural rates, and still keep the repair crew busy.
 //
 // A branch is a forced failure and the recovery from it (branches.go). An initiator is a failure that can begin a
-// branch, and a way is the index of a transition. A module is one of the independent state machines of the system, and
-// its rule defines its transitions. A clock is the number of one failure or recovery within a rule.
+// branch. A module is one of the independent state machines of the system, and its rule defines its transitions. A
+// clock is the number of one failure or recovery within a rule.
 //
 // A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
 // a failure domain or a link. A copy is one replica of the store's data.
@@ -63,7 +63,8 @@ const backgroundStays = 2
 // It applies only if p simulates the data of a store that survives the loss of one copy. It also does nothing if no
 // failure can be forced, if no failure is destructive, or if the members of a standby differ.
 func (p *program) focusOnLoss(x *process) {
-	if !p.data || p.branching.firstFailure.share == nil || p.hasMixedStandby() {
+	canForce := p.branching.firstFailure.share != nil
+	if !p.data || !canForce || p.hasMixedStandby() {
 		return
 	}
 	copies := &p.sys.Nodes[p.sys.Targets[0].Node] // the node that needs K of its children, the copies of the data
@@ -106,10 +107,10 @@ func (f *lossFocus) assignRoles(x *process) bool {
 	p := x.p
 	var rate, meanFailed float64 // of the destructive failures
 	for _, o := range p.initiators {
-		if o.law == nil && f.destroys(x, o) { // o.law is set only for a failure that cannot be forced
+		if o.canBeForced() && f.destroys(x, o) {
 			f.roles[p.modules[o.module].rule][o.clock] = destructive
 			rate += o.rate
-			meanFailed += o.rate * o.stay // stay is the mean recovery time, so this is the mean number failed
+			meanFailed += o.rate * o.stay // by Little's law
 		}
 	}
 	if !(meanFailed > 0) {
@@ -117,10 +118,10 @@ func (f *lossFocus) assignRoles(x *process) bool {
 	}
 	for _, o := range p.initiators {
 		m := &x.modules[o.module]
-		way := x.failureByClock(m.rule, m.initial, o.clock) // negative if it cannot occur in the initial state
+		way := x.failureByClock(m.rule, m.initial, o.clock)
 		roles := f.roles[p.modules[o.module].rule]
-		isShort := o.stay <= backgroundStays*meanFailed/rate // meanFailed/rate is the mean destructive stay
-		mayBeBackground := isShort && way >= 0 && !x.transitions[way].wears
+		isShort := o.stay <= backgroundStays*meanFailed/rate // meanFailed/rate is the mean destructive recovery time
+		mayBeBackground := isShort && way != noTransition && !x.transitions[way].wears
 		if roles[o.clock] == forced && mayBeBackground { // a failure that has no role yet reads as forced
 			roles[o.clock] = background
 		}
@@ -139,8 +140,8 @@ func (f *lossFocus) destroys(x *process, o initiator) bool {
 	if r.set == nil { // the module has no components
 		return false
 	}
-	// Let every random outcome that is possible occur.
-	after := r.next(x.details[m.initial].joint, int(o.clock), func(p model.Prob) bool { return p.P > 0 })
+	isPossible := func(p model.Prob) bool { return p.P > 0 }
+	after := r.next(x.details[m.initial].joint, int(o.clock), isPossible)
 	return f.countDestroyed(x.p, r, after) > 0
 }
 
@@ -153,8 +154,7 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 	}
 	count := 0
 	for i, part := range r.set.Parts {
-		isShared := r.shared != nil && r.shared[i] // a shared failure domain counts in its own module
-		if !f.holds[part] || isShared {
+		if !f.holds[part] || r.isSharedDomain(i) {
 			continue
 		}
 		modes := p.sys.Parts[part].Modes
@@ -187,7 +187,7 @@ func (f *lossFocus) choosePreference(p *program) {
 			byTime[i] = o.rate * o.stay
 		}
 	}
-	byTime = shares(byTime) // scaled to add up to 1
+	byTime = shares(byTime)
 	f.preference = make([]float64, len(p.initiators))
 	for _, i := range chosen {
 		even := 1 / kinds[kindOf(&p.initiators[i])] / float64(len(kinds))
@@ -233,11 +233,11 @@ func (x *process) lossStateOf(m *moduleState) *lossState {
 	}
 	detail.loss = lossState{known: true, destroyed: f.countDestroyed(x.p, x.p.rules[m.rule], detail.joint)}
 	first, count := x.failureRange(m.rule, m.state)
-	for _, way := range x.transitions[first : first+count] {
-		if f.roles[m.rule][way.clock] == background {
-			detail.loss.backgroundRate += way.rate
+	for _, failure := range x.transitions[first : first+count] {
+		if f.roles[m.rule][failure.clock] == background {
+			detail.loss.backgroundRate += failure.rate
 		} else {
-			detail.loss.forcedRate += way.rate
+			detail.loss.forcedRate += failure.rate
 		}
 	}
 	return &detail.loss
@@ -247,7 +247,7 @@ func (x *process) lossStateOf(m *moduleState) *lossState {
 // are short failures that destroy no data. u is uniform up to their total rate, which must be positive.
 func (x *process) failInBackground(u float64) {
 	// Subtract the rates from u until it is negative. If rounding prevents that, the last failure is chosen.
-	lastModule, lastWay := int32(-1), int32(-1)
+	lastModule, lastWay := int32(model.None), int32(noTransition)
 	for i := range x.modules {
 		m := &x.modules[i]
 		if x.lossStateOf(m).backgroundRate == 0 {
@@ -255,7 +255,7 @@ func (x *process) failInBackground(u float64) {
 		}
 		first, count := x.failureRange(m.rule, m.state)
 		for way := first; way < first+count; way++ {
-			if u < 0 && lastWay >= 0 { // the failure has been chosen
+			if u < 0 && lastWay != noTransition { // the failure has been chosen
 				break
 			}
 			if t := &x.transitions[way]; x.p.focus.roles[m.rule][t.clock] == background {
@@ -290,7 +290,7 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 				continue
 			}
 			c := candidate{module: int32(i), way: way, rate: t.rate}
-			if o := x.p.initiatorOf(c.module, t.clock); o >= 0 {
+			if o := x.p.initiatorOf(c.module, t.clock); o != noInitiator {
 				// Add a little of the usual proposal, so that harmless failures get some of the preferred draws too.
 				c.preference = f.preference[o] + (1-lossFailureShare)*x.p.byImpact.share[o]
 			}
@@ -321,37 +321,52 @@ var lossLevels = [...]float64{0.4, 0.9}
 // some probability. It uses importance sampling. It first picks one of lossLevels, or none, and raises each smaller
 // probability to that level. It then corrects the branch's likelihood ratio for this mixture.
 func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
-	each := lossFailureShare * x.biasShare() / float64(len(lossLevels)) // the share of the draws that use each level
-	level := 0.0                                                        // 0 means that the true probabilities are used
-	if i := int(x.stream.Float64() / each); i < len(lossLevels) {
-		level = lossLevels[i]
+	levelShare := lossFailureShare * x.biasShare() / float64(len(lossLevels)) // of the draws, for each level
+	draw := lossDraw{stream: &x.stream}
+	if i := int(x.stream.Float64() / levelShare); i < len(lossLevels) {
+		draw.level = lossLevels[i]
 	}
-	// By level: the probability of the outcomes so far at that level, divided by their true probability.
-	ratios := slices.Repeat([]float64{1}, len(lossLevels))
-	next := set.Draw(s, clock, func(p model.Prob) bool {
-		if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
-			return p.Q == 0
-		}
-		drawn := p
-		if level > p.P {
-			drawn = model.ProbOf(level)
-		}
-		occurs := x.stream.occurs(drawn)
-		for i, other := range lossLevels {
-			if other <= p.P { // this level does not raise the probability
-				continue
-			}
-			if occurs {
-				ratios[i] *= other / p.P
-			} else {
-				ratios[i] *= (1 - other) / p.Q
-			}
-		}
-		return occurs
-	})
+	for i := range draw.ratios {
+		draw.ratios[i] = 1
+	}
+	next := set.Draw(s, clock, func(p model.Prob) bool { return draw.occurs(p) })
 	// Divide by the probability of the outcome under the mixture, relative to its true probability.
-	x.branches.likelihoodRatio /= 1 - each*float64(len(lossLevels)) + each*sum(ratios)
+	unbiasedShare := 1 - levelShare*float64(len(lossLevels))
+	x.branches.likelihoodRatio /= unbiasedShare + levelShare*sum(draw.ratios[:])
 	return next
+}
+
+// A lossDraw decides, copy by copy, whether one failure destroys the copies that are at risk.
+type lossDraw struct {
+	stream *stream
+	level  float64 // smaller probabilities are raised to this one; 0 for a draw without bias
+
+	// ratios holds, for each of lossLevels, the probability of the outcomes so far at that level, divided by their true
+	// probability.
+	ratios [len(lossLevels)]float64
+}
+
+// occurs draws whether an event with the true probability p occurs, and updates d.ratios.
+func (d *lossDraw) occurs(p model.Prob) bool {
+	if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
+		return p.Q == 0
+	}
+	drawn := p
+	if d.level > p.P {
+		drawn = model.ProbOf(d.level)
+	}
+	occurs := d.stream.occurs(drawn)
+	for i, level := range lossLevels {
+		if level <= p.P { // this level does not raise the probability
+			continue
+		}
+		if occurs {
+			d.ratios[i] *= level / p.P
+		} else {
+			d.ratios[i] *= (1 - level) / p.Q
+		}
+	}
+	return occurs
 }
 
 // momentBias returns the factor by which a branch prefers the state s as the moment of its next forced failure. It is

@@ -105,7 +105,7 @@ func (q *question) open() bool { return q.verdict.Status == model.Undecided }
 func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative bool) (k kind, defined bool) {
 	measure := r.Measure.Basis() // the measure that r.Measure is derived from
 	switch {
-	case r.Confidence.P > 0: // a requirement on windows, such as `in 30d with 95%`
+	case isAboutWindows(r):
 		// Windows are undefined if the target depends on a part that has only a probability of being up. Each of these
 		// two flags rules that out.
 		return windows, target.hasMTTF || target.longRunOnly
@@ -118,6 +118,10 @@ func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative
 	}
 	return lifetime, target.hasMTTF // runs until the first outage
 }
+
+// isAboutWindows reports whether r limits the downtime in a share of all windows, such as `in 30d with 95%`. Only such
+// a requirement has a confidence.
+func isAboutWindows(r *model.Requirement) bool { return r.Confidence.P > 0 }
 
 // planQuestions gives each question about a target of p the study that estimates its measure, and adds that study to s
 // if it is new. Questions share a study of the same kind and length. A question on reliability or data loss also gets
@@ -135,8 +139,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		target := slices.Index(p.targets, r.Target)
 		measure := r.Measure.Basis()
 		// Data loss has programs of its own. So does Planned, which is the downtime from announced maintenance.
-		isPlannedProgram := p.unplanned != nil
-		fitsProgram := measure.OfData() == p.data && (measure == model.Planned) == isPlannedProgram
+		fitsProgram := measure.OfData() == p.data && (measure == model.Planned) == p.measuresPlannedDowntime()
 		if target < 0 || !fitsProgram {
 			continue
 		}
@@ -145,13 +148,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 			continue
 		}
 		q.target = target
-		for _, study := range s.studies[first:] {
-			// A mission or a study of windows can be shared only if its runs or windows have the same length.
-			sameLength := (kind != mission || study.end == q.at) && (kind != windows || study.windowLength == r.Window)
-			if study.kind == kind && sameLength {
-				q.study = study
-			}
-		}
+		q.study = q.sharedStudy(kind, s.studies[first:])
 		if q.study == nil {
 			q.study = s.addStudy(kind, p, processes)
 			switch kind {
@@ -177,6 +174,19 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 				q.study.fresh.end = q.at
 			}
 			q.fresh = q.study.fresh
+		}
+	}
+	return nil
+}
+
+// sharedStudy returns the last of studies that has the kind k and can decide q, or nil. A study of missions or windows
+// can do so only if these have the length that q asks about.
+func (q *question) sharedStudy(k kind, studies []*study) *study {
+	for _, study := range slices.Backward(studies) {
+		otherMission := k == mission && study.end != q.at
+		otherWindow := k == windows && study.windowLength != q.verdict.Requirement.Window
+		if study.kind == k && !otherMission && !otherWindow {
+			return study
 		}
 	}
 	return nil
@@ -215,7 +225,8 @@ func (q *question) offer(v model.Verdict, from *study) {
 		}
 		return v.Value.High - v.Value.Low
 	}
-	if q.source == nil || q.source == from || v.Status != model.Undecided || width(v) < width(q.verdict) {
+	isFromOtherStudy := q.source != nil && q.source != from // the present verdict
+	if !isFromOtherStudy || v.Status != model.Undecided || width(v) < width(q.verdict) {
 		q.verdict = v
 		q.source = from
 	}
@@ -231,6 +242,7 @@ func (s *simulation) judge(study *study) bool {
 	study.looks++
 	done := true
 	for _, q := range s.questions {
+		// The k-th look gets the share 1/(k(k+1)) of the risk of a wrong verdict. These shares add up to 1.
 		risk := (1 - s.Confidence) / float64(study.looks*(study.looks+1))
 		if q.fresh != nil { // either of two studies may give a wrong verdict
 			risk /= 2

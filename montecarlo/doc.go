@@ -34,7 +34,7 @@ package montecarlo
 //   - A branch is a busy period that is simulated with importance sampling, and then undone (branches.go).
 //   - An initiator is a failure that can begin a busy period (initiating.go).
 //   - A row is a cached list of what all targets deliver in a state (answers.go).
-//   - A figure is an index into a vector, and names one statistic of a run.
-//   - A way is the index of a transition in process.transitions.
+//   - A vector holds the statistics of one run for one target. Constants such as downTime are its indexes.
+//   - A transitionID is an index of process.transitions.
 //   - A life is the time from the start of a new system until the first outage of a target.
 //   - A model.Prob holds a probability P and its complement Q.

@@ -35,7 +35,7 @@ func TestLog(t *testing.T) {
 	}
 	x := newProcess(p)
 	x.stream.start(1, 2, 3)
-	x.beginRun(false)
+	x.beginRun(fromNewSystem)
 	var log []string
 	for up := true; x.advance(180*hour - x.elapsed); {
 		if x.upNow(0) != up {
@@ -116,15 +116,15 @@ func TestNoAllocations(t *testing.T) {
 		run := uint64(0)
 		var m moments
 		for name, work := range map[string]func(){
-			"stretch": func() { x.beginRun(true); x.runFor(p.horizon(0)) },
+			"stretch": func() { x.beginRun(fromSteadyState); x.runFor(p.horizon(0)) },
 			"windows": func() {
 				x.log = log
 				x.runWindows(30*day, 3)
 				x.finishOutages(1000)
 				x.log = nil
 			},
-			"mission": func() { x.beginRun(false); x.runFor(30 * day) },
-			"life":    func() { x.beginRun(false); x.untilFailure(1000) },
+			"mission": func() { x.beginRun(fromNewSystem); x.runFor(30 * day) },
+			"life":    func() { x.beginRun(fromNewSystem); x.untilFailure(1000) },
 		} {
 			once := func() {
 				run = (run + 1) % 30

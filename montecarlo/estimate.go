@@ -11,24 +11,35 @@ import (
 // This file calculates estimates and confidence intervals from independent simulation runs. A study is a number of such
 // runs of one kind. A target is a system or service whose results are reported.
 //
-// A run produces a vector of statistics for each target. A figure is an index of that vector; observer.go lists them.
-// For example, length is the simulated time, downTime is the time in which the target is down, and unserved is the time
-// weighted by the share of requests that fail.
+// A run produces a vector of statistics for each target, indexed by constants such as downTime; observer.go lists them.
+// A parameter named stat is such an index.
 //
-// Plain runs simulate events without any bias. Runs of the kind branched use rare-event simulation, so their statistics
-// are weighted sums. Such a run forces failures (branches) while the system is idle, with no recovery under way.
+// Plain runs simulate events without any bias. Runs of the kind steadyBranches use rare-event simulation, so their
+// statistics are weighted sums. Such a run forces failures (branches) while the system is idle, with no recovery under
+// way.
 
 // An estimate is a number with its confidence interval. If nothing was observed, the value is only a confidence bound.
 type estimate struct {
 	value, low, high float64
-	side             int // 0 for a two-sided interval, 1 if value is an upper bound, -1 if it is a lower bound
+	side             boundSide
 }
 
+// A boundSide says whether the value of an estimate is only a bound. Negating it swaps the two kinds of bound.
+type boundSide int
+
+const (
+	twoSided       boundSide = 0
+	upperBoundOnly boundSide = 1
+	lowerBoundOnly boundSide = -1
+)
+
 // atMost returns the estimate of a nonnegative number for which only the upper bound x is known.
-func atMost(x float64) estimate { return estimate{value: x, low: 0, high: x, side: 1} }
+func atMost(x float64) estimate { return estimate{value: x, low: 0, high: x, side: upperBoundOnly} }
 
 // atLeast returns the estimate of a number for which only the lower bound x is known.
-func atLeast(x float64) estimate { return estimate{value: x, low: x, high: math.Inf(1), side: -1} }
+func atLeast(x float64) estimate {
+	return estimate{value: x, low: x, high: math.Inf(1), side: lowerBoundOnly}
+}
 
 // mapIncreasing returns the estimate of f(x), given the estimate e of x. f must be increasing.
 func (e estimate) mapIncreasing(f func(float64) float64) estimate {
@@ -49,7 +60,7 @@ func (e estimate) mapDecreasing(f func(float64) float64) estimate {
 // bound.
 func (e estimate) precision() float64 {
 	switch {
-	case e.side > 0:
+	case e.side == upperBoundOnly:
 		return math.Inf(1)
 	case e.high == e.low:
 		return 0
@@ -63,7 +74,7 @@ func (e estimate) halfWidth() float64 { return (e.high - e.low) / 2 }
 // plus returns the estimate of the probability that one of two disjoint events occurs. e and more are the estimates for
 // the two events. If e is only an upper bound, it adds to the interval but not to the value.
 func (e estimate) plus(more estimate) estimate {
-	if e.side > 0 {
+	if e.side == upperBoundOnly {
 		e.value = 0
 	}
 	return estimate{value: min(1, e.value+more.value), low: min(1, e.low+more.low), high: min(1, e.high+more.high)}
@@ -93,8 +104,8 @@ type sample struct {
 	confidence   float64
 }
 
-// effectiveRuns returns the effective sample size of the statistic with the index figure. That is the number of runs in
-// which the statistic is not 0, or fewer if a few runs dominate the sum.
+// effectiveRuns returns the effective sample size of the statistic stat. That is the number of runs in which the
+// statistic is not 0, or fewer if a few runs dominate the sum.
 //
 // Domination is measured in two ways, by comparing the runs with a sample of exponential variables. The first finds the
 // size of such a sample that varies as much, 2(Σx)²/Σx². The second finds the size at which its largest value is as
@@ -102,23 +113,30 @@ type sample struct {
 func (s sample) effectiveRuns(figure int) int {
 	n := s.nonzero[figure]
 	// Weighted runs can be dominated by a few at any sample size. Plain runs are checked only if there are enough.
-	if (s.kind == branched && n > 0) || n >= fewRuns {
-		mean := s.mean[figure]
-		byVariance := 2 * s.runs * mean * mean / (mean*mean + s.comoments[figure][figure]/s.runs) // 2(Σx)²/Σx²
-		// The largest of n exponential variables is about (log n + Euler's constant)/n of their sum. Solve that for n.
-		peakShare := s.peak[figure] / (s.runs * mean)
-		byPeak := 1 / peakShare
-		const eulerGamma = 0.5772
-		for range 4 { // a fixed-point iteration
-			byPeak = (math.Log(byPeak) + eulerGamma) / peakShare
-		}
-		n = min(n, max(1, int(byVariance)), max(1, int(byPeak)))
+	mayBeDominated := (s.kind == branched && n > 0) || n >= fewRuns
+	if !mayBeDominated {
+		return n
+	}
+	mean := s.mean[figure]
+	meanSquare := mean*mean + s.comoments[figure][figure]/s.runs
+	byVariance := 2 * s.runs * mean * mean / meanSquare // 2(Σx)²/Σx²
+	byPeak := exponentialSampleSize(s.peak[figure] / (s.runs * mean))
+	return min(n, max(1, int(byVariance)), max(1, int(byPeak)))
+}
+
+// exponentialSampleSize returns the number n of exponential variables whose largest is expected to be the given share
+// of their sum. It solves peakShare = (log n + γ)/n, where γ is Euler's constant, by a few fixed-point iterations.
+func exponentialSampleSize(peakShare float64) float64 {
+	const eulerGamma = 0.5772
+	n := 1 / peakShare
+	for range 4 {
+		n = (math.Log(n) + eulerGamma) / peakShare
 	}
 	return n
 }
 
-// isDominatedByFew reports whether the statistic with the index figure is nonzero in many runs, but a few of them
-// dominate its sum. Its variance may then be underestimated.
+// isDominatedByFew reports whether the statistic stat is nonzero in many runs, but a few of them dominate its sum. Its
+// variance may then be underestimated.
 func (s sample) isDominatedByFew(figure int) bool {
 	return s.nonzero[figure] >= fewRuns && s.effectiveRuns(figure) < fewRuns
 }
@@ -129,7 +147,7 @@ const trustedRuns = 50
 // precision returns the relative half-width of e, an estimate that is based on the statistic figure. It returns +Inf
 // if e is only an upper bound, or if e is two-sided and the statistic's effective sample size is below trustedRuns.
 func (s sample) precision(figure int, e estimate) float64 {
-	if e.side == 0 && s.effectiveRuns(figure) < trustedRuns {
+	if e.side == twoSided && s.effectiveRuns(figure) < trustedRuns {
 		return math.Inf(1)
 	}
 	return e.precision()
@@ -140,12 +158,12 @@ func (s sample) precision(figure int, e estimate) float64 {
 func (s sample) odds(figure int) estimate {
 	switch {
 	case s.nonzero[figure] == 0:
-		// b bounds the share: what the runs may have missed by chance, plus the harm from events too rare to sample.
-		b := min(1, (s.unseenShare()+s.unobserved[figure]/s.mean[length])*max(1, s.spread))
-		return atMost(b / (1 - b))
+		// The bound is what the runs may have missed by chance, plus the harm from events too rare to sample.
+		missedShare := s.unseenShare() + s.unobserved[figure]/s.mean[length]
+		return atMost(oddsOfShare(min(1, missedShare*max(1, s.spread))))
 	case s.belowLength[figure] == 0:
-		b := s.unseenShare()
-		return atLeast((1 - b) / b)
+		restShare := s.unseenShare() // a bound on 1-p
+		return atLeast((1 - restShare) / restShare)
 	}
 	hits := min(s.effectiveRuns(figure), s.belowLength[figure])
 	e := s.ratio(unit(figure), lengthMinus(figure), hits, varianceOfTimes)
@@ -166,8 +184,8 @@ func (s sample) failedOdds() estimate {
 	return inOutages.plus(inTransit).mapIncreasing(oddsOfShare)
 }
 
-// failedAtEnd estimates the share of requests that fail at the end of a run. The statistic ending is that share times
-// the run's length. endingTransitLoss is the same for calls that are lost in transit.
+// failedAtEnd estimates the share of requests that fail at the end of a run. The statistic unservedAtEnd is that share
+// times the run's length. transitLossAtEnd is the same for calls that are lost in transit.
 func (s sample) failedAtEnd() estimate {
 	e := s.probability(ending)
 	// An outage is partial if only some requests fail. A run that ends in one counts in both nonzero and belowLength.
@@ -176,7 +194,8 @@ func (s sample) failedAtEnd() estimate {
 	if somePartial {
 		e = s.odds(ending).mapIncreasing(shareOfOdds)
 		// Allow for rare outages that are larger than any that a run has ended in.
-		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*max(0, 1-s.peak[ending]/s.mean[length]))
+		beyondPeak := max(0, 1-s.peak[ending]/s.mean[length]) // how much larger the failing share can be
+		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*beyondPeak)
 	}
 	if s.nonzero[endingTransitLoss] > 0 {
 		e = e.plus(s.odds(endingTransitLoss).mapIncreasing(shareOfOdds))
@@ -188,8 +207,9 @@ func (s sample) failedAtEnd() estimate {
 // count, and time selects the duration. The result is only an upper bound if the count was 0 in all runs.
 func (s sample) rate(events, time int) estimate {
 	if s.nonzero[events] == 0 {
-		// The first term is the Poisson bound for no event in the whole simulated time.
-		bound := -math.Log1p(-s.confidence)/(s.runs*s.mean[time]) + s.unobserved[events]/s.mean[time]
+		// With no event in the time T, the Poisson bound is the rate r with exp(-rT) = 1 - confidence.
+		poissonBound := -math.Log1p(-s.confidence) / (s.runs * s.mean[time])
+		bound := poissonBound + s.unobserved[events]/s.mean[time]
 		return atMost(bound * max(1, s.spread))
 	}
 	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), varianceOfCounts)
@@ -208,8 +228,8 @@ const (
 )
 
 // ratio estimates the ratio of the means of a and b, which are linear combinations of the statistics. hits is the
-// effective number of runs that the ratio comes from. The parameter least sets a floor on the variance, and is
-// varianceOfCounts or varianceOfTimes; see intervalFactor. If either mean is not positive, the interval is [0, +Inf].
+// effective number of runs that the ratio comes from. minVariance is varianceOfCounts or varianceOfTimes, and sets a
+// floor on the variance; see intervalFactor. If either mean is not positive, the interval is [0, +Inf].
 func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 	meanA := s.meanOf(&a)
 	meanB := s.meanOf(&b)
@@ -241,9 +261,11 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 // distribution. This is the term in g² of the expansion of Student's t (Hall, Annals of Probability 15, 1987).
 func (s sample) skewness(a, b *vector) float64 {
 	worst := 0.0
-	for i := downTime; i <= failures; i++ { // the statistics from downtime to first outages, without the length
-		if spread := s.comoments[i][i]; (a[i] != 0 || b[i] != 0) && spread > 0 {
-			worst = max(worst, s.third[i]*s.third[i]/(spread*spread*spread)) // g²/n
+	for i := downTime; i <= failures; i++ { // the statistics that branches add up with their weights
+		isUsed := a[i] != 0 || b[i] != 0
+		squares := s.comoments[i][i]
+		if isUsed && squares > 0 {
+			worst = max(worst, s.third[i]*s.third[i]/(squares*squares*squares)) // g²/n
 		}
 	}
 	z := distuv.UnitNormal.Quantile(0.5 + s.confidence/2)
@@ -254,16 +276,17 @@ func (s sample) skewness(a, b *vector) float64 {
 // as an outage. Such a condition can occur only while the system is not known to be idle. Let x be that time in a run.
 // Each run counts as one Bernoulli trial if x is constant, and in general as E(x)²/E(x²) trials.
 func (s sample) unseenShare() float64 {
-	all := unit(length)
-	x := s.mean[length] - s.idleSeconds
-	if x <= 0 {
+	meanBusy := s.mean[length] - s.idleSeconds // E(x)
+	if meanBusy <= 0 {
 		return 0
 	}
-	n := s.runs
+	trials := s.runs
 	if s.runs > 1 {
-		n /= 1 + s.variance(&all)*s.runs/(x*x) // the divisor is E(x²)/E(x)²
+		runLength := unit(length)
+		variance := s.variance(&runLength) * s.runs // of x
+		trials /= 1 + variance/(meanBusy*meanBusy)  // the divisor is E(x²)/E(x)²
 	}
-	return x / s.mean[length] * zeroCountBound(n, s.confidence)
+	return meanBusy / s.mean[length] * zeroCountBound(trials, s.confidence)
 }
 
 // meanLife estimates the mean time to the first failure, in seconds. That is the time before first outages, divided by
@@ -272,7 +295,6 @@ func (s sample) unseenShare() float64 {
 // A life is a run from a new system until the first outage. If some lives were cut short, the result is a lower bound.
 // It is the larger of two bounds on the mean of the observed lengths, from Student's t and from Markov's inequality.
 func (s sample) meanLife() estimate {
-	// span is the time until the first outage or the end of the run, and failures counts the first outages.
 	switch {
 	case s.mean[span] == 0 && s.nonzero[failures] > 0: // the target is down from the start
 		return estimate{}
@@ -338,13 +360,13 @@ func lengthMinus(figure int) (c vector) {
 const fewRuns = 30
 
 // intervalFactor returns f such that the confidence interval of a positive estimate x is from x/f to x·f. variance is
-// s², the variance of log x. m summarizes all runs, and hits is the effective number of runs that x comes from. The
-// parameter least is varianceOfCounts or varianceOfTimes.
+// s², the variance of log x. m summarizes all runs, and hits is the effective number of runs that x comes from.
+// minVariance is varianceOfCounts or varianceOfTimes.
 //
 // Normally f is exp(t s), where t is the quantile of Student's t for hits runs, counting at least fewRuns of them.
 //
 // With fewer than fewRuns hits, the observed events may be similar by chance, so s² may be too small. It is then raised
-// to about least/hits, and f is at least the quantile of the F distribution F(4/s², 4/s²). The logarithm of that
+// to about minVariance/hits, and f is at least the quantile of the F distribution F(4/s², 4/s²). The logarithm of that
 // distribution has the variance s². For n exponential outages, this gives the exact F(2n, 2n) interval (Trivedi and
 // Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
 func intervalFactor(m *moments, variance float64, hits int, least, confidence float64) float64 {
@@ -376,7 +398,7 @@ var studentQuantiles sync.Map
 // a relative error below 1e-7 for p up to 1 - 1e-6, and is a thousand times as fast as inverting the distribution.
 func student(degrees, p float64) float64 {
 	if degrees < manyDegrees {
-		key := [...]float64{degrees, p}
+		key := struct{ degrees, p float64 }{degrees, p}
 		known, found := studentQuantiles.Load(key)
 		if !found {
 			known = distuv.StudentsT{Sigma: 1, Nu: max(1, degrees)}.Quantile(p)
@@ -384,12 +406,15 @@ func student(degrees, p float64) float64 {
 		}
 		return known.(float64)
 	}
+	// t = x·(1 + g1/ν + g2/ν² + g3/ν³ + g4/ν⁴), where x is the normal quantile and ν is degrees. Each g is a polynomial
+	// in y = x².
 	x := distuv.UnitNormal.Quantile(p)
 	y := x * x
-	return x * (1 + ((y+1)/4+
-		((5*y+16)*y+3)/96/degrees+
-		(((3*y+19)*y+17)*y-15)/384/(degrees*degrees)+
-		((((79*y+776)*y+1482)*y-1920)*y-945)/92160/(degrees*degrees*degrees))/degrees)
+	g1 := (y + 1) / 4
+	g2 := ((5*y+16)*y + 3) / 96
+	g3 := (((3*y+19)*y+17)*y - 15) / 384
+	g4 := ((((79*y+776)*y+1482)*y-1920)*y - 945) / 92160
+	return x * (1 + (g1+g2/degrees+g3/(degrees*degrees)+g4/(degrees*degrees*degrees))/degrees)
 }
 
 // zeroCountBound returns the upper confidence bound on the probability of an event that occurred in none of n trials.
@@ -414,7 +439,8 @@ func (m *moments) add(x *vector) {
 	m.runs++
 	var off, moved vector // the deviations from the old mean, and from the new mean
 	each := 1 / m.runs
-	more := (m.runs - 1) * (m.runs - 2) * each // the factor (n-1)(n-2)/n in the update of the third moment
+	// For the deviation d from the old mean, the sum of cubes grows by d³(n-1)(n-2)/n² - 3d·(the sum of squares)/n.
+	more := (m.runs - 1) * (m.runs - 2) * each
 	for i := range x {
 		off[i] = x[i] - m.mean[i]
 		if off[i] != 0 {
@@ -446,7 +472,7 @@ func (m *moments) merge(other *moments) {
 		return
 	}
 	runs := m.runs + other.runs
-	var off vector
+	var off vector // the differences between the means
 	for i := range off {
 		off[i] = other.mean[i] - m.mean[i]
 		// The sum of cubes gains two terms, because the deviations now count from the joint mean.

@@ -47,13 +47,16 @@ type answer struct {
 // A status is what the evaluator knows about a node in the current state.
 type status struct {
 	answer
-	count [4]int32    // the number of its hard dependencies with each outcome
-	fulls int32       // the number of its hard and soft dependencies that are full
-	tally model.Tally // for a group: the number of its members in each condition
+	count [mixed + 1]int32 // by outcome: the number of its hard dependencies with that outcome
+	fulls int32            // the number of its hard and soft dependencies that are full
+	tally model.Tally      // for a group: the number of its members in each condition
 
 	function coinFunction // its outcome as a function of the coins
-	epoch    int          // the coinFunctions.epoch for which function is valid, or 0
+	epoch    int          // the coinFunctions.epoch for which function is valid, or noFunction
 }
+
+// noFunction is the epoch of a node that has no stored function of the coins. Real epochs start at 1.
+const noFunction = 0
 
 // An evaluator keeps the values of all nodes up to date while parts change.
 //
@@ -209,10 +212,10 @@ func (ev *evaluator) setActive(node int, members []int, agreement model.Outcome)
 	}
 }
 
-// addLive adds n, which may be negative, to the number of live bad deploys of System.Deploys[deploys]. It marks their
-// service for evaluation.
-func (ev *evaluator) addLive(deploys, n int) {
-	ev.live[deploys] += n
+// setLiveDeploys sets the number of live bad deploys of System.Deploys[deploys] to n. It marks their service for
+// evaluation.
+func (ev *evaluator) setLiveDeploys(deploys, n int) {
+	ev.live[deploys] = n
 	service := ev.g.st.System.Deploys[deploys].Service
 	ev.mark(ev.g.nodes[service].component)
 	ev.mark(ev.g.nodes[ev.g.delivered[service]].component) // the service's copy in which no call is lost
@@ -228,7 +231,8 @@ func (ev *evaluator) propagate() {
 			if cycle := ev.g.loops[component]; cycle != nil {
 				ev.solveCycle(cycle)
 			} else {
-				ev.update(int32(ev.g.st.Components[component][0]))
+				onlyNode := ev.g.st.Components[component][0]
+				ev.update(int32(onlyNode))
 			}
 			ev.dirty[word] &^= 1 << bit
 			ev.pending--
@@ -243,11 +247,11 @@ func (ev *evaluator) update(n int32) {
 	s := &ev.nodes[n]
 	oldFunction := s.function
 	oldEpoch := s.epoch
-	s.epoch = 0 // invalidate the stored function of the coins
+	s.epoch = noFunction
 	v := ev.value(n)
 	// Equal shares can come from different coins, and may then combine differently in the parents. So the parents must
 	// also be evaluated if only the node's function of the coins has changed.
-	hadFunction := oldEpoch > 0
+	hadFunction := oldEpoch != noFunction
 	sameShares := hadFunction && v.outcome == mixed && v == s.value
 	if sameShares {
 		function := ev.function(n) // also sets s.epoch
@@ -337,14 +341,16 @@ func (ev *evaluator) solveCycle(nodes []int) {
 	// Take the values from the exact evaluation. First assume that all nodes are full. Then clear that flag in each node
 	// that is not, until nothing changes.
 	ev.open = ev.open[:0]
+	const assumeFull = true
 	for i, shares := range ev.evaluateExactly(nodes...) {
-		ev.nodes[nodes[i]].epoch = 0
-		ev.set(int32(nodes[i]), valueOf(shares), true)
+		ev.nodes[nodes[i]].epoch = noFunction
+		ev.set(int32(nodes[i]), valueOf(shares), assumeFull)
 		ev.open = append(ev.open, int32(nodes[i]))
 	}
 	for i := 0; i < len(ev.open); i++ { // set appends to ev.open as changes spread
-		s := &ev.nodes[ev.open[i]]
-		ev.set(ev.open[i], s.value, ev.full(ev.open[i], s.value, s.fulls))
+		n := ev.open[i]
+		s := &ev.nodes[n]
+		ev.set(n, s.value, ev.full(n, s.value, s.fulls))
 	}
 }
 
@@ -355,29 +361,38 @@ func (ev *evaluator) solveCycle(nodes []int) {
 // matter. So it gives up on groups, networks, negations, tolerated outages, capacity limits and wrong answers. It also
 // gives up if some node's function of the coins is missing or has been discarded.
 func (ev *evaluator) iterateCycle(nodes []int) bool {
+	const assumeFull = true
 	ev.open = ev.open[:0]
 	for _, n := range nodes {
-		ev.set(int32(n), certain(model.OK), true)
+		ev.set(int32(n), certain(model.OK), assumeFull)
 		ev.open = append(ev.open, int32(n))
 	}
-	answersWrongly := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
 	for _, n := range nodes {
-		node := &ev.g.nodes[n]
-		switch {
-		case node.kind.IsGroup(), node.kind == model.Connected, node.kind == model.Not, node.kind == model.Tolerant:
-			return false
-		case node.loaded, slices.ContainsFunc(node.rule.Children, answersWrongly): // loaded: it may be overloaded
+		if !ev.isMonotone(&ev.g.nodes[n]) {
 			return false
 		}
 	}
 	epoch := ev.coins.epoch
-	for i := 0; i < len(ev.open); i++ {
+	for i := 0; i < len(ev.open); i++ { // update appends to ev.cycleTodo as changes spread
 		n := ev.open[i]
 		ev.update(n)
-		lacksFunction := ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == 0
+		lacksFunction := ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == noFunction
 		if lacksFunction || ev.coins.epoch != epoch {
 			return false
 		}
 	}
 	return true
+}
+
+// isMonotone reports whether it is certain that no failure of a child can improve n in the current state.
+func (ev *evaluator) isMonotone(n *node) bool {
+	switch n.kind {
+	case model.Connected, model.Not, model.Tolerant:
+		return false
+	}
+	if n.kind.IsGroup() || n.loaded {
+		return false
+	}
+	answersWrongly := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
+	return !slices.ContainsFunc(n.rule.Children, answersWrongly)
 }

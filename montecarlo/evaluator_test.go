@@ -209,7 +209,7 @@ func alter(ev *evaluator, r *rand.Rand) {
 		if ev.live[d] > 0 && r.IntN(2) == 0 {
 			delta = -1
 		}
-		ev.addLive(d, delta)
+		ev.setLiveDeploys(d, ev.live[d]+delta)
 		return
 	}
 	ev.setPart(r.IntN(len(ev.own)), []model.Condition{model.Up, model.Up, model.Stale, model.Lost, model.Wrong, model.Down}[r.IntN(6)])

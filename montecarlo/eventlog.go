@@ -50,6 +50,9 @@ type outage struct {
 // noOutage is the current outage of a target that is up, or whose outage is not recorded.
 var noOutage = outage{begin: math.NaN(), beganBy: model.None, endedBy: model.None}
 
+// isRecorded reports whether o is a real outage, rather than noOutage.
+func (o *outage) isRecorded() bool { return o.begin >= 0 } // false for NaN
+
 // newEventLog returns an empty log for the targets of p.
 func newEventLog(p *program) *eventLog {
 	n := len(p.sys.Targets)
@@ -73,8 +76,8 @@ func newEventLog(p *program) *eventLog {
 //   - the failure domains around these parts, and other parts that take them down;
 //   - the shocks that strike any of these parts.
 func (p *program) subjectsOf(t model.Target) []bool {
-	reached := make([]bool, p.shockSubject(len(p.sys.Shocks))) // the length is the number of all subjects
-	c := p.graph.cone(t.Node)                                  // the target's node and its hard dependencies
+	reached := make([]bool, p.numSubjects())
+	c := p.graph.cone(t.Node)
 	for _, part := range c.parts {
 		reached[part] = true
 		for _, cause := range p.sys.Parts[part].Causes {
@@ -86,7 +89,7 @@ func (p *program) subjectsOf(t model.Target) []bool {
 		reached[p.shockSubject(k)] = slices.ContainsFunc(p.sys.Shocks[k].Parts, isReached)
 	}
 	for _, d := range c.deploys {
-		reached[len(p.parts)+d] = true
+		reached[p.deploysSubject(d)] = true
 	}
 	for _, n := range c.nodes {
 		reached[p.nodeSubject(n)] = true
@@ -94,11 +97,17 @@ func (p *program) subjectsOf(t model.Target) []bool {
 	return reached
 }
 
+// deploysSubject returns the number that identifies System.Deploys[deploys] in the event log; see change.
+func (p *program) deploysSubject(deploys int) int { return len(p.parts) + deploys }
+
 // nodeSubject returns the number that identifies a node in the event log; see change.
-func (p *program) nodeSubject(node int) int { return len(p.parts) + len(p.sys.Deploys) + node }
+func (p *program) nodeSubject(node int) int { return p.deploysSubject(len(p.sys.Deploys)) + node }
 
 // shockSubject returns the number that identifies a shock in the event log; see change.
 func (p *program) shockSubject(shock int) int { return p.nodeSubject(len(p.graph.nodes)) + shock }
+
+// numSubjects returns the number of all parts, deploys, nodes and shocks.
+func (p *program) numSubjects() int { return p.shockSubject(len(p.sys.Shocks)) }
 
 // begin empties the log for a new run.
 func (j *eventLog) begin() {
@@ -129,7 +138,7 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 		return
 	}
 	if r.set == nil { // the bad deploys of a service
-		j.add(len(j.p.parts)+int(m.deploys), int32(r.live(before)), int32(r.live(now)))
+		j.add(j.p.deploysSubject(int(m.deploys)), int32(r.live(before)), int32(r.live(now)))
 		return
 	}
 	addPart := func(i int) {
@@ -140,36 +149,47 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 		j.add(part, int32(before[i]), int32(now[i]))
 	}
 	// Record the owner of the clock first, and then the other parts that change.
-	first, group, shock := r.set.Owner(int(clock))
+	owner, group, shock := r.set.Owner(int(clock))
 	switch {
 	case group != model.None:
-		j.add(j.p.nodeSubject(r.set.Groups[group]), 0, 0) // not a failure
+		j.addGroupEvent(r.set.Groups[group])
 	case shock != model.None:
-		j.add(j.p.shockSubject(r.set.Shocks[shock]), 0, 1) // a failure
-	case first != model.None && !r.isSharedClock(int(clock)):
-		addPart(first)
+		j.addFailure(j.p.shockSubject(r.set.Shocks[shock]))
+	case owner != model.None && !r.isSharedClock(int(clock)):
+		addPart(owner)
 	}
 	for i := range r.set.Parts {
-		if i != first && before[i] != now[i] {
+		if i != owner && before[i] != now[i] {
 			addPart(i)
 		}
 	}
-	if !j.story {
-		return
+	if j.story {
+		j.narrateSet(r.set, before, now)
 	}
-	// Narrate failovers, elections and the work of crews.
-	const recovered, notRecovered = true, false // whether the subject is fully operational after the line
-	for g, node := range r.set.Groups {
-		if what := r.set.Tell(before, now, g); what != "" {
-			j.narrate(j.p.nodeSubject(node), recovered, what)
+}
+
+// narrateSet narrates the failovers, the elections and the work of crews between the states before and now of set.
+func (j *eventLog) narrateSet(set *model.Coupled, before, now model.Joint) {
+	for g, node := range set.Groups {
+		if what := set.Tell(before, now, g); what != "" {
+			j.narrate(j.p.nodeSubject(node), endsEpisode, what)
 		}
 	}
-	for i, part := range r.set.Parts {
-		if what := r.set.TellTurn(before, now, i); what != "" {
-			j.narrate(part, notRecovered, what)
+	for i, part := range set.Parts {
+		if what := set.TellTurn(before, now, i); what != "" {
+			j.narrate(part, continuesEpisode, what)
 		}
 	}
 }
+
+// addFailure records that subject fails at the current moment.
+func (j *eventLog) addFailure(subject int) { j.add(subject, 0, 1) }
+
+// addRecovery records that subject recovers at the current moment.
+func (j *eventLog) addRecovery(subject int) { j.add(subject, 1, 0) }
+
+// addGroupEvent records a step of a failover or an election at the given node. It does not count as a failure.
+func (j *eventLog) addGroupEvent(node int) { j.add(j.p.nodeSubject(node), 0, 0) }
 
 // noteCounted records a change in a standby whose members are only counted (see counted.go). before and now are its
 // states before and after the change. A step of a failover is recorded for the standby's node. Any other event is
@@ -177,14 +197,14 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 // member is equally likely.
 func (j *eventLog) noteCounted(x *process, c *countedStandby, before, now model.Joint, clock int) {
 	if clock >= firstSlotClock { // a step of a failover
-		j.add(j.p.nodeSubject(c.node), 0, 0) // not a failure
+		j.addGroupEvent(c.node)
 		return
 	}
 	member := c.members[x.stream.rng.IntN(len(c.members))]
 	if c.failed(now) < c.failed(before) {
-		j.add(member, 1, 0) // a recovery
+		j.addRecovery(member)
 	} else {
-		j.add(member, 0, 1) // a failure
+		j.addFailure(member)
 	}
 }
 
@@ -194,7 +214,7 @@ func (j *eventLog) pass(time float64) {
 		return
 	}
 	for t := range j.present {
-		if o := &j.present[t]; o.begin >= 0 { // false for noOutage, whose begin is NaN
+		if o := &j.present[t]; o.isRecorded() {
 			o.duration += time
 		}
 	}
@@ -207,32 +227,36 @@ func (j *eventLog) pass(time float64) {
 // comes up. For a story, it also records changes in the share of failing requests. Afterward, the log is ready for the
 // next moment.
 func (j *eventLog) observe(x *process, from, to int32) {
-	x.answers.compare(from, to, func(t int32, was, now *targetAnswer) {
-		goesDown := was.up && !now.up
-		comesUp := !was.up && now.up
-		o := &j.present[t]
-		isRecorded := o.begin >= 0 // false for noOutage, whose begin is NaN
-		if j.story && math.Abs(now.fails-was.fails) > model.UpTolerance {
-			e := effect{Effect: model.Effect{Failing: now.fails, Begins: goesDown}, target: t, before: was.fails}
-			if comesUp && isRecorded {
-				e.Ended = o.duration
-			}
-			j.addEffect(j.cause(t, now.fails > was.fails), e)
-		}
-		switch {
-		case goesDown && !j.closed:
-			*o = outage{begin: x.elapsed, beganBy: j.cause(t, true), endedBy: model.None}
-			j.open++
-		case comesUp && isRecorded:
-			o.endedBy = j.cause(t, false)
-			j.done[t] = append(j.done[t], *o)
-			*o = noOutage
-			j.open--
-		}
-	})
+	x.answers.compare(from, to, func(t int32, was, now *targetAnswer) { j.observeTarget(t, was, now, x.elapsed) })
 	j.changes = j.changes[:0]
 	for ; j.stamped < len(j.lines); j.stamped++ { // give the new lines their time
 		j.lines[j.stamped].time = x.elapsed
+	}
+}
+
+// observeTarget does the work of observe for target t. was and now say how well it serves requests before and after
+// the event, which occurs elapsed seconds after the start of the run.
+func (j *eventLog) observeTarget(t int32, was, now *targetAnswer, elapsed float64) {
+	goesDown := was.up && !now.up
+	comesUp := !was.up && now.up
+	o := &j.present[t]
+	if j.story && math.Abs(now.fails-was.fails) > model.UpTolerance {
+		e := effect{Effect: model.Effect{Failing: now.fails, Begins: goesDown}, target: t, before: was.fails}
+		if comesUp && o.isRecorded() {
+			e.Ended = o.duration
+		}
+		j.addEffect(j.cause(t, now.fails > was.fails), e)
+	}
+	const getsWorse, getsBetter = true, false
+	switch {
+	case goesDown && !j.closed:
+		*o = outage{begin: elapsed, beganBy: j.cause(t, getsWorse), endedBy: model.None}
+		j.open++
+	case comesUp && o.isRecorded():
+		o.endedBy = j.cause(t, getsBetter)
+		j.done[t] = append(j.done[t], *o)
+		*o = noOutage
+		j.open--
 	}
 }
 
@@ -254,11 +278,12 @@ func (j *eventLog) add(subject int, from, to int32) {
 	// The subject is the deploys of a service, so from and to count its live bad deploys.
 	switch {
 	case to > from:
-		j.narrate(subject, false, "goes out")
+		j.narrate(subject, continuesEpisode, "goes out")
 	case to == from:
-		j.narrate(subject, false, "is detected")
+		j.narrate(subject, continuesEpisode, "is detected")
 	default:
-		j.narrate(subject, to == 0, "is rolled back")
+		noneLeft := to == 0
+		j.narrate(subject, noneLeft, "is rolled back")
 	}
 }
 
@@ -297,21 +322,22 @@ func (p *program) subjectName(subject int32) (name, kind string) {
 	if k := i - p.shockSubject(0); k >= 0 {
 		return p.sys.Shocks[k].Name, p.sys.Shocks[k].Kind()
 	}
-	if d := i - len(p.parts); d < len(p.sys.Deploys) {
+	if d := i - p.deploysSubject(0); d < len(p.sys.Deploys) {
 		return p.sys.Nodes[p.sys.Deploys[d].Service].Name, "deploys"
 	}
-	n := &p.sys.Nodes[i-p.nodeSubject(0)]
+	node := i - p.nodeSubject(0)
+	n := &p.sys.Nodes[node]
 	if n.Kind != model.Tolerant {
 		return n.Name, "takeover"
 	}
 	if n.HasTail() {
-		recovery := p.sys.RecoveryEvent(i - p.nodeSubject(0))
+		recovery := p.sys.RecoveryEvent(node)
 		return recovery.Name, recovery.Cause
 	}
 	// A buffer that runs out is named after the dependency that has failed.
-	n = &p.sys.Nodes[n.Children[0]]
-	if n.Kind == model.Leaf {
-		return p.subjectName(int32(n.Part))
+	dependency := &p.sys.Nodes[n.Children[0]]
+	if dependency.Kind == model.Leaf {
+		return p.subjectName(int32(dependency.Part))
 	}
-	return n.Name, model.ServiceItself.Cause()
+	return dependency.Name, model.ServiceItself.Cause()
 }

@@ -99,15 +99,15 @@ func (p *program) tryOtherMembers(ctx context.Context, horizon float64) {
 	// Two mechanisms choose the active members: placement plans (placements.go) and strata (leaders.go). A set may
 	// have both.
 	atStart := p.outageRates(slices.Concat(p.impacts...))
-	drawn := 0 // the sets of the strata that also have a placement plan
+	numCovered := 0 // the sets of the strata that also have a placement plan
 	for _, plan := range p.placements {
 		p.addImpactsOfPlacements(x, plan, p.horizon(horizon), atStart)
 		if slices.Contains(p.branching.strata.sets, plan.set) {
-			drawn++
+			numCovered++
 		}
 	}
 	// If a stratified set has no placement plan, the loop above has not covered its harm.
-	if drawn < len(p.branching.strata.sets) {
+	if numCovered < len(p.branching.strata.sets) {
 		p.addImpactsOfStrata(x, atStart)
 	}
 }
@@ -178,61 +178,64 @@ func (p *program) unevenStandbys(set int) []standby {
 //
 // slow lists the standbys that did not reach this goal. needed is the time in seconds by which all others had.
 func (x *process) pilot(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
-	type progress struct {
-		standby
-		holders []int
-		missing map[int]int // departures that each member still needs
-	}
-	x.stream.start(0, 1, uint64(set)) // seed by the set, so that the result does not depend on other sets
+	const seed, study = 0, 1
+	x.stream.start(seed, study, uint64(set)) // one run for each set, so that the result does not depend on other sets
 	x.reset()
 	x.startSet(set)
-	// open holds the standbys that still need departures.
-	var open []progress
+	var unfinished []departureCount
 	for _, s := range standbys {
-		next := progress{standby: s, holders: x.appendHolders(nil, s), missing: map[int]int{}}
+		count := departureCount{standby: s, holders: x.appendHolders(nil, s), missing: map[int]int{}}
 		for _, member := range x.p.setOf(s).LastingMembers(s.group) {
-			next.missing[member] = minDepartures
+			count.missing[member] = minDepartures
 		}
-		open = append(open, next)
+		unfinished = append(unfinished, count)
 	}
-	var now []int
+	var holders []int
 	elapsed := 0.0
-	for len(open) > 0 {
-		// Simulate one event of the set. step stores the time that has passed in x.lastStay.
-		if !x.step(&x.p.branching.setPools[set], limit-elapsed) {
-			break
-		}
+	for len(unfinished) > 0 && x.step(&x.p.branching.setPools[set], limit-elapsed) {
 		elapsed += x.lastStay
 		if x.now > x.p.rebaseAfter {
-			// Reset the clock to 0, so that rounding does not lose short intervals.
-			x.rebase()
+			x.rebase() // reset the clock to 0, so that rounding does not lose short intervals
 		}
-		for i := len(open) - 1; i >= 0; i-- {
-			s := &open[i]
-			now = x.appendHolders(now[:0], s.standby)
-			// Nothing has changed if a failover is still under way, or if the same members are active.
-			if len(now) == 0 || slices.Equal(now, s.holders) {
+		for i := len(unfinished) - 1; i >= 0; i-- { // backward, because the loop deletes elements
+			count := &unfinished[i]
+			holders = x.appendHolders(holders[:0], count.standby)
+			failingOver := len(holders) == 0
+			if failingOver || slices.Equal(holders, count.holders) {
 				continue
 			}
-			for _, member := range s.holders {
-				if !slices.Contains(now, member) {
-					s.missing[member]--
-				}
-				if s.missing[member] <= 0 {
-					delete(s.missing, member)
-				}
-			}
-			s.holders = append(s.holders[:0], now...)
-			if len(s.missing) == 0 {
+			count.recordFailover(holders)
+			if len(count.missing) == 0 {
 				needed = elapsed
-				open = slices.Delete(open, i, i+1)
+				unfinished = slices.Delete(unfinished, i, i+1)
 			}
 		}
 	}
-	for _, s := range open {
-		slow = append(slow, s.standby)
+	for _, count := range unfinished {
+		slow = append(slow, count.standby)
 	}
 	return needed, slow
+}
+
+// A departureCount tracks how often the members of a standby lose the active role in a pilot run.
+type departureCount struct {
+	standby
+	holders []int       // the active members
+	missing map[int]int // by member: the departures that it still needs; members that need none are left out
+}
+
+// recordFailover records that the members in holders are now active, and counts a departure for each member that is no
+// longer active.
+func (d *departureCount) recordFailover(holders []int) {
+	for _, member := range d.holders {
+		if !slices.Contains(holders, member) {
+			d.missing[member]--
+		}
+		if d.missing[member] <= 0 {
+			delete(d.missing, member)
+		}
+	}
+	d.holders = append(d.holders[:0], holders...)
 }
 
 // lengthenWarmUp makes the warm-up of a set last at least the given time in seconds. It raises the expected number of
@@ -266,34 +269,40 @@ func (p *program) widenFor(x *process, slow []standby) {
 	if p.spread == nil {
 		p.spread = slices.Repeat([]float64{1}, len(p.sys.Targets))
 	}
-	atStart := p.totalHarm(x, nil)
+	atStart := p.totalHarm(x, nil) // without assignments, the first members are active
 	for _, s := range slow {
-		set := p.setOf(s)
-		first := set.AppendHolders(nil, set.Start(), s.group)
-		worst := slices.Repeat([]float64{1}, len(p.sys.Targets))
-		for _, member := range set.LastingMembers(s.group) {
-			if slices.Contains(first, member) {
-				continue
-			}
-			for slot := range first { // let member replace each of the first active members in turn
-				holders := slices.Clone(first)
-				holders[slot] = member
-				for t, harm := range p.totalHarm(x, []assignment{{standby: s, holders: holders}}) {
-					worst[t] = max(worst[t], harmRatio(&harm, &atStart[t]))
-				}
-			}
-		}
-		for t := range worst {
-			p.spread[t] = min(maxSpread, p.spread[t]*worst[t])
+		for t, ratio := range p.worstHarmRatios(x, s, atStart) {
+			p.spread[t] = min(maxSpread, p.spread[t]*ratio)
 		}
 	}
+}
+
+// worstHarmRatios returns, for each target, the largest harmRatio between atStart and the harm with another active
+// member of s. atStart is the result of totalHarm for the first members. Each member that can be active in the steady
+// state replaces each of the first members in turn.
+func (p *program) worstHarmRatios(x *process, s standby, atStart []vector) []float64 {
+	set := p.setOf(s)
+	first := set.AppendHolders(nil, set.Start(), s.group)
+	worst := slices.Repeat([]float64{1}, len(p.sys.Targets))
+	for _, member := range set.LastingMembers(s.group) {
+		if slices.Contains(first, member) {
+			continue
+		}
+		for slot := range first {
+			holders := slices.Clone(first)
+			holders[slot] = member
+			for t, harm := range p.totalHarm(x, []assignment{{standby: s, holders: holders}}) {
+				worst[t] = max(worst[t], harmRatio(&harm, &atStart[t]))
+			}
+		}
+	}
+	return worst
 }
 
 // harmRatio returns the largest factor by which a and b differ, in either direction, in downtime, failed requests or
 // outages. It is 1 if they agree in all three, and +Inf if one of these is 0 in only one vector.
 func harmRatio(a, b *vector) float64 {
 	ratio := 1.0
-	// These are indexes of a vector. unserved is the time weighted by the share of requests that fail.
 	for _, figure := range []int{downTime, unserved, outages} {
 		if a[figure] != b[figure] {
 			ratio = max(ratio, math.Max(a[figure], b[figure])/math.Min(a[figure], b[figure]))
@@ -322,7 +331,7 @@ func (p *program) totalHarm(x *process, active []assignment) []vector {
 // initiator is a failure that can occur while no recovery is under way. The members stay active afterward.
 func (p *program) impactsWith(x *process, active []assignment) []impact {
 	initiators := slices.Clone(p.initiators)
-	defer func() { p.initiators = initiators }() // the trials overwrite how long each event lasts
+	defer func() { p.initiators = initiators }() // the trials overwrite their mean recovery times
 	x.reset()
 	for _, a := range active {
 		x.assign(a)

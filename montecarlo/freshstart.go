@@ -35,7 +35,7 @@ func (p *program) needsFreshBranches(time float64) bool {
 // freshBranchesApply reports whether freshBranches can estimate the reliability, given that branches apply. Some target
 // must have a time to failure, no part may have only a probability, and branches must be able to force every failure.
 func (p *program) freshBranchesApply() bool {
-	// Statics are parts that have only a probability of being up, and so no time at which they fail.
+	// Static parts have only a probability of being up, and so no time at which they fail.
 	return p.hasLifetime() && len(p.statics) == 0 && p.canForceAllFailures()
 }
 
@@ -56,8 +56,8 @@ func (p *program) canForceAllFailures() bool {
 			}
 		}
 	}
-	// An initiator is a failure that can begin a branch. Its field law is set only if it cannot be forced.
-	return !slices.ContainsFunc(p.initiators, func(o initiator) bool { return o.law != nil })
+	// An initiator is a failure that can begin a branch.
+	return !slices.ContainsFunc(p.initiators, func(o initiator) bool { return !o.canBeForced() })
 }
 
 // hasMixedStandby reports whether p has a standby whose members, or the domains around them, may behave differently.
@@ -82,8 +82,8 @@ func (p *program) hasInspections() bool {
 //
 // It leaves three statistics for each target in x.sums, at these indexes:
 //
-//   - length: the length of the mission;
-//   - failures: the weighted count of first failures, which estimates the probability that the target fails;
+//   - simulatedTime: the length of the mission;
+//   - firstOutageCount: the weighted count of first outages, which estimates the probability that the target fails;
 //   - failoverCount: 1 if every standby whose members differ ends with another active member than it began with.
 func (x *process) runFreshBranches(end float64) {
 	b := &x.branches
@@ -92,20 +92,19 @@ func (x *process) runFreshBranches(end float64) {
 	b.strata = nil
 	b.deadline = end
 	clear(b.firstFailures)
-	x.beginRun(false) // with a new system
+	x.beginRun(fromNewSystem)
 	for t, l := range x.lives {
-		// A mortal target is one whose first outage is tracked. It is alive until that outage, and x.alive counts the
-		// targets that are.
+		// A mortal target is one whose first outage is tracked. It is alive until that outage.
 		if l.mortal && !l.alive { // down from the start
 			b.firstFailures[t] = 1
 		}
 	}
-	gap := end / float64(plan.count) // the seconds between two branches; plan.count is their number
+	gap := end / float64(plan.count) // the seconds between two branches
 	// Each offset is drawn once and used for the whole run, which spreads the branches evenly.
 	failureOffset := x.stream.Float64()
 	timeOffset := x.stream.Float64()
 	forcingOffset := x.stream.Float64()
-	first := x.stream.rng.IntN(plan.count) // so that each failure is as likely at any time of the mission
+	firstSlot := x.stream.rng.IntN(plan.count) // so that each failure is as likely at any time of the mission
 	// The extra last pass begins no branch. It only takes the mission to its end.
 	for n := 0; n <= plan.count; n++ {
 		x.followMission(min(end, (float64(n)+timeOffset)*gap))
@@ -114,15 +113,14 @@ func (x *process) runFreshBranches(end float64) {
 		}
 		if n < plan.count && !x.isBusy() {
 			x.excludeFailedTargets()
-			// stride is a large prime. It shuffles the order in which the first failures are tried.
-			x.beginNthBranch(x.row, n, first+n*stride, failureOffset, forcingOffset, gap)
+			slot := firstSlot + n*stride // the large prime shuffles the order in which the first failures are tried
+			x.beginNthBranch(x.row, n, slot, failureOffset, forcingOffset, gap)
 			x.branchWithOtherFailures(gap)
 			x.resume(plan.strata.modules) // a branch leaves these suspended, but the mission simulates them
 		}
 	}
 	failedOver := x.allMixedStandbysMoved()
-	x.answers.add(x.window) // discards the recorded times, because only the first failures count
-	// length, failures and failoverCount are indexes of the statistics in a vector.
+	x.discardRecorded() // only the first outages count
 	for t := range x.sums {
 		x.sums[t] = vector{length: end, failures: b.firstFailures[t]}
 		if failedOver {
@@ -161,8 +159,8 @@ func (x *process) followMission(until float64) {
 		x.excludeFailedTargets()
 		count := plan.branchesPerTimer(x.branches.deadline)
 		for range count {
-			// Each branch fires the timer. forcingAt draws the number of failures that the branch is forced to have.
-			x.branchAt(x.row, 1/float64(count), plan.forcingAt(x.stream.Float64()), x.expireTimers)
+			// Each branch fires the timer, and draws how many failures it is forced to have.
+			x.branchAt(x.row, 1/float64(count), x.drawForcing(), x.expireTimers)
 			x.resume(plan.strata.modules)
 		}
 		x.expireTimers()
@@ -170,11 +168,11 @@ func (x *process) followMission(until float64) {
 	}
 }
 
-// branchesPerTimer returns how many branches begin when a timer expires. That is b.count divided by the expected number
-// of timers in a mission of the given length in seconds, but at least 1. So the timers get about as many branches as
-// the random failures.
+// branchesPerTimer returns how many branches begin when a timer expires. That is b.branchesPerRun divided by the
+// expected number of timers in a mission of the given length in seconds, but at least 1. So the timers get about as
+// many branches as the random failures.
 func (b *branching) branchesPerTimer(mission float64) int {
-	// b.gap*branchesPerEvent is the mean time between the events of the idle system. timers is their expected number.
+	// b.interval*branchesPerEvent is the mean time between the events of the idle system.
 	timers := max(1, mission/b.gap/branchesPerEvent)
 	return max(1, int(float64(b.count)/timers))
 }
@@ -197,13 +195,13 @@ func (x *process) branchWithOtherFailures(gap float64) {
 			continue
 		}
 		first, count := x.failuresNow(module)
-		for way := first; way < first+count; way++ { // way is the index of a failure in x.transitions
+		for way := first; way < first+count; way++ {
 			// An initiator can also occur at the start, so beginNthBranch covers it.
-			if x.p.initiatorOf(module, x.transitions[way].clock) >= 0 {
+			if x.p.isInitiator(module, x.transitions[way].clock) {
 				continue
 			}
 			if rate := x.rateNow(module, way); rate > 0 {
-				x.branchAt(x.row, gap*rate, x.p.branching.forcingAt(x.stream.Float64()), func() { x.fire(module, way) })
+				x.branchAt(x.row, gap*rate, x.drawForcing(), func() { x.fire(module, way) })
 			}
 		}
 	}
@@ -244,8 +242,7 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 		return estimate{}, false
 	}
 	e := found.countPerRun(failures)
-	// A side other than 0 means that the estimate is only a one-sided bound.
-	if e.side != 0 {
+	if e.side != twoSided {
 		return estimate{}, false
 	}
 	// Branches begin only in the states that the missions reach. A rare failover or a hidden failure may lead to a
@@ -273,7 +270,7 @@ func (s *study) freshPrecision(t int, confidence float64) float64 {
 	e := found.countPerRun(failures)
 	scope := s.program.scopes[t]
 	cannotLoseData := s.program.data && !scope.fails
-	failsOften := e.side == 0 && e.value > commonFailure
+	failsOften := e.side == twoSided && e.value > commonFailure
 	if !scope.hasMTTF || cannotLoseData || failsOften {
 		return 0
 	}

@@ -15,8 +15,8 @@ import (
 func (ev *evaluator) value(n int32) value {
 	node := &ev.g.nodes[n]
 	s := &ev.nodes[n]
-	// ev.groups[n] is the outcome that the simulation of failovers and elections has set for node n. A standby of
-	// whole services (selects) also depends on how well its active services work, so that outcome is not enough.
+	// ev.groupOutcomes[n] is the outcome that the simulation of failovers and elections has set for node n. A standby
+	// of whole services also depends on how well its active services work, so that outcome is not enough.
 	if node.selects {
 		switch {
 		case ev.groups[n] == model.WrongAnswer: // a split brain
@@ -30,7 +30,6 @@ func (ev *evaluator) value(n int32) value {
 	case node.timed: // a standby of components, or an electing quorum: its own state decides the outcome
 		return ev.shed(n, model.Always(ev.groups[n]))
 	case node.kind == model.Leaf:
-		// ev.effective holds the condition of each part, including the effects of its failure domains.
 		return certain(ev.effective[node.rule.Part].Outcome())
 	case node.kind == model.Series:
 		return ev.atLeast(n, len(node.rule.Children))
@@ -56,7 +55,7 @@ func (ev *evaluator) value(n int32) value {
 // atLeast calculates the value of node n, which needs answers from at least k of its children. A request gets no answer
 // if fewer children answer. Otherwise its answer is wrong if any child's answer is wrong, and correct if none is.
 func (ev *evaluator) atLeast(n int32, k int) value {
-	// count holds the number of children with each outcome. A child is mixed if its requests have different outcomes.
+	// A child is mixed if its requests have different outcomes.
 	count := &ev.nodes[n].count
 	switch {
 	// Too few children can answer at all.
@@ -83,12 +82,12 @@ func (ev *evaluator) atLeast(n int32, k int) value {
 // members. At least K members must be up or stale. None may give wrong answers, or have failed without being detected
 // (t.Lost). It is a shortcut for the most common case.
 func (n *node) isHealthyPool(t *model.Tally) bool {
-	// loaded means that the pool has a capacity limit. K is the number of members that it needs.
-	return n.kind == model.Pool && !n.loaded && t.Lost == 0 && t.Wrong == 0 && t.Up+t.Stale >= n.rule.K
+	allUsable := t.Lost == 0 && t.Wrong == 0
+	return n.kind == model.Pool && !n.loaded && allUsable && t.Up+t.Stale >= n.rule.K
 }
 
-// full reports whether node n is up and not degraded. v is its value, and fulls is the number of its hard and soft
-// dependencies that are full.
+// full reports whether node n is up and not degraded. v is its value, and fullChildren is the number of its hard and
+// soft dependencies that are full.
 //
 // A series, mix, cache or call needs all its children to be full, and an AtLeast node needs K of them. A node with a
 // fallback needs its first child. A service must be up, and have only full dependencies, no live bad deploy and no
@@ -109,8 +108,11 @@ func (ev *evaluator) full(n int32, v value, fulls int32) bool {
 		allFull := int(fulls) == len(node.rule.Children)+len(node.rule.Uses)
 		return allFull && noBadDeploy && v.Up(node.rule.UpAt) && !ev.overloaded(n)
 	}
-	return v.Up(0) && !ev.overloaded(n) // 0 means that all requests must succeed
+	return v.Up(allRequests) && !ev.overloaded(n)
 }
+
+// allRequests is the argument of model.Shares.Up with which a node is up only if all its requests succeed.
+const allRequests = 0
 
 // admitted returns the share of requests to service n that pass its bad deploys and its capacity limit (OK), and the
 // share that these stop (None).

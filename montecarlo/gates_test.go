@@ -158,7 +158,7 @@ func agree(t *testing.T, sys *model.System) {
 			mean := sys.Deploys[0].MeanLive()
 			p *= math.Exp(-mean)
 			for live := range 8 { // more deploys have a probability below 1e-12
-				ev.addLive(0, live-ev.live[0])
+				ev.setLiveDeploys(0, live)
 				look(p)
 				p *= mean / float64(live+1)
 			}

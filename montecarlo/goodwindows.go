@@ -38,8 +38,11 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 		return found.Result, nil
 	}
 	s.questions = nil // only the limits of opts stop the study
-	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil || study.runs == 0 {
+	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil {
 		return found.Result, err
+	}
+	if study.runs == 0 {
+		return found.Result, nil
 	}
 	sample := study.sample(asked.target, s.Confidence)
 	// asked.limit is the index of q's downtime limit among the limits that the study counts.

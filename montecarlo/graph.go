@@ -23,7 +23,7 @@ type graph struct {
 	periods []period // the periods of the week with constant loads
 	loaded  []int32  // the nodes that have loads
 
-	// delivered maps each node to its copy in which no call is lost in transit, or to itself if none can be lost.
+	// lossless maps each node to its copy in which no call is lost in transit, or to itself if none can be lost.
 	delivered []int32
 }
 
@@ -127,7 +127,7 @@ func newGraph(sys *model.System) *graph {
 }
 
 // findCountedParts finds the parts that matter only as a member of one group, which just counts its members. For each
-// such part, it sets counted in g.places, and stores the edge to that group there.
+// such part, it sets onlyCounted in g.places, and stores the edge to that group there.
 func (g *graph) findCountedParts() {
 	for i := range g.places {
 		at := &g.places[i]
@@ -164,8 +164,6 @@ func (g *graph) rankNodes() {
 // because lost calls are not outages. Both have the loads of the system with losses.
 func withDelivered(sys *model.System) (*model.System, []int32) {
 	delivered := make([]int32, len(sys.Nodes))
-	// users lists, for each node, the nodes that depend on it directly.
-	users := make([][]int, len(sys.Nodes))
 	var lossy []int
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
@@ -179,21 +177,17 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 	if len(lossy) == 0 {
 		return sys, delivered
 	}
-	for i := range sys.Nodes {
-		for _, child := range slices.Concat(sys.Nodes[i].Children, sys.Nodes[i].Uses) {
-			users[child] = append(users[child], i)
-		}
-	}
 	extended := *sys
 	extended.Nodes = slices.Clone(sys.Nodes)
 	// Copy the lossy calls and every node that depends on them.
+	dependents := directDependents(sys)
 	for todo := slices.Clone(lossy); len(todo) > 0; {
 		i := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if delivered[i] == int32(i) {
+		if hasCopy := delivered[i] != int32(i); !hasCopy {
 			delivered[i] = int32(len(extended.Nodes))
 			extended.Nodes = append(extended.Nodes, sys.Nodes[i])
-			todo = append(todo, users[i]...)
+			todo = append(todo, dependents[i]...)
 		}
 	}
 	// In the copies, a call becomes a series of one child, which loses nothing.
@@ -226,6 +220,17 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 	return &extended, delivered
 }
 
+// directDependents returns, for each node of sys, the nodes that have it as a hard or soft dependency.
+func directDependents(sys *model.System) [][]int {
+	dependents := make([][]int, len(sys.Nodes))
+	for i := range sys.Nodes {
+		for _, child := range slices.Concat(sys.Nodes[i].Children, sys.Nodes[i].Uses) {
+			dependents[child] = append(dependents[child], i)
+		}
+	}
+	return dependents
+}
+
 // toInt32 returns a copy of xs with its elements converted to int32.
 func toInt32(xs []int) []int32 {
 	out := make([]int32, len(xs))
@@ -237,7 +242,7 @@ func toInt32(xs []int) []int32 {
 
 // link adds node i to the parents of all nodes that it depends on. A standby or electing quorum gets no edges from its
 // members, because the simulation sets its outcome directly. The exception is a standby that delivers what its active
-// members deliver (selects).
+// members deliver.
 func (g *graph) link(i int) {
 	n := g.nodes[i].rule
 	addEdges := func(children []int, kind link) {

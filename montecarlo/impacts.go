@@ -100,7 +100,7 @@ const (
 )
 
 // tryInitiators tries out every initiator from the current state of x, and returns all their impacts. It also sets the
-// fields stay and evaluations of each initiator.
+// fields meanRecovery and evaluations of each initiator.
 func (p *program) tryInitiators(x *process) []impact {
 	var all []impact
 	type result struct{ initiator, first, end int } // the initiator's impacts are all[first:end]
@@ -148,94 +148,109 @@ func (p *program) tryInitiators(x *process) []impact {
 // It returns the mean time until the failed module has recovered, in seconds, and the mean number of nodes evaluated
 // for each transition.
 func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
-	// A step is one state of the trial. It holds the position in the undo log that restores the state, the probability
-	// of reaching it, and its duration in seconds.
-	type step struct {
-		undos        int
-		chance, stay float64
-	}
-	var steps []step
 	undos := len(x.undos)
-	start := x.currentRow()
-	chance := 1.0   // the probability of the random outcomes so far, taken to be that of the least likely one
-	hidden := false // the trial has ended with a failure that waits for an inspection
-	// decide chooses the outcome of a random step, such as a failover, that succeeds with the probability p.P and fails
-	// with p.Q. The step succeeds unless the trial is unlucky and the step can fail.
-	decide := func(p model.Prob) bool {
-		if !t.unlucky || p.Q == 0 {
-			chance = min(chance, p.P)
-			return true
-		}
-		chance = min(chance, p.Q)
-		return false
-	}
-	// add records the harm that one occurrence does to a statistic, converted to harm per second.
-	add := func(target int32, figure int, harm float64) {
-		harm *= t.frequency * chance
-		if harm > 0 && !math.IsInf(harm, 1) {
-			*all = append(*all, impact{
-				target: target,
-				figure: figure,
-				single: t.depth == 0 && !t.unlucky && !hidden,
-				rate:   t.rate * chance,
-				harm:   harm,
-			})
-		}
-	}
-
-	// Follow the failure and its recovery, until the system is idle or nothing more happens by itself.
-	m := &x.modules[t.module]
-	row := start
-	evaluatedBefore := x.answers.evs[0].evaluations
-	clock := t.clock // the next clock to fire; negative if there is none
-	for clock >= 0 && len(steps) < maxTrialSteps {
-		if len(steps) > 0 && x.busy <= 0 { // the system is idle again
-			break
-		}
-		next := x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), decide)
-		x.change(t.module, x.state(m.rule, next), clock)
-		// A row is the index of what all targets deliver. The passage between two rows lists the targets that go down,
-		// and those that become dead, which means that all their requests fail.
-		passage := x.answers.newPassage(row, x.currentRow())
-		for _, target := range passage.down {
-			add(target, outages, 1)
-		}
-		for _, target := range passage.dead {
-			add(target, completeOutages, 1)
-		}
-		var stay float64
-		clock, stay = x.typicalNext(t.module)
-		if clock < 0 {
-			stay = x.inspectionWait(t.module) // this wait does harm, but is not part of a branch
-			hidden = stay > 0
-		} else {
-			lasts += chance * stay
-		}
-		stay = min(stay, t.longest)
-		row = passage.to
-		steps = append(steps, step{undos: len(x.undos), chance: chance, stay: stay})
-		// For the length of the stay, add how much faster each statistic grows than before the trial.
-		for _, now := range x.answers.rows[row].targets {
-			for f, before := range x.answers.of(start, now.target).rates {
-				add(now.target, f, stay*(now.rates[f]-before))
-			}
-		}
-	}
-	evaluations = float64(x.answers.evs[0].evaluations-evaluatedBefore) / float64(len(steps))
+	run := trialRun{trial: t, impacts: all, chance: 1}
+	lasts, evaluations = x.followTrial(&run)
 
 	// Go back through the states, and try further failures in each.
-	for _, s := range slices.Backward(steps) {
+	for _, s := range slices.Backward(run.steps) {
 		x.rollBack(s.undos)
 		if s.stay > 0 && t.depth+1 < trialDepth {
-			x.tryMeanwhile(t, s.chance, s.stay, t.budget/len(steps), all)
+			x.tryMeanwhile(t, s.chance, s.stay, t.budget/len(run.steps), all)
 		}
 	}
 	x.rollBack(undos)
-	if chance < 1 && !t.unlucky { // some outcome was random, so try the other outcomes too
+	if run.chance < 1 && !t.unlucky { // some outcome was random, so try the other outcomes too
 		t.unlucky = true
 		x.try(t, all)
 	}
 	return lasts, evaluations
+}
+
+// A trialRun holds the progress of one trial.
+type trialRun struct {
+	trial
+	impacts *[]impact // where the harm is appended
+	steps   []trialStep
+	chance  float64 // the probability of the random outcomes so far, taken to be that of the least likely one
+	hidden  bool    // the trial has ended with a failure that waits for an inspection
+}
+
+// A trialStep is one state that a trial has reached.
+type trialStep struct {
+	undos  int     // the position in the undo log that restores the state
+	chance float64 // the probability of reaching it
+	stay   float64 // its duration in seconds
+}
+
+// decide chooses the outcome of a random step, such as a failover, that succeeds with the probability p.P and fails
+// with p.Q. The step succeeds unless the trial is unlucky and the step can fail. decide updates r.chance.
+func (r *trialRun) decide(p model.Prob) (succeeds bool) {
+	if r.unlucky && p.Q != 0 {
+		r.chance = min(r.chance, p.Q)
+		return false
+	}
+	r.chance = min(r.chance, p.P)
+	return true
+}
+
+// addHarm records the harm that one occurrence of the trial does to the statistic stat of target. It converts that to
+// harm per second, and ignores a result that is not positive and finite.
+func (r *trialRun) addHarm(target int32, stat int, harm float64) {
+	harm *= r.frequency * r.chance
+	if harm > 0 && !math.IsInf(harm, 1) {
+		*r.impacts = append(*r.impacts, impact{
+			target: target,
+			figure: stat,
+			single: r.depth == 0 && !r.unlucky && !r.hidden,
+			rate:   r.rate * r.chance,
+			harm:   harm,
+		})
+	}
+}
+
+// followTrial fires the failure of run and follows its recovery, until the system is idle or nothing more happens by
+// itself. It records the states and the harm in run, and leaves x in the last state. Its results are those of runTrial.
+func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64) {
+	m := &x.modules[run.module]
+	// A row is the index of what all targets deliver in a state.
+	start := x.currentRow()
+	row := start
+	ev := x.answers.evs[mainEvaluator]
+	evaluatedBefore := ev.evaluations
+	clock := run.clock // the next clock to fire
+	for clock != noClock && len(run.steps) < maxTrialSteps {
+		if len(run.steps) > 0 && x.busy <= 0 { // the system is idle again
+			break
+		}
+		next := x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), run.decide)
+		x.change(run.module, x.state(m.rule, next), clock)
+		passage := x.answers.newPassage(row, x.currentRow())
+		for _, target := range passage.down {
+			run.addHarm(target, outages, 1)
+		}
+		for _, target := range passage.dead {
+			run.addHarm(target, completeOutages, 1)
+		}
+		var stay float64
+		clock, stay = x.typicalNext(run.module)
+		if clock == noClock {
+			stay = x.inspectionWait(run.module) // this wait does harm, but is not part of a branch
+			run.hidden = stay > 0
+		} else {
+			meanRecovery += run.chance * stay
+		}
+		stay = min(stay, run.longest)
+		row = passage.to
+		run.steps = append(run.steps, trialStep{undos: len(x.undos), chance: run.chance, stay: stay})
+		// For the length of the stay, add how much faster each statistic grows than before the trial.
+		for _, now := range x.answers.rows[row].targets {
+			for stat, before := range x.answers.of(start, now.target).rates {
+				run.addHarm(now.target, stat, stay*(now.rates[stat]-before))
+			}
+		}
+	}
+	return meanRecovery, float64(ev.evaluations-evaluatedBefore) / float64(len(run.steps))
 }
 
 // tryMeanwhile tries further failures in the current state of the trial t, and appends their impacts to *all. budget is
@@ -262,27 +277,11 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 			continue
 		}
 		first, count := x.failuresNow(module)
-		// Each way is a failure that can occur in the module's current state.
-		for _, way := range x.transitions[first : first+count] {
+		for _, failure := range x.transitions[first : first+count] {
 			if len(next) >= budget {
 				break
 			}
-			// The failure comes within a mean time of 1/way.rate, which limits how long the states after it count.
-			longest := min(t.longest, 1/way.rate)
-			// A failure of another module matters only while the current state lasts.
-			if module != t.module {
-				longest = min(longest, stay)
-			}
-			// way.rate*stay is the expected number of these failures during the stay. Capped at 1, it approximates the
-			// probability of at least one.
-			next = append(next, trial{
-				module:    module,
-				clock:     way.clock,
-				rate:      t.rate * chance * min(1, way.rate*stay),
-				frequency: t.frequency * chance * way.rate * stay,
-				longest:   longest,
-				depth:     t.depth + 1,
-			})
+			next = append(next, t.followedBy(module, &failure, chance, stay))
 		}
 	}
 	if possible > budget || x.p.branching.maxForced() > trialDepth { // some failures or longer sequences stay untried
@@ -295,17 +294,38 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 	}
 }
 
+// followedBy returns the trial of a further failure of module, in a state that t reaches with the probability chance
+// and that lasts for stay seconds. The result has no budget.
+func (t *trial) followedBy(module int32, failure *transition, chance, stay float64) trial {
+	// The failure comes within a mean time of 1/failure.rate, which limits how long the states after it count.
+	longest := min(t.longest, 1/failure.rate)
+	// A failure of another module matters only while the current state lasts.
+	if module != t.module {
+		longest = min(longest, stay)
+	}
+	// failure.rate*stay is the expected number of these failures during the stay. Capped at 1, it approximates the
+	// probability of at least one.
+	return trial{
+		module:    module,
+		clock:     failure.clock,
+		rate:      t.rate * chance * min(1, failure.rate*stay),
+		frequency: t.frequency * chance * failure.rate * stay,
+		longest:   longest,
+		depth:     t.depth + 1,
+	}
+}
+
 // typicalNext returns the clock of a module that has the shortest mean time in the current state, and that time in
-// seconds. Failures do not count. It returns -1 and +Inf if there is no such clock.
+// seconds. Failures do not count. It returns noClock and +Inf if there is no such clock.
 func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 	m := &x.modules[module]
 	s := &x.states[m.state]
-	clock, stay = -1, math.Inf(1)
+	clock, stay = noClock, math.Inf(1)
 	// These are the state's exponential transitions other than failures. The timers below are the non-exponential
 	// ones.
-	for _, way := range x.transitions[s.firstOther:s.firstScheduled()] {
-		if time := 1 / way.rate; time < stay {
-			clock, stay = way.clock, time
+	for _, recovery := range x.transitions[s.firstOther:s.firstScheduled()] {
+		if time := 1 / recovery.rate; time < stay {
+			clock, stay = recovery.clock, time
 		}
 	}
 	for _, t := range x.details[m.state].timers {

@@ -35,33 +35,35 @@ type equilibrium struct {
 // newEquilibrium calculates the steady state of a component whose automaton has the given states.
 func newEquilibrium(states []model.State) *equilibrium {
 	chain, stay := embeddedChain(states)
-	e := &equilibrium{share: stationary(chain), ages: make([]*ageLaw, len(states))}
-	// ends holds the visits to the absorbing states, which are those without a clock (a pending transition).
-	ends := make([]float64, len(states))
-	for i, visited := range e.share {
-		if len(states[i].Clocks) == 0 {
-			ends[i] = visited
+	visits := stationary(chain) // by state, for each visit to state 0
+	e := &equilibrium{ages: make([]*ageLaw, len(states))}
+	timeIn := slices.Clone(visits)             // by state: the loop multiplies its visits by its mean holding time
+	absorbedIn := make([]float64, len(states)) // by state: its visits if it is absorbing
+	for i, visited := range visits {
+		if isAbsorbing := len(states[i].Clocks) == 0; isAbsorbing {
+			absorbedIn[i] = visited
 			continue
 		}
-		e.share[i] *= stay[i]
+		timeIn[i] *= stay[i]
 		e.ages[i] = newAgeLaw(states[i].Laws())
-		e.cycle += e.share[i]
+		e.cycle += timeIn[i]
 		e.moves += visited
-		// State 0 is the only fully operational state.
-		if i > 0 {
-			e.recovery += e.share[i]
+		if i > 0 { // state 0 is the only fully operational state
+			e.recovery += timeIn[i]
 		}
 	}
-	if total := sum(ends); total > 0 {
-		// The embedded chain restarts from each absorbing state. So its visits to these states are proportional to the
-		// probabilities of being absorbed in them.
-		e.share = ends
-		e.absorbs = true
-		e.cycle /= total
-		e.recovery /= total
-		e.moves /= total
+	total := sum(absorbedIn)
+	if !(total > 0) {
+		e.share = shares(timeIn)
+		return e
 	}
-	e.share = shares(e.share)
+	// The embedded chain restarts from each absorbing state. So its visits to these states are proportional to the
+	// probabilities of being absorbed in them.
+	e.share = shares(absorbedIn)
+	e.absorbs = true
+	e.cycle /= total
+	e.recovery /= total
+	e.moves /= total
 	return e
 }
 
@@ -211,16 +213,7 @@ type warmUp struct {
 // short if it would take too many events. planWarmUps also adds to p.warmUpEvents and p.coupledRate.
 func (p *program) planWarmUps() {
 	for k, set := range p.sets {
-		rate := 0.0 // the approximate events per second
-		for _, part := range set.Parts {
-			if at := &p.parts[part]; at.cycle > 0 {
-				rate += at.moves / at.cycle
-			}
-		}
-		for g := range set.Groups {
-			mistakes, _ := set.Mistakes(g)
-			rate += 2 * mistakes // each false positive of a failure detector is a start and an end
-		}
+		rate := p.eventRateOf(set)
 		var wanted, extraCost float64 // extraCost is the extra cost of an event in a large set
 		if c := p.counted[k]; c != nil {
 			wanted = c.warmUpTime()
@@ -233,7 +226,8 @@ func (p *program) planWarmUps() {
 		if rate > 0 {
 			// The events are limited twice: by this set's share of maxWarmUpEvents, and by the effort that one run may
 			// spend.
-			longest = min(maxWarmUpEvents/float64(len(p.sets)), p.effort/warmRuns/(1+extraCost)) / rate
+			allowedEvents := min(maxWarmUpEvents/float64(len(p.sets)), p.effort/warmRuns/(1+extraCost))
+			longest = allowedEvents / rate
 		}
 		time := min(wanted, longest)
 		p.warmUps = append(p.warmUps, warmUp{
@@ -247,6 +241,21 @@ func (p *program) planWarmUps() {
 	}
 }
 
+// eventRateOf returns the approximate events per second in set.
+func (p *program) eventRateOf(set *model.Coupled) float64 {
+	rate := 0.0
+	for _, part := range set.Parts {
+		if at := &p.parts[part]; at.cycle > 0 {
+			rate += at.moves / at.cycle
+		}
+	}
+	for g := range set.Groups {
+		falsePositiveRate, _ := set.Mistakes(g)
+		rate += 2 * falsePositiveRate // each false positive of a failure detector is a start and an end
+	}
+	return rate
+}
+
 // planLeadIn sets p.leadIn, the time for which a plain run is simulated before it counts. It adds the events of that
 // time to p.warmUpEvents.
 //
@@ -254,32 +263,8 @@ func (p *program) planWarmUps() {
 // tolerated outages of dependencies, and outages in progress. Only the time for deploys and repairs is limited by the
 // allowed effort. A model with weekly schedules gets one more week.
 func (p *program) planLeadIn() {
-	const forgotten = 1e-9 // the probability that a bad deploy outlasts the lead-in
-	var slowest float64    // the longest repair that waits for a shift
-	var queue float64      // the sum of such repairs in sets
-	var deploys float64    // the longest life of a bad deploy
-	for _, d := range p.sys.Deploys {
-		deploys = max(deploys, d.Detect.SurvivalQuantile(forgotten)+d.Rollback.SurvivalQuantile(forgotten))
-	}
-	for i := range p.parts {
-		for _, m := range p.sys.Parts[i].Modes {
-			if m.Shift == nil || m.Repair == nil {
-				continue
-			}
-			time := meanRepair(m.Shift, m.Repair.Mean())
-			// A coupled part belongs to a set, so its repair may queue behind others.
-			if p.parts[i].coupled {
-				queue += time
-			}
-			// A part that ages needs a whole cycle of failure and repair to forget its start.
-			if p.sys.Parts[i].Ages() {
-				time += p.parts[i].cycle
-			}
-			slowest = max(slowest, time)
-		}
-	}
 	affordable := min(maxWarmUpEvents, p.effort/warmRuns) / p.eventRate()
-	p.leadIn = min(deploys+warmCycles*(slowest+queue), affordable)
+	p.leadIn = min(p.longestBadDeploy()+warmCycles*p.shiftRelaxationTime(), affordable)
 	// Cover every time of the week once.
 	if p.weekly {
 		p.leadIn += model.Week
@@ -295,6 +280,39 @@ func (p *program) planLeadIn() {
 		p.leadIn += p.sys.Nodes[b.node].Tolerates + p.sys.Nodes[b.node].Recovers
 	}
 	p.warmUpEvents += p.leadIn * p.eventRate()
+}
+
+// longestBadDeploy returns the seconds for which a bad deploy practically never stays live.
+func (p *program) longestBadDeploy() float64 {
+	const forgotten = 1e-9 // the probability that a step takes longer than its quantile
+	longest := 0.0
+	for _, d := range p.sys.Deploys {
+		longest = max(longest, d.Detect.SurvivalQuantile(forgotten)+d.Rollback.SurvivalQuantile(forgotten))
+	}
+	return longest
+}
+
+// shiftRelaxationTime estimates the seconds in which the repairs that wait for working hours forget the start of a run.
+// It is the longest mean time of such a repair, plus the sum of those that may queue behind each other.
+func (p *program) shiftRelaxationTime() float64 {
+	var slowest, queue float64
+	for i := range p.parts {
+		for _, m := range p.sys.Parts[i].Modes {
+			if m.Shift == nil || m.Repair == nil {
+				continue
+			}
+			time := meanRepair(m.Shift, m.Repair.Mean())
+			if p.parts[i].coupled { // its repair may queue behind others
+				queue += time
+			}
+			// A part that ages needs a whole cycle of failure and repair to forget its start.
+			if p.sys.Parts[i].Ages() {
+				time += p.parts[i].cycle
+			}
+			slowest = max(slowest, time)
+		}
+	}
+	return slowest + queue
 }
 
 // relaxationTime estimates the time in which set forgets its initial state, in seconds. It is the longest mean cycle of
@@ -316,9 +334,10 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 	for i, part := range set.Parts {
 		r := p.parts[part].equilibrium
 		cycle := r.cycle
-		// Start is the index of the part's failure mode "fails to start", if it has one.
-		if own := &p.sys.Parts[part]; own.Start() != model.None && len(own.Modes) == 1 {
-			cycle = r.recovery // it can fail only when it is started
+		own := &p.sys.Parts[part]
+		failsOnlyToStart := own.Start() != model.None && len(own.Modes) == 1 // Start is the mode "fails to start"
+		if failsOnlyToStart {
+			cycle = r.recovery
 		}
 		if r.absorbs {
 			cycle *= absorptionFactor

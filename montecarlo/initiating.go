@@ -25,9 +25,13 @@ type initiator struct {
 	kind        int32    // the kind of that part; a failure without a part has a kind of its own
 	rate        float64  // the mean rate, per second
 	stay        float64  // the mean time until the system is idle again, in seconds
-	law         dist.Law // its distribution if that has no usable hazard, so that it cannot be forced; else nil
+	law         dist.Law // its distribution if that has no usable hazard; else nil
 	evaluations float64  // the mean number of nodes evaluated for each event that follows it
 }
+
+// canBeForced reports whether a branch can begin with o at any moment. That requires a usable hazard rate, which a
+// fixed lifetime, for example, does not have.
+func (o *initiator) canBeForced() bool { return o.law == nil }
 
 // listInitiators fills p.initiators, sorted by module and clock, and p.firstInitiator. The initiators are the failures
 // of each module's initial state that have a positive, finite rate. They include failures that are paused in that
@@ -52,7 +56,7 @@ func (p *program) listInitiators(x *process) {
 			}
 			// Take the rate of the initial state if the failure can occur there. Otherwise check whether it can be
 			// forced.
-			if way := x.failureByClock(m.rule, m.initial, o.clock); way >= 0 {
+			if way := x.failureByClock(m.rule, m.initial, o.clock); way != noTransition {
 				o.rate = x.transitions[way].rate
 			} else if !memoryless(c.Law) && !x.hasUsableHazard(c.Law) {
 				o.law = c.Law
@@ -80,12 +84,20 @@ func (r *rule) isCalendarClock(clock int) bool {
 	return part == model.None && group == model.None && shock == model.None
 }
 
-// initiatorOf returns the index in p.initiators of a module's clock, or -1 if that clock is not an initiator.
+// noInitiator is the result of initiatorOf for a clock that is not an initiator.
+const noInitiator = -1
+
+// isInitiator reports whether a module's clock is among p.initiators, the failures that a branch can begin with.
+func (p *program) isInitiator(module, clock int32) bool {
+	return p.initiatorOf(module, clock) != noInitiator
+}
+
+// initiatorOf returns the index in p.initiators of a module's clock, or noInitiator.
 func (p *program) initiatorOf(module, clock int32) int32 {
 	all := p.initiators[p.firstInitiator[module]:p.firstInitiator[module+1]]
 	i := sort.Search(len(all), func(i int) bool { return all[i].clock >= clock })
 	if i == len(all) || all[i].clock != clock {
-		return -1
+		return noInitiator
 	}
 	return p.firstInitiator[module] + int32(i)
 }
@@ -133,7 +145,7 @@ func (p *program) chooseInitiators(x *process) {
 	for _, o := range p.initiators {
 		p.failureRate += o.rate
 		p.longestStay = max(p.longestStay, o.stay)
-		if o.law == nil {
+		if o.canBeForced() {
 			kinds[o.kind] += p.relevance(&o)
 		}
 	}
@@ -146,7 +158,7 @@ func (p *program) chooseInitiators(x *process) {
 	byRate := make([]float64, n)
 	byDowntime := make([]float64, n)
 	for i, o := range p.initiators {
-		if o.law == nil {
+		if o.canBeForced() {
 			// Every kind gets the same total, which is divided among its initiators by relevance.
 			byKind := p.relevance(&o) / kinds[o.kind] / float64(len(kinds))
 			byImpact[i] = (byKind + singles[i]) / 2
@@ -159,23 +171,32 @@ func (p *program) chooseInitiators(x *process) {
 	byDowntime = shares(byDowntime)
 
 	first := make([]float64, n)
-	p.branching.events = minBranchEvents
 	for i, o := range p.initiators {
-		if o.law == nil {
+		if o.canBeForced() {
 			first[i] = byRate[i]/2 + byDowntime[i]/6 + byImpact[i]/3
 		}
-		p.branching.events += 2 * first[i] * o.stay * p.failureRate // other components fail and are repaired meanwhile
-		// p.cost is the relative cost of an event. Average it over the first failures by their probabilities.
+	}
+	p.estimateCosts(first)
+	p.favorStartNeeds(first) // moves some draws to the components that others need in order to start
+	p.byImpact = newInitiatorSampler(byImpact)
+	p.branching.firstFailure = newInitiatorSampler(first)
+}
+
+// estimateCosts sets the expected number of events in a branch, and adds to p.eventCost, the relative cost of an event.
+// Both are averages over the first failure of a branch, which is initiator i with the probability first[i].
+func (p *program) estimateCosts(first []float64) {
+	p.branching.events = minBranchEvents
+	for i, o := range p.initiators {
+		// During the recovery, other components fail and are repaired, which takes two events each.
+		p.branching.events += 2 * first[i] * o.stay * p.failureRate
 		p.cost += first[i] * o.evaluations / evaluationsPerEvent
 		if r := p.rules[p.modules[o.module].rule]; r.set != nil {
 			p.cost += first[i] * newStateCost(r.set)
 		} else if r.counted != nil { // a large standby, whose state only counts its members
-			p.cost += first[i] * r.counted.extraCost(p.parts[r.counted.members[0]].equilibrium)
+			member := p.parts[r.counted.members[0]]
+			p.cost += first[i] * r.counted.extraCost(member.equilibrium)
 		}
 	}
-	p.favorStartNeeds(first) // moves some draws to the components that others need in order to start
-	p.byImpact = newInitiatorSampler(byImpact)
-	p.branching.firstFailure = newInitiatorSampler(first)
 }
 
 // relevance returns the weight of o among the initiators of its kind. It is 0.05 for a component that no other

@@ -27,21 +27,22 @@ type jointTable struct {
 
 // A jointState is a state of a module, with everything that is needed to draw its next event.
 //
-// Its transitions are in three ranges of process.transitions, each sorted by clock: the failures, the other exponential
-// transitions, and the scheduled ones. The last two ranges are adjacent. See transitions.go.
+// Its transitions are in three ranges of process.transitions, each sorted by clock: the failures, the recoveries, and
+// the scheduled transitions. The last two ranges are adjacent. Here a recovery is any exponential transition other than
+// a failure, such as a repair or a detection. See transitions.go.
 type jointState struct {
-	recoveryRate float64 // the total rate of the exponential transitions other than failures
+	recoveryRate float64 // the total rate of the recoveries
 	failureRate  float64 // the total rate of the failures, counting wear-out failures at their mean rate
 	rateDeficit  float64 // the failure rate of the initial state minus failureRate
 	key          uint64  // a hash of everything in the state that the targets can depend on
 	firstFailure int32   // the index of its first failure, or notListed; read it through process.failureRange
 	failures     int32   // the number of failures
-	firstOther   int32   // the index of its first other exponential transition
-	others       int32   // the number of other exponential transitions
+	firstOther   int32   // the index of its first recovery
+	others       int32   // the number of recoveries
 	scheduled    int32   // the number of timers, and of clocks that belong to other modules
 	busy         int32   // 1 if a recovery is under way, else 0
 	slackTaken   int32   // how much of its group's redundancy a module uses up in this state; see slack.go
-	uneven       bool    // one of the other exponential transitions is much rarer than the rest
+	uneven       bool    // one of the recoveries is much rarer than the rest
 	drawable     bool    // its failures form an alias table; that is left undone until one of them is drawn
 	expanded     bool    // its transitions have been listed; until then only key is set
 }
@@ -59,16 +60,19 @@ type jointDetail struct {
 	loss        lossState // cached totals for branches that are steered toward data loss
 }
 
-// leader returns the first active member of a group in a state of rule r, as an index of r.set.Parts. It returns -1 if
-// there is none. Parts that belong to several groups are ignored. The result is cached with the state.
+// noLeader is the result of leader for a group without an active member.
+const noLeader = -1
+
+// leader returns the first active member of a group in a state of rule r, as an index of r.set.Parts, or noLeader.
+// Parts that belong to several groups are ignored. The result is cached with the state.
 func (x *process) leader(r *rule, state int32, group int) int32 {
 	s := &x.details[state]
 	if s.leads == nil {
-		s.leads = slices.Repeat([]int32{-1}, len(r.set.Groups))
-		// Go backward, so that the first active member is written last. Only parts with a role in exactly one group
-		// count.
+		s.leads = slices.Repeat([]int32{noLeader}, len(r.set.Groups))
+		// Go backward, so that the first active member is written last.
 		for i := len(r.set.Parts) - 1; i >= 0; i-- {
-			if roles := r.set.Ties[i].Roles; len(roles) == 1 && r.set.Role(s.joint, i)&model.Active != 0 {
+			roles := r.set.Ties[i].Roles // its memberships in groups
+			if len(roles) == 1 && r.set.Role(s.joint, i)&model.Active != 0 {
 				s.leads[roles[0].Group] = int32(i)
 			}
 		}
@@ -103,8 +107,8 @@ func (x *process) resetTables() {
 	x.fillTables()
 	for i := range x.modules {
 		m := &x.modules[i]
-		// Only the modules that were away from their initial state need to look up their state again.
-		if joint, away := joints[i]; away {
+		// Only the modules that were not in their initial state need to look up their state again.
+		if joint, saved := joints[i]; saved {
 			m.state = x.state(m.rule, joint)
 			if !x.states[m.state].expanded {
 				x.expand(m.rule, m.state)
@@ -129,7 +133,9 @@ func (x *process) fillTables() {
 		t.initial = x.state(int32(i), t.start())
 		x.expand(int32(i), t.initial)
 	}
-	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/max(1, x.p.subsystems/4))
+	// Up to 7 subsystems each get the whole allowance. More of them share it, but each gets at least an eighth.
+	sharers := max(1, x.p.subsystems/4)
+	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/sharers)
 }
 
 // state returns the index in x.states of the state s of rule r. It adds the state, without its transitions, if it is
@@ -140,7 +146,8 @@ func (x *process) state(r int32, s model.Joint) int32 {
 	if known {
 		return i
 	}
-	x.tableBytes += 250 + 2*len(s) // a rough size of the entries below
+	const stateBytes, wordBytes = 250, 2 // roughly, for the entries below
+	x.tableBytes += stateBytes + wordBytes*len(s)
 	x.states = append(withRoom(x.states, 1), jointState{key: t.key(s)})
 	x.failedParts = t.appendFailedParts(x.failedParts[:0], s)
 	x.details = append(withRoom(x.details, 1), jointDetail{joint: s, failedParts: x.partLists.clone(x.failedParts)})
@@ -191,7 +198,7 @@ func (x *process) hasUsableHazard(l dist.Law) bool {
 	return x.usableHazards[l]
 }
 
-// successor returns the index of the state that module m reaches by the transition x.transitions[way]. If that state is
+// successor returns the index of the state that module m reaches by x.transitions[transitionID]. If that state is
 // random, it is drawn. Otherwise it is cached in the transition.
 func (x *process) successor(m *moduleState, way int32) int32 {
 	t := &x.tables[m.rule]

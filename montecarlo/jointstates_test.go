@@ -16,7 +16,7 @@ func TestTrim(t *testing.T) {
 	for i := range all {
 		all[i] = newProcess(p)
 		all[i].stream.start(1, 2, 3)
-		all[i].beginRun(true)
+		all[i].beginRun(fromSteadyState)
 	}
 	kept, trimmed := all[0], all[1]
 	for range 3000 {

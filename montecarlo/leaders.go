@@ -45,7 +45,8 @@ const (
 // adds usable strata. The result is empty if it keeps none, or if p does not suit stratified branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
 	// Skip a program that only estimates failover rates, and one whose branches are so long that few fit into a trial.
-	if p.ratesOnly || !p.branchesApply() || p.failuresPerRecovery() > strataEvents/16 {
+	const minTrialBranches = 16
+	if p.ratesOnly || !p.branchesApply() || p.failuresPerRecovery() > strataEvents/minTrialBranches {
 		return chosen
 	}
 	tried := 0
@@ -105,22 +106,17 @@ func (x *process) tryStrata(s *strata) bool {
 	for i := 0; i < len(s.states); i++ {
 		x.reset()
 		x.enterStratum(s, i)
-		for _, module := range s.modules {
-			state := x.modules[module].state
-			first, count := x.failuresNow(module)
-			cannotForce := func(w transition) bool { return x.p.initiatorOf(module, w.clock) < 0 }
-			failures := x.transitions[first : first+count]
-			if len(x.details[state].timers) > 0 || slices.ContainsFunc(failures, cannotForce) {
-				return false
-			}
+		if !x.suitsStratum(s.modules) {
+			return false
 		}
 		row := x.currentRow() // identifies how well the targets serve requests in the idle state
 		end := x.events + strataEvents
 		n := 0
+		const offset = 0.5 // not random, since a trial need not be unbiased
 		for ; n < 2*plan.count && x.events < end; n++ {
-			x.nthBranch(row, n, 0.5, 0.5) // fixed offsets, since a trial need not be unbiased
+			x.nthBranch(row, n, offset, offset)
 		}
-		x.answers.add(x.window) // discards the recorded times
+		x.discardRecorded()
 		// A handover is a branch that ends in another stratum.
 		if b.handovers < minHandovers {
 			seldom++
@@ -130,10 +126,27 @@ func (x *process) tryStrata(s *strata) bool {
 		}
 		flows := slices.Clone(b.flows[:])
 		for to := range flows {
-			// Each of the n branches represents plan.gap seconds, so this converts weighted counts to rates.
+			// Each of the n branches represents plan.interval seconds, so this converts weighted counts to rates.
 			flows[to] /= float64(n) * plan.gap
 		}
 		s.flows = append(s.flows, flows)
+	}
+	return true
+}
+
+// suitsStratum reports whether the current states of modules can form a stratum. They must have no timers, and a branch
+// must be able to begin with each of their failures.
+func (x *process) suitsStratum(modules []int32) bool {
+	for _, module := range modules {
+		first, count := x.failuresNow(module)
+		if len(x.details[x.modules[module].state].timers) > 0 {
+			return false
+		}
+		for _, failure := range x.transitions[first : first+count] {
+			if !x.p.isInitiator(module, failure.clock) {
+				return false
+			}
+		}
 	}
 	return true
 }
@@ -145,7 +158,7 @@ func (x *process) enterStratum(s *strata, i int) {
 		x.goTo(module, x.state(x.modules[module].rule, s.states[i][k]))
 	}
 	x.branches.from = i
-	x.branches.flows = [maxStrata + 1]float64{}
+	x.branches.flows = flowWeights{}
 	x.branches.handovers = 0
 }
 
@@ -154,11 +167,11 @@ func (x *process) enterStratum(s *strata, i int) {
 // state counts as the stratum in which the current branch of rare-event simulation began.
 func (x *process) stratum() int {
 	b := &x.branches
-	is := func(module int32, s model.Joint) bool {
+	isInState := func(module int32, s model.Joint) bool {
 		return slices.Equal(x.details[x.modules[module].state].joint, s)
 	}
 	for i, states := range b.strata.states {
-		if slices.EqualFunc(b.strata.modules, states, is) {
+		if slices.EqualFunc(b.strata.modules, states, isInState) {
 			return i
 		}
 	}
@@ -184,7 +197,8 @@ func (x *process) runStrata() {
 	plan := &x.p.branching
 	b := &x.branches
 	if plan.strata.states == nil {
-		x.runBranchesFrom(0)
+		const onlyStratum = 0
+		x.runBranchesFrom(onlyStratum)
 		return
 	}
 	b.strata = &plan.strata
@@ -221,7 +235,7 @@ const minFlow = 1e-35
 func treeWeights(rates [][]float64) []float64 {
 	chain := make([][]float64, len(rates))
 	for i := range chain {
-		for _, rate := range rates[i][:len(rates)] {
+		for _, rate := range rates[i][:len(rates)] { // a row may have spare elements at its end
 			chain[i] = append(chain[i], rate+minFlow)
 		}
 	}
@@ -246,7 +260,7 @@ func treeWeights(rates [][]float64) []float64 {
 // each target's outage rate in the first stratum.
 func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 	s := &p.branching.strata
-	initiators := slices.Clone(p.initiators) // the trials overwrite how long each event lasts
+	initiators := slices.Clone(p.initiators) // the trials overwrite their mean recovery times
 	start := p.newSlowStart(s.flows)
 	for i := 1; i < len(s.states); i++ {
 		x.reset()

@@ -29,25 +29,27 @@ type finding struct {
 // one-sided bound, the value gets a note that says so. A two-sided interval is left out if s has only one run.
 func (f *finding) add(m model.Measure, e estimate, s sample) {
 	v := model.Value{Measure: m, Value: e.value, Method: model.Simulated, Confidence: s.confidence, Runs: int(s.runs)}
-	// e.side is 1 if the value is only an upper bound, and -1 if it is only a lower bound.
-	switch {
-	case e.side > 0:
+	switch e.side {
+	case upperBoundOnly:
 		v.Note = "this happened in no run, so the value is an upper bound"
-	case e.side < 0:
+	case lowerBoundOnly:
 		v.Note = "no run had a failure of this kind, so the value is a lower bound"
 	}
-	if s.runs > 1 || e.side != 0 {
+	if s.runs > 1 || e.side != twoSided {
 		v.Bounded = true
 		v.Low, v.High = e.low, e.high
 	}
 	f.Values = append(f.Values, v)
 }
 
+// lastValue returns the value that was added to f most recently.
+func (f *finding) lastValue() *model.Value { return &f.Values[len(f.Values)-1] }
+
 // addProbability adds p to f as the value of measure m, a probability that is usually near 1, together with its
 // complement.
 func (f *finding) addProbability(m model.Measure, p, complement estimate, s sample) {
 	f.add(m, p, s)
-	f.Values[len(f.Values)-1].Complement = complement.public()
+	f.lastValue().Complement = complement.public()
 }
 
 // addOrZero adds e to f as the value of measure m. The flag possible says whether the measure can be above 0 at all. If
@@ -66,7 +68,6 @@ func (f *finding) addOrZero(possible bool, m model.Measure, e estimate, s sample
 // If the target has static parts (hasStatics), the mean times are not defined and are recorded as absent. If no run had
 // an outage, the mean outage length and the mean up time are recorded as absent.
 func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
-	// outages, length and downTime are indexes of a run's statistics (observer.go). length is the simulated time.
 	rate := s.rate(outages, length)
 	f.add(model.Outages, rate.times(f.Target.Year()), s)
 	f.add(model.CompleteOutages, s.rate(completeOutages, length).times(f.Target.Year()), s)
@@ -75,12 +76,11 @@ func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
 		return
 	}
 	f.add(model.MTBF, rate.mapDecreasing(inverse), s)
-	if rate.side != 0 { // the rate is only a bound
+	if rate.side != twoSided {
 		f.lacks(model.NoOutageSeen, model.MeanOutage, model.MeanUp)
 		return
 	}
-	// The mean outage is the downtime per outage, and the mean up time is the remaining time per outage. unit and
-	// lengthMinus select these statistics.
+	// The mean outage is the downtime per outage, and the mean up time is the remaining time per outage.
 	hits := s.effectiveRuns(outages)
 	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), hits, varianceOfCounts), s)
 	f.add(model.MeanUp, s.ratio(lengthMinus(downTime), unit(outages), hits, varianceOfCounts), s)
@@ -89,15 +89,16 @@ func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
 // addFirstFailure adds the mean time to the first failure in the sample s as measure m. If some life can never end, it
 // records m as absent instead. If some lives were cut short, it notes that the value is a lower bound.
 func (f *finding) addFirstFailure(s sample, m model.Measure) {
-	// nonzero counts the runs in which a statistic is not 0. endless is 1 if a run is stuck without having failed.
+	// nonzero counts the runs in which a statistic is not 0.
 	if s.nonzero[endless] > 0 {
 		f.lacks(model.MayNeverFail, m)
 		return
 	}
 	f.add(m, s.meanLife(), s)
-	if cut := int(s.runs) - s.nonzero[failures]; s.kind == lifetime && cut > 0 {
-		note := fmt.Sprintf("%d of %.0f runs ended before a failure, so the value is a lower bound", cut, s.runs)
-		f.Values[len(f.Values)-1].Note = note
+	censored := int(s.runs) - s.nonzero[failures]
+	if s.kind == lifetime && censored > 0 {
+		f.lastValue().Note = fmt.Sprintf("%d of %.0f runs ended before a failure, so the value is a lower bound",
+			censored, s.runs)
 	}
 }
 
@@ -106,17 +107,17 @@ func (f *finding) addFirstFailure(s sample, m model.Measure) {
 // for the initial state.
 func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, target int) {
 	e := s.rate(failures, length).mapDecreasing(inverse)
-	// startFactor is the factor by which the outage rate over a time from the start may differ from the steady
-	// state's.
-	shortest := e.value / p.startFactor(target, 0) // if the least reliable members are active at the start
-	// startError is the relative error that may come from ignoring that the system starts new. mixingTime is the time
-	// in which the system forgets its start.
-	startError := max(p.mixingTime()/e.value, p.startFactor(target, shortest)-1)
+	// A new system differs from the steady state in two ways, each of which may cause a relative error. Its components
+	// are new, which matters for the mixing time. And the first members of its standbys are active, which changes the
+	// outage rate by up to startFactor. That weighs most on the shortest life.
+	byAges := p.mixingTime() / e.value
+	shortestLife := e.value / p.maxStartFactor(target)
+	byMembers := p.startFactor(target, shortestLife) - 1
+	startError := max(byAges, byMembers)
 	e.low /= 1 + startError
 	e.high *= 1 + startError
 	f.add(m, e, s)
-	// soonForgotten is the relative error below which the start does not matter.
-	if v := &f.Values[len(f.Values)-1]; v.Note == "" && startError > soonForgotten {
+	if v := f.lastValue(); v.Note == "" && startError > soonForgotten {
 		v.Note = "measured from a random moment in the steady state, not from the start"
 	}
 }
@@ -173,12 +174,10 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		return
 	}
 	switch {
-	// This study measures only the downtime that announced maintenance causes.
-	case s.program.unplanned != nil:
+	case s.program.measuresPlannedDowntime(): // the downtime that announced maintenance causes
 		f.add(model.Planned, found.failedOdds().mapIncreasing(shareOfOdds).times(f.Target.Year()), found)
-	case s.program.data: // the study simulates whether a store loses its data
+	case s.program.data:
 		f.addDataMeasures(s, t, found)
-	// changes reports whether the target has measures that depend on time.
 	case s.kind == mission && scope.changes():
 		f.addMissionMeasures(s, t, found, at)
 	case s.kind == lifetime && scope.hasMTTF && !s.leavesToBranches(t):
@@ -196,13 +195,15 @@ func (s *study) leavesToBranches(t int) bool { return s.fallback && s.abandoned[
 // that target's sample. Missions give the durability and the probability of data loss. Lives or branches give the
 // MTTDL, unless a related study gives it. If the data cannot be lost, it records the measures as absent.
 func (f *finding) addDataMeasures(s *study, t int, found sample) {
-	canFail := s.program.scopes[t].fails
+	if !s.program.scopes[t].fails {
+		if s.kind == mission {
+			f.lacks(model.CannotLoseData, model.Durability, model.DataLoss)
+		} else if s.lives == nil { // otherwise the study of lives records the absence
+			f.lacks(model.CannotLoseData, model.MTTDL)
+		}
+		return
+	}
 	switch {
-	case !canFail && s.kind == mission:
-		f.lacks(model.CannotLoseData, model.Durability, model.DataLoss)
-	case !canFail && s.lives != nil: // the study of lives records the absence
-	case !canFail:
-		f.lacks(model.CannotLoseData, model.MTTDL)
 	case s.kind == mission:
 		f.addDataLoss(s.forecastMission(t, found.confidence).failure, s.end, found)
 	case s.kind == branched && s.estimatesMTTF(t):
@@ -301,7 +302,7 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 // announced maintenance, the data of a store, or the system itself.
 func (s *study) measures() []model.Measure {
 	switch {
-	case s.program.unplanned != nil:
+	case s.program.measuresPlannedDowntime():
 		return []model.Measure{model.Planned}
 	case s.program.data && s.kind == mission:
 		return []model.Measure{model.Durability, model.DataLoss}
@@ -314,7 +315,8 @@ func (s *study) measures() []model.Measure {
 	}
 	// The steady state gives all other measures, and gives the MTTF only if its branches are regeneration cycles.
 	return slices.DeleteFunc(model.Measures(), func(m model.Measure) bool {
-		return m.OfData() || m.TakesTime() || m == model.Planned || (m.Basis() == model.MTTF && !s.regenerative)
+		comesFromOtherStudy := m.OfData() || m.TakesTime() || m == model.Planned
+		return comesFromOtherStudy || (m.Basis() == model.MTTF && !s.regenerative)
 	})
 }
 
@@ -381,15 +383,15 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	// down. They may also have missed a rare long outage, if planning could not try out every sequence of failures. The
 	// study of the steady state has seen more, so the upper bounds are raised to its upper bound.
 	//
-	// The statistic unserved is the time weighted by the share of failed requests. It equals downTime if every outage is
+	// The statistic unservedTime is weighted by the share of failed requests. It equals downTime if every outage is
 	// complete.
 	hasPartialOutages := steady.mean[unserved] != steady.mean[downTime]
 	mayHaveMissed := hasPartialOutages || scope.hasStatics || (s.program.trialsIncomplete && forgetsStart)
-	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == 0 {
-		longRun := steady.failedOdds()
-		p.odds.high = max(p.odds.high, longRun.high)
-		if p.atEnd.side == 0 {
-			p.atEnd.high = max(p.atEnd.high, longRun.mapIncreasing(shareOfOdds).high)
+	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == twoSided {
+		steadyOdds := steady.failedOdds()
+		p.odds.high = max(p.odds.high, steadyOdds.high)
+		if p.atEnd.side == twoSided {
+			p.atEnd.high = max(p.atEnd.high, steadyOdds.mapIncreasing(shareOfOdds).high)
 		}
 	}
 	return p
@@ -403,13 +405,14 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 func (s *study) forecastFromSteadyState(t int, steady sample, recovery float64) forecast {
 	exposure := length // the index of the statistic that the failures are divided by
 	if s.steadyState.regenerative {
-		exposure = span // the time until the first outage
+		exposure = span
 	}
 	// Widen the intervals, because a mission begins with the first member of each standby active.
 	steady.spread = max(1, steady.spread) * s.program.startFactor(t, s.end)
 	p := forecast{odds: steady.failedOdds()}
 	// At the Poisson rate r, the probability of at least one outage in the mission is 1 - exp(-r*end).
-	p.failure = steady.rate(failures, exposure).mapIncreasing(func(r float64) float64 { return -math.Expm1(-r * s.end) })
+	atLeastOne := func(r float64) float64 { return -math.Expm1(-r * s.end) }
+	p.failure = steady.rate(failures, exposure).mapIncreasing(atLeastOne)
 	p.atEnd = p.odds.mapIncreasing(shareOfOdds)
 	p.failure.low *= 1 - startRecoveries*recovery
 	p.odds.low *= 1 - startRecoveries*recovery

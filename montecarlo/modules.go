@@ -40,9 +40,9 @@ const clocksPerPart = 1 << 16
 
 // A rule gives the states and transitions of a module. Identical independent components share one rule.
 //
-// For bad deploys, a state is a list of slots, each of which can hold one deploy. A slot is 0 if it is empty, and
-// otherwise deployUndetected or deployRollingBack. If all times are exponential, the slots are sorted. Clock 0 is the
-// next bad deploy, and clock i+1 is the next step of slot i.
+// For bad deploys, a state is a list of slots, each of which can hold one deploy. A slot is emptySlot, deployUndetected
+// or deployRollingBack. If all times are exponential, the slots are sorted. The clock newDeployClock is the next bad
+// deploy, and clock firstDeploySlotClock+i is the next step of slot i.
 type rule struct {
 	set     *model.Coupled  // nil for bad deploys, a counted standby and a module that only holds timers
 	counted *countedStandby // not nil for a standby whose members are counted
@@ -54,17 +54,38 @@ type rule struct {
 
 	// For an independent component: its failures while it is fully operational.
 	clocks []int32
-	laws   []dist.Law   // by index of clocks
+	laws   []dist.Law   // by index of failureClocks
 	first  dist.Outcome // the probability that each of these clocks fires first, and the mean time until one does
 
 	standbys [][]int32 // by group of the set: the targets that report its failovers; nil if there are none at all
 }
 
-// The phases of a bad deploy in its slot; see rule.
+// The values of a slot for a bad deploy; see rule.
 const (
+	emptySlot         = 0
 	deployUndetected  = 1
 	deployRollingBack = 2
 )
+
+// The clocks of a rule for bad deploys.
+const (
+	newDeployClock       = 0
+	firstDeploySlotClock = 1
+)
+
+// noClock takes the place of the number of a clock if there is none.
+const noClock = -1
+
+// isIndependentComponent reports whether r describes a single component that interacts with no other, and can fail.
+func (r *rule) isIndependentComponent() bool { return r.laws != nil }
+
+// isSharedDomain reports whether part i of r.set is a failure domain that has a module of its own. The states of r
+// hold only a copy of its state.
+func (r *rule) isSharedDomain(i int) bool { return r.shared != nil && r.shared[i] }
+
+// soleCondition returns the condition, such as up or down, of the only part of r.set in state s. It leaves out the
+// effect of the part's failure domains.
+func (r *rule) soleCondition(s model.Joint) model.Condition { return r.set.Own(s, 0) }
 
 // addModules divides the system into modules, and fills p.modules, p.rules and p.moduleOf. The sets of interacting
 // components come first, then the independent components, and then the bad deploys that have a positive rate.
@@ -78,20 +99,24 @@ func (p *program) addModules() {
 			p.addModule(module{part: model.None, deploys: int32(d), set: model.None}, &rule{deploys: deploys})
 		}
 	}
+	p.fillModuleOf()
+}
 
+// fillModuleOf records in p.moduleOf the module that simulates each part.
+func (p *program) fillModuleOf() {
 	p.moduleOf = slices.Repeat([]int32{model.None}, len(p.parts))
 	for i := range p.modules {
 		m := &p.modules[i]
-		if m.part != model.None {
+		switch r := p.rules[m.rule]; {
+		case m.part != model.None:
 			p.moduleOf[m.part] = int32(i)
-		} else if r := p.rules[m.rule]; r.counted != nil {
+		case r.counted != nil:
 			for _, part := range r.counted.members {
 				p.moduleOf[part] = int32(i)
 			}
-		} else if r.set != nil {
+		case r.set != nil:
 			for k, part := range r.set.Parts {
-				// A shared domain has a module of its own, so skip the copies of it.
-				if r.shared == nil || !r.shared[k] {
+				if !r.isSharedDomain(k) {
 					p.moduleOf[part] = int32(i)
 				}
 			}
@@ -157,52 +182,74 @@ func (p *program) addSetModules(s int) {
 // addSingleModules adds a module for each component that can fail over time and belongs to no set. Identical components
 // share a rule, unless a shock strikes them. Interchangeable members of a group also share a keyFactor.
 func (p *program) addSingleModules() {
-	// A shock is a common cause that can fail several parts at once.
+	struck := p.struckParts()
+	rules := map[int32]int32{}         // the index of a rule, by the first of its identical parts (firstAlike)
+	latestByCycle := map[float64]int{} // the latest part that has a rule of its own, by its mean cycle
+	factors := map[memberClass]uint64{}
+	for i := range p.parts {
+		if !p.needsOwnModule(i) {
+			continue
+		}
+		at := &p.parts[i]
+		m := module{part: int32(i), deploys: model.None, set: model.None}
+		sharedRule, canShare := rules[at.firstAlike]
+		// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
+		if other, exists := latestByCycle[at.cycle]; !canShare && exists && p.behaveAlike(i, other) {
+			sharedRule = rules[p.parts[other].firstAlike]
+			canShare = true
+		}
+		switch {
+		case struck[i]: // its rule includes its shocks, so it neither takes nor offers a shared rule
+			p.addModule(m, &rule{set: model.Alone(p.sys, i)})
+		case canShare:
+			m.rule = sharedRule
+			m.keyFactor = p.nextKeyFactor()
+			p.modules = append(p.modules, m)
+		default:
+			p.addModule(m, &rule{set: model.Alone(p.sys, i)})
+			rules[at.firstAlike] = int32(len(p.rules) - 1)
+			latestByCycle[at.cycle] = i
+		}
+		p.shareKeyFactor(&p.modules[len(p.modules)-1], factors)
+	}
+}
+
+// struckParts reports, by part, whether a shock strikes it. A shock is a common cause that can fail several parts.
+func (p *program) struckParts() []bool {
 	struck := make([]bool, len(p.parts))
 	for i := range p.sys.Shocks {
 		for _, part := range p.sys.Shocks[i].Parts {
 			struck[part] = true
 		}
 	}
-	type class struct{ group, domain, firstAlike int32 }
-	factors := map[class]uint64{}
-	rules := map[int32]int32{}        // the index of a rule, by the first of its identical parts (firstAlike)
-	latestByMean := map[float64]int{} // the latest part that has a rule of its own, by its mean cycle
-	for i := range p.parts {
-		at := &p.parts[i]
-		// Skip the parts that belong to a set, have only a probability, have a single state, or represent maintenance.
-		if at.coupled || at.static || len(p.statesOf(i)) < 2 || p.sys.Parts[i].Kind == model.PlannedWork {
-			continue
-		}
-		m := module{part: int32(i), deploys: model.None, set: model.None}
-		sharedRule, found := rules[at.firstAlike]
-		// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
-		if other, exists := latestByMean[at.cycle]; !found && exists && p.behaveAlike(i, other) {
-			sharedRule, found = rules[p.parts[other].firstAlike], true
-		}
-		if found && !struck[i] {
-			m.rule = sharedRule
-			m.keyFactor = p.nextKeyFactor()
-			p.modules = append(p.modules, m)
-		} else {
-			p.addModule(m, &rule{set: model.Alone(p.sys, i)})
-			if !struck[i] {
-				rules[at.firstAlike] = int32(len(p.rules) - 1)
-				latestByMean[at.cycle] = i
-			}
-		}
+	return struck
+}
 
-		// Identical members of a group in the same domain are interchangeable if nothing else depends on them
-		// (place.counted). They share a key factor, so that the hash of a state does not say which of them has failed.
-		if place := &p.graph.places[i]; place.counted && len(place.causes) == 0 {
-			added := &p.modules[len(p.modules)-1]
-			key := class{group: place.group.node, domain: place.in, firstAlike: at.firstAlike}
-			if factors[key] == 0 {
-				factors[key] = added.keyFactor
-			}
-			added.keyFactor = factors[key]
-		}
+// needsOwnModule reports whether part belongs to no set, changes over time, and does not just represent maintenance.
+func (p *program) needsOwnModule(part int) bool {
+	at := &p.parts[part]
+	changesOverTime := !at.static && len(p.statesOf(part)) > 1
+	return !at.coupled && changesOverTime && p.sys.Parts[part].Kind != model.PlannedWork
+}
+
+// A memberClass identifies the identical members of one group that are in the same failure domain.
+type memberClass struct{ group, domain, firstAlike int32 }
+
+// shareKeyFactor gives m, the module of a single component, the keyFactor of the first module in its memberClass. The
+// hash of a state then does not say which of these members has failed. factors holds the factor of each class so far.
+//
+// It does nothing unless the members are interchangeable: only their group depends on them, and no other part takes
+// them down.
+func (p *program) shareKeyFactor(m *module, factors map[memberClass]uint64) {
+	place := &p.graph.places[m.part]
+	if !place.counted || len(place.causes) > 0 {
+		return
 	}
+	class := memberClass{group: place.group.node, domain: place.in, firstAlike: p.parts[m.part].firstAlike}
+	if _, known := factors[class]; !known {
+		factors[class] = m.keyFactor
+	}
+	m.keyFactor = factors[class]
 }
 
 // behaveAlike reports whether the independent components a and b can share a rule. They must have the same automaton,
@@ -227,7 +274,7 @@ func (p *program) behaveAlike(a, b int) bool {
 	return true
 }
 
-// findStandbys sets r.standbys to the targets of sys that report the failovers of each of the rule's groups.
+// findStandbys sets r.failoverTargets to the targets of sys that report the failovers of each of the rule's groups.
 func (r *rule) findStandbys(sys *model.System) {
 	var groups []int
 	switch {
@@ -256,13 +303,13 @@ func (r *rule) takeover(s, next model.Joint, clock int) int {
 		return r.set.Takeover(s, next, clock)
 	}
 	if r.counted.completesFailover(s, next, clock) {
-		return 0
+		return 0 // the counted standby is the rule's only group
 	}
 	return model.None
 }
 
-// findFirstFailure sets r.clocks, r.laws and r.first to the competing failures of an independent component that is
-// fully operational.
+// findFirstFailure sets r.failureClocks, r.failureLaws and r.failureRace to the competing failures of an independent
+// component that is fully operational.
 func (r *rule) findFirstFailure() {
 	start := r.set.Start()
 	for _, c := range r.set.Running(start, nil) {
@@ -276,33 +323,38 @@ func (r *rule) findFirstFailure() {
 	r.first = dist.Race(r.laws)
 }
 
-// hazard returns the rate of one failure mode of an independent component whose age is unknown. number is the clock of
-// that failure mode. All that is known is that the component was working at a random moment of the steady state, and
-// has worked since. elapsed is the number of seconds since that moment.
+// hazard returns the rate of one failure mode of an independent component whose age is unknown. clock identifies that
+// failure mode. All that is known is that the component was working at a random moment of the steady state, and has
+// worked since. elapsed is the number of seconds since that moment.
 //
 // The rate is a ratio. The numerator is the probability that a life lasts longer than elapsed and ends by this clock.
 // The denominator is the integral of the survival function from elapsed on.
-func (r *rule) hazard(number int32, elapsed float64) float64 {
-	clock := slices.Index(r.clocks, number)
-	const noClock = -1
-	// survival returns the probability that no clock other than except has fired by age.
-	survival := func(age float64, except int) float64 {
-		s := 1.0
-		for i, l := range r.laws {
-			if i != except {
-				s *= l.Survival(age)
-			}
-		}
-		return s
-	}
-	// The integral of the survival function from 0 to elapsed, by Simpson's rule.
-	passed := elapsed / 6 * (1 + 4*survival(elapsed/2, noClock) + survival(elapsed, noClock))
+func (r *rule) hazard(clock int32, elapsed float64) float64 {
+	mode := slices.Index(r.clocks, clock)
+	// The whole integral of the survival function is the mean life. This is its part up to elapsed, by Simpson's rule.
+	passed := elapsed / 6 * (1 + 4*r.survival(elapsed/2, noMode) + r.survival(elapsed, noMode))
 	if passed >= r.first.Mean {
 		return 0
 	}
-	// Win is the probability that this clock ends a life at any age. Subtract the approximate probability that it does
+	// Win is the probability that this mode ends a life at any age. Subtract the approximate probability that it does
 	// so before the age elapsed.
-	return max(0, r.first.Win[clock]-r.laws[clock].CDF(elapsed)*survival(elapsed/2, clock)) / (r.first.Mean - passed)
+	endsEarlier := r.laws[mode].CDF(elapsed) * r.survival(elapsed/2, mode)
+	return max(0, r.first.Win[mode]-endsEarlier) / (r.first.Mean - passed)
+}
+
+// noMode makes rule.survival consider all failure modes.
+const noMode = -1
+
+// survival returns the probability that an independent component has not failed by the given age. It ignores the
+// failure mode except, which is an index of r.failureLaws or noMode.
+func (r *rule) survival(age float64, except int) float64 {
+	s := 1.0
+	for i, l := range r.laws {
+		if i != except {
+			s *= l.Survival(age)
+		}
+	}
+	return s
 }
 
 // memoryless reports whether l is an exponential distribution with a positive mean.
@@ -385,15 +437,17 @@ func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 	if r.onlyTimers() {
 		return dst[:0]
 	}
-	dst = append(dst[:0], model.Running{Clock: 0, Law: dist.Exponential{MeanTime: 1 / r.deploys.Rate}, Speed: 1})
-	for i, phase := range s {
+	newDeploy := dist.Exponential{MeanTime: 1 / r.deploys.Rate}
+	dst = append(dst[:0], model.Running{Clock: newDeployClock, Law: newDeploy, Speed: 1})
+	for slot, phase := range s {
+		if phase == emptySlot {
+			continue
+		}
 		law := r.deploys.Detect
 		if phase == deployRollingBack {
 			law = r.deploys.Rollback
 		}
-		if phase > 0 { // the slot is not empty
-			dst = append(dst, model.Running{Clock: 1 + i, Law: law, Speed: 1})
-		}
+		dst = append(dst, model.Running{Clock: firstDeploySlotClock + slot, Law: law, Speed: 1})
 	}
 	return dst
 }
@@ -414,7 +468,7 @@ func (r *rule) isFailure(s model.Joint, clock int) bool {
 		return r.counted.isFailure(s, clock)
 	}
 	if r.set == nil {
-		return clock == 0
+		return clock == newDeployClock
 	}
 	part, group, shock := r.set.Owner(clock)
 	if group != model.None {
@@ -434,8 +488,7 @@ func (r *rule) isSharedClock(clock int) bool {
 }
 
 // next returns the state that follows s when clock fires. It calls occurs to decide each random outcome. s is not
-// changed. For deploys, clock 0 adds an undetected bad deploy. Any other clock moves the deploy in its slot from
-// undetected to being rolled back, or from there to gone.
+// changed.
 func (r *rule) next(s model.Joint, clock int, occurs func(model.Prob) bool) model.Joint {
 	if r.set != nil {
 		return r.set.Draw(s, clock, occurs)
@@ -443,18 +496,24 @@ func (r *rule) next(s model.Joint, clock int, occurs func(model.Prob) bool) mode
 	if r.counted != nil {
 		return r.counted.next(s, clock, occurs)
 	}
+	return r.nextDeploys(s, clock)
+}
+
+// nextDeploys is the method next for a rule of bad deploys. newDeployClock adds an undetected bad deploy. Any other
+// clock moves the deploy in its slot from undetected to being rolled back, or from there to gone.
+func (r *rule) nextDeploys(s model.Joint, clock int) model.Joint {
 	next := slices.Clone(s)
-	switch {
-	case clock == 0: // a new bad deploy takes the first empty slot
-		if free := slices.Index(next, 0); free >= 0 {
+	switch slot := clock - firstDeploySlotClock; {
+	case clock == newDeployClock: // a new bad deploy takes the first empty slot
+		if free := slices.Index(next, emptySlot); free >= 0 {
 			next[free] = deployUndetected
 		} else {
 			next = append(next, deployUndetected)
 		}
-	case next[clock-1] == deployRollingBack:
-		next[clock-1] = 0
+	case next[slot] == deployRollingBack:
+		next[slot] = emptySlot
 	default: // the deploy enters its next phase
-		next[clock-1]++
+		next[slot]++
 	}
 	// Without timers the slots are interchangeable. Sort them, with the empty ones last.
 	if !r.timed {
@@ -462,7 +521,7 @@ func (r *rule) next(s model.Joint, clock int, occurs func(model.Prob) bool) mode
 		slices.Reverse(next)
 	}
 	// Drop the empty slots at the end, so that equal states have equal lengths.
-	for len(next) > 0 && next[len(next)-1] == 0 {
+	for len(next) > 0 && next[len(next)-1] == emptySlot {
 		next = next[:len(next)-1]
 	}
 	return next
@@ -476,17 +535,18 @@ func (r *rule) continues(s, next model.Joint, clock int) bool {
 		return r.set.Continues(s, next, clock)
 	case r.counted != nil:
 		return r.counted.continues(s, next, clock)
-	case clock == 0: // the next bad deploy
+	case clock == newDeployClock:
 		return true
 	}
 	// The timer of a deploy continues if its slot exists in both states and has not changed.
-	return clock <= len(s) && clock <= len(next) && s[clock-1] == next[clock-1]
+	slot := clock - firstDeploySlotClock
+	return slot < len(s) && slot < len(next) && s[slot] == next[slot]
 }
 
 // live returns the number of live bad deploys in s, a state of a rule for deploys.
 func (r *rule) live(s model.Joint) (n int) {
-	for _, x := range s {
-		if x > 0 {
+	for _, phase := range s {
+		if phase != emptySlot {
 			n++
 		}
 	}
@@ -504,35 +564,45 @@ func (r *rule) key(s model.Joint) uint64 {
 		return uint64(r.live(s))
 	}
 	h := uint64(0)
-	add := func(x int) { h = mix(h ^ uint64(x+1)) }
 	for i := range r.set.Parts {
 		// Own is the condition of the part itself, regardless of its failure domains.
 		if c := r.set.Own(s, i); c != model.Up {
-			add(i)
-			add(int(c))
+			h = hashInt(h, i)
+			h = hashInt(h, int(c))
 		}
 	}
-	add(len(r.set.Parts)) // marks the end of the parts
-	addGroups := func(s model.Joint) {
-		for g, node := range r.set.Groups {
-			if r.graph.nodes[node].selects { // the standby delivers whatever its active members deliver
-				for _, a := range r.set.Active(s, g) {
-					add(a)
-				}
-				add(-2 - int(r.set.Agreement(s, g))) // negative, so that it differs from any member
-			} else {
-				add(int(r.set.Outcome(s, g)))
-				if r.graph.nodes[node].rule.CapacityVaries() {
-					for _, a := range r.set.Active(s, g) {
-						add(-8 - a) // so low that it differs from any outcome or agreement
-					}
-				}
+	h = hashInt(h, len(r.set.Parts)) // marks the end of the parts
+	h = r.hashGroups(h, s)
+	if r.planned {
+		h = r.hashGroups(h, r.set.PutBack(s)) // the same groups without announced maintenance
+	}
+	return h
+}
+
+// hashInt returns the hash h with x folded into it.
+func hashInt(h uint64, x int) uint64 { return mix(h ^ uint64(x+1)) }
+
+// hashGroups returns the hash h with the outcomes of the groups of r.set in state s folded into it. It includes their
+// active members where these matter.
+func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
+	// Lists of members vary in length. So a group's members and its outcome are hashed from separate ranges of numbers,
+	// by counting one of them down from a negative offset.
+	const agreementOffset, memberOffset = -2, -8
+	for g, node := range r.set.Groups {
+		n := &r.graph.nodes[node]
+		if n.selects { // the standby delivers whatever its active members deliver
+			for _, member := range r.set.Active(s, g) {
+				h = hashInt(h, member)
+			}
+			h = hashInt(h, agreementOffset-int(r.set.Agreement(s, g)))
+			continue
+		}
+		h = hashInt(h, int(r.set.Outcome(s, g)))
+		if n.rule.CapacityVaries() {
+			for _, member := range r.set.Active(s, g) {
+				h = hashInt(h, memberOffset-member)
 			}
 		}
-	}
-	addGroups(s)
-	if r.planned {
-		addGroups(r.set.PutBack(s)) // the same groups without announced maintenance
 	}
 	return h
 }

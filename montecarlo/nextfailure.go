@@ -10,24 +10,23 @@ import (
 // forced failure and follows the recovery from it (see branches.go). An initiator is a failure that can begin a branch.
 //
 // A process is the state of one worker's simulation. It consists of modules, which are independent state machines. A
-// clock is the number of a pending transition in a module, and a way is the index of a transition in
-// process.transitions. A wear-out failure is one whose rate depends on age. A part is a component, a failure domain or
-// a link. The partners of a part are the parts that back it up.
+// clock is the number of a pending transition in a module. A wear-out failure is one whose rate depends on age. A part
+// is a component, a failure domain or a link. The partners of a part are the parts that back it up.
 
 // hazard returns the current failure rate, per second, of a module's clock at the age of its component. In a branch,
 // the age of an independent component that has not failed yet is unknown, so the rate is averaged over its steady-state
 // ages. The result is 0 if the clock is not running as a wear-out failure.
 func (x *process) hazard(module, clock int32) float64 {
 	m := &x.modules[module]
-	// Only an independent component has r.laws. Without a running timer, its age is unknown.
-	if r := x.tables[m.rule].rule; r.laws != nil && len(m.timers) == 0 {
+	// Without a running timer, the age of an independent component is unknown.
+	if r := x.tables[m.rule].rule; r.isIndependentComponent() && len(m.timers) == 0 {
 		return r.hazard(clock, x.now)
 	}
 	for i := range m.timers {
 		if t := &m.timers[i]; t.clock == clock && t.wears {
-			// The current age is t.age plus the aging at t.speed since t.since. x.origin+x.now is the time since the
-			// run began.
-			return t.speed * x.details[m.state].timers[i].Hazard(t.age+t.speed*(x.origin+x.now-t.since))
+			sinceStart := x.origin + x.now
+			age := t.age + t.speed*(sinceStart-t.since) // t.age was the age at the time t.since
+			return t.speed * x.details[m.state].timers[i].Hazard(age)
 		}
 	}
 	return 0
@@ -44,10 +43,10 @@ const (
 // machine) that is recovering or has a changed failure rate counts as one. The exception is a set of interacting
 // components in which some have failed. It counts as the number of its failed components that others back up.
 func (x *process) countRelevantFailures() (n int) {
-	// x.away lists the modules (independent state machines) that are recovering or have a changed failure rate.
 	for _, a := range x.away {
 		parts := x.details[x.modules[a.module].state].failedParts
-		if x.p.modules[a.module].part != model.None || len(parts) == 0 {
+		isSinglePart := x.p.modules[a.module].part != model.None
+		if isSinglePart || len(parts) == 0 {
 			n++
 			continue
 		}
@@ -68,66 +67,91 @@ func (x *process) countRelevantFailures() (n int) {
 func (x *process) failNext(bias float64) float64 {
 	p := x.p
 	b := &x.branches
-	// Collect the failed parts, to find their partners.
-	b.parts = b.parts[:0]
-	for i := range x.away {
-		module := x.away[i].module
-		if part := p.modules[module].part; part != model.None {
-			// Identical components share their states, so failedParts may name another one of them.
-			b.parts = append(b.parts, part)
-		} else {
-			b.parts = append(b.parts, x.details[x.modules[module].state].failedParts...)
-		}
-	}
+	b.parts = x.appendAllFailedParts(b.parts[:0])
 	b.partners.reset(p, b.parts)
 	_, rate := x.totalRates(&p.branching.all)
+	bias *= x.biasShare() // lowers the bias after several biased draws in one branch
+	hasPartners := len(b.partners.members) > 0
+	mixture := newFailureMixture(bias, hasPartners)
 
-	// Choose the shares of the mixture, and draw from it.
-	// biasShare lowers the bias after several biased draws in one branch.
-	bias *= x.biasShare()
-	// At a bias of 0 all draws are by rate. At a bias of 1 the share is byRate.
-	rateShare := 1 - (1-byRate)*bias
-	partnerShare := byPartner * bias
-	// Without partners, divide their share equally between the other two distributions.
-	if len(b.partners.members) == 0 {
-		rateShare += partnerShare / 2
-		partnerShare = 0
-	}
-	impactShare := 1 - rateShare - partnerShare
-	module, way := int32(-1), int32(-1)
+	var module, way int32
 	switch u := x.stream.Float64(); {
-	case u < rateShare:
+	case u < mixture.byRate:
 		module, way = x.drawFailure(&p.branching.all, rate)
-	case u < rateShare+partnerShare:
-		part := b.partners.draw(p, &x.stream)
-		module = p.moduleOf[part]
-		// Pick one of the partner's failure modes by the downtime that it causes.
-		if first, n := x.failuresOf(module, part); n > 0 {
-			weight := func(i int) float64 { return x.downShare(module, first+int32(i), 1) }
-			way = first + int32(drawBy(int(n), x.stream.Float64()*x.downShare(module, first, n), weight))
-		}
+	case u < mixture.byRate+mixture.byPartner:
+		module, way = x.drawPartnerFailure()
 	default:
 		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
 		module = o.module
 		way = x.failureByClock(x.modules[module].rule, x.modules[module].state, o.clock)
 	}
-	if way < 0 { // the component has failed already
+	if way == noTransition { // the component has failed already
 		return 0
 	}
+	trueChance := x.transitions[way].rate / rate
+	drawnChance := x.chanceInMixture(mixture, module, way, rate)
+	return trueChance / drawnChance * x.fireForced(module, way, bias)
+}
 
-	// Calculate the probability of this failure under the whole mixture.
-	w := x.transitions[way]
-	density := rateShare * w.rate / rate
-	part := x.partOf(module, w.clock)
-	if part != model.None && partnerShare > 0 && b.partners.has(part) {
-		first, n := x.failuresOf(module, part)
-		density += partnerShare * b.partners.share(p, part) * x.downShare(module, way, 1) / x.downShare(module, first, n)
+// appendAllFailedParts appends to dst the parts that have failed in the current state of any module.
+func (x *process) appendAllFailedParts(dst []int32) []int32 {
+	for i := range x.away {
+		module := x.away[i].module
+		if part := x.p.modules[module].part; part != model.None {
+			// Identical components share their states, so failedParts may name another one of them.
+			dst = append(dst, part)
+		} else {
+			dst = append(dst, x.details[x.modules[module].state].failedParts...)
+		}
 	}
-	if i := p.initiatorOf(module, w.clock); i >= 0 {
-		density += impactShare * p.byImpact.share[i]
+	return dst
+}
+
+// A failureMixture holds the shares of the three distributions that failNext draws from. They add up to 1.
+type failureMixture struct{ byRate, byPartner, byImpact float64 }
+
+// newFailureMixture returns the mixture for a bias between 0 and 1. At a bias of 0, all draws are by rate. At a bias of
+// 1, the shares are fullBiasByRate and fullBiasByPartner.
+func newFailureMixture(bias float64, hasPartners bool) failureMixture {
+	m := failureMixture{byRate: 1 - (1-byRate)*bias, byPartner: byPartner * bias}
+	if !hasPartners { // divide their share equally between the other two distributions
+		m.byRate += m.byPartner / 2
+		m.byPartner = 0
 	}
-	// The likelihood ratio is the true probability, w.rate/rate, over the probability under the mixture.
-	return w.rate / rate / density * x.fireForced(module, way, bias)
+	m.byImpact = 1 - m.byRate - m.byPartner
+	return m
+}
+
+// drawPartnerFailure draws one of x.branches.partners, and then one of its failure modes by the downtime that each
+// causes. The transition is noTransition if that partner cannot fail now.
+func (x *process) drawPartnerFailure() (module, way int32) {
+	part := x.branches.partners.draw(x.p, &x.stream)
+	module = x.p.moduleOf[part]
+	first, count := x.failuresOf(module, part)
+	if count <= 0 {
+		return module, noTransition
+	}
+	weight := func(i int) float64 { return x.downShare(module, first+int32(i), 1) }
+	u := x.stream.Float64() * x.downShare(module, first, count)
+	return module, first + int32(drawBy(int(count), u, weight))
+}
+
+// chanceInMixture returns the probability that failNext draws the failure x.transitions[transitionID] of a module from
+// the mixture m. totalRate is the rate of all failures that can occur now.
+func (x *process) chanceInMixture(m failureMixture, module, way int32, totalRate float64) float64 {
+	partners := &x.branches.partners
+	failure := x.transitions[way]
+	chance := m.byRate * failure.rate / totalRate
+	part := x.partOf(module, failure.clock)
+	if part != model.None && m.byPartner > 0 && partners.has(part) {
+		first, count := x.failuresOf(module, part)
+		ofPart := m.byPartner * partners.share(x.p, part)
+		chance += ofPart * x.downShare(module, way, 1) / x.downShare(module, first, count)
+	}
+	if i := x.p.initiatorOf(module, failure.clock); i != noInitiator {
+		chance += m.byImpact * x.p.byImpact.share[i]
+	}
+	return chance
 }
 
 // A young component, such as a spare that has just started, has a tiny hazard and would hardly ever fail in a branch.
@@ -137,8 +161,8 @@ const (
 	youngFailures = 0.5  // the probability that a young component fails when it is drawn, at full bias
 )
 
-// fireForced fires the failure x.transitions[way] of a module, and returns a further likelihood ratio. The caller must
-// have drawn the failure at its mean rate. bias is as for failNext.
+// fireForced fires the failure x.transitions[transitionID] of a module, and returns a further likelihood ratio. The
+// caller must have drawn the failure at its mean rate. bias is as for failNext.
 //
 // A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
 // stays the same and the ratio may be negative.
@@ -169,8 +193,11 @@ func (x *process) fireForced(module, way int32, bias float64) float64 {
 // no part. For a counted standby, whose members are anonymous, it always returns the same representative member.
 func (x *process) partOf(module, clock int32) int32 {
 	m := &x.p.modules[module]
-	if m.part != model.None || m.deploys != model.None {
+	if m.part != model.None {
 		return m.part
+	}
+	if m.deploys != model.None {
+		return model.None
 	}
 	if c := x.p.rules[m.rule].counted; c != nil {
 		return c.healthyPart()
@@ -207,10 +234,10 @@ func (x *process) failuresOf(module, part int32) (first, count int32) {
 func (x *process) downShare(module, first, count int32) float64 {
 	const minRecovery = 1e-3 // seconds
 	total := 0.0
-	for _, way := range x.transitions[first : first+count] {
-		total += way.rate * minRecovery
-		if i := x.p.initiatorOf(module, way.clock); i >= 0 {
-			total += way.rate * x.p.initiators[i].stay
+	for _, failure := range x.transitions[first : first+count] {
+		total += failure.rate * minRecovery
+		if i := x.p.initiatorOf(module, failure.clock); i != noInitiator {
+			total += failure.rate * x.p.initiators[i].stay
 		}
 	}
 	return total

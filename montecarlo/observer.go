@@ -4,8 +4,8 @@ package montecarlo
 // dependency graph serves requests. A call is lost in transit if it fails at random, although the service that it calls
 // is up.
 
-// The figures are the statistics that a run collects for each target. These constants are their indexes in a vector.
-// The figures are integrals and counts over the time that the run represents. All times are in seconds.
+// These constants are the indexes in a vector of the statistics that a run collects for each target. The statistics are
+// integrals and counts over the time that the run represents. All times are in seconds.
 const (
 	length   = iota // the time of the run
 	downTime        // the time in which the target is down
@@ -22,25 +22,25 @@ const (
 	outages         // transitions from up to down
 	completeOutages // transitions to a state in which all requests fail
 
-	// span and failures are used to estimate the mean time to failure.
+	// The next two statistics are used to estimate the mean time to failure.
 	span     // the time until the target's first outage, or the whole run if it has no outage
 	failures // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
 
-	// ending and endingTransitLoss are used to estimate the share of requests that fail at the last moment of a run.
-	// They are multiplied by length, so that they are times like unserved and transitLoss.
-	ending            // that share times length, or 0 if lost calls are the only cause
-	endingTransitLoss // that share times length if lost calls are the only cause, and otherwise 0
+	// The next two are used to estimate the share of requests that fail at the last moment of a run. They are
+	// multiplied by simulatedTime, so that they are times like unservedTime and transitLossTime.
+	ending            // that share times simulatedTime, or 0 if lost calls are the only cause
+	endingTransitLoss // that share times simulatedTime if lost calls are the only cause, and otherwise 0
 
 	failoverCount // failovers of the target's standby
 	endless       // 1 if the target has not failed and no further event is possible, so it can never fail
-	figures       // the number of figures
+	figures       // the number of statistics
 
 	// idleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
-	// They do not use the statistic ending, so idleSeconds reuses its index.
+	// They do not use the statistic unservedAtEnd, so idleSeconds reuses its index.
 	idleSeconds = ending
 )
 
-// A vector holds the statistics of one run for one target, indexed by the figures above.
+// A vector holds the statistics of one run for one target, indexed by the constants above.
 type vector [figures]float64
 
 // downtime returns the request-weighted downtime of the run, in seconds. For example, 10 seconds in which half of the
@@ -71,9 +71,14 @@ type observer struct {
 	upAt         float64 // the share of requests that must succeed for the target to be up; 0 means all
 }
 
-// timeRates holds how fast the figures from downTime to transitLoss grow in a state, per second. It has the same
+// timeRates holds how fast the statistics from downTime to transitLossTime grow in a state, per second. It has the same
 // indexes as a vector.
 type timeRates [transitLoss + 1]float64
+
+// failingWithLostCalls returns the share of requests that fail for any reason, including calls lost in transit.
+func (w *targetAnswer) failingWithLostCalls() float64 {
+	return w.rates[unserved] + w.rates[transitLoss]
+}
 
 // newObservers returns an observer for each target of p.
 func (p *program) newObservers() []observer {
@@ -90,14 +95,14 @@ func (p *program) newObservers() []observer {
 }
 
 // read sets w.targetAnswer to what the target delivers in the current state of the evaluators. Calls that are lost in
-// transit do not affect whether the target is up or degraded. The requests that they fail count as transitLoss if no
-// request fails for another reason, and as unserved otherwise.
+// transit do not affect whether the target is up or degraded. The requests that they fail count as transitLossTime if
+// no request fails for another reason, and as unservedTime otherwise.
 //
 // With a second evaluator, which ignores announced maintenance, the rates count only the requests that fail because of
 // that maintenance.
 func (w *observer) read(evs []*evaluator) {
-	actual := &evs[0].nodes[w.node].value
-	lossless := &evs[0].nodes[w.delivered].answer
+	actual := &evs[mainEvaluator].nodes[w.node].value
+	lossless := &evs[mainEvaluator].nodes[w.delivered].answer
 	w.up = lossless.value.Up(w.upAt)
 	// OK, Wrong and None are the shares of requests with a correct answer, a wrong answer and no answer.
 	w.dead = lossless.value.OK == 0
@@ -109,15 +114,16 @@ func (w *observer) read(evs []*evaluator) {
 		w.rates[degraded] = 1
 	}
 	// If lost calls are the only reason why requests fail, count these requests as lost in transit.
-	onlyLostCalls := w.node != w.delivered && lossless.value.Up(0) // Up(0): all requests succeed
+	onlyLostCalls := w.node != w.delivered && lossless.value.Up(allRequests)
 	if onlyLostCalls {
 		w.rates[transitLoss] = w.rates[unserved]
 		w.rates[unserved] = 0
 	}
-	if len(evs) > 1 {
-		// Replace the rates to measure only announced maintenance. evs[1] ignores that maintenance, so the difference is
-		// the share of requests that it fails. downTime now counts the time in which it fails any request.
-		w.rates = timeRates{unserved: max(0, evs[1].nodes[w.node].value.OK-actual.OK)}
+	if len(evs) > unannouncedEvaluator {
+		// Replace the rates to measure only announced maintenance. The difference is the share of requests that this
+		// maintenance fails. downTime now counts the time in which it fails any request.
+		withoutMaintenance := &evs[unannouncedEvaluator].nodes[w.node].value
+		w.rates = timeRates{unserved: max(0, withoutMaintenance.OK-actual.OK)}
 		if w.rates[unserved] > 0 {
 			w.rates[downTime] = 1
 		}

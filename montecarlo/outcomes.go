@@ -14,27 +14,35 @@ import "nines/model"
 type fork struct {
 	chance model.Prob // the probability that the event occurs
 
-	// next says what follows if the event does not occur (0) and if it does (1). Like transition.to, each element is the
-	// index of a state, a reference to another fork, or the constant notAsked if the result is not known yet.
+	// next says what follows, and is indexed by eventAbsent and eventOccurred. Like transition.to, each element is the
+	// index of a state, a reference to another fork, or the constant notCalculated if the result is not known yet.
 	next [2]int32
 }
 
-// forkIndex converts between an index of process.forks and the reference to that fork, in either direction. References
-// are negative, and count down from firstFork.
-func forkIndex(n int32) int32 { return firstFork - n }
+// The indexes of fork.next.
+const (
+	eventAbsent   = 0
+	eventOccurred = 1
+)
 
-// addFork appends a fork to x.forks, and returns the negative number that refers to it; see forkIndex. A fork is a node
-// in the decision tree of a transition with a random outcome. Its event occurs with the probability chance. The states
-// that follow it are not known yet.
+// forkReference returns the number that refers to process.forks[index]. References are negative, and count down from
+// firstFork, so that they differ from the indexes of states.
+func forkReference(index int32) int32 { return firstFork - index }
+
+// forkIndex is the inverse of forkReference.
+func forkIndex(reference int32) int32 { return firstFork - reference }
+
+// addFork appends a fork to x.forks, and returns the negative number that refers to it. The fork's event occurs with
+// the probability chance. The states that follow it are not known yet.
 func (x *process) addFork(chance model.Prob) int32 {
 	x.forks = append(x.forks, fork{chance: chance, next: [2]int32{notAsked, notAsked}})
 	x.tableBytes += 24 // the size of a fork
-	return forkIndex(int32(len(x.forks) - 1))
+	return forkReference(int32(len(x.forks) - 1))
 }
 
-// followForks returns the index of the state that module m reaches by x.transitions[way], whose outcome is random. It
-// walks down the transition's decision tree and calls occurs to decide each event. If it reaches an unknown result, it
-// asks the rule and adds the result to the tree.
+// followForks returns the index of the state that module m reaches by x.transitions[transitionID], whose outcome is
+// random. It walks down the transition's decision tree and calls occurs to decide each event. If it reaches an unknown
+// result, it asks the rule and adds the result to the tree.
 func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob) bool) int32 {
 	var last forkAnswer
 	x.forkAnswers = x.forkAnswers[:0]
@@ -47,10 +55,15 @@ func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob)
 	if to != notAsked {
 		return to
 	}
+	return x.growForks(m, way, last, occurs)
+}
 
-	// These answers are new. Repeat them to the rule, and add a fork for each further question.
+// growForks continues followForks where the decision tree ends. x.forkAnswers holds the answers so far, and last is the
+// final one. growForks repeats them to the module's rule, and adds a fork for each further question that the rule asks.
+// It stores the resulting state in the tree, and returns its index.
+func (x *process) growForks(m *moduleState, way int32, last forkAnswer, occurs func(model.Prob) bool) int32 {
 	repeated := x.forkAnswers
-	next := x.tables[m.rule].next(x.details[m.state].joint, int(x.transitions[way].clock), func(p model.Prob) bool {
+	answerRule := func(p model.Prob) bool {
 		if len(repeated) > 0 {
 			answer := repeated[0]
 			repeated = repeated[1:]
@@ -60,8 +73,9 @@ func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob)
 		x.forks[last.fork].next[last.side] = added
 		last = x.askFork(added, occurs)
 		return last.occurred()
-	})
-	to = x.state(m.rule, next)
+	}
+	next := x.tables[m.rule].next(x.details[m.state].joint, int(x.transitions[way].clock), answerRule)
+	to := x.state(m.rule, next)
 	x.forks[last.fork].next[last.side] = to
 	return to
 }
@@ -69,19 +83,18 @@ func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob)
 // A forkAnswer is the decision that was made at a fork.
 type forkAnswer struct {
 	fork int32 // an index of process.forks
-	side int32 // an index of that fork's field next
+	side int32 // eventAbsent or eventOccurred
 }
 
-// occurred reports whether the random event at the fork a.fork occurred, such as a successful promotion. A fork is a
-// node in the decision tree of a transition with a random outcome.
-func (a forkAnswer) occurred() bool { return a.side == 1 }
+// occurred reports whether the random event at the fork occurred, such as a successful promotion.
+func (a forkAnswer) occurred() bool { return a.side == eventOccurred }
 
-// askFork calls occurs with the probability of a fork's event, and returns the fork's index with the answer. A fork is
-// a node in the decision tree of a transition with a random outcome. reference identifies it; see forkIndex.
+// askFork calls occurs with the probability of a fork's event, and returns the fork's index with the answer. reference
+// identifies the fork; see forkReference.
 func (x *process) askFork(reference int32, occurs func(model.Prob) bool) forkAnswer {
-	answer := forkAnswer{fork: forkIndex(reference)}
+	answer := forkAnswer{fork: forkIndex(reference), side: eventAbsent}
 	if occurs(x.forks[answer.fork].chance) {
-		answer.side = 1
+		answer.side = eventOccurred
 	}
 	return answer
 }

@@ -26,11 +26,11 @@ const maxForcedFailures = 12
 //
 // A cut set is a set of components whose failures together take a node down.
 func (p *program) chooseForcings() {
+	const domainAndComponent = 2
 	var sizes []int
 	for n := range p.graph.nodes {
-		// rule is the node's definition in the model.
 		if size := childrenToFail(p.graph.nodes[n].rule); 1 < size && size <= maxForcedFailures {
-			sizes = append(sizes, 2, size)
+			sizes = append(sizes, domainAndComponent, size)
 		}
 	}
 	order := p.failureOrders()
@@ -43,13 +43,16 @@ func (p *program) chooseForcings() {
 	// A crew of one needs no entry. Enough branches reach two failures without being forced to.
 	for _, crew := range p.sys.Crews {
 		if 1 < crew.Size && crew.Size < min(len(crew.Parts), maxForcedFailures) { // repairs can queue
-			sizes = append(sizes, 2, crew.Size+1)
+			sizes = append(sizes, domainAndComponent, crew.Size+1)
 		}
 	}
 	sizes = distinct(p.withStartFailures(sizes))
-	p.branching.forcings = []forcing{{failures: 1, share: 1}}
+	unforced := forcing{failures: 1, share: 1} // only the first failure
+	if len(sizes) > 0 {
+		unforced.share = 0.5
+	}
+	p.branching.forcings = []forcing{unforced}
 	for _, size := range sizes {
-		p.branching.forcings[0].share = 0.5
 		p.branching.forcings = append(p.branching.forcings, forcing{failures: size, share: 0.5 / float64(len(sizes))})
 	}
 }
@@ -95,7 +98,7 @@ func (p *program) failureOrders() []int {
 // that go on until all members are down cost the most, and add almost nothing to these rates.
 func (p *program) forceOnlyFailovers() {
 	order := p.failureOrders()
-	enough := 2
+	enough := 2 // the most failures that it takes to bring down one member, but at least 2
 	for n := range p.graph.nodes {
 		node := p.graph.nodes[n].rule
 		isTarget := slices.ContainsFunc(p.sys.Targets, func(t model.Target) bool { return t.Node == n })
@@ -126,34 +129,9 @@ const maxPartners = 256
 // partners either; see maxPartners.
 func (p *program) findPartners() {
 	p.partners = make([][]int32, len(p.parts))
-	cannotFail := func(part int) bool {
-		isFailed := func(s model.State) bool { return s.Condition != model.Up }
-		return p.parts[part].static || !slices.ContainsFunc(p.statesOf(part), isFailed)
-	}
 	for n := range p.graph.nodes {
-		rule := p.graph.nodes[n].rule
-		if !isRedundantNode(rule) {
-			continue
-		}
-		sides := make([][]int, len(rule.Children)) // by child: the parts below it
-		total := 0
-		for i, child := range rule.Children {
-			// The cone of a node is everything that it depends on through hard dependencies.
-			sides[i] = slices.DeleteFunc(p.graph.cone(child).parts, cannotFail)
-			total += len(sides[i])
-		}
-		if total > maxPartners {
-			continue
-		}
-		// Each part gets the parts below all other children as partners.
-		for i, side := range sides {
-			for _, part := range side {
-				for j, others := range sides {
-					if i != j {
-						p.partners[part] = append(p.partners[part], toInt32(others)...)
-					}
-				}
-			}
+		if node := p.graph.nodes[n].rule; isRedundantNode(node) {
+			p.addPartnersBelow(node)
 		}
 	}
 	for part := range p.parts { // maintenance has the partners of the components that it takes out
@@ -164,6 +142,33 @@ func (p *program) findPartners() {
 	p.mergeCountedPartners() // for large standbys whose members are anonymous
 	p.addStartPartners()     // for components that need others in order to start
 	p.prunePartners()
+}
+
+// addPartnersBelow gives each part below a child of the redundant node the parts below all other children as partners.
+// It leaves out parts that cannot fail over time, and does nothing if there are more than maxPartners parts in all.
+func (p *program) addPartnersBelow(node *model.Node) {
+	cannotFail := func(part int) bool {
+		isFailed := func(s model.State) bool { return s.Condition != model.Up }
+		return p.parts[part].static || !slices.ContainsFunc(p.statesOf(part), isFailed)
+	}
+	below := make([][]int, len(node.Children)) // by child: the parts below it
+	total := 0
+	for i, child := range node.Children {
+		below[i] = slices.DeleteFunc(p.graph.cone(child).parts, cannotFail)
+		total += len(below[i])
+	}
+	if total > maxPartners {
+		return
+	}
+	for i, parts := range below {
+		for _, part := range parts {
+			for j, others := range below {
+				if j != i {
+					p.partners[part] = append(p.partners[part], toInt32(others)...)
+				}
+			}
+		}
+	}
 }
 
 // isRedundantNode reports whether n can serve requests while one of its children is down.

@@ -14,8 +14,8 @@ import (
 // A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
 // a failure domain or a link. A set is a group of parts that interact in time.
 //
-// A way is the index of a transition in process.transitions. A timer is a pending transition whose time is not
-// exponential. A wear-out failure is a timer whose rate depends on age.
+// A timer is a pending transition whose time is not exponential. A wear-out failure is a timer whose rate depends on
+// age.
 //
 // The system is idle while no recovery is under way. A branch is a forced failure that begins from the idle path, and
 // the recovery from it. Effort is a budget of simulated events.
@@ -41,16 +41,16 @@ func (x *process) newPool(modules []int32) pool {
 	return p
 }
 
-// step advances to the next event of the modules in p and fires it. The parameter most limits the step, in seconds.
-// step stores the elapsed time in x.lastStay. It returns false if no event occurred within the limit, or if the context
-// has ended. If the limit is +Inf and nothing more can happen, no time passes. Modules outside p must be in their
-// initial state or suspended.
+// step advances to the next event of the modules in p and fires it. maxTime limits the step, in seconds. step stores
+// the elapsed time in x.lastStay. It returns false if no event occurred within the limit, or if the context has ended.
+// If the limit is +Inf and nothing more can happen, no time passes. Modules outside p must be in their initial state or
+// suspended.
 func (x *process) step(p *pool, most float64) bool {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
-	// The time to the next exponential event is a random multiple of its mean. If x.meanStays is set, each state lasts
-	// for exactly its mean, and x.stayLeft is the share of that time which remains.
+	// The time to the next exponential event is a random multiple of its mean. If x.usesMeanStays is set, each state
+	// lasts for exactly its mean, and x.stayLeft is the share of that time which remains.
 	recoveryRate, failureRate := x.totalRates(p)
 	multiple := x.stayLeft
 	x.stayLeft = 1
@@ -59,7 +59,6 @@ func (x *process) step(p *pool, most float64) bool {
 	}
 	stay := multiple / (failureRate + recoveryRate)
 	x.lastStay = stay
-	// x.timed lists the modules that can have timers, which are the transitions that are not exponential.
 	if len(x.timed) > 0 {
 		x.lastStay = min(stay, x.nextExpiry-x.now, max(0, x.nextWear()-x.now))
 	}
@@ -96,13 +95,17 @@ func (x *process) step(p *pool, most float64) bool {
 	return (x.events < x.nextCheck && !x.stopped) || x.mayContinue()
 }
 
+// cancellationLimit is the share of the initial failure rate below which the current rate is added up module by module.
+// Calculating so small a rate as a difference from the initial one would lose too many digits.
+const cancellationLimit = 1e-3
+
 // totalRates returns the current total rates, per second, of the exponential recoveries and of the failures in p. It
 // also updates x.excessRate for drawFailure. Modules outside p must be in their initial state or suspended.
 func (x *process) totalRates(p *pool) (recovery, failure float64) {
 	failure = p.rate
 	x.excessRate = 0
-	// x.away lists the modules that are recovering or have a changed failure rate. rateDeficit is the initial failure
-	// rate minus the current one.
+	// A perturbed module is recovering or has a changed failure rate. rateDeficit is the initial failure rate minus the
+	// current one.
 	for i := range x.away {
 		a := &x.away[i]
 		recovery += a.recoveryRate
@@ -111,7 +114,7 @@ func (x *process) totalRates(p *pool) (recovery, failure float64) {
 			x.excessRate -= a.rateDeficit
 		}
 	}
-	if failure <= 1e-3*p.rate { // the subtraction has lost too many digits
+	if failure <= cancellationLimit*p.rate {
 		failure = x.sumFailureRates(p)
 	}
 	return recovery, failure
@@ -146,22 +149,24 @@ func (x *process) resume(modules []int32) {
 // drawFailure draws the next failure in p in proportion to the current rates, and returns its module and transition.
 // rate is the total failure rate from the latest call of totalRates, which must have been for p.
 func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
-	module = -1
-	for module < 0 { // until a draw is accepted
+	const minAcceptance = 1.0 / 16
+	for accepted := false; !accepted; {
 		switch {
-		case rate <= p.rate/16: // thinning would reject most draws, so search all modules
+		case rate <= p.rate*minAcceptance: // thinning would reject most draws, so search all modules
 			rateOf := func(i int) float64 { return x.states[x.modules[p.modules[i]].state].failureRate }
 			module = p.modules[drawBy(len(p.modules), x.stream.Float64()*rate, rateOf)]
-			// Some modules fail faster than they did initially. The pool does not cover that excess, so draw from it.
+			accepted = true
 		case x.excessRate > 0 && x.stream.Float64()*(p.rate+x.excessRate) < x.excessRate:
+			// Some modules fail faster than they did initially. The pool does not cover that excess, so this draw has
+			// chosen the excess in proportion to its rate.
 			excessOf := func(i int) float64 { return -x.away[i].rateDeficit }
 			module = x.away[drawBy(len(x.away), x.stream.Float64()*x.excessRate, excessOf)].module
+			accepted = true
 		default: // draw by the initial rates, and reject in proportion to how far the module's rate has fallen
 			module = p.modules[p.pick.draw(&x.stream)]
 			s := &x.states[x.modules[module].state]
-			if s.rateDeficit > 0 && x.stream.Float64()*(s.failureRate+s.rateDeficit) >= s.failureRate {
-				module = -1 // rejected
-			}
+			rejected := s.rateDeficit > 0 && x.stream.Float64()*(s.failureRate+s.rateDeficit) >= s.failureRate
+			accepted = !rejected
 		}
 	}
 	s := &x.states[x.modules[module].state]
@@ -211,32 +216,45 @@ const (
 // is one branch for each failure.
 func (p *program) planBranching(x *process) {
 	b := &p.branching
-	b.setPools = nil
-	b.sets = nil
+	onPath, timerRate := p.findPathModules(x)
+	p.buildPools(x, onPath)
+	p.planAging(x)
+	if pathRate := timerRate + b.path.rate; pathRate > 0 {
+		b.gap = 1 / pathRate / branchesPerEvent
+	} else {
+		// Nothing happens on the path, so a branch represents the mean time between failures.
+		b.gap = 1 / b.all.rate
+	}
 	b.warmUpEvents = 0
-	var all, path []int32
-	events := 0.0 // on the path, per second
-	onPath := make([]bool, len(p.modules))
+	for _, set := range b.sets {
+		b.warmUpEvents += p.warmUps[set].events
+	}
+	b.count = p.chooseBranchesPerRun()
+}
+
+// findPathModules reports, by module, whether it is on the idle path; see planBranching. It also returns how often the
+// timers of these modules expire, per second.
+func (p *program) findPathModules(x *process) (onPath []bool, timerRate float64) {
+	onPath = make([]bool, len(p.modules))
 	for i := range p.modules {
 		m := &p.modules[i]
-		s := &x.details[x.modules[i].initial]
-		all = append(all, int32(i))
-		if m.set == model.None || slices.Contains(b.strata.sets, int(m.set)) {
+		if m.set == model.None || slices.Contains(p.branching.strata.sets, int(m.set)) {
 			continue // its age affects no other module, or the strata account for its state
 		}
 		// The module remembers something if a timer runs while it is idle, or if it has a group with active members.
 		r := p.rules[m.rule]
+		timers := x.details[x.modules[i].initial].timers
 		hasGroups := r.set != nil && len(r.set.Groups) > 0
-		onPath[i] = len(s.timers) > 0 || hasGroups
-		for _, t := range s.timers {
+		onPath[i] = len(timers) > 0 || hasGroups
+		for _, t := range timers {
 			if !r.isCalendarClock(int(t.clock)) {
-				events += t.speed / t.Mean()
+				timerRate += t.speed / t.Mean()
 			}
 		}
-		if set := r.set; set != nil && len(set.Maintenances) > 0 {
-			if c := set.Calendar(); c.Period > 0 {
+		if r.set != nil && len(r.set.Maintenances) > 0 {
+			if c := r.set.Calendar(); c.Period > 0 {
 				// Dues are the dates within one period of the maintenance calendar.
-				events += float64(len(c.Dues)) / c.Period
+				timerRate += float64(len(c.Dues)) / c.Period
 			}
 		}
 	}
@@ -246,8 +264,17 @@ func (p *program) planBranching(x *process) {
 			onPath[i] = onPath[i] || onPath[f.module]
 		}
 	}
+	return onPath, timerRate
+}
+
+// buildPools sets the pools of all modules, of the idle path and of each set in p.branching. It also lists the sets
+// that have a module on the path. onPath is the result of findPathModules.
+func (p *program) buildPools(x *process, onPath []bool) {
+	b := &p.branching
+	var all, path []int32
 	bySet := map[int32][]int32{}
 	for i := range p.modules {
+		all = append(all, int32(i))
 		if onPath[i] {
 			path = append(path, int32(i))
 		}
@@ -255,6 +282,8 @@ func (p *program) planBranching(x *process) {
 			bySet[set] = append(bySet[set], int32(i))
 		}
 	}
+	b.setPools = nil
+	b.sets = nil
 	for set := range p.sets {
 		modules := bySet[int32(set)]
 		b.setPools = append(b.setPools, x.newPool(modules))
@@ -264,25 +293,21 @@ func (p *program) planBranching(x *process) {
 	}
 	b.all = x.newPool(all)
 	b.path = x.newPool(path)
-	p.planAging(x)
-	events += b.path.rate
-	if events > 0 {
-		b.gap = 1 / events / branchesPerEvent
-	} else {
-		// Nothing happens on the path, so a branch represents the mean time between failures.
-		b.gap = 1 / b.all.rate
-	}
-	for _, set := range b.sets {
-		b.warmUpEvents += p.warmUps[set].events
-	}
-	// Limit the branches so that firstRuns runs fit into the allowed effort. p.cost is the relative cost of an event.
+}
+
+// chooseBranchesPerRun returns the number of branches in a run.
+func (p *program) chooseBranchesPerRun() int {
+	b := &p.branching
+	// Limit the branches so that firstRuns runs fit into the allowed effort.
 	affordable := max(minBranches, p.effort/firstRuns/b.events/p.cost)
 	// Use more branches than usual if that is needed to try each first failure, or to justify a long warm-up.
-	wanted := max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/4)
-	b.count = int(min(wanted, maxBranches, affordable))
+	const warmUpEventsPerBranch = 4
+	wanted := max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/warmUpEventsPerBranch)
+	count := int(min(wanted, maxBranches, affordable))
 	if len(p.statics) > 0 {
-		b.count = min(b.count, 2*minBranches) // static parts are drawn once per run, so many short runs are better
+		return min(count, 2*minBranches) // static parts are drawn once per run, so many short runs are better
 	}
+	return count
 }
 
 // planRebase sets p.rebaseAfter, the time after which a process resets its clock so that rounding does not lose the
@@ -340,6 +365,9 @@ func (x *process) reset() {
 // static part has only a probability of being up.
 const evenStatics = 0.25
 
+// biasedStatics is the argument of drawStaticStates that asks for this bias.
+const biasedStatics = true
+
 // drawStaticStates draws each part that has only a probability as up or down, and returns the likelihood ratio of the
 // draw. If weighted is set, some runs are biased so that about one such part is down. Otherwise the ratio is 1.
 func (x *process) drawStaticStates(weighted bool) float64 {
@@ -360,80 +388,102 @@ func (x *process) drawStaticStates(weighted bool) float64 {
 			biasedUp = model.Prob{P: 1 - least, Q: least} // P is the probability of being up, and Q of being down
 		}
 		condition := model.Up
-		if !x.stream.occursBiased(up, biasedUp, biased, &ratio) {
+		if isUp := x.stream.occursBiased(up, biasedUp, biased, &ratio); !isUp {
 			condition = model.Down
 		}
-		// Update the hash of the state, which is the sum of each state times an odd factor. The offset 1<<40 keeps the
-		// part's factor apart from the factors of modules.
-		factor := mix(uint64(i)+1<<40) | 1
-		previous := x.answers.evs[0].own[i]
-		x.key += (uint64(condition) - uint64(previous)) * factor
-		for _, ev := range x.answers.evs {
-			ev.setPart(i, condition)
-		}
+		x.setStaticPart(i, condition)
 	}
 	// ratio is the probability of the draw with the bias over its true probability. Runs are a mixture of both kinds.
 	return 1 / (1 - share + share*ratio)
 }
 
-// warmUp brings each of sets to its steady state by simulating it alone, since their warm-up times may differ by a
-// factor of a million. If idle is set, it repeats the warm-up until it ends with the set idle. Call mergeTimers
-// afterward.
-func (x *process) warmUp(sets []int, idle bool) {
-	for _, set := range sets {
-		pool := &x.p.branching.setPools[set]
-		x.startSet(set)
-		for {
-			x.rebase()
-			// A random length keeps components with fixed times from always ending at the same point of their cycle.
-			left := x.p.warmUps[set].time * (1 + x.stream.Float64())
-			for x.step(pool, left) {
-				left -= x.lastStay
-			}
-			if !idle || x.busy <= 0 { // x.busy is the number of modules that are recovering
-				break
-			}
-			if !x.mayContinue() {
-				break
-			}
-		}
+// setStaticPart gives a part that has only a probability its condition, in the evaluators and in the hash of the state.
+func (x *process) setStaticPart(part int, condition model.Condition) {
+	// The hash is the sum of each state times an odd factor. The offset keeps the part's factor apart from the factors
+	// of modules.
+	const offset = 1 << 40
+	factor := mix(uint64(part)+offset) | 1
+	previous := x.staticCondition(part)
+	x.key += (uint64(condition) - uint64(previous)) * factor
+	for _, ev := range x.answers.evs {
+		ev.setPart(part, condition)
+	}
+}
 
-		// Make the end of the warm-up the time 0. Unlist the timers of this set, so that the next set warms up alone.
-		x.rebase()
-		for _, module := range pool.modules {
-			m := &x.modules[module]
-			for k := range m.timers {
-				// Only wear-out timers count from the start of the run, so rebase has not shifted them.
-				if t := &m.timers[k]; t.wears {
-					t.since -= x.origin
-					t.expiry -= x.origin
-				}
-			}
-			m.wear = math.Inf(1)
-			m.listed = false
+// staticCondition returns the condition that was drawn for a part that has only a probability.
+func (x *process) staticCondition(part int) model.Condition {
+	return x.answers.evs[mainEvaluator].own[part]
+}
+
+// The values of the parameter untilIdle of warmUp.
+const (
+	mustEndIdle = true
+	mayEndBusy  = false
+)
+
+// warmUp brings each of sets to its steady state by simulating it alone, since their warm-up times may differ by a
+// factor of a million. If untilIdle is set, it repeats the warm-up until it ends with no recovery under way. Call
+// mergeTimers afterward.
+func (x *process) warmUp(sets []int, untilIdle bool) {
+	for _, set := range sets {
+		x.startSet(set)
+		x.runWarmUp(set)
+		for untilIdle && x.busy > 0 && x.mayContinue() {
+			x.runWarmUp(set)
 		}
-		// Keep the time of the week in step with the set's maintenance calendar.
-		if len(x.p.sets[set].Maintenances) > 0 {
-			x.week += x.origin
-		}
-		x.origin = 0
-		x.nextExpiry = math.Inf(1)
-		x.timers = x.timers[:0]
-		x.wearQueue = x.wearQueue[:0]
-		x.suspend(pool.modules)
+		x.parkSet(set)
 	}
 	for _, set := range sets {
 		x.resume(x.p.branching.setPools[set].modules)
 	}
 }
 
+// runWarmUp simulates a set for between once and twice its planned warm-up time. The random length keeps components
+// with fixed times from always ending at the same point of their cycle.
+func (x *process) runWarmUp(set int) {
+	pool := &x.p.branching.setPools[set]
+	x.rebase()
+	left := x.p.warmUps[set].time * (1 + x.stream.Float64())
+	for x.step(pool, left) {
+		left -= x.lastStay
+	}
+}
+
+// parkSet makes the end of a set's warm-up the time 0 of the run. It suspends the set and unlists its timers, so that
+// the next set warms up alone.
+func (x *process) parkSet(set int) {
+	modules := x.p.branching.setPools[set].modules
+	x.rebase()
+	for _, module := range modules {
+		m := &x.modules[module]
+		for k := range m.timers {
+			// Only wear-out timers count from the start of the run, so rebase has not shifted them.
+			if t := &m.timers[k]; t.wears {
+				t.since -= x.origin
+				t.expiry -= x.origin
+			}
+		}
+		m.wear = math.Inf(1)
+		m.listed = false
+	}
+	// Keep the time of the week in step with the set's maintenance calendar.
+	if len(x.p.sets[set].Maintenances) > 0 {
+		x.week += x.origin
+	}
+	x.origin = 0
+	x.nextExpiry = math.Inf(1)
+	x.timers = x.timers[:0]
+	x.wearQueue = x.wearQueue[:0]
+	x.suspend(modules)
+}
+
 // startSet prepares a set for its warm-up. It starts the timers at a random date of the maintenance calendar. If
-// x.active names active members for the set's standbys, it makes them active. If the warm-up was cut short, it also
-// gives the components random ages.
+// x.startMembers names active members for the set's standbys, it makes them active. If the warm-up was cut short, it
+// also gives the components random ages.
 func (x *process) startSet(set int) {
 	modules := x.p.branching.setPools[set].modules
 	for _, module := range modules {
-		x.startTimers(module, true) // at a random moment of its maintenance calendar
+		x.startTimersAtRandomDate(module)
 	}
 	for _, a := range x.active {
 		if int(x.p.modules[a.module].set) == set {
@@ -459,13 +509,16 @@ func (x *process) startAged(module int32) {
 	for i := range m.timers {
 		t := &m.timers[i]
 		part := x.partOf(module, t.clock)
-		// Skip the timers of groups and shocks, paused timers, and components whose age does not matter.
-		// ages[0] is the distribution of a healthy part's age.
-		if part == model.None || t.speed == 0 || x.p.parts[part].ages[0] == nil {
+		if part == model.None || t.speed == 0 { // the timer belongs to a group or a shock, or is paused
+			continue
+		}
+		healthyAge := x.p.parts[part].ages[0] // state 0 is fully operational
+		if healthyAge == nil {                // the component's age does not matter
 			continue
 		}
 		if part != aged { // the failure modes of a component share its age
-			aged, age = part, x.p.parts[part].ages[0].draw(&x.stream)
+			aged = part
+			age = healthyAge.draw(&x.stream)
 		}
 		t.age = age
 		t.remaining = drawAged(x.details[m.state].timers[i].Law, age, &x.stream)
@@ -494,28 +547,34 @@ func (x *process) mergeTimers() {
 	x.findNextExpiry()
 }
 
-// startTimers starts the timers of a module that is in its initial state. If randomDate is set and the module has a
-// maintenance calendar, it starts at a random moment of that calendar instead of at its beginning.
-func (x *process) startTimers(module int32, randomDate bool) {
+// startTimers starts the timers of a module in its current state. A maintenance calendar starts at its beginning.
+func (x *process) startTimers(module int32) {
+	if m := &x.modules[module]; m.timed {
+		x.updateTimers(module, m.state, m.state, noClock)
+	}
+}
+
+// startTimersAtRandomDate is like startTimers, but first moves the module to a random moment of its maintenance
+// calendar, if it has one. The module must be in its initial state.
+func (x *process) startTimersAtRandomDate(module int32) {
 	m := &x.modules[module]
-	if !m.timed {
+	set := x.tables[m.rule].set
+	if !m.timed || set == nil || set.Calendar().Dues == nil {
+		x.startTimers(module)
 		return
 	}
-	set := x.tables[m.rule].set
-	left := -1.0 // the time until the next date, if that is drawn
-	if randomDate && set != nil && set.Calendar().Dues != nil {
-		var s model.Joint
-		at := x.stream.Float64() * set.Calendar().Period
-		s, left = set.StartAt(at)
-		if x.p.weekly { // pick a random period of the calendar, which decides the time of the week
-			// Skip a random number of whole periods, and then the time at within the current period.
-			x.week = math.Mod(float64(x.stream.rng.IntN(1<<20))*set.Calendar().Period, model.Week) + at
-		}
-		x.goTo(module, x.state(m.rule, s))
+	period := set.Calendar().Period
+	at := x.stream.Float64() * period
+	joint, untilNextDate := set.StartAt(at)
+	if x.p.weekly {
+		// Skip a random number of whole periods, which decides the time of the week, and then go to the moment at.
+		const maxPeriods = 1 << 20
+		x.week = math.Mod(float64(x.stream.rng.IntN(maxPeriods))*period, model.Week) + at
 	}
-	x.updateTimers(module, m.state, m.state, -1) // -1: no clock has fired
-	if left >= 0 {
-		m.timers[len(m.timers)-1].expiry = x.now + left // the calendar's timer is the last one
+	x.goTo(module, x.state(m.rule, joint))
+	x.startTimers(module)
+	if untilNextDate >= 0 {
+		m.timers[len(m.timers)-1].expiry = x.now + untilNextDate // the calendar's timer is the last one
 		x.findNextExpiry()
 	}
 }

@@ -32,8 +32,8 @@ type placementPlan struct {
 	standbys   []standby
 	placements [][][]int   // by placement and standby: the active members
 	flows      [][]float64 // per second, from one placement to another, as estimated during planning
-	alone      *program    // simulates only the standbys and what they depend on
-	inAlone    []standby   // the same standbys, located in the program alone
+	alone      *program    // simulates only the standbys and what they depend on, to estimate the flows
+	inAlone    []standby   // the same standbys, located in that program
 }
 
 const (
@@ -61,11 +61,11 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 		return nil, nil
 	}
 	plan := &placementPlan{set: set, standbys: slow, alone: alone}
-	// first is the placement of a new system.
-	var first [][]int
+	var first [][]int // the placement of a new system
 	for i, s := range slow {
 		plan.inAlone = append(plan.inAlone, alone.findStandby(alone.sys.Targets[i].Node))
-		first = append(first, p.setOf(s).AppendHolders(nil, p.setOf(s).Start(), s.group))
+		coupled := p.setOf(s)
+		first = append(first, coupled.AppendHolders(nil, coupled.Start(), s.group))
 	}
 	// Try the usual number of branches in a run, and then the largest.
 	for _, count := range []int{usualBranches, maxBranches} {
@@ -76,7 +76,8 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 			return nil, nil
 		}
 		if enough {
-			alone.forceOnlyFailovers() // only now, because saved states rely on the plan staying the same
+			// Doing this before discover would change the plan, and so invalidate saved states.
+			alone.forceOnlyFailovers()
 			return plan, nil
 		}
 	}
@@ -145,15 +146,24 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 				continue
 			}
 			for _, placement := range plan.placements {
-				state := set.WithHolders(set.Start(), s.group, placement[k])
-				// Fail the part in each of its failure modes, and see whether the standby stops answering.
-				for _, clock := range p.statesOf(part)[0].Clocks {
-					state[i] = uint16(clock.To)
-					if !memoryless(clock.Law) && set.Outcome(state, s.group) == model.NoAnswer {
-						return true
-					}
+				if p.wearOutStops(s, placement[k], i) {
+					return true
 				}
 			}
+		}
+	}
+	return false
+}
+
+// wearOutStops reports whether a single failure of a part, with a time that is not exponential, makes the standby s
+// stop answering while holders are its active members. local is the part's index in the standby's set.
+func (p *program) wearOutStops(s standby, holders []int, local int) bool {
+	set := p.setOf(s)
+	state := set.WithHolders(set.Start(), s.group, holders)
+	for _, failure := range p.statesOf(set.Parts[local])[0].Clocks {
+		state[local] = uint16(failure.To)
+		if !memoryless(failure.Law) && set.Outcome(state, s.group) == model.NoAnswer {
+			return true
 		}
 	}
 	return false
@@ -166,9 +176,7 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 // It also appends an entry to p.slowStarts, which records how much the outage rates of the placements differ. atStart
 // holds each target's outage rate in the first placement.
 func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64, atStart []float64) {
-	// treeWeights is proportional to the steady-state probabilities, and shares scales it to a sum of 1.
-	share := shares(treeWeights(plan.flows))
-	// start records how much the outage rates differ from those in the first placement.
+	share := shares(treeWeights(plan.flows)) // the steady-state probabilities
 	start := p.newSlowStart(plan.flows)
 	for i := 1; i < len(plan.placements); i++ {
 		// A visit ends with a failover, or with the end of the run.
@@ -240,17 +248,7 @@ func (x *process) placement() int {
 // estimates the rates between the placements by a new simulation. The weights are unbiased estimates of numbers that
 // are proportional to the steady-state probabilities of the placements. They add up to about 1.
 func (x *process) sampleWeights(plan *placementPlan) []float64 {
-	if x.alone == nil {
-		x.alone = map[*placementPlan]*process{}
-	}
-	if x.alone[plan] == nil {
-		if x == x.p.planner { // the tables of the planner already hold the common states
-			x.alone[plan] = plan.alone.planner
-		} else {
-			x.alone[plan] = newProcess(plan.alone)
-		}
-	}
-	alone := x.alone[plan]
+	alone := x.flowProcessFor(plan)
 	alone.ctx = x.ctx
 	alone.stopped = x.stopped
 	alone.events = 0
@@ -269,6 +267,23 @@ func (x *process) sampleWeights(plan *placementPlan) []float64 {
 		weights[i] /= plannedTotal
 	}
 	return weights
+}
+
+// flowProcessFor returns the process in which x estimates the rates between the placements of plan. It creates that
+// process on first use.
+func (x *process) flowProcessFor(plan *placementPlan) *process {
+	if known := x.alone[plan]; known != nil {
+		return known
+	}
+	if x.alone == nil {
+		x.alone = map[*placementPlan]*process{}
+	}
+	if x == x.p.planner { // the tables of the planner already hold the common states
+		x.alone[plan] = plan.alone.planner
+	} else {
+		x.alone[plan] = newProcess(plan.alone)
+	}
+	return x.alone[plan]
 }
 
 // placementPlans returns the plans that a study of kind k uses. A study of branches leaves out the stratified sets, in
@@ -318,36 +333,24 @@ func (x *process) overPlacements(k kind, run func()) {
 	if k == branched {
 		evenShare = 0.5 / float64(len(plans))
 	}
-	weights := make([][]float64, len(plans))
-	chances := make([][]float64, len(plans)) // the probabilities with which placements are drawn
-	offsets := make([]float64, len(plans))
+	samplers := make([]placementSampler, len(plans))
 	for i, plan := range plans {
-		weights[i] = x.sampleWeights(plan)
-		for _, share := range shares(slices.Clone(weights[i])) {
-			chances[i] = append(chances[i], (1-evenShare)*share+evenShare/float64(len(weights[i])))
-		}
-		offsets[i] = x.stream.Float64()
+		samplers[i] = x.newPlacementSampler(plan, evenShare)
 	}
 	count, _ := x.p.placementCost(k)
 	total := make([]vector, len(x.sums))
 	for n := range count {
 		weight := 1.0
 		for i, plan := range plans {
-			// Systematic sampling: the draws are evenly spaced from a random offset, and wrap around at 1.
-			u := offsets[i] + float64(n)/float64(count)
-			if u >= 1 {
-				u--
-			}
-			drawn := drawBy(len(chances[i]), u, func(j int) float64 { return chances[i][j] })
-			// Correct for drawing by chances instead of by the weights.
-			weight *= weights[i][drawn] / chances[i][drawn]
-			x.active = plan.assignments(x.active, plan.standbys, drawn)
+			placement, ratio := samplers[i].nth(n, count)
+			weight *= ratio
+			x.active = plan.assignments(x.active, plan.standbys, placement)
 		}
 		clear(x.sums)
 		// The causes of downtime that run logs after this mark get the same weight as its statistics.
 		first := x.answers.causes.mark()
 		run()
-		x.answers.causes.weigh(first, x.answers.causes.mark(), weight)
+		x.answers.causes.weighSince(first, weight)
 		x.active = x.active[:0]
 		for t := range total {
 			total[t].add(&x.sums[t], weight)
@@ -356,8 +359,37 @@ func (x *process) overPlacements(k kind, run func()) {
 	copy(x.sums, total)
 }
 
-// drawPlacements draws one placement (a choice of active members) for each plan, and appends it to x.active. It uses
-// the steady-state probabilities that were found during planning, and is for runs that cannot be weighted.
+// A placementSampler draws the placements of one plan for one run.
+type placementSampler struct {
+	weights []float64 // by placement: the result of sampleWeights
+	chances []float64 // by placement: the probability of drawing it
+	offset  float64   // the quantile of the first draw
+}
+
+// newPlacementSampler returns a sampler that draws the placements of plan by newly estimated weights. The share
+// evenShare of its draws treats all placements as equally likely instead.
+func (x *process) newPlacementSampler(plan *placementPlan, evenShare float64) placementSampler {
+	s := placementSampler{weights: x.sampleWeights(plan)}
+	for _, share := range shares(slices.Clone(s.weights)) {
+		s.chances = append(s.chances, (1-evenShare)*share+evenShare/float64(len(s.weights)))
+	}
+	s.offset = x.stream.Float64()
+	return s
+}
+
+// nth returns the nth of count placements, and its weight divided by the probability of drawing it. It uses systematic
+// sampling: the quantiles of the draws are evenly spaced from s.offset on, and wrap around at 1.
+func (s *placementSampler) nth(n, count int) (placement int, weight float64) {
+	u := s.offset + float64(n)/float64(count)
+	if u >= 1 {
+		u--
+	}
+	placement = drawBy(len(s.chances), u, func(i int) float64 { return s.chances[i] })
+	return placement, s.weights[placement] / s.chances[placement]
+}
+
+// drawPlacements draws one placement (a choice of active members) for each plan, and appends it to x.startMembers. It
+// uses the steady-state probabilities that were found during planning, and is for runs that cannot be weighted.
 func (x *process) drawPlacements() {
 	for _, plan := range x.p.placements {
 		share := shares(treeWeights(plan.flows))
@@ -373,15 +405,16 @@ func (x *process) appendHolders(dst []int, s standby) []int {
 
 // assign makes the members of an assignment active, unless their standby is in the middle of a failover.
 func (x *process) assign(a assignment) {
-	var room [4]int
+	var room [4]int // avoids an allocation for the usual numbers of active members
 	now := x.appendHolders(room[:0], a.standby)
 	if len(now) == 0 || slices.Equal(now, a.holders) {
 		return
 	}
 	m := &x.modules[a.module]
 	from := m.state
-	x.goTo(a.module, x.state(m.rule, x.p.setOf(a.standby).WithHolders(x.details[from].joint, a.group, a.holders)))
+	joint := x.p.setOf(a.standby).WithHolders(x.details[from].joint, a.group, a.holders)
+	x.goTo(a.module, x.state(m.rule, joint))
 	if m.timed {
-		x.updateTimers(a.module, from, m.state, -1) // -1: no clock has fired
+		x.updateTimers(a.module, from, m.state, noClock)
 	}
 }

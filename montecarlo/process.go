@@ -21,7 +21,7 @@ import (
 // with the rates of their transitions. So an event usually needs only a few table lookups. No random draw depends on
 // what the tables already contain, because clocks are always listed in the order of the rule.
 //
-// The failures of all modules form one Poisson stream. Recoveries are drawn from the short list in the field away.
+// The failures of all modules form one Poisson stream. Recoveries are drawn from the short list of perturbed modules.
 // A branch is a forced failure and the recovery from it, which are simulated and then undone (see branches.go).
 type process struct {
 	p             *program
@@ -109,7 +109,7 @@ type moduleState struct {
 	key       uint64 // a hash of its state
 	state     int32  // an index of process.states
 	initial   int32  // its state in a new system
-	awayIndex int32  // its index in process.away, or -1
+	awayIndex int32  // its index in process.perturbed, or notPerturbed
 	rule      int32
 	counter   int32   // its index in process.slack
 	synced    int32   // the state that syncStructure last gave to the evaluators
@@ -122,7 +122,10 @@ type moduleState struct {
 	timers    []timer
 }
 
-// An awayModule is a module that is recovering, or whose failure rate differs from its initial one.
+// notPerturbed is the perturbedIndex of a module that is not in process.perturbed.
+const notPerturbed = -1
+
+// A perturbedModule is a module that is recovering, or whose failure rate differs from its initial one.
 type awayModule struct {
 	recoveryRate, rateDeficit float64 // copied from its jointState, or 0 while process.suspend hides the module
 	module                    int32
@@ -132,8 +135,11 @@ type awayModule struct {
 // An undo records the state of a module before a change in a branch.
 type undo struct {
 	module, was int32 // the module and its earlier state
-	timers      int32 // the index of its first timer in process.saved, or -1
+	timers      int32 // the index of its first timer in process.savedTimers, or noSavedTimers
 }
+
+// noSavedTimers marks the undo of a module that cannot have timers.
+const noSavedTimers = -1
 
 // newProcess returns a process for p in which every module is in its initial state.
 func newProcess(p *program) *process {
@@ -155,7 +161,7 @@ func newProcess(p *program) *process {
 		x.lives[t].mortal = scope.hasMTTF
 	}
 	x.branches = branches{failed: make([]bool, n), afterFailure: make([]float64, n), firstFailures: make([]float64, n)}
-	x.stream.start(0, 0, 0)
+	x.stream.start(0, 0, 0) // a fixed seed for planning; each run sets its own
 	x.drawChance = x.stream.occurs
 	for _, r := range p.rules {
 		t := jointTable{rule: r}
@@ -172,7 +178,7 @@ func newProcess(p *program) *process {
 			key:       x.states[initial].key,
 			state:     initial,
 			initial:   initial,
-			awayIndex: -1,
+			awayIndex: notPerturbed,
 			rule:      m.rule,
 			counter:   m.counter,
 			synced:    initial,
@@ -198,14 +204,14 @@ func (x *process) drawTransition(first, count int32) int32 {
 	}
 	// The high word of the product picks a column of the table. The low word decides between that column and its alias.
 	i, rest := bits.Mul64(x.stream.Uint64(), uint64(count))
-	if way := &x.transitions[first+int32(i)]; rest < way.leave {
-		return first + way.other
+	if column := &x.transitions[first+int32(i)]; rest < column.leave {
+		return first + column.other
 	}
 	return first + int32(i)
 }
 
-// fire makes a module take the transition with index way in x.transitions. It draws the next state if that is random,
-// and then calls the method change.
+// fire makes a module take the transition x.transitions[transitionID]. It draws the next state if that is random, and
+// then calls applyChange.
 func (x *process) fire(module, way int32) {
 	to := x.transitions[way].to
 	if to < 0 { // the next state is random, or has not been calculated yet
@@ -248,25 +254,28 @@ func (x *process) change(module, to, clock int32) {
 // saveUndo records the current state and timers of a module, so that rollBack can restore them. It does nothing outside
 // a branch.
 func (x *process) saveUndo(module int32) {
-	if m := &x.modules[module]; x.inBranch {
-		entry := undo{module: module, was: m.state, timers: -1}
-		if m.timed {
-			entry.timers = int32(len(x.saved))
-			x.saved = append(x.saved, m.timers...)
-		}
-		x.undos = append(x.undos, entry)
+	if !x.inBranch {
+		return
 	}
+	m := &x.modules[module]
+	record := undo{module: module, was: m.state, timers: noSavedTimers}
+	if m.timed {
+		record.timers = int32(len(x.saved))
+		x.saved = append(x.saved, m.timers...)
+	}
+	x.undos = append(x.undos, record)
 }
 
 // setState puts a module, one of the system's state machines, in the state with the index to. It updates the summaries
-// of all modules: the hash x.key, the count of recoveries x.busy, the lists x.changed and x.away, and the remaining
-// redundancy x.slack. It sets x.visible if a target may notice the change. expand must have been called for the state.
+// of all modules: x.stateHash, x.numRecovering, the lists x.unsynced and x.perturbed, and the remaining redundancy
+// x.slack. It sets x.targetsMayDiffer if a target may notice the change. expand must have been called for the state.
 func (x *process) setState(module, to int32) {
 	m := &x.modules[module]
 	s := &x.states[to]
-	x.key += (s.key - m.key) * m.keyFactor
+	x.key += (s.key - m.key) * m.keyFactor // replace the module's term in the sum
 	was := &x.states[m.state]
 	x.busy += int(s.busy - was.busy)
+
 	before := x.slack[m.counter]
 	after := before + int64(was.slackTaken-s.slackTaken)
 	x.slack[m.counter] = after
@@ -282,9 +291,12 @@ func (x *process) setState(module, to int32) {
 		m.changed = true
 		x.changed = append(x.changed, module)
 	}
-	isAway := s.busy > 0 || s.recoveryRate > 0 || s.rateDeficit != 0
-	switch i := m.awayIndex; {
-	case i < 0 && isAway:
+
+	isPerturbed := s.busy > 0 || s.recoveryRate > 0 || s.rateDeficit != 0
+	i := m.awayIndex
+	wasPerturbed := i >= 0
+	switch {
+	case isPerturbed && !wasPerturbed:
 		m.awayIndex = int32(len(x.away))
 		x.away = append(x.away, awayModule{
 			recoveryRate: s.recoveryRate,
@@ -292,16 +304,16 @@ func (x *process) setState(module, to int32) {
 			module:       module,
 			ages:         m.ages,
 		})
-	case i >= 0 && isAway:
-		away := &x.away[i] // indexed once, because this is the simulator's hottest path
-		away.recoveryRate = s.recoveryRate
-		away.rateDeficit = s.rateDeficit
-	case i >= 0: // the module is no longer away, so fill its place with the last entry
+	case isPerturbed:
+		listed := &x.away[i] // indexed once, because this is the simulator's hottest path
+		listed.recoveryRate = s.recoveryRate
+		listed.rateDeficit = s.rateDeficit
+	case wasPerturbed: // remove it from the list, and fill its place with the last entry
 		last := len(x.away) - 1
 		x.away[i] = x.away[last]
 		x.modules[x.away[i].module].awayIndex = i
 		x.away = x.away[:last]
-		m.awayIndex = -1
+		m.awayIndex = notPerturbed
 	}
 }
 
@@ -310,7 +322,7 @@ func (x *process) rollBack(to int) {
 	for i := len(x.undos) - 1; i >= to; i-- {
 		entry := &x.undos[i]
 		x.setState(entry.module, entry.was)
-		if entry.timers >= 0 {
+		if entry.timers != noSavedTimers {
 			m := &x.modules[entry.module]
 			m.timers = append(m.timers[:0], x.saved[entry.timers:]...)
 			x.saved = x.saved[:entry.timers]
@@ -328,9 +340,9 @@ func (x *process) rollBack(to int) {
 // evenOutcomes is the share of the random outcomes in a branch that are drawn with more even odds.
 const evenOutcomes = 0.5
 
-// drawOutcome draws the state that module m reaches by x.transitions[way]. That transition has random outcomes, such as
-// a failover that may fail. In a branch, up to half of the draws are biased toward even odds so that rare outcomes
-// occur, and the branch's likelihood ratio is updated.
+// drawOutcome draws the state that module m reaches by x.transitions[transitionID]. That transition has random
+// outcomes, such as a failover that may fail. In a branch, up to half of the draws are biased toward even odds so that
+// rare outcomes occur, and the branch's likelihood ratio is updated.
 func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	if !x.inBranch {
 		return x.followForks(m, way, x.drawChance)
@@ -338,14 +350,7 @@ func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	share := evenOutcomes * x.biasShare()
 	biased := x.stream.Float64() < share
 	// The biased probabilities are a mixture of the true ones, with the weight trueShare, and even odds.
-	// A shock (a common cause of failures) draws an outcome for each of many components, so it is biased less than a
-	// failover. Only the clocks of failovers and elections belong to a group.
-	trueShare := 0.0
-	if set := x.tables[m.rule].set; set != nil {
-		if _, group, _ := set.Owner(int(x.transitions[way].clock)); group == model.None {
-			trueShare = 0.5
-		}
-	}
+	trueShare := x.tables[m.rule].trueShareOfOutcomes(x.transitions[way].clock)
 	ratio := 1.0
 	next := x.followForks(m, way, func(p model.Prob) bool {
 		if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
@@ -357,6 +362,19 @@ func (x *process) drawOutcome(m *moduleState, way int32) int32 {
 	// ratio is the biased probability of the result over the true one. The draw was a mixture of both.
 	x.branches.likelihoodRatio /= 1 - share + share*ratio
 	return next
+}
+
+// trueShareOfOutcomes returns the weight that the true probabilities keep when the outcomes of clock are biased. It is
+// 0 for a failover or an election. It is 1/2 for the other clocks of a set, because a shock (a common cause of
+// failures) draws an outcome for each of many components.
+func (r *rule) trueShareOfOutcomes(clock int32) float64 {
+	if r.set == nil {
+		return 0
+	}
+	if _, group, _ := r.set.Owner(int(clock)); group != model.None { // only failovers and elections belong to a group
+		return 0
+	}
+	return 0.5
 }
 
 // mayContinue reports whether the context is still active and the run is within its limit on events. It checks that
@@ -372,6 +390,6 @@ func (x *process) mayContinue() bool {
 // err returns model.ErrUnsettled if the process has met a state in which a dependency cycle has no stable result, and
 // nil otherwise.
 func (x *process) err() error {
-	// There are one or two evaluators.
-	return cmp.Or(x.answers.evs[0].err, x.answers.evs[len(x.answers.evs)-1].err)
+	evaluators := x.answers.evs // there are one or two
+	return cmp.Or(evaluators[mainEvaluator].err, evaluators[len(evaluators)-1].err)
 }

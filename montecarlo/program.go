@@ -75,6 +75,9 @@ type program struct {
 	planner *process    // the process that was used for planning, which the first worker reuses; may be nil
 }
 
+// measuresPlannedDowntime reports whether p estimates only the downtime that announced maintenance causes.
+func (p *program) measuresPlannedDowntime() bool { return p.unplanned != nil }
+
 // A part holds what the simulator knows in advance about one component.
 type part struct {
 	*equilibrium       // its steady state if it were independent
@@ -189,7 +192,6 @@ func (p *program) hasLifetime() bool {
 //   - t can be wrong if a part can give wrong answers, or if a split brain is possible.
 //   - t can be degraded if it counts as up although some requests fail, or if one of its nodes can be degraded.
 func (p *program) scope(t *model.Target) scope {
-	// The cone holds everything that can affect the share of t's requests that succeed.
 	cone := p.graph.cone(t.Node)
 	// UpAt above 0 means that t can count as up although some of its requests fail.
 	s := scope{hasMTTF: true, degrades: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
@@ -229,7 +231,7 @@ func (p *program) scope(t *model.Target) scope {
 // addParts fills p.parts. Identical components share one calculation of their steady state. It returns an error for a
 // component whose time to failure can be 0.
 func (p *program) addParts() error {
-	alike := map[string]int32{} // by template: the latest part
+	latestOf := map[string]int32{} // by template: the latest part
 	for i := range p.sys.Parts {
 		m := &p.sys.Parts[i]
 		for _, c := range m.Automaton.States[0].Clocks {
@@ -239,13 +241,13 @@ func (p *program) addParts() error {
 			}
 		}
 		at := part{firstAlike: int32(i), static: m.Static != nil}
-		if j, known := alike[m.Template]; known && reflect.DeepEqual(m.Automaton, p.sys.Parts[j].Automaton) {
+		if j, known := latestOf[m.Template]; known && reflect.DeepEqual(m.Automaton, p.sys.Parts[j].Automaton) {
 			at.firstAlike = p.parts[j].firstAlike
 			at.equilibrium = p.parts[j].equilibrium
 		} else {
 			at.equilibrium = newEquilibrium(m.Automaton.States)
 		}
-		alike[m.Template] = int32(i)
+		latestOf[m.Template] = int32(i)
 		p.parts = append(p.parts, at)
 	}
 	return nil
@@ -261,7 +263,6 @@ func (p *program) eventRate() float64 {
 	for i := range p.parts {
 		// Count the independent components that keep failing and recovering.
 		if at := &p.parts[i]; !at.static && !at.coupled && !at.absorbs {
-			// moves is the mean number of transitions in one cycle of failure and repair.
 			total += at.moves / at.cycle
 		}
 	}

@@ -201,7 +201,7 @@ func (c curve) lowerBound(p, tail, value float64) float64 {
 		}
 	}
 	if low+1 < len(c) {
-		return min(c.interpolate(low, p, 1-tail, 0), value)
+		return min(c.lowerBetween(low, p, tail), value)
 	}
 	return min(c[low].low, value)
 }
@@ -215,7 +215,7 @@ func (c curve) upperBound(p, tail, value, most float64) float64 {
 		return most
 	}
 	if high > 0 {
-		return max(c.interpolate(high-1, p, tail, 1), value)
+		return max(c.upperBetween(high-1, p, tail), value)
 	}
 	return max(c[high].high, value)
 }
@@ -230,24 +230,35 @@ func (s *step) probBelow(p float64) float64 {
 	return mathext.RegIncBeta(k, s.trials-k+1, p)
 }
 
-// interpolate returns the point between steps i and i+1 that lies below the true p-quantile with the probability
-// chance. Without it, intervals from few values would be too wide (Nyblom, Statistics and Probability Letters 14,
-// 1992).
-//
-// A value that occurs more than once may be the quantile itself. If either step has several values, the result is
-// therefore the low end of step i (if side is 0) or the high end of step i+1 (if side is 1).
-func (c curve) interpolate(i int, p, chance float64, side int) float64 {
+// lowerBetween returns a lower bound on the p-quantile between steps i and i+1, which is wrong with the probability
+// tail. A value that occurs more than once may be the quantile itself. If either step has several values, the result is
+// therefore the low end of step i.
+func (c curve) lowerBetween(i int, p, tail float64) float64 {
 	a, b := &c[i], &c[i+1]
 	if a.count > 1 || b.count > 1 {
-		if side == 0 {
-			return a.low
-		}
+		return a.low
+	}
+	return interpolate(a, b, p, 1-tail)
+}
+
+// upperBetween is like lowerBetween for an upper bound. If either step has several values, the result is the high end
+// of step i+1.
+func (c curve) upperBetween(i int, p, tail float64) float64 {
+	a, b := &c[i], &c[i+1]
+	if a.count > 1 || b.count > 1 {
 		return b.high
 	}
-	k := a.share * a.trials
+	return interpolate(a, b, p, tail)
+}
+
+// interpolate returns the point between the adjacent steps a and b that lies below the true p-quantile with the
+// probability chance. Each step must hold a single value. Without interpolation, intervals from few values would be too
+// wide (Nyblom, Statistics and Probability Letters 14, 1992).
+func interpolate(a, b *step, p, chance float64) float64 {
+	k := a.share * a.trials // the rank of a
 	above := a.probBelow(p) - chance
 	below := chance - b.probBelow(p)
-	// Nyblom's formula gives the share of the way from step a to step b.
+	// Nyblom's formula gives the share of the distance from step a to step b.
 	share := 1 / (1 + k*(1-p)*below/((a.trials-k)*p*above))
 	return a.high + min(max(share, 0), 1)*(b.low-a.high)
 }
@@ -280,7 +291,7 @@ type bin struct {
 	count, square, cross int64 // what this bin adds to the sums of C, C² and C·N
 }
 
-// binBits is the number of low bits of a float64 that do not affect its bin.
+// binBits is the number of low bits of a float64 that do not affect its bin. The mantissa has 52 bits, of which 10 do.
 const binBits = 52 - 10
 
 // add adds the count of more to the histogram bin b, and also the two sums for its variance, square and cross. It

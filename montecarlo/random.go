@@ -142,15 +142,15 @@ func (b *aliasBuilder) build(weights []float64) alias {
 	}
 	// Fill up each column that has too little weight from one that has too much.
 	for len(small) > 0 && len(large) > 0 {
-		s := small[len(small)-1]
-		l := large[len(large)-1]
+		taker := small[len(small)-1]
+		giver := large[len(large)-1]
 		small = small[:len(small)-1]
-		stay := uint64(max(0, keep[s]) * 0x1p64)
-		a[s] = column{leave: ^stay, other: l} // ^stay is 2^64 - 1 - stay
-		keep[l] += keep[s] - 1
-		if keep[l] < 1 {
+		stay := uint64(max(0, keep[taker]) * 0x1p64)
+		a[taker] = column{leave: ^stay, other: giver} // ^stay is 2^64 - 1 - stay
+		keep[giver] += keep[taker] - 1
+		if keep[giver] < 1 {
 			large = large[:len(large)-1]
-			small = append(small, l)
+			small = append(small, giver)
 		}
 	}
 	return a

@@ -61,7 +61,7 @@ func (p *program) tailLoad() float64 {
 		if !b.tail {
 			continue
 		}
-		below := p.graph.cone(int(b.node)) // the node and its hard dependencies
+		below := p.graph.cone(int(b.node))
 		rate := 0.0
 		for _, part := range below.parts {
 			for _, failure := range p.statesOf(part)[0].Clocks { // the transitions out of the healthy state

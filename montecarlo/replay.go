@@ -104,9 +104,9 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 		}
 		r.settle()
 
-		// answer says how well target 0 serves requests now. Two of its rates add up to the share that fails.
-		answer := x.answers.of(x.currentRow(), 0)
-		span := Span{Start: x.now, Failing: answer.rates[unserved] + answer.rates[transitLoss], ByFaults: answer.fails}
+		const firstTarget = 0
+		answer := x.answers.of(x.currentRow(), firstTarget) // how well it serves requests now
+		span := Span{Start: x.now, Failing: answer.failingWithLostCalls(), ByFaults: answer.fails}
 		until := length
 		if len(steps) > 0 {
 			until = min(until, steps[0].Time)
@@ -164,7 +164,7 @@ func (r *Replayer) begin(week float64) {
 		r.drawLeaders(int32(i))
 	}
 	for _, module := range x.timed {
-		x.startTimers(module, false)
+		x.startTimers(module)
 	}
 	if x.p.weekModule != model.None {
 		x.startPeriod()
@@ -211,11 +211,11 @@ func (r *Replayer) take(step Step) {
 func (r *Replayer) changeDeploys(step Step) {
 	module := r.deploys[step.Deploys]
 	if step.Condition != model.Up {
-		r.fireClock(module, 0) // clock 0 is the next bad deploy
+		r.fireClock(module, newDeployClock)
 		return
 	}
-	r.fireClock(module, 1) // the first live deploy is detected
-	r.fireClock(module, 1) // it is still the first, and is rolled back
+	r.fireClock(module, firstDeploySlotClock) // the first live deploy is detected
+	r.fireClock(module, firstDeploySlotClock) // it is still the first, and is rolled back
 }
 
 // movePart fires the clocks that take a part to step.Condition:
@@ -234,38 +234,42 @@ func (r *Replayer) movePart(step Step) bool {
 	if x.p.modules[module].part == model.None {
 		local = x.tables[m.rule].set.Local(step.Part)
 	}
-	firstClock := local * clocksPerPart
 	states := x.p.statesOf(step.Part)
 	current := func() *model.State { return &states[x.details[m.state].joint[local]] }
 
 	// The first clock of a failed state is its next step: the detection of a hidden failure, or else the recovery. A
-	// hidden failure has a second clock, which ends it without a detection.
+	// hidden failure has a second clock, which ends it without a detection. The up state has one clock for each mode.
+	firstClock := local * clocksPerPart
+	nextStepClock := firstClock
+	endUndetectedClock := firstClock + 1
+	failureClock := firstClock + step.Mode
+
 	if step.Condition == model.Up {
 		state := current()
 		if state.Mode != step.Mode { // the failure never began
 			return true
 		}
 		if state.Condition.Hidden() {
-			r.fireClock(module, firstClock+1)
+			r.fireClock(module, endUndetectedClock)
 		} else if state.Condition == model.Down {
-			r.fireClock(module, firstClock)
+			r.fireClock(module, nextStepClock)
 		}
 		return true
 	}
 	if current().Condition == model.Stale { // only a part that is up can fail, so let it catch up first
-		r.fireClock(module, firstClock)
+		r.fireClock(module, nextStepClock)
 	}
 	if step.Active {
 		r.makeActive(module, local)
 	}
-	if current().Mode == model.None { // the up state has one clock for each mode
-		r.fireClock(module, firstClock+step.Mode)
+	if current().Mode == model.None {
+		r.fireClock(module, failureClock)
 	}
 	if current().Mode != step.Mode {
 		return false
 	}
-	if step.Condition == model.Down && current().Condition.Hidden() {
-		r.fireClock(module, firstClock)
+	if step.Condition == model.Down && current().Condition.Hidden() { // detect it
+		r.fireClock(module, nextStepClock)
 	}
 	return true
 }
@@ -286,7 +290,7 @@ func (r *Replayer) makeActive(module int32, local int) {
 	}
 	x.goTo(module, x.state(m.rule, next))
 	if m.timed {
-		x.updateTimers(module, from, m.state, -1) // -1: no clock has fired
+		x.updateTimers(module, from, m.state, noClock)
 	}
 }
 
@@ -296,13 +300,14 @@ func (r *Replayer) fireClock(module int32, clock int) {
 	m := &x.modules[module]
 	s := &x.states[m.state]
 	way := x.failureByClock(m.rule, m.state, int32(clock))
-	if way < 0 {
+	if way == noTransition {
 		way = x.transitionOf(s.firstOther, s.others, int32(clock))
 	}
-	if way >= 0 {
+	if way != noTransition {
 		x.fire(module, way)
 		return
 	}
+	// A paused clock has no transition in the tables, so ask the rule for the next state.
 	next := x.tables[m.rule].next(x.details[m.state].joint, clock, x.drawChance)
 	x.change(module, x.state(m.rule, next), int32(clock))
 }

@@ -20,7 +20,7 @@ import (
 //
 // A program is a model compiled for simulation, and a process is the state of one worker. A target is a system or
 // service whose results are reported. x.sums holds a vector of statistics for each target, indexed by constants such as
-// failures and span.
+// firstOutageCount and timeToOutage.
 
 // restartFlows returns the rates from each placement to each other one, as estimated during planning.
 //
@@ -51,7 +51,7 @@ func (p *program) needsRestarts(target int) bool {
 	}
 	// The impacts are the results of the failures that planning tried out. They may include no outage.
 	steadyRate := p.outageRates(p.impacts[target])[target]
-	worstRate := steadyRate * p.startFactor(target, 0) // with the least favorable active members
+	worstRate := steadyRate * p.maxStartFactor(target) // with the least favorable active members
 	return slices.ContainsFunc(p.slowStarts, func(s slowStart) bool {
 		expectedOutages := worstRate * s.time // s.time is how long the start still matters
 		return worstRate == 0 || expectedOutages > soonForgotten
@@ -95,12 +95,12 @@ func (x *process) runRestarts() {
 	sums := make([][]vector, len(planned))
 	// survivals[from][t][to] is the weight of the branches that lead from one placement to another without an outage
 	// of target t.
-	survivals := make([][][maxStrata + 1]float64, len(planned))
+	survivals := make([][]flowWeights, len(planned))
 	for from := range planned {
 		if plan != nil {
 			x.active = plan.assignments(x.active[:0], plan.standbys, from)
 		}
-		survivals[from] = make([][maxStrata + 1]float64, len(x.sums))
+		survivals[from] = make([]flowWeights, len(x.sums))
 		b.survivals = survivals[from]
 		x.runBranchesFrom(from)
 		sums[from] = slices.Clone(x.sums)
@@ -145,20 +145,20 @@ func (s *study) restartPrecision(t int, confidence float64) float64 {
 // addTimeToFailure adds to f, as measure m, the time to failure that the study of branches s gives for target t. It
 // uses the restarts if they apply and have found enough outages, and the steady state's time between outages otherwise.
 func (f *finding) addTimeToFailure(s *study, t int, m model.Measure, confidence float64) {
-	if s.restarts != nil && s.restarts.runs > 1 && s.program.needsRestarts(t) {
-		found := s.restarts.sample(t, confidence)
-		// The time to failure is the inverse of the first outages (failures) per time without an outage (span).
-		e := found.rate(failures, span).mapDecreasing(inverse)
-		// A side of 0 means a two-sided interval rather than only a bound.
-		if e.side == 0 && found.effectiveRuns(failures) >= minFreshRuns {
-			// The restarts account for the first active members, but not for the initial ages and calendars. Widen
-			// the interval by the time for which those matter (the mixing time), relative to the result.
-			widening := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
-			e.low /= widening
-			e.high *= widening
-			f.add(m, e, found)
-			return
-		}
+	if s.restarts == nil || s.restarts.runs <= 1 || !s.program.needsRestarts(t) {
+		f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
+		return
 	}
-	f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
+	found := s.restarts.sample(t, confidence)
+	e := found.rate(failures, span).mapDecreasing(inverse)
+	if e.side != twoSided || found.effectiveRuns(failures) < minFreshRuns { // too few outages
+		f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
+		return
+	}
+	// The restarts account for the first active members, but not for the initial ages and calendars. Widen the interval
+	// by the time for which those matter (the mixing time), relative to the result.
+	widening := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
+	e.low /= widening
+	e.high *= widening
+	f.add(m, e, found)
 }

@@ -15,9 +15,9 @@ import (
 // the system: one component (part), or a set of components that interact. A stay is the time spent in one state.
 //
 // A target is a system or service whose results are reported. x.sums holds a vector of statistics for each target,
-// indexed by constants such as failures and length. x.answers.rows is a table whose rows say how well the targets serve
-// requests, and x.row is the row of the present state. A ledger keeps the statistics of a target that counts only
-// certain hours or only long outages (week.go).
+// indexed by constants such as downTime. x.answers.rows is a table whose rows say how well the targets serve requests,
+// and x.row is the row of the present state. A ledger keeps the statistics of a target that counts only certain hours
+// or only long outages (week.go).
 
 // A life tracks the time to the first failure of a target in a run.
 type life struct {
@@ -26,29 +26,25 @@ type life struct {
 	time   float64 // the length of the life in seconds, once it has ended or the run is over
 }
 
-// beginRun prepares x for a plain run. If stationary is set, the run starts in a state drawn from the steady state.
-// Otherwise it starts with a new system. beginRun draws the static parts, starts the timers and empties the event log.
-// A target that is already down gets a time to failure of 0.
-func (x *process) beginRun(stationary bool) {
+// A runStart says in which state a plain run begins.
+type runStart uint8
+
+const (
+	fromNewSystem   runStart = iota
+	fromSteadyState          // a state that is drawn from the steady state
+)
+
+// beginRun prepares x for a plain run. It draws the static parts, starts the timers and empties the event log. A target
+// that is already down gets a time to failure of 0.
+func (x *process) beginRun(start runStart) {
 	x.reset()
 	// Static parts have only a probability of being up. The weight corrects for any bias in drawing them.
 	x.weight = x.drawStaticStates(x.weighted)
-	if stationary {
-		if x.p.weekly {
-			x.week = x.stream.Float64() * model.Week
-		}
-		x.warmUp(x.p.everySet, false) // the sets need not end up idle
-		for i := range x.modules {
-			if m := &x.p.modules[i]; m.set == model.None && m.part != model.None { // an independent component
-				x.startStationary(int32(i))
-			}
-		}
-		// The run begins at a random point of a stay in its first state. This matters only if mean holding times are
-		// used.
-		x.stayLeft = x.stream.positiveUniform()
+	if start == fromSteadyState {
+		x.drawSteadyState()
 	} else {
 		for _, module := range x.timed {
-			x.startTimers(module, false) // at the beginning of its maintenance calendar
+			x.startTimers(module)
 		}
 	}
 	if x.p.weekModule != model.None {
@@ -59,18 +55,31 @@ func (x *process) beginRun(stationary bool) {
 	x.row = x.currentRow()
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
-		l.was = *x.answers.of(x.row, l.number)
-		l.lasts = math.Inf(1) // an outage that is already under way counts as long enough
-		l.open = vector{}
-		l.charges.open = l.charges.open[:0]
+		l.begin(x.answers.of(x.row, l.number))
 	}
-	if stationary && x.p.leadIn > 0 {
+	if start == fromSteadyState && x.p.leadIn > 0 {
 		x.runLeadIn()
 	}
 	x.startLives()
 	if x.log != nil {
 		x.log.begin()
 	}
+}
+
+// drawSteadyState draws the time of the week, and brings all components to their steady state. Sets are warmed up, and
+// independent components draw their state and age directly.
+func (x *process) drawSteadyState() {
+	if x.p.weekly {
+		x.week = x.stream.Float64() * model.Week
+	}
+	x.warmUp(x.p.everySet, mayEndBusy)
+	for i := range x.modules {
+		if m := &x.p.modules[i]; m.set == model.None && m.part != model.None { // an independent component
+			x.startStationary(int32(i))
+		}
+	}
+	// The run begins at a random point of a stay in its first state. This matters only if mean holding times are used.
+	x.stayLeft = x.stream.positiveUniform()
 }
 
 // startLives sets x.elapsed to 0, and starts to measure the time until the first outage (the life) of each target that
@@ -99,7 +108,7 @@ func (x *process) runLeadIn() {
 	x.elapsed = 0
 	first := x.answers.causes.mark()
 	x.runFor(x.p.leadIn)
-	x.answers.add(x.window) // x.window serves as scratch space
+	x.discardRecorded()
 	x.answers.causes.discard(first)
 	clear(x.sums)
 	x.log = log
@@ -111,18 +120,18 @@ func (x *process) runLeadIn() {
 func (x *process) startStationary(module int32) {
 	m := &x.modules[module]
 	start := x.p.parts[x.p.modules[module].part].equilibrium
-	i := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
-	if i > 0 {
+	state := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
+	if state > 0 { // the module is in state 0 already
 		// The joint state of a single component begins with the component's own state.
 		joint := x.tables[m.rule].start()
-		joint[0] = uint16(i)
+		joint[0] = uint16(state)
 		x.goTo(module, x.state(m.rule, joint))
 	}
 	if !m.timed {
 		return
 	}
 	age := 0.0
-	if law := start.ages[i]; law != nil {
+	if law := start.ages[state]; law != nil {
 		age = law.draw(&x.stream)
 	}
 	for _, s := range x.details[m.state].timers {
@@ -138,7 +147,7 @@ func (x *process) startStationary(module int32) {
 	}
 }
 
-// goTo puts a module in a state directly. Unlike change, it counts no event and does not update the module's timers.
+// goTo puts a module in a state directly. Unlike applyChange, it counts no event and does not update the timers.
 func (x *process) goTo(module, state int32) {
 	if !x.states[state].expanded {
 		x.expand(x.modules[module].rule, state)
@@ -176,15 +185,16 @@ func (x *process) advance(maxTime float64) bool {
 // observe records the failovers, outages and first failures that the latest event of a plain run has caused. It updates
 // x.row, the index of what the targets deliver in the current state, and the event log if there is one.
 func (x *process) observe() {
-	x.countTakeovers(1)
+	const weight = 1 // a plain run has no bias
+	x.countTakeovers(weight)
 	row := x.row
 	if x.visible || x.timeDependent {
 		row = x.currentRow()
 		x.visible = false
 	}
 	if row != x.row {
-		// pass counts the change between the two rows, and lists the targets that go down in it.
-		for _, t := range x.answers.pass(x.row, row, 1).down {
+		passage := x.answers.pass(x.row, row, weight)
+		for _, t := range passage.down {
 			if x.lives[t].alive && x.p.sys.Targets[t].Hours == nil { // enterStay ends the lives of targets with hours
 				x.endLife(t, x.elapsed)
 			}
@@ -203,9 +213,9 @@ func (x *process) endLife(target int32, time float64) {
 	x.alive--
 }
 
-// runFor continues the plain run for span seconds.
-func (x *process) runFor(span float64) {
-	end := x.elapsed + span
+// runFor continues the plain run for duration seconds.
+func (x *process) runFor(duration float64) {
+	end := x.elapsed + duration
 	onlyTotals := x.log == nil && x.answers.ledgers == nil
 	switch {
 	case onlyTotals && len(x.timed) == 0:
@@ -247,7 +257,7 @@ func (x *process) runMemoryless(end float64) {
 		x.elapsed += stay
 
 		var module, transition int32
-		// Choose between a recovery and a failure by their rates. x.away lists the modules that may be recovering.
+		// Choose between a recovery and a failure by their rates. Only a perturbed module can recover.
 		if u := x.stream.Float64() * (failureRate + recoveryRate); u < recoveryRate {
 			module = x.away[0].module
 			if len(x.away) > 1 {
@@ -259,7 +269,7 @@ func (x *process) runMemoryless(end float64) {
 			module, transition = x.drawFailure(all, failureRate)
 		}
 		to := x.transitions[transition].to // negative if the next state is random or not yet known
-		// A simple module has no side effects, and an expanded state has its transitions listed already.
+		// An expanded state has its transitions listed already.
 		if to >= 0 && x.modules[module].simple && x.states[to].expanded {
 			// This is all that fire would do.
 			x.events++
@@ -270,10 +280,10 @@ func (x *process) runMemoryless(end float64) {
 		if !x.visible { // the event cannot have affected a target
 			continue
 		}
-		// x.key is a hash of the present state. If the cache shows that this state has the same row as the previous
-		// one, and no failover (takeover) has happened, there is nothing to record.
+		// If the cache shows that this state has the same row as the previous one, and no failover has happened, there
+		// is nothing to record.
 		cached := a.slot(x.key)
-		sameRow := cached.key == x.key && cached.row == x.row+1 // the cache stores each row plus 1
+		sameRow := cached.key == x.key && cached.row == x.row+1
 		if !sameRow || len(x.takeovers) > 0 {
 			x.observe()
 		}
@@ -293,7 +303,6 @@ func (x *process) finishRun() {
 		} else {
 			sums[t][failures] = 1
 		}
-		// span is the time until the first outage, or until the end of the run.
 		sums[t][span] = l.time
 	}
 	// Record the share of requests that fail at the end. It is multiplied by the length of the run, like the other
@@ -307,7 +316,7 @@ func (x *process) finishRun() {
 
 // untilFailure continues a plain run until every target has failed once, but for no more than maxEvents events. It
 // leaves only the statistics of the time to failure in x.sums. If nothing more can happen, it stops and marks the
-// targets that have not failed as endless.
+// targets that have not failed with the statistic neverFails.
 func (x *process) untilFailure(maxEvents int64) {
 	end := x.events + maxEvents
 	forever := false // nothing can happen anymore
@@ -335,9 +344,9 @@ func (x *process) untilFailure(maxEvents int64) {
 // runWindows simulates count consecutive windows of the steady state, each windowLength seconds long. It records the
 // downtime and the outages of every window in x.log, and their totals in x.sums.
 func (x *process) runWindows(windowLength float64, count int) {
-	// Draw the members of standbys that are active at the start. They pass to beginRun in x.active.
+	// Draw the members of standbys that are active at the start. They pass to beginRun in x.startMembers.
 	x.drawPlacements()
-	x.beginRun(true) // in the steady state
+	x.beginRun(fromSteadyState)
 	x.active = x.active[:0]
 	for range count {
 		x.runFor(windowLength)
@@ -357,9 +366,10 @@ func (x *process) runWindows(windowLength float64, count int) {
 func (x *process) finishOutages(maxEvents int64) {
 	x.log.closed = true
 	end := x.events + maxEvents
-	// open is the number of outages that are not over yet.
-	for x.log.open > 0 && x.events < end && x.advance(math.Inf(1)) {
+	for x.log.open > 0 && x.events < end {
+		if !x.advance(math.Inf(1)) {
+			break
+		}
 	}
-	// Move the statistics of the extra time into scratch space, which discards them.
-	x.answers.add(x.window)
+	x.discardRecorded()
 }

@@ -47,21 +47,46 @@ type player struct {
 	call   int32 // the node of a call that fails at random
 }
 
+// modulePlayer returns the player for a module, or for the recovery tail that it holds.
+func modulePlayer(module int32) player {
+	return player{module: module, static: model.None, call: model.None}
+}
+
+// staticPlayer returns the player for a failed part that has only a probability.
+func staticPlayer(part int32) player {
+	return player{module: model.None, static: part, call: model.None}
+}
+
+// callPlayer returns the player for the node of a call that fails at random.
+func callPlayer(node int32) player { return player{module: model.None, static: model.None, call: node} }
+
+// Whether a player takes part in a coalition. A player that does not is healthy.
+const (
+	inCoalition    = true
+	outOfCoalition = false
+)
+
 // A divider divides the failed requests of the states of one process. It has an evaluator of its own, which calculates
 // how well each node serves requests. The divider switches the players of a coalition on in that evaluator, and
 // switches them all off again before the next division.
 type divider struct {
 	table     *causeTable
 	ev        *evaluator
-	through   map[int32]model.Prob         // by node: the chance that a lossy call succeeds
-	healthy   []float64                    // by target: the share that fails only because calls fail at random
-	divisions map[uint64]*division         // by a hash of the state
-	sampled   map[uint64]*division         // likewise, those that come from random orders and last for one run
-	seed      uint64                       // of the present run
-	drew      bool                         // random orders were drawn since this was last set to false
-	reliances map[[2]int32]*model.Reliance // by target and module: how the target depends on the module's components
-	blamed    map[blameKey][]portion       // the results of portionsOf for sets of interacting components
+	through   map[int32]model.Prob            // by node: the chance that a lossy call succeeds
+	healthy   []float64                       // by target: the share that fails only because calls fail at random
+	divisions map[uint64]*division            // by a hash of the state
+	sampled   map[uint64]*division            // likewise, those that come from random orders and last for one run
+	seed      uint64                          // of the present run
+	drew      bool                            // random orders were drawn since this was last set to false
+	reliances map[relianceKey]*model.Reliance // how a target depends on the components of a module
+	blamed    map[blameKey][]portion          // the results of portionsOf for sets of interacting components
 }
+
+// A relianceKey identifies a target and a module.
+type relianceKey struct{ target, module int32 }
+
+// callsOnlyKey is the key in divider.divisions of all states in which requests fail only through random call failures.
+const callsOnlyKey uint64 = 0
 
 // A blameKey identifies a target and the state of a module.
 type blameKey struct {
@@ -81,7 +106,7 @@ func newCauseLog(p *program) *causeLog {
 		healthy:   make([]float64, len(p.sys.Targets)),
 		divisions: map[uint64]*division{},
 		sampled:   map[uint64]*division{},
-		reliances: map[[2]int32]*model.Reliance{},
+		reliances: map[relianceKey]*model.Reliance{},
 		blamed:    map[blameKey][]portion{},
 	}
 	// All lossy calls are still switched on here. They are switched off below.
@@ -90,7 +115,7 @@ func newCauseLog(p *program) *causeLog {
 	}
 	for _, call := range d.table.lossy {
 		d.through[call] = own.nodes[call].through
-		d.setCall(call, false)
+		d.setCall(call, outOfCoalition)
 	}
 	return &causeLog{divider: d}
 }
@@ -118,9 +143,8 @@ func (x *process) divisionOf(row int32) *division {
 	targets := x.answers.rows[row].targets
 	for i := range targets {
 		a := &targets[i]
-		// transitLoss counts requests that fail only through lost calls, and unserved counts the other failed
-		// requests. needs is nil for a target whose causes are not wanted.
-		if lost := a.rates[unserved] + a.rates[transitLoss]; lost > 0 && d.table.needs[a.target] != nil {
+		// needs is nil for a target whose causes are not wanted.
+		if lost := a.failingWithLostCalls(); lost > 0 && d.table.needs[a.target] != nil {
 			failing = true
 			asWhenHealthy := a.rates[unserved] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
 			callsOnly = callsOnly && asWhenHealthy
@@ -129,10 +153,10 @@ func (x *process) divisionOf(row int32) *division {
 	if !failing {
 		return nil
 	}
-	// Where calls fail at random, some requests fail in every state. Most states add nothing to that, and share the
-	// division with key 0.
+	// Where calls fail at random, some requests fail in every state. Most states add nothing to that, and share one
+	// division.
 	shared := callsOnly && !x.timeDependent && len(d.table.targets) == 1
-	key := uint64(0)
+	key := callsOnlyKey
 	if !shared {
 		key = x.detailedKey()
 	}
@@ -160,17 +184,17 @@ func (x *process) detailedKey() uint64 {
 	for i := range x.p.buffers {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
-	// x.away lists the modules that are recovering or have a changed failure rate.
+	// A perturbed module is recovering or has a changed failure rate.
 	for i := range x.away {
 		module := x.away[i].module
 		key += hashJoint(module, x.details[x.modules[module].state].joint)
 	}
-	for _, module := range x.timed { // without a failure rate or a recovery rate, these are never listed as away
-		if m := &x.modules[module]; m.awayIndex < 0 && m.state != m.initial {
+	for _, module := range x.timed { // without a failure rate or a recovery rate, these are never perturbed
+		if m := &x.modules[module]; m.awayIndex == notPerturbed && m.state != m.initial {
 			key += hashJoint(module, x.details[m.state].joint)
 		}
 	}
-	return key | 1 // never 0, which is the key of the shared division in divisionOf
+	return key | 1 // never callsOnlyKey
 }
 
 // hashJoint returns a hash of a module and its state that is the same in every process.
@@ -198,7 +222,7 @@ func (d *divider) divide(x *process, callsOnly bool) []charge {
 		present = x.failures()
 	}
 	for _, call := range d.table.lossy {
-		present = append(present, player{module: model.None, static: model.None, call: call})
+		present = append(present, callPlayer(call))
 	}
 	var charges []charge
 	for _, t := range d.table.targets {
@@ -213,18 +237,18 @@ func (x *process) failures() []player {
 	var all []player
 	for i := range x.modules {
 		if m := &x.modules[i]; m.state != m.initial {
-			all = append(all, player{module: int32(i), static: model.None, call: model.None})
+			all = append(all, modulePlayer(int32(i)))
 		}
 	}
 	for i := range x.p.buffers {
 		// Each evaluator has its own buffer for a recovery tail. Count only that of the first.
-		if b := &x.p.buffers[i]; b.evaluator == 0 && x.inTail(b) {
-			all = append(all, player{module: b.module, static: model.None, call: model.None})
+		if b := &x.p.buffers[i]; b.evaluator == mainEvaluator && x.inTail(b) {
+			all = append(all, modulePlayer(b.module))
 		}
 	}
 	for _, part := range x.p.statics {
-		if x.answers.evs[0].own[part] != model.Up {
-			all = append(all, player{module: model.None, static: int32(part), call: model.None})
+		if x.staticCondition(part) != model.Up {
+			all = append(all, staticPlayer(int32(part)))
 		}
 	}
 	return all
@@ -254,7 +278,7 @@ func (d *divider) divideFor(x *process, t int32, present []player) []charge {
 		}
 	}
 	for _, p := range background {
-		d.set(x, p, true)
+		d.set(x, p, inCoalition)
 	}
 	charges := d.chargeDemand(x.p.sys, t)
 	worth := func() float64 { return d.failing(t) }
@@ -267,19 +291,25 @@ func (d *divider) divideFor(x *process, t int32, present []player) []charge {
 		d.drew = true
 	}
 	for _, p := range background {
-		d.set(x, p, false)
+		d.set(x, p, outOfCoalition)
 	}
 	for i, value := range values {
-		if value == 0 {
-			continue
+		if value != 0 {
+			charges = addPortions(charges, t, portions[i], value)
 		}
-		for _, part := range portions[i] {
-			to := account{target: t, cause: part.cause}
-			if len(portions[i]) > maxMergedPortions {
-				charges = append(charges, charge{account: to, amount: value * part.share})
-			} else {
-				charges = addCharge(charges, to, value*part.share)
-			}
+	}
+	return charges
+}
+
+// addPortions divides value, a player's Shapley value for target t, among the causes in portions. It adds the results
+// to charges, and returns that list.
+func addPortions(charges []charge, t int32, portions []portion, value float64) []charge {
+	for _, part := range portions {
+		to := account{target: t, cause: part.cause}
+		if len(portions) > maxMergedPortions {
+			charges = append(charges, charge{account: to, amount: value * part.share})
+		} else {
+			charges = addCharge(charges, to, value*part.share)
 		}
 	}
 	return charges
@@ -303,46 +333,69 @@ func (x *process) seedOf(players []player) uint64 {
 func (d *divider) portionsOf(x *process, t int32, p player) []portion {
 	// needs marks the parts and nodes that the target depends on.
 	sys, needs := x.p.sys, d.table.needs[t]
-	only := func(needed bool, c model.Culprit) []portion {
-		if !needed {
-			return nil
-		}
-		return []portion{{cause: d.table.number(c.Event, c.Owner), share: 1}}
-	}
 	if part := int(p.static); part != model.None {
-		return only(needs.Parts[part], model.Culprit{Event: sys.PartEvent(part), Owner: sys.Parts[part].Owner})
-	}
-	var portions []portion
-	if p.call != model.None {
-		// A try of a call can be lost for several reasons, each of which gets its share.
-		for _, loss := range sys.TryLosses(int(p.call)) {
-			if needs.Nodes[p.call] {
-				cause := d.table.number(loss.Event, sys.OwnerOfLoss(loss.Event, sys.Targets[t]))
-				portions = append(portions, portion{cause: cause, share: loss.Share})
-			}
-		}
-		return portions
-	}
-	if b := x.p.bufferOf(p.module); b != nil {
-		return only(needs.Nodes[b.node], model.Culprit{Event: sys.RecoveryEvent(int(b.node)), Owner: model.None})
-	}
-	module := &x.p.modules[p.module]
-	state := x.details[x.modules[p.module].state].joint
-	if module.deploys != model.None {
-		deploys := &sys.Deploys[module.deploys]
-		return only(needs.Nodes[deploys.Service], model.Culprit{Event: sys.DeploysEvent(deploys), Owner: deploys.Service})
-	}
-	if c := x.p.rules[module.rule].counted; c != nil {
-		if !needs.Nodes[c.node] {
+		if !needs.Parts[part] {
 			return nil
 		}
-		return d.countedPortions(sys, c, state)
+		return d.soleCause(sys.PartEvent(part), sys.Parts[part].Owner)
 	}
-	set := x.p.rules[module.rule].set
-	if part := int(module.part); part != model.None { // set may name an identical part instead of this one
-		return only(needs.Parts[part], sys.CulpritOf(part, int(state[0])))
+	if p.call != model.None {
+		if !needs.Nodes[p.call] {
+			return nil
+		}
+		return d.callPortions(sys, t, p.call)
 	}
-	return d.setPortions(t, p.module, set, state)
+	if b := x.p.bufferOf(p.module); b != nil { // a recovery tail
+		if !needs.Nodes[b.node] {
+			return nil
+		}
+		return d.soleCause(sys.RecoveryEvent(int(b.node)), model.None)
+	}
+	return d.modulePortions(x, t, p.module)
+}
+
+// modulePortions is portionsOf for a module of bad deploys or components.
+func (d *divider) modulePortions(x *process, t, module int32) []portion {
+	sys, needs := x.p.sys, d.table.needs[t]
+	m := &x.p.modules[module]
+	r := x.p.rules[m.rule]
+	state := x.details[x.modules[module].state].joint
+	switch {
+	case m.deploys != model.None:
+		deploys := &sys.Deploys[m.deploys]
+		if !needs.Nodes[deploys.Service] {
+			return nil
+		}
+		return d.soleCause(sys.DeploysEvent(deploys), deploys.Service)
+	case r.counted != nil:
+		if !needs.Nodes[r.counted.node] {
+			return nil
+		}
+		return d.countedPortions(sys, r.counted, state)
+	case m.part != model.None: // r.set may name an identical part instead of this one
+		if !needs.Parts[m.part] {
+			return nil
+		}
+		culprit := sys.CulpritOf(int(m.part), int(state[0]))
+		return d.soleCause(culprit.Event, culprit.Owner)
+	}
+	return d.setPortions(t, module, r.set, state)
+}
+
+// soleCause returns the portions of a player whose whole value goes to the cause that event and owner identify.
+func (d *divider) soleCause(event model.Event, owner int) []portion {
+	return []portion{{cause: d.table.number(event, owner), share: 1}}
+}
+
+// callPortions returns the causes that share the value of a call for target t. A try of the call can be lost for
+// several reasons, each of which gets its share.
+func (d *divider) callPortions(sys *model.System, t, call int32) []portion {
+	var portions []portion
+	for _, loss := range sys.TryLosses(int(call)) {
+		cause := d.table.number(loss.Event, sys.OwnerOfLoss(loss.Event, sys.Targets[t]))
+		portions = append(portions, portion{cause: cause, share: loss.Share})
+	}
+	return portions
 }
 
 // setPortions returns the causes that share the value of a module of interacting components for target t, or nil if it
@@ -353,7 +406,7 @@ func (d *divider) setPortions(t, module int32, set *model.Coupled, state model.J
 	if known {
 		return portions
 	}
-	key := [2]int32{t, module}
+	key := relianceKey{target: t, module: module}
 	if d.reliances[key] == nil {
 		d.reliances[key] = d.table.needs[t].RelianceOn(set)
 	}
@@ -374,7 +427,7 @@ func (d *divider) countedPortions(sys *model.System, c *countedStandby, state mo
 		return nil
 	}
 	if c.failsOver(state) {
-		return []portion{{cause: d.table.number(sys.FailoverEvent(c.node), model.None), share: 1}}
+		return d.soleCause(sys.FailoverEvent(c.node), model.None)
 	}
 	var portions []portion
 	for _, part := range c.members {
@@ -415,15 +468,14 @@ func (d *divider) set(x *process, p player, on bool) {
 	}
 	switch {
 	case module.deploys != model.None:
-		// addLive takes the change in the number of live bad deploys.
-		d.ev.addLive(int(module.deploys), r.live(state)-d.ev.live[module.deploys])
+		d.ev.setLiveDeploys(int(module.deploys), r.live(state))
 	case r.counted != nil:
 		d.ev.setGroup(r.counted.node, r.counted.outcome(state))
 	case module.part != model.None:
-		d.ev.setPart(int(module.part), r.set.Own(state, 0))
+		d.ev.setPart(int(module.part), r.soleCondition(state))
 	default:
 		for i, part := range r.set.Parts {
-			if r.shared == nil || !r.shared[i] { // a shared failure domain is a player of its own
+			if !r.isSharedDomain(i) { // a shared failure domain is a player of its own
 				d.ev.setPart(part, r.set.Own(state, i))
 			}
 		}
@@ -438,7 +490,6 @@ func (d *divider) setCall(call int32, lossy bool) {
 	if lossy {
 		node.through = d.through[call]
 	}
-	// Schedule the node for evaluation.
 	d.ev.mark(node.component)
 }
 
@@ -487,7 +538,8 @@ func exactShapley(n int, toggle func(player int, on bool), worth func() float64)
 	worths := make([]float64, 1<<n)
 	worths[0] = worth()
 	coalition := 0
-	for step := 1; step < len(worths); step++ { // in Gray code, which changes one player at a time
+	// Visit the coalitions in Gray code, which changes one player at a time: the one of the step's lowest set bit.
+	for step := 1; step < len(worths); step++ {
 		i := bits.TrailingZeros(uint(step))
 		coalition ^= 1 << i
 		toggle(i, coalition&(1<<i) != 0)
@@ -495,37 +547,46 @@ func exactShapley(n int, toggle func(player int, on bool), worth func() float64)
 	}
 	// The Gray code ends with only the last player in the coalition.
 	if n > 0 {
-		toggle(n-1, false)
+		toggle(n-1, outOfCoalition)
 	}
-	// chances[k] is the probability that exactly k given players precede another player: k!(n-k-1)!/n!.
-	chances := make([]float64, n)
-	for k := range chances {
-		chances[k] = 1 / float64(n)
-		if k > 0 {
-			chances[k] = chances[k-1] * float64(k) / float64(n-k)
-		}
-	}
+	// A player's value is its gain on joining a coalition, averaged over all orders in which the players can join.
+	chances := coalitionChances(n)
 	values := make([]float64, n)
 	for coalition := range worths {
+		size := bits.OnesCount(uint(coalition))
 		for i := range values {
-			if coalition&(1<<i) == 0 {
-				gain := difference(worths[coalition|1<<i], worths[coalition])
-				values[i] += chances[bits.OnesCount(uint(coalition))] * gain
+			if joined := coalition | 1<<i; joined != coalition {
+				values[i] += chances[size] * difference(worths[joined], worths[coalition])
 			}
 		}
 	}
 	return values
 }
 
+// coalitionChances returns, for each k below n, the probability that exactly k given players precede another player in
+// a random order of n players. That is k!(n-k-1)!/n!.
+func coalitionChances(n int) []float64 {
+	chances := make([]float64, n)
+	for k := range chances {
+		if k == 0 {
+			chances[k] = 1 / float64(n)
+		} else {
+			chances[k] = chances[k-1] * float64(k) / float64(n-k)
+		}
+	}
+	return chances
+}
+
 // sampledShapley estimates what exactShapley returns from a few random orders of the players. The estimate is
 // unbiased, and the values add up to the worth of all players exactly.
 func sampledShapley(n int, toggle func(player int, on bool), worth func() float64, seed uint64) []float64 {
 	var random stream
-	random.start(seed, 0, 0)
+	random.start(seed, 0, 0) // the seed alone selects the orders
 	values := make([]float64, n)
 	for range sampledOrders {
 		order := random.rng.Perm(n)
-		for _, on := range [...]bool{true, false} { // leaving in this order equals joining in the reverse order
+		// All players join in this order, and then leave in it. That leaving equals joining in the reverse order.
+		for _, on := range [...]bool{inCoalition, outOfCoalition} {
 			before := worth()
 			for _, i := range order {
 				toggle(i, on)

@@ -147,7 +147,7 @@ func Simulate(ctx context.Context, sys *model.System, opts Options) (*Report, er
 	if err := s.work(ctx); err != nil {
 		return nil, err
 	}
-	s.save(true) // even if no save is due
+	s.save()
 	r := s.conclude(chosen)
 	r.Partial = ctx.Err() != nil
 	return r, nil
@@ -188,25 +188,31 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 	for _, cluster := range clusters(unannounced, chosen) {
 		all = append(all, extract(unannounced, cluster))
 	}
-	if s.wants(model.Measure.OfData) {
+	if s.wantsAny(model.Measure.OfData) {
 		all = append(all, s.dataSubsystems(chosen)...)
 	}
 	// Planned is the downtime that announced maintenance causes, so it needs at least one such maintenance.
-	if s.wants(nil, model.Planned) && len(unannounced.Maintenances) < len(s.system.Maintenances) {
+	hasAnnounced := len(unannounced.Maintenances) < len(s.system.Maintenances)
+	if s.wants(model.Planned) && hasAnnounced {
 		all = append(all, s.plannedSubsystems(chosen)...)
 	}
 	return all
 }
 
-// wants reports whether the options ask for a measure that satisfies kind, or that is based on a measure in list.
-// kind may be nil. The result is always true if Options.Measures is nil, which asks for all measures.
-func (s *simulation) wants(kind func(model.Measure) bool, list ...model.Measure) bool {
-	return s.Measures == nil || slices.ContainsFunc(s.Measures, func(m model.Measure) bool {
-		if kind != nil && kind(m) {
-			return true
-		}
-		return slices.Contains(list, m.Basis())
-	})
+// wantsAny reports whether the options ask for a measure that satisfies matches. The result is always true if
+// Options.Measures is nil, which asks for all measures.
+func (s *simulation) wantsAny(matches func(model.Measure) bool) bool {
+	return s.Measures == nil || slices.ContainsFunc(s.Measures, matches)
+}
+
+// wants reports whether the options ask for a measure that is based on one of measures.
+func (s *simulation) wants(measures ...model.Measure) bool {
+	return s.wantsAny(func(m model.Measure) bool { return slices.Contains(measures, m.Basis()) })
+}
+
+// wantsMissions reports whether the options ask for a measure over a given time, such as reliability or data loss.
+func (s *simulation) wantsMissions() bool {
+	return s.wantsAny(model.Measure.TakesTime) || s.wants(model.Durability, model.DataLoss)
 }
 
 // asks reports whether some requirement to be decided is about target and has a measure that satisfies kind. It returns
@@ -231,7 +237,7 @@ func check(sys *model.System, o *Options) ([]int, error) {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	switch {
+	switch { // the negated comparisons also reject NaN
 	case !(o.Confidence > 0 && o.Confidence < 1):
 		return nil, fmt.Errorf("the confidence must be between 0 and 1, got %g", o.Confidence)
 	case !(o.Until >= 0) || o.Runs < 0 || o.Time < 0 || o.Events < 0:
@@ -311,43 +317,8 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		piece.subsystems = len(pieces)
 		piece.followsMembers = followedMembers(s.Resume)
 		piece.effort = min(firstEffort, s.budget()/3) / float64(len(pieces)) // at most a third of the budget in all
-		p, err := compile(ctx, piece)
-		if err != nil {
+		if err := s.planSubsystem(ctx, piece); err != nil {
 			return err
-		}
-		if err := p.planFailovers(ctx, s.warmedSets(p), s.Horizon); err != nil {
-			return err
-		}
-		if !s.needsOnlyBranches(p) {
-			p.tryOtherMembers(ctx, s.Horizon)
-		}
-		// The studies of p share one process per worker. The first worker reuses the process that did the planning.
-		processes := make([]*process, s.Workers)
-		processes[0] = p.planner
-		if s.questions != nil {
-			if err := s.planQuestions(p, processes); err != nil {
-				return err
-			}
-			continue
-		}
-		// This subsystem only measures the downtime of announced maintenance, which needs just plain runs (longRun).
-		if piece.planned {
-			s.addStudy(longRun, p, processes)
-			continue
-		}
-		steadyState, err := s.planSteadyState(p, processes)
-		if err != nil {
-			return err
-		}
-		// p.data marks the subsystem for the data of a store. Its missions always last for a year.
-		changesOverTime := p.data || slices.ContainsFunc(p.scopes, scope.changes)
-		if changesOverTime && s.wants(model.Measure.TakesTime, model.Durability, model.DataLoss) {
-			missions := s.addStudy(mission, p, processes)
-			missions.steadyState = steadyState
-			missions.end = s.At
-			if p.data {
-				missions.end = model.Year
-			}
 		}
 	}
 	s.planFreshBranches()
@@ -358,12 +329,53 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 	return nil
 }
 
+// planSubsystem compiles piece and adds its studies to s, apart from the optional ones. Its errors are those of plan.
+func (s *simulation) planSubsystem(ctx context.Context, piece *subsystem) error {
+	p, err := compile(ctx, piece)
+	if err != nil {
+		return err
+	}
+	if err := p.planFailovers(ctx, s.warmedSets(p), s.Horizon); err != nil {
+		return err
+	}
+	if !s.needsOnlyBranches(p) {
+		p.tryOtherMembers(ctx, s.Horizon)
+	}
+	// The studies of p share one process per worker. The first worker reuses the process that did the planning.
+	processes := make([]*process, s.Workers)
+	processes[0] = p.planner
+	if s.questions != nil {
+		return s.planQuestions(p, processes)
+	}
+	if piece.planned { // the downtime of announced maintenance needs just plain runs
+		s.addStudy(longRun, p, processes)
+		return nil
+	}
+	steadyState, err := s.planSteadyState(p, processes)
+	if err != nil {
+		return err
+	}
+	changesOverTime := p.data || slices.ContainsFunc(p.scopes, scope.changes)
+	if changesOverTime && s.wantsMissions() {
+		missions := s.addStudy(mission, p, processes)
+		missions.steadyState = steadyState
+		missions.end = s.At
+		if p.data { // data loss is always reported for a year
+			missions.end = model.Year
+		}
+	}
+	return nil
+}
+
 // needsOnlyBranches reports whether it is certain that branches of the steady state will be the only study of p.
 func (s *simulation) needsOnlyBranches(p *program) bool {
-	if k, err := s.method(p); err != nil || k != branched || s.questions != nil || s.Windows != nil {
+	if k, err := s.method(p); err != nil || k != branched {
 		return false
 	}
-	return !s.wants(model.Measure.TakesTime, model.MTTF, model.MTTDL, model.Durability, model.DataLoss)
+	if s.questions != nil || s.Windows != nil {
+		return false
+	}
+	return !s.wantsMissions() && !s.wants(model.MTTF, model.MTTDL)
 }
 
 // planDistributions adds the studies that only the distributions of downtime, outage length and time to failure need.
@@ -372,7 +384,7 @@ func (s *simulation) needsOnlyBranches(p *program) bool {
 func (s *simulation) planDistributions() {
 	for _, first := range slices.Clone(s.studies) {
 		p := first.program
-		if !first.kind.isSteadyState() || p.data || p.unplanned != nil {
+		if !first.kind.isSteadyState() || p.data || p.measuresPlannedDowntime() {
 			continue
 		}
 		// Regenerative branches all begin in the same state, so they give the mean time to failure without a study of
@@ -402,8 +414,7 @@ func (s *simulation) windowLimits(target int, length float64) []limit {
 	}
 	for i := range s.system.Requirements {
 		r := &s.system.Requirements[i]
-		// Only a requirement on windows, such as `in 30d with 95%`, has a confidence.
-		if r.Target == target && r.Measure == model.Downtime && r.Confidence.P > 0 && r.Window == length {
+		if r.Target == target && r.Measure == model.Downtime && isAboutWindows(r) && r.Window == length {
 			limits = append(limits, limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
 		}
 	}
@@ -414,25 +425,26 @@ func (s *simulation) windowLimits(target int, length float64) []limit {
 // missions may be too reliable to show a failure. A study of missions gets one if its steady state uses branches and
 // needsFreshBranches holds. planFreshBranches does nothing unless reliability, durability or data loss is wanted.
 func (s *simulation) planFreshBranches() {
-	if !s.wants(nil, model.Reliability, model.Durability, model.DataLoss) {
+	if !s.wants(model.Reliability, model.Durability, model.DataLoss) {
 		return
 	}
 	for _, missions := range slices.Clone(s.studies) {
 		p := missions.program
-		if missions.steadyState == nil || missions.steadyState.kind != branched || !p.needsFreshBranches(missions.end) {
+		steady := missions.steadyState // nil unless this is a study of missions
+		if steady == nil || steady.kind != branched || !p.needsFreshBranches(missions.end) {
 			continue
 		}
 		missions.fresh = s.addStudy(freshBranches, p, missions.processes)
-		missions.fresh.steadyState = missions.steadyState
+		missions.fresh.steadyState = steady
 		missions.fresh.end = missions.end
 	}
 }
 
 // windowed reports whether windows are simulated. They are if the options ask for them, or for a requirement such as
-// `in 30d with 95%`. Only such a requirement has a confidence.
+// `in 30d with 95%`.
 func (s *simulation) windowed() bool {
 	return s.Windows != nil || slices.ContainsFunc(s.questions, func(q *question) bool {
-		return q.verdict.Requirement.Confidence.P > 0
+		return isAboutWindows(q.verdict.Requirement)
 	})
 }
 
@@ -444,7 +456,9 @@ func (s *simulation) windowed() bool {
 func (s *simulation) warmedSets(p *program) []int {
 	k, err := s.method(p)
 	switch {
-	case err != nil || k == longRun && p.data: // without branches, data is simulated only from a new system
+	case err != nil:
+		return nil
+	case k == longRun && p.data: // without branches, data is simulated only from a new system
 		return nil
 	case k == branched && (!s.windowed() || p.data): // only branches need the steady state
 		return p.branching.sets
@@ -468,7 +482,7 @@ func (s *simulation) planSteadyState(p *program, processes []*process) (first *s
 	s.planCauses(first)
 	// If every branch begins in the same state, the branches also give the mean time to failure.
 	first.regenerative = kind == branched && p.regenerative()
-	if !first.regenerative && p.hasLifetime() && s.wants(nil, model.MTTF, model.MTTDL) {
+	if !first.regenerative && p.hasLifetime() && s.wants(model.MTTF, model.MTTDL) {
 		first.lives = s.addStudy(lifetime, p, processes)
 		first.lives.fallback = kind == branched
 	}
@@ -493,10 +507,10 @@ func (s *simulation) addStudy(k kind, p *program, processes []*process) *study {
 		wanted := s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures)
 		study.countsOutages = append(study.countsOutages, wanted)
 	}
-	// Records hold the individual observations that distributions need.
 	if k == lifetime && s.Windows != nil && !p.data {
-		study.records = make([]record, n)
-	} else if k == longRun {
+		study.records = make([]record, n) // for the individual observations that distributions need
+	}
+	if k == longRun {
 		study.end = p.horizon(s.Horizon)
 		study.anyLength = s.Horizon == 0
 	}
@@ -548,7 +562,7 @@ func (s *simulation) work(ctx context.Context) error {
 		next.runEvents = s.runEvents(next)
 		next.runStage(ctx, next.stage.batches, s.Seed, func() {
 			s.reportProgress()
-			s.save(false)
+			s.saveIfDue()
 		})
 		if err := next.workerError(); err != nil {
 			return err
@@ -558,21 +572,25 @@ func (s *simulation) work(ctx context.Context) error {
 			s.judge(next)
 			continue
 		}
-		if next.inStage() { // ctx is done
-			// judge updates the verdicts of the requirements. It returns true if none of them needs more runs.
+		if next.inStage() { // ctx has ended in the middle of the stage
 			s.judge(next)
 			return nil
 		}
-		if next.kind == lifetime && next.runs == trialLives {
-			// The first lives are a trial of whether lives are short enough to simulate.
-			// abandon gives up the targets that live too long to be simulated.
-			someLeft := next.abandon()
-			next.done = s.judge(next) || !someLeft || s.hasEnoughRuns(next)
-		} else {
-			next.done = s.judge(next) || s.hasEnoughRuns(next)
-		}
+		s.endStage(next)
 	}
 	return nil
+}
+
+// endStage examines the results of study after a complete stage. It updates the verdicts of the requirements, and marks
+// the study as done if it needs no more runs.
+func (s *simulation) endStage(study *study) {
+	someTargetLeft := true
+	if study.kind == lifetime && study.runs == trialLives {
+		// The first lives are a trial of whether lives are short enough to simulate.
+		someTargetLeft = study.abandon()
+	}
+	allDecided := s.judge(study)
+	study.done = allDecided || !someTargetLeft || s.hasEnoughRuns(study)
 }
 
 // hasEnoughRuns reports whether study has reached the limit on runs, or the precision goal if there is one.
@@ -588,7 +606,7 @@ func (s *simulation) hasEnoughRuns(study *study) bool {
 // The result is never below minRunEvents, unless it is 0.
 func (s *simulation) runEvents(study *study) int64 {
 	events := s.budget() / float64(len(s.studies)) / study.program.cost
-	if events > math.MaxInt64/2 {
+	if events > math.MaxInt64/2 { // the budget is practically unlimited
 		return 0
 	}
 	return max(minRunEvents, int64(events))
@@ -636,23 +654,17 @@ func (s *simulation) effort() float64 {
 // stages quadruple the total until it reaches firstStage, and then increase it by the fraction stageGrowth. No stage
 // goes beyond s.Runs. If there is neither a precision goal nor a requirement, the second stage has all remaining runs.
 func (s *simulation) stageOf(next *study) int {
-	// Grow fourfold up to firstStage runs, and then by stageGrowth.
-	n := max(min(firstStage-next.runs, 3*next.runs), int(stageGrowth*float64(next.runs)))
-	open := 0.0 // the total weight of the unfinished studies
-	for _, study := range s.studies {
-		if !study.done {
-			open += 1 / study.effortDivisor()
-		}
-	}
-	// share is the part of the remaining budget that this study may spend.
-	share := (s.budget() - s.effort()) / open / next.effortDivisor()
+	share := s.budgetShare(next)
+	var n int
 	switch {
 	case next.runs > 0:
+		toQuadruple := min(3*next.runs, firstStage-next.runs)
+		wanted := max(toQuadruple, int(stageGrowth*float64(next.runs)))
 		affordable := math.Ceil(share / next.effort() * float64(next.runs)) // at the mean cost of the runs so far
-		n = max(1, int(min(float64(n), affordable)))
+		n = max(1, int(min(float64(wanted), affordable)))
 	case next.kind == lifetime:
 		n = trialLives
-		// Shorten the lives so that all trial lives fit into share. cost is the effort of one event.
+		// Shorten the lives so that all trial lives fit into share.
 		eventsPerLife := share / trialLives / next.program.cost
 		next.lifeEvents = max(minLifeEvents, int64(min(float64(next.lifeEvents), eventsPerLife)))
 	default:
@@ -671,6 +683,18 @@ func (s *simulation) stageOf(next *study) int {
 	return min(n, remaining)
 }
 
+// budgetShare returns the effort that study may still spend. The remaining budget is divided among the unfinished
+// studies, each with the weight 1/effortDivisor.
+func (s *simulation) budgetShare(study *study) float64 {
+	totalWeight := 0.0
+	for _, other := range s.studies {
+		if !other.done {
+			totalWeight += 1 / other.effortDivisor()
+		}
+	}
+	return (s.budget() - s.effort()) / totalWeight / study.effortDivisor()
+}
+
 // reportProgress calls s.Progress with the current progress, unless that is nil or was called within the last 100 ms.
 func (s *simulation) reportProgress() {
 	if s.Progress == nil || time.Since(s.lastProgress) < 100*time.Millisecond {
@@ -678,40 +702,52 @@ func (s *simulation) reportProgress() {
 	}
 	s.lastProgress = time.Now()
 	p := Progress{Elapsed: time.Since(s.started), Before: s.before.Done}
-	need := 0.0 // the remaining effort; intervals narrow with the square root of the runs
-	if s.goal() == 0 {
-		need = math.Inf(1)
-	}
 	for _, study := range s.studies {
 		p.Runs += study.runs
 		p.Events += study.events
-		decides := study.decidesConvergence()
-		unfinished := s.goal() > 0 && !study.done
-		if !decides && !unfinished {
-			continue
-		}
-		// Recalculate the precision only if the study has new runs.
-		if study.shown.Runs != study.runs || study.runs == 0 {
-			study.shown.Runs = study.runs
-			study.shown.Precision = study.precision(s.Confidence)
-		}
-		if decides {
-			p.Precision = max(p.Precision, study.shown.Precision)
-		}
-		if ratio := study.shown.Precision / s.goal(); unfinished && ratio > 1 {
-			need += study.effort() * (ratio*ratio - 1)
+		if study.decidesConvergence() {
+			p.Precision = max(p.Precision, study.shownPrecision(s.Confidence))
 		}
 	}
 	p.Speed = float64(p.Events-s.before.Events) / p.Elapsed.Seconds()
 	if s.Runs > 0 {
 		p.Done = float64(p.Runs) / float64(s.Runs*len(s.studies))
 	}
-	need = min(need, s.budget()-s.effort())
 	// Extrapolate from the time that the effort since the start, or since resuming, has taken.
-	if left := float64(p.Elapsed) * need / (s.effort() - s.spent); left < math.MaxInt64 { // false for +Inf and NaN
-		p.Left = time.Duration(left)
+	effortLeft := min(s.effortToGoal(), s.budget()-s.effort())
+	timeLeft := float64(p.Elapsed) * effortLeft / (s.effort() - s.spent)
+	if timeLeft < math.MaxInt64 { // false for +Inf and NaN
+		p.Left = time.Duration(timeLeft)
 	}
 	s.Progress(p)
+}
+
+// effortToGoal estimates the further effort that the unfinished studies need to reach the precision goal. It returns
+// +Inf if there is no goal.
+func (s *simulation) effortToGoal() float64 {
+	if s.goal() == 0 {
+		return math.Inf(1)
+	}
+	total := 0.0
+	for _, study := range s.studies {
+		if study.done {
+			continue
+		}
+		// Intervals narrow with the square root of the runs, so the study needs ratio² times its effort so far.
+		if ratio := study.shownPrecision(s.Confidence) / s.goal(); ratio > 1 {
+			total += study.effort() * (ratio*ratio - 1)
+		}
+	}
+	return total
+}
+
+// shownPrecision returns the precision of s for a progress report. It recalculates that only if s has new runs.
+func (s *study) shownPrecision(confidence float64) float64 {
+	if s.shown.Runs != s.runs || s.runs == 0 {
+		s.shown.Runs = s.runs
+		s.shown.Precision = s.precision(confidence)
+	}
+	return s.shown.Precision
 }
 
 // conclude builds the report on the chosen targets from the sums of all studies. The report counts as converged if

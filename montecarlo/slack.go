@@ -52,7 +52,7 @@ func (r *rule) slackTaken(s model.Joint) int32 {
 		}
 		return 0
 	}
-	switch r.set.Own(s, 0) {
+	switch r.soleCondition(s) {
 	case model.Up:
 		return 0
 	case model.Down:
@@ -112,7 +112,7 @@ func (p *program) hasSlack(node *model.Node) bool {
 			return false
 		}
 	}
-	// setsOnly reports whether all fields of node are zero, apart from those named here.
+	// Any further option may make the group fail although K members are up.
 	return setsOnly(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
 }
 

@@ -29,7 +29,7 @@ func TestSlack(t *testing.T) {
 			t.Fatal(err)
 		}
 		x := newProcess(p)
-		x.beginRun(true)
+		x.beginRun(fromSteadyState)
 		skipped := 0
 		for range 5000 {
 			before := x.events

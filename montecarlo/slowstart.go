@@ -39,7 +39,7 @@ func (s *slowStart) compare(atStart, other []float64) {
 }
 
 // outageRates returns the outages per second of each target, summed over impacts. An impact is the harm that one
-// sequence of failures does to one statistic (figure) of a target.
+// sequence of failures does to one statistic of a target.
 func (p *program) outageRates(impacts []impact) []float64 {
 	rates := make([]float64, len(p.sys.Targets))
 	for _, found := range impacts {
@@ -49,6 +49,9 @@ func (p *program) outageRates(impacts []impact) []float64 {
 	}
 	return rates
 }
+
+// maxStartFactor returns the largest result of startFactor for target, which applies right at the start.
+func (p *program) maxStartFactor(target int) float64 { return p.startFactor(target, 0) }
 
 // startFactor returns the factor by which the mean outage rate of a target in the first time seconds may differ from
 // its rate in the steady state. It is the product of the target's ratios in p.slowStarts, or 1 if there are none. Each

@@ -38,8 +38,9 @@ func (s *study) inStage() bool { return s.stage.next < s.stage.batches }
 // beginStage makes a new stage with the given number of runs the current stage, and divides it into batches.
 func (s *study) beginStage(runs int) {
 	batchRuns := min(maxBatchRuns, max(1, int(maxBatchEvents/s.expectedEffort())))
-	// len(s.totals) is the number of targets. The last term is the number of batches of batchRuns runs, rounded up.
-	batches := max(usualBatches/len(s.totals), minBatches, (runs+batchRuns-1)/batchRuns)
+	numTargets := len(s.totals)
+	fewestBatches := (runs + batchRuns - 1) / batchRuns // runs/batchRuns, rounded up
+	batches := max(usualBatches/numTargets, minBatches, fewestBatches)
 	s.stage = stage{
 		first:   s.runs,
 		runs:    runs,
@@ -210,8 +211,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 func (s *study) collectRun(x *process, c *batch) {
 	if s.causes != nil {
 		c.causes.addRun(x.causes.charges, x.sums)
-		// Empty the log of causes for the next run.
-		x.causes.discard(0)
+		x.causes.discard(0) // empty the log of causes for the next run
 	}
 	for t := range x.sums {
 		if !s.abandoned[t] {
@@ -220,8 +220,8 @@ func (s *study) collectRun(x *process, c *batch) {
 		if s.kind == windows {
 			c.records[t].addWindows(x.log, t, s.limits[t])
 		} else if s.records != nil && x.lives[t].mortal {
-			// The statistic endless is 1 if the target can never fail in this run.
-			c.records[t].addLife(&x.lives[t], x.sums[t][endless] > 0)
+			canNeverFail := x.sums[t][endless] > 0
+			c.records[t].addLife(&x.lives[t], canNeverFail)
 		}
 	}
 }
@@ -248,6 +248,9 @@ type block struct {
 	sums         []moments // by target
 }
 
+// numBatches returns the number of batches in b.
+func (b *block) numBatches() int { return 1 << b.level }
+
 // spareMoments holds the memory of blocks that have been merged into others. With thousands of targets, allocating
 // memory for each batch would take a tenth of the time.
 var spareMoments = sync.Pool{New: func() any { return new([]moments) }}
@@ -260,7 +263,7 @@ func (p *batchSums) push(b block) {
 		last := &(*p)[n-1]
 		// A block is the right half of its parent if its index among the blocks of its level is odd.
 		isRightChild := (b.first>>b.level)&1 == 1
-		adjacent := last.first+(1<<last.level) == b.first
+		adjacent := last.first+last.numBatches() == b.first
 		isSibling := last.level == b.level && isRightChild && adjacent
 		if !isSibling {
 			break

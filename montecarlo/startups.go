@@ -46,9 +46,8 @@ func (p *program) favorStartNeeds(first []float64) {
 	behind := p.behindStarts()
 	byDowntime := make([]float64, len(first))
 	for i, o := range p.initiators {
-		// An initiator whose field law is set has a distribution that does not allow forcing the failure.
-		if o.law == nil && o.part != model.None && behind[o.part] {
-			byDowntime[i] = o.rate * o.stay // stay is the mean recovery time
+		if o.canBeForced() && o.part != model.None && behind[o.part] {
+			byDowntime[i] = o.rate * o.stay
 		}
 	}
 	total := sum(byDowntime)

@@ -20,7 +20,7 @@ type stateIndex struct {
 // An indexSlot is one slot of a stateIndex.
 type indexSlot struct {
 	hash  uint32
-	state int32 // the index of the state plus 1, or 0 if the slot is empty
+	state int32 // 0 if the slot is empty
 }
 
 // hashState returns a hash of all words of s.

@@ -28,6 +28,12 @@ type line struct {
 	effects   []effect
 }
 
+// Values of line.recovered. An episode consists of the lines of one subject, from its failure until it has recovered.
+const (
+	endsEpisode      = true
+	continuesEpisode = false
+)
+
 // An effect is a change in the share of a target's requests that fail.
 type effect struct {
 	model.Effect
@@ -111,7 +117,7 @@ func (t *narrator) worstRun(ctx context.Context) (int, error) {
 func (t *narrator) run(x *process, run int) (down float64) {
 	x.stream.start(t.Seed, storyStudy, uint64(run))
 	clear(x.sums)
-	x.beginRun(false) // with a new system
+	x.beginRun(fromNewSystem)
 	x.runFor(t.At)
 	x.finishRun()
 	for i := range x.sums {
@@ -135,11 +141,16 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	if x.stopped || x.err() != nil {
 		return nil, cmp.Or(x.err(), context.Cause(ctx))
 	}
+	return t.storyOf(x, run), nil
+}
 
+// storyOf returns the story of the run with the given number, which x has just simulated with an event log.
+func (t *narrator) storyOf(x *process, run int) *model.Story {
+	log := x.log
 	s := &model.Story{Run: run, Runs: t.Runs, Length: t.At}
-	// A static part has only a probability, and keeps the state that was drawn at the start. own holds that state.
+	// A static part has only a probability, and keeps the state that was drawn at the start.
 	for i := range t.program.parts {
-		if t.program.parts[i].static && x.answers.evs[0].own[i] == model.Down {
+		if t.program.parts[i].static && x.staticCondition(i) == model.Down {
 			h := model.Happening{What: "is down all the time", Incident: true}
 			h.Name, h.Kind = t.program.subjectName(int32(i))
 			s.Happenings = append(s.Happenings, h)
@@ -159,7 +170,7 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 		sum := &x.sums[i]
 		s.Sums = append(s.Sums, model.StorySum{Target: target, Outages: int(sum[outages]), Downtime: sum.downtime()})
 	}
-	return s, nil
+	return s
 }
 
 // narrate appends a line with the text what to log.lines, the timeline of a run. subject is the number of the part,
@@ -200,9 +211,9 @@ func (log *eventLog) failing() [][]interval {
 			// The tolerance keeps rounding from counting as additional failures.
 			threshold := usual[e.target] + model.UpTolerance
 			switch {
-			case e.before <= threshold && e.Failing > threshold:
+			case e.before <= threshold && e.Failing > threshold: // an interval begins
 				*times = append(*times, interval{begin: l.time, end: math.Inf(1)})
-			case e.before > threshold && e.Failing <= threshold:
+			case e.before > threshold && e.Failing <= threshold: // the latest interval ends
 				(*times)[len(*times)-1].end = l.time
 			}
 		}

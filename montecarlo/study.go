@@ -9,7 +9,7 @@ import (
 
 // A program is a model compiled for simulation, and a process is one worker's state for it. A target is a system or
 // service whose results are reported. Each run gives a vector of statistics for each target, indexed by constants such
-// as failures, span and downTime.
+// as downTime.
 //
 // A plain run simulates events in order, without any bias. A branch is a sequence of forced failures and the recoveries
 // from them (branches.go). It begins while the system is idle, with no recovery under way. A life is the time from the
@@ -29,8 +29,8 @@ const (
 	restarts                  // branches from each placement of the active members, for the mttf
 )
 
-// method returns the name under which reports list k: "excursions" for branched and "plain" for longRun. It returns ""
-// for the other kinds, which do not give the steady-state measures.
+// method returns the name under which reports list k: "excursions" for steadyBranches and "plain" for steadyPlain. It
+// returns "" for the other kinds, which do not give the steady-state measures.
 func (k kind) method() string {
 	switch k {
 	case branched:
@@ -41,7 +41,7 @@ func (k kind) method() string {
 	return ""
 }
 
-// isSteadyState reports whether k is branched or longRun, the kinds of study that give the steady-state measures.
+// isSteadyState reports whether k is one of the two kinds of study that give the steady-state measures.
 func (k kind) isSteadyState() bool { return k == branched || k == longRun }
 
 // auxiliary reports whether k is freshBranches or restarts, whose results are reported through another study.
@@ -58,7 +58,7 @@ type study struct {
 
 	// The shape of a run.
 	end           float64   // the length of a plain run or a mission, in seconds
-	anyLength     bool      // the simulator chose end, because Options.Horizon is not set
+	anyLength     bool      // the simulator chose duration, because Options.Horizon is not set
 	lifeEvents    int64     // events after which a life is censored
 	runEvents     int64     // events after which a run is too long, and ends the study; 0 means no limit
 	windowLength  float64   // seconds
@@ -107,7 +107,7 @@ func (s *study) abandon() bool {
 		}
 		found := &s.totals[t]
 		// nonzero counts the runs in which a statistic is not 0. A life has ended if the target has failed, or can
-		// never fail (endless).
+		// never fail.
 		ended := found.nonzero[failures] + found.nonzero[endless]
 		someUnfinished := ended < int(found.runs)
 		meanLife := found.mean[span]
@@ -144,17 +144,17 @@ func (s *study) run(x *process) {
 	case longRun:
 		// The run may combine several placements.
 		x.overPlacements(longRun, func() {
-			x.beginRun(true) // in the steady state
+			x.beginRun(fromSteadyState)
 			first := x.answers.causes.mark()
 			x.runFor(s.end)
 			x.finishRun()
-			// x.weight corrects for the biased draw of the parts that have only a probability. It also applies to the
-			// causes of downtime that were logged since the mark.
+			// Correct for the biased draw of the parts that have only a probability. That also applies to the causes
+			// of downtime that were logged since the mark.
 			weigh(x.sums, x.weight)
-			x.answers.causes.weigh(first, x.answers.causes.mark(), x.weight)
+			x.answers.causes.weighSince(first, x.weight)
 		})
 	case mission:
-		x.beginRun(false) // with a new system
+		x.beginRun(fromNewSystem)
 		x.runFor(s.missionEnd())
 		x.finishRun()
 	case freshBranches:
@@ -162,12 +162,13 @@ func (s *study) run(x *process) {
 	case restarts:
 		x.runRestarts()
 	case lifetime:
-		x.beginRun(false)
-		most := s.lifeEvents
-		if s.fallback && s.stage.first == 0 && s.stage.runs == trialLives { // the first stage
-			most = min(most, trialEvents) // few events are enough to see that lives are long
+		x.beginRun(fromNewSystem)
+		maxEvents := s.lifeEvents
+		isTrialStage := s.stage.first == 0 && s.stage.runs == trialLives
+		if s.fallback && isTrialStage {
+			maxEvents = min(maxEvents, trialEvents) // few events are enough to see that lives are long
 		}
-		x.untilFailure(most)
+		x.untilFailure(maxEvents)
 	case windows:
 		x.runWindows(s.windowLength, s.perRun)
 	}
@@ -200,7 +201,7 @@ func (s *study) effort() float64 {
 
 // sample returns the totals of target together with all that is needed to compute confidence intervals from them.
 // That includes three allowances for rare events that the runs may have missed:
-//   - spread widens the intervals of the steady state if failovers are too rare to simulate.
+//   - widening is a factor for the intervals of the steady state if failovers are too rare to simulate.
 //   - minHalfWidth keeps an interval from vanishing if all runs happen to be alike.
 //   - unobserved holds the harm of failures that plain runs and missions are too short to have met.
 func (s *study) sample(target int, confidence float64) sample {
@@ -209,7 +210,7 @@ func (s *study) sample(target int, confidence float64) sample {
 	if describesSteadyState && s.program.spread != nil && !s.unwidened {
 		found.spread = s.program.spread[target]
 	}
-	if (s.meanStays() || s.program.unplanned != nil) && s.runs > 0 {
+	if (s.meanStays() || s.program.measuresPlannedDowntime()) && s.runs > 0 {
 		// With mean holding times, or where only announced maintenance counts, the runs may all be alike.
 		// Something that none of n lives or events has shown may still have a probability of about 3/n.
 		trials := found.runs
@@ -281,10 +282,10 @@ func (s *study) effortDivisor() float64 {
 // converged. Missions, fresh branches and studies that only give distributions need not. A study of lives with a
 // fallback must do so only while it has not abandoned all targets that have a time to failure. All others must.
 func (s *study) decidesConvergence() bool {
-	// A study of lives with a fallback matters only while it still gives the mttf of some target.
 	if !s.fallback {
 		return s.kind != mission && s.kind != freshBranches && !s.distributionOnly
 	}
+	// A study of lives with a fallback matters only while it still gives the mttf of some target.
 	for t := range s.abandoned {
 		if s.program.scopes[t].hasMTTF && !s.abandoned[t] {
 			return true
@@ -335,6 +336,15 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 		return s.precisionOfWanted(t, confidence)
 	}
 	found := s.sample(t, confidence)
+	scope := s.program.scopes[t]
+	switch {
+	case s.kind == windows:
+		return s.records[t].windowsHalfWidth(confidence)
+	case s.kind == mission && scope.changes():
+		return found.missionHalfWidth(s.countsOutages[t])
+	case s.distributionOnly && scope.hasMTTF: // the distribution of the time to failure
+		return medianHalfWidth(int64(s.runs), confidence)
+	}
 	worst := 0.0
 	if s.kind.isSteadyState() && !s.program.data {
 		// The sample estimates the odds p/(1-p) of being down and of a failed request. Convert them to shares.
@@ -342,30 +352,38 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 		failed := found.failedOdds().mapIncreasing(shareOfOdds)
 		worst = max(found.precision(downTime, down), found.precision(unserved, failed))
 	}
-	switch {
-	case s.kind == windows:
-		r := &s.records[t]
-		worst = medianHalfWidth(r.downtimes.count, confidence)
-		for i := range r.met {
-			worst = max(worst, r.shareWithin(i, confidence).halfWidth())
-		}
-	case s.kind == mission && s.program.scopes[t].changes():
-		if s.countsOutages[t] {
-			number := found.countPerRun(outages)
-			// This half-width is absolute below one outage, and relative above.
-			worst = number.halfWidth() / max(1, number.value)
-		}
-		return max(worst, found.probability(failures).halfWidth(), found.failedAtEnd().halfWidth())
-	case !s.program.scopes[t].hasMTTF:
+	if !scope.hasMTTF {
 		return worst
-	case s.distributionOnly:
-		return medianHalfWidth(int64(s.runs), confidence)
+	}
+	switch {
 	case s.kind == branched && s.estimatesMTTF(t):
 		return max(worst, found.precision(failures, found.rate(failures, length)))
 	case s.kind == lifetime || s.regenerative:
 		return max(worst, found.precision(failures, found.meanLife()))
 	}
 	return worst
+}
+
+// windowsHalfWidth returns the largest absolute half-width among the median downtime of the windows in r, and the share
+// of these windows that meet each limit.
+func (r *record) windowsHalfWidth(confidence float64) float64 {
+	worst := medianHalfWidth(r.downtimes.count, confidence)
+	for i := range r.met {
+		worst = max(worst, r.shareWithin(i, confidence).halfWidth())
+	}
+	return worst
+}
+
+// missionHalfWidth returns the larger absolute half-width of the failure probability and the final unavailability in s,
+// a sample of missions. If countsOutages is set, it also considers the number of outages.
+func (s sample) missionHalfWidth(countsOutages bool) float64 {
+	worst := 0.0
+	if countsOutages {
+		number := s.countPerRun(outages)
+		// This half-width is absolute below one outage, and relative above.
+		worst = number.halfWidth() / max(1, number.value)
+	}
+	return max(worst, s.probability(failures).halfWidth(), s.failedAtEnd().halfWidth())
 }
 
 // precisionOfWanted returns the largest relative half-width among the wanted measures of target t. It returns +Inf if

@@ -62,20 +62,21 @@ func clusters(sys *model.System, targets []int) [][]int {
 	r := newReach(sys, targets) // of the last cluster
 	for _, t := range targets {
 		r.add(sys.Targets[t].Node)
-		last := len(all) - 1
 		// growth is the factor by which the limits have grown: 1 at first, and 4 at fewClusters clusters.
 		growth := math.Pow(1+float64(len(all))/fewClusters, 2)
-		tooBusy := r.meanFailed > clusterMeanFailed*growth || r.rate*r.longest > clusterFailuresPerRecovery*growth
-		// Timeless means that a target has no hours, varying traffic or minimum outage length.
-		canJoin := last >= 0 && len(targets) > fewTargets && !tooBusy &&
-			sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless()
-		if !canJoin {
-			r.reset()
-			r.add(sys.Targets[t].Node)
-			all = append(all, nil)
-			last++
+		if len(all) > 0 && len(targets) > fewTargets && !r.isTooBusy(growth) {
+			last := len(all) - 1
+			// Timeless means that a target has no hours, varying traffic or minimum outage length. Any other target
+			// is alone in its cluster, so it is enough to check the cluster's first target.
+			if sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless() {
+				all[last] = append(all[last], t)
+				continue
+			}
 		}
-		all[last] = append(all[last], t)
+		// Begin a new cluster.
+		r.reset()
+		r.add(sys.Targets[t].Node)
+		all = append(all, []int{t})
 	}
 	return all
 }
@@ -111,6 +112,13 @@ func newReach(sys *model.System, targets []int) *reach {
 		}
 	}
 	return r
+}
+
+// isTooBusy reports whether the parts in r exceed one of the limits on a cluster, after these have been multiplied by
+// growth.
+func (r *reach) isTooBusy(growth float64) bool {
+	failuresPerRecovery := r.rate * r.longest
+	return r.meanFailed > clusterMeanFailed*growth || failuresPerRecovery > clusterFailuresPerRecovery*growth
 }
 
 // reset makes r empty again.

@@ -45,17 +45,17 @@ func (x *process) tailOf(law dist.Law) *tail {
 	// Some distributions contain slices, and == would panic on them.
 	canCompare := isComparable(law)
 	for _, known := range x.tails {
-		if canCompare {
-			if known.law == law {
-				return known.tail
-			}
-		} else if reflect.DeepEqual(known.law, law) {
+		if canCompare && known.law == law {
+			return known.tail
+		}
+		if !canCompare && reflect.DeepEqual(known.law, law) {
 			return known.tail
 		}
 	}
 	failureRate := x.p.eventRate() / 2 // about every second event is a failure
-	// maxForced is the most failures that a branch is forced to have.
-	found := newTail(law, tailFailures/failureRate, max(2, x.p.branching.maxForced()))
+	longest := tailFailures / failureRate
+	overlapping := max(2, x.p.branching.maxForced()) // the most failures that an outage is assumed to take
+	found := newTail(law, longest, overlapping)
 	x.tails = append(x.tails, knownTail{law: law, tail: found})
 	return found
 }

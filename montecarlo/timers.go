@@ -27,8 +27,8 @@ type timer struct {
 }
 
 // updateTimers updates the timers of a module that has moved between the states from and to. fired is the clock that
-// caused the move, or -1. Timers that were already running continue, at their speed in the new state. The others start
-// with a newly drawn time.
+// caused the move, or noClock. Timers that were already running continue, at their speed in the new state. The others
+// start with a newly drawn time.
 func (x *process) updateTimers(module, from, to, fired int32) {
 	m := &x.modules[module]
 	timers := x.details[to].timers
@@ -234,7 +234,6 @@ func (x *process) expireDueTimers() {
 func (x *process) wearOut() {
 	module := x.wearQueue[0].module
 	m := &x.modules[module]
-	// The state's failure transitions have the count consecutive indexes from first on.
 	first, count := x.failureRange(m.rule, m.state)
 	if m.ages && count == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
 		x.fireQuickly(module, first)

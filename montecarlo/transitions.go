@@ -30,6 +30,9 @@ type transition struct {
 // transitionBytes is the size of a transition.
 const transitionBytes = 32
 
+// noTransition takes the place of an index of process.transitions if there is no such transition.
+const noTransition = -1
+
 // Special values of transition.to.
 const (
 	notAsked  int32 = -1 // the next state has not been calculated yet
@@ -105,12 +108,12 @@ func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 // other exponential transitions, scheduled transitions and timers. It sets d.busy if one is a step of a recovery. For
 // an independent component, clocks must be all clocks of the state.
 func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks []model.Running) {
-	healthySingle := t.laws != nil && joint[0] == 0 // an independent component that is fully operational
+	healthySingle := t.isIndependentComponent() && joint[0] == 0 // state 0 is fully operational
 	for k := range clocks {
 		c := &clocks[k]
-		way := transition{clock: int32(c.Clock), to: notAsked}
+		pending := transition{clock: int32(c.Clock), to: notAsked}
 		if t.isSharedClock(c.Clock) { // the module of a shared failure domain fires it
-			d.scheduled = append(d.scheduled, way)
+			d.scheduled = append(d.scheduled, pending)
 			continue
 		}
 		fails := t.isFailure(joint, c.Clock)
@@ -123,39 +126,45 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 		if !isExponential {
 			mean = c.Law.Mean()
 		}
-		way.rate = c.Speed / mean
+		pending.rate = c.Speed / mean
 		needsTimer := !isExponential || !(mean > 0) || c.Shift != nil
 		if needsTimer {
-			timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
-			if fails {
-				timer.wears = x.hasUsableHazard(c.Law)
-			} else {
-				timer.tail = x.tailOf(c.Law)
-			}
+			timer := x.newStateTimer(c, fails)
 			d.timers = append(d.timers, timer)
 			if !timer.wears {
-				d.scheduled = append(d.scheduled, way)
+				d.scheduled = append(d.scheduled, pending)
 			}
 			// Some timers are also listed as failures with a rate, so that branches can force them.
-			way.wears = timer.wears || healthySingle
-			if !way.wears {
+			pending.wears = timer.wears || healthySingle
+			if !pending.wears {
 				continue
 			}
-			if healthySingle { // its mean rate allows for the competing failure modes
-				// t.first is the race between the failure modes: the chance that mode k wins, over the mean time to
-				// any failure.
-				way.rate = t.first.Win[k] / t.first.Mean
+			if healthySingle {
+				// Its failure modes compete. The mean rate of mode k is the chance that it comes first, divided by the
+				// mean time to any failure.
+				pending.rate = t.first.Win[k] / t.first.Mean
 			}
 		}
-		if !(way.rate > 0) { // the clock is paused
+		if !(pending.rate > 0) { // the clock is paused
 			continue
 		}
 		if fails {
-			d.failures = append(d.failures, way)
+			d.failures = append(d.failures, pending)
 		} else {
-			d.others = append(d.others, way)
+			d.others = append(d.others, pending)
 		}
 	}
+}
+
+// newStateTimer describes the timer of the running clock c, which is either a failure or a step of a recovery.
+func (x *process) newStateTimer(c *model.Running, isFailure bool) stateTimer {
+	timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
+	if isFailure {
+		timer.wears = x.hasUsableHazard(c.Law)
+	} else {
+		timer.tail = x.tailOf(c.Law)
+	}
+	return timer
 }
 
 // expand calculates the rates of the state with index i, which belongs to rule r. It stores the timers of the state,
@@ -175,11 +184,11 @@ func (x *process) expand(r, i int32) {
 	s.slackTaken = t.slackTaken(joint)
 	s.failureRate = totalRate(d.failures)
 	s.recoveryRate = totalRate(d.others)
-	// A transition is rare if its share of the total rate is below seldomWins.
-	s.uneven = slices.ContainsFunc(d.others, func(way transition) bool { return way.rate < seldomWins*s.recoveryRate })
-	// Ignore a difference that is only rounding.
-	if initial := &x.states[t.initial]; math.Abs(initial.failureRate-s.failureRate) > 1e-12*initial.failureRate {
-		s.rateDeficit = initial.failureRate - s.failureRate
+	isRare := func(recovery transition) bool { return recovery.rate < seldomWins*s.recoveryRate }
+	s.uneven = slices.ContainsFunc(d.others, isRare)
+	initialRate := x.states[t.initial].failureRate
+	if deficit := initialRate - s.failureRate; math.Abs(deficit) > 1e-12*initialRate { // more than rounding
+		s.rateDeficit = deficit
 	}
 
 	x.makeAlias(d.others)
@@ -207,8 +216,7 @@ func (x *process) failureRange(r, state int32) (first, count int32) {
 	return s.firstFailure, s.failures
 }
 
-// listFailures adds the failures of a state of rule r to x.transitions. A rule is the state machine of a component, a
-// set of interacting components, or a service's bad deploys.
+// listFailures adds the failures of a state of rule r to x.transitions.
 func (x *process) listFailures(r, state int32) {
 	d := x.draftState(&x.tables[r], x.details[state].joint)
 	x.states[state].firstFailure = x.addTransitions(d.failures)
@@ -222,9 +230,8 @@ func (x *process) failuresNow(module int32) (first, count int32) {
 	return x.failureRange(m.rule, m.state)
 }
 
-// failureByClock returns the index in x.transitions of the failure with the given clock in a state of rule r, or -1 if
-// it cannot occur in that state. A rule is the state machine of a component, a set of interacting components, or a
-// service's bad deploys.
+// failureByClock returns the index in x.transitions of the failure with the given clock in a state of rule r, or
+// noTransition if it cannot occur in that state.
 func (x *process) failureByClock(r, state, clock int32) int32 {
 	first, count := x.failureRange(r, state)
 	return x.transitionOf(first, count, clock)
@@ -250,25 +257,26 @@ func totalRate(all []transition) float64 {
 // makeAlias sets the columns of all so that they form an alias table, which draws a transition by its rate in constant
 // time.
 func (x *process) makeAlias(all []transition) {
-	// If all rates are equal, the zero columns already give a uniform draw.
-	if slices.ContainsFunc(all, func(way transition) bool { return way.rate != all[0].rate }) {
-		x.rates = x.rates[:0]
-		for i := range all {
-			x.rates = append(x.rates, all[i].rate)
-		}
-		for i, c := range x.aliases.build(x.rates) {
-			all[i].leave = c.leave
-			all[i].other = c.other
-		}
+	differs := func(t transition) bool { return t.rate != all[0].rate }
+	if !slices.ContainsFunc(all, differs) { // the zero columns already give a uniform draw
+		return
+	}
+	x.rates = x.rates[:0]
+	for i := range all {
+		x.rates = append(x.rates, all[i].rate)
+	}
+	for i, c := range x.aliases.build(x.rates) {
+		all[i].leave = c.leave
+		all[i].other = c.other
 	}
 }
 
-// transitionOf returns the index of the transition for clock among the count transitions from index first on, or -1 if
-// there is none. These transitions must be sorted by clock.
+// transitionOf returns the index of the transition for clock among the count transitions from index first on, or
+// noTransition. These transitions must be sorted by clock.
 func (x *process) transitionOf(first, count, clock int32) int32 {
 	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.transitions[int(first)+i].clock) })
 	if found {
 		return first + int32(i)
 	}
-	return -1
+	return noTransition
 }

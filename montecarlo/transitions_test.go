@@ -28,7 +28,7 @@ system s = series(warm, pumps)`}
 			t.Fatal(err)
 		}
 		x := newProcess(p)
-		x.beginRun(false)
+		x.beginRun(fromNewSystem)
 		for range 60 {
 			x.advance(math.Inf(1))
 			for _, m := range x.modules {

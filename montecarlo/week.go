@@ -16,8 +16,7 @@ import (
 // the part of each interval that falls within them. Only a change of load needs an event of its own.
 //
 // A target is a system or service whose results are reported. A program is a model compiled for simulation, and a
-// process is one worker's state for it. A vector holds a target's statistics, indexed by constants such as length and
-// outages.
+// process is one worker's state for it. A vector holds a target's statistics, indexed by constants such as downTime.
 
 // weekTolerance is the time, in seconds, within which an event of the week and an event of a maintenance calendar count
 // as simultaneous. The two are calculated separately, so rounding can separate them.
@@ -141,6 +140,28 @@ func commonHours(a, b *model.Hours) *model.Hours {
 	return outsideEither.Others()
 }
 
+// begin starts a run. answer says how well the target serves requests at that moment.
+func (l *ledger) begin(answer *targetAnswer) {
+	l.dropOpenOutage()
+	l.was = *answer
+	l.lasts = math.Inf(1) // an outage that is already under way counts as long enough
+}
+
+// dropOpenOutage forgets the length of the current outage, and its statistics and charges that are not entered yet.
+func (l *ledger) dropOpenOutage() {
+	l.lasts = 0
+	l.open = vector{}
+	l.charges.open = l.charges.open[:0]
+}
+
+// timeWithin returns how many of the stay seconds from the time of the week at on lie within h. nil means all times.
+func timeWithin(h *model.Hours, at, stay float64) float64 {
+	if h == nil {
+		return stay
+	}
+	return h.Until(at+stay) - h.Until(at) // Until is the time within h from 0 to its argument
+}
+
 // spend records an interval of stay seconds that begins at the time of the week at. answer says how well the target
 // serves requests in it. causes says which causes are to blame for its failed requests, and may be nil. spend reports
 // whether the target is down for a part of the interval that lies within its hours.
@@ -148,13 +169,7 @@ func commonHours(a, b *model.Hours) *model.Hours {
 // Only time within these hours counts, and failed requests are weighted by traffic. If the target has a minimum outage
 // length, failures count only once their outage has lasted longer than that.
 func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division) bool {
-	within := func(h *model.Hours) float64 {
-		if h == nil {
-			return stay
-		}
-		return h.Until(at+stay) - h.Until(at)
-	}
-	time := within(l.Hours)
+	time := timeWithin(l.Hours, at, stay)
 	// Skip an interval that is outside the hours, apart from rounding. The limit stay/2 keeps a very short interval
 	// that lies within them from being mistaken for rounding.
 	if time <= min(weekTolerance, stay/2) {
@@ -163,25 +178,29 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	requests := time
 	if l.Traffic != nil {
 		// Within and Outside are the requests per second within and outside the hours of the traffic.
-		requests = within(l.busy)*l.Traffic.Within + max(0, time-within(l.busy))*l.Traffic.Outside
+		busyTime := timeWithin(l.busy, at, stay)
+		requests = busyTime*l.Traffic.Within + max(0, time-busyTime)*l.Traffic.Outside
 	}
 	l.entered[length] += time
 	l.requests += requests
 	// If the target was up, no outage is in progress. Drop what is left of one that was too short to count.
 	if l.was.up {
-		l.lasts = 0
-		l.open = vector{}
-		l.charges.open = l.charges.open[:0]
+		l.dropOpenOutage()
 	}
 	if l.was.up && !answer.up {
 		l.open[outages]++
 	}
-	if !l.was.dead && answer.dead { // dead means that all requests fail
+	if !l.was.dead && answer.dead {
 		l.open[completeOutages]++
 	}
-	// The keys are indexes of statistics. Being down or degraded is weighted by time. Requests that fail (unserved),
-	// get a wrong answer (wronged) or are lost in transit (transitLoss) are weighted by traffic.
-	weights := [...]float64{downTime: time, degraded: time, unserved: requests, wronged: requests, transitLoss: requests}
+	// Being down or degraded is weighted by time. Requests that fail are weighted by traffic.
+	weights := timeRates{
+		downTime:    time,
+		degraded:    time,
+		unserved:    requests,
+		wronged:     requests,
+		transitLoss: requests,
+	}
 	for f, weight := range weights {
 		l.open[f] += weight * answer.rates[f]
 	}
@@ -205,7 +224,7 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
 		l.charges.close(causes, l.entered[length]/l.requests)
 	}
-	// A ledger keeps only the statistics from index length to index completeOutages, which are those that spend sets.
+	// A ledger keeps only the statistics in this range of indexes, which are those that spend sets.
 	for f := length; f <= completeOutages; f++ {
 		countsRequests := f == unserved || f == wronged || f == transitLoss
 		if countsRequests && l.requests > 0 {

@@ -63,47 +63,62 @@ func (e estimate) public() model.Estimate {
 // downtime and outages. Lives, which are runs until the first outage, give the distribution of the time to failure,
 // unless no life has ended or some life can never end.
 func (f *finding) addDistributions(s *study, t int, confidence float64) {
-	r := &s.records[t]
+	hasMTTF := s.program.scopes[t].hasMTTF
 	switch {
 	case s.kind == windows:
-		found := s.sample(t, confidence)
-		openTime := s.windowLength * f.Target.Hours.Share() // the time within the target's opening hours
-		// The sample estimates the odds p/(1-p) that a request fails. The share p of the open time is the downtime.
-		meanDowntime := found.failedOdds().mapIncreasing(shareOfOdds).times(openTime)
-		// outages and length are indexes of statistics, so this rate is outages per simulated second.
-		meanOutages := found.rate(outages, length).times(openTime)
-		w := model.Windows{
-			Length:   s.windowLength,
-			Downtime: r.downtimes.distribution(meanDowntime, confidence, s.windowLength),
-			Outages:  r.outageCounts.distribution(meanOutages, confidence, math.Inf(1)),
-		}
-		for i, l := range s.limits[t] {
-			met := r.shareWithin(i, confidence)
-			result := model.Limit{
-				Requirement: l.from,
-				Downtime:    l.time,
-				Met:         met.public(),
-				Missed:      met.mapDecreasing(complement).public(),
-			}
-			// The usual budgets come first among the limits, so i is also an index of budgets.
-			if l.from == nil {
-				result.Availability = 1 - budgets[i]
-			}
-			w.Limits = append(w.Limits, result)
-		}
-		f.Spread.Windows = append(f.Spread.Windows, w)
-		if s.program.scopes[t].hasMTTF && f.Target.Hours == nil { // the event log ignores opening hours
+		f.Spread.Windows = append(f.Spread.Windows, s.summarizeWindows(t, &f.Target, confidence))
+		if hasMTTF && f.Target.Hours == nil { // the event log ignores opening hours
 			f.addOutages(s, t, confidence)
 		}
-	case s.program.scopes[t].hasMTTF && r.ended.count > 0:
-		c := kaplanMeier(&r.ended, &r.cut)
-		if slices.ContainsFunc(r.cut.sorted(), func(b bin) bool { return math.IsInf(b.high, 1) }) {
-			return // some lives never end
-		}
-		spread := c.summarize(r.ended.count+r.cut.count, s.sample(t, confidence).meanLife(), confidence, math.Inf(1))
-		spread.Cut = int(r.cut.count)
-		f.Spread.FirstFailure = &spread
+	case hasMTTF:
+		f.addLifetimes(s, t, confidence)
 	}
+}
+
+// summarizeWindows returns the distributions of the downtime and the outages per window, from the study of windows s.
+// It also says how often each limit on downtime is met. t is the index of target in the study.
+func (s *study) summarizeWindows(t int, target *model.Target, confidence float64) model.Windows {
+	r := &s.records[t]
+	found := s.sample(t, confidence)
+	openTime := s.windowLength * target.Hours.Share() // the time within the target's opening hours
+	// The sample estimates the odds p/(1-p) that a request fails. The share p of the open time is the downtime.
+	meanDowntime := found.failedOdds().mapIncreasing(shareOfOdds).times(openTime)
+	meanOutages := found.rate(outages, length).times(openTime)
+	w := model.Windows{
+		Length:   s.windowLength,
+		Downtime: r.downtimes.distribution(meanDowntime, confidence, s.windowLength),
+		Outages:  r.outageCounts.distribution(meanOutages, confidence, math.Inf(1)),
+	}
+	for i, l := range s.limits[t] {
+		met := r.shareWithin(i, confidence)
+		result := model.Limit{
+			Requirement: l.from,
+			Downtime:    l.time,
+			Met:         met.public(),
+			Missed:      met.mapDecreasing(complement).public(),
+		}
+		// The usual budgets come first among the limits, so i is also an index of budgets.
+		if l.from == nil {
+			result.Availability = 1 - budgets[i]
+		}
+		w.Limits = append(w.Limits, result)
+	}
+	return w
+}
+
+// addLifetimes adds to f the distribution of the time to failure of target t in the study of lives s. It does nothing
+// if no life has ended, or if some life can never end.
+func (f *finding) addLifetimes(s *study, t int, confidence float64) {
+	r := &s.records[t]
+	isEndless := func(b bin) bool { return math.IsInf(b.high, 1) }
+	if r.ended.count <= 0 || slices.ContainsFunc(r.cut.sorted(), isEndless) {
+		return
+	}
+	numLives := r.ended.count + r.cut.count
+	mean := s.sample(t, confidence).meanLife()
+	spread := kaplanMeier(&r.ended, &r.cut).summarize(numLives, mean, confidence, math.Inf(1))
+	spread.Cut = int(r.cut.count)
+	f.Spread.FirstFailure = &spread
 }
 
 // addOutages adds to f the distribution of the outage lengths of target t in the study of windows s, and what began and
@@ -120,9 +135,8 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 	if earlier := f.Spread.Outage; earlier != nil && int64(earlier.Count) >= n {
 		return
 	}
-	// The mean length is the total downtime divided by the number of outages. unit(i) selects the statistic i.
-	const countVariance = 1 // the least variance to assume: that of a count
-	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), countVariance)
+	// The mean length is the total downtime divided by the number of outages.
+	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), varianceOfCounts)
 	spread := r.outage.distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
