@@ -47,9 +47,7 @@ func (l Empirical) Parameters() []float64 { return slices.Clone(l.Samples) }
 
 // NewEmpirical returns the distribution of the given durations in seconds. They must be finite, at least 0, and not all
 // 0. It keeps a sorted copy.
-func NewEmpirical(samples []float64) (Law, error) {
-	return empirical.New(0, samples...) // 0 is the index in empirical.Forms
-}
+func NewEmpirical(samples []float64) (Law, error) { return empirical.New(onlyForm, samples...) }
 
 // CDF returns P(T <= t).
 func (l Empirical) CDF(t float64) float64 {
@@ -76,16 +74,16 @@ func (l Empirical) Hazard(t float64) float64 {
 	return zeroOrNaN(t)
 }
 
-// Quantile returns the smallest t with CDF(t) >= p.
+// Quantile returns the smallest t with CDF(t) >= p, or NaN if p is outside [0, 1].
 func (l Empirical) Quantile(p float64) float64 {
 	reached := func(i int) bool { return float64(i+1)/l.size() >= p }
-	return l.first(reached) + zeroOrNaN(probOrNaN(p)) // NaN if p is outside [0, 1]
+	return l.firstSampleWhere(reached) + nanUnlessProbability(p)
 }
 
-// SurvivalQuantile returns the smallest t with Survival(t) <= q.
+// SurvivalQuantile returns the smallest t with Survival(t) <= q, or NaN if q is outside [0, 1].
 func (l Empirical) SurvivalQuantile(q float64) float64 {
 	reached := func(i int) bool { return (l.size()-float64(i+1))/l.size() <= q }
-	return l.first(reached) + zeroOrNaN(probOrNaN(q))
+	return l.firstSampleWhere(reached) + nanUnlessProbability(q)
 }
 
 // Mean returns the mean in seconds.
@@ -118,9 +116,9 @@ func (l Empirical) countUpTo(t float64) int {
 	return sort.Search(len(l.Samples), func(i int) bool { return l.Samples[i] > t })
 }
 
-// first returns the first sample whose index satisfies ok, or the last sample if none does. Once ok is true for an
-// index, it must be true for all later ones.
-func (l Empirical) first(ok func(i int) bool) float64 {
+// firstSampleWhere returns the first sample whose index satisfies ok, or the last sample if none does. Once ok is true
+// for an index, it must be true for all later ones.
+func (l Empirical) firstSampleWhere(ok func(i int) bool) float64 {
 	i := sort.Search(len(l.Samples)-1, ok) // the last index is not searched, so it is the fallback
 	return l.Samples[i]
 }

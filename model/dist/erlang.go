@@ -33,5 +33,5 @@ func buildErlang(v []float64) (Law, error) {
 // NewErlang returns the Erlang distribution with 1 to 100,000 stages. mean is the mean of their sum in seconds, and
 // must be finite and above 0.
 func NewErlang(stages int, mean float64) (Law, error) {
-	return erlang.New(0, float64(stages), mean) // 0 is the index in erlang.Forms
+	return erlang.New(onlyForm, float64(stages), mean)
 }

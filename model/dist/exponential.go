@@ -29,9 +29,7 @@ func (Exponential) Family() *Family { return exponential }
 func (l Exponential) Parameters() []float64 { return []float64{l.MeanTime} }
 
 // NewExponential returns the exponential distribution with the given mean in seconds, which must be finite and above 0.
-func NewExponential(mean float64) (Law, error) {
-	return exponential.New(0, mean) // 0 is the index in exponential.Forms
-}
+func NewExponential(mean float64) (Law, error) { return exponential.New(onlyForm, mean) }
 
 // CDF returns P(T <= t).
 func (l Exponential) CDF(t float64) float64 { return -math.Expm1(l.LogSurvival(t)) }

@@ -39,6 +39,9 @@ type Form struct {
 	build func(values []float64) (Law, error)
 }
 
+// onlyForm is the index in Family.Forms for a family that has a single form.
+const onlyForm = 0
+
 // A Parameter is one argument of a distribution in a model file.
 type Parameter struct {
 	Label string // "" for a positional argument
@@ -79,25 +82,8 @@ var (
 // New creates a distribution from the values of the parameters in f.Forms[form]. It returns an error if a value is out
 // of range, or if the mean cannot be represented.
 func (f *Family) New(form int, values ...float64) (Law, error) {
-	previous := 0.0 // the value of the last Time parameter
-	for i, p := range f.Forms[form].Parameters {
-		switch p.Kind {
-		case Count:
-			if v := values[i]; v != math.Trunc(v) {
-				return nil, fmt.Errorf("%s needs a whole number, not %g", f.Name, v)
-			}
-		case Number, Duration:
-			if v := values[i]; !(v > 0 && v <= math.MaxFloat64) { // also rejects NaN
-				return nil, fmt.Errorf("the %s %s must be a finite number above 0, not %g", f.Name, p.Label, v)
-			}
-		case Time:
-			if v := values[i]; !(v >= previous && v <= math.MaxFloat64) { // also rejects NaN
-				return nil, fmt.Errorf(
-					"the times of %s must be finite and in increasing order, but %g s comes after %g s",
-					f.Name, v, previous)
-			}
-			previous = values[i]
-		}
+	if err := f.checkValues(f.Forms[form].Parameters, values); err != nil {
+		return nil, err
 	}
 	l, err := f.Forms[form].build(values)
 	if err != nil {
@@ -111,6 +97,35 @@ func (f *Family) New(form int, values ...float64) (Law, error) {
 	}
 	return l, nil
 }
+
+// checkValues returns an error if a value is outside the range that the Kind of its parameter allows. It leaves
+// Branches and Samples to the build function of the form.
+func (f *Family) checkValues(parameters []Parameter, values []float64) error {
+	previousTime := 0.0
+	for i, p := range parameters {
+		switch p.Kind {
+		case Count:
+			if v := values[i]; v != math.Trunc(v) {
+				return fmt.Errorf("%s needs a whole number, not %g", f.Name, v)
+			}
+		case Number, Duration:
+			if v := values[i]; !isFinitePositive(v) {
+				return fmt.Errorf("the %s %s must be a finite number above 0, not %g", f.Name, p.Label, v)
+			}
+		case Time:
+			v := values[i]
+			if v < previousTime || math.IsNaN(v) || math.IsInf(v, 1) {
+				return fmt.Errorf("the times of %s must be finite and in increasing order, but %g s comes after %g s",
+					f.Name, v, previousTime)
+			}
+			previousTime = v
+		}
+	}
+	return nil
+}
+
+// isFinitePositive reports whether x is above 0 and finite. It is false for NaN.
+func isFinitePositive(x float64) bool { return x > 0 && x <= math.MaxFloat64 }
 
 // Lookup returns the family with the given name, or nil if there is none.
 func Lookup(name string) *Family {

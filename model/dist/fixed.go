@@ -29,9 +29,7 @@ func (l Fixed) Parameters() []float64 { return []float64{l.Time} }
 
 // NewFixed returns the distribution of a constant duration in seconds, which must be finite and at least 0. Zero is
 // useful for a detection or a failover, but not for a time to failure.
-func NewFixed(time float64) (Law, error) {
-	return fixed.New(0, time) // 0 is the index in fixed.Forms
-}
+func NewFixed(time float64) (Law, error) { return fixed.New(onlyForm, time) }
 
 // CDF returns P(T <= t).
 func (l Fixed) CDF(t float64) float64 {
@@ -64,10 +62,10 @@ func (l Fixed) Hazard(t float64) float64 {
 }
 
 // Quantile returns Time, or NaN if p is outside [0, 1].
-func (l Fixed) Quantile(p float64) float64 { return l.Time + zeroOrNaN(probOrNaN(p)) }
+func (l Fixed) Quantile(p float64) float64 { return l.Time + nanUnlessProbability(p) }
 
 // SurvivalQuantile returns Time, or NaN if q is outside [0, 1].
-func (l Fixed) SurvivalQuantile(q float64) float64 { return l.Time + zeroOrNaN(probOrNaN(q)) }
+func (l Fixed) SurvivalQuantile(q float64) float64 { return l.Time + nanUnlessProbability(q) }
 
 // Mean returns the mean in seconds.
 func (l Fixed) Mean() float64 { return l.Time }

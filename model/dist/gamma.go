@@ -26,14 +26,20 @@ type Gamma struct{ Shape, Scale float64 }
 var gamma = &Family{
 	Name:  "gamma",
 	About: "Like `erlang`, but the shape does not have to be a whole number.",
-	Forms: []Form{{
-		Parameters: []Parameter{shapeParam, meanParam},
-		build:      func(v []float64) (Law, error) { return newGamma(v[0], v[1]/v[0]) },
-	}, {
-		Parameters: []Parameter{shapeParam, scaleParam},
-		build:      func(v []float64) (Law, error) { return newGamma(v[0], v[1]) },
-	}},
-	Interpolate: func(v []float64) bool { return v[0] >= 1.0/3 },
+	Forms: []Form{
+		gammaShapeMeanForm: {
+			Parameters: []Parameter{shapeParam, meanParam},
+			build: func(v []float64) (Law, error) {
+				shape, mean := v[0], v[1]
+				return newGamma(shape, mean/shape)
+			},
+		},
+		gammaShapeScaleForm: {
+			Parameters: []Parameter{shapeParam, scaleParam},
+			build:      func(v []float64) (Law, error) { return newGamma(v[0], v[1]) },
+		},
+	},
+	Interpolate: shapeSuitsTable,
 }
 
 // The indexes of gamma.Forms.
@@ -41,6 +47,12 @@ const (
 	gammaShapeMeanForm = iota
 	gammaShapeScaleForm
 )
+
+// shapeSuitsTable is Family.Interpolate for the families whose first parameter is a shape.
+func shapeSuitsTable(parameters []float64) bool {
+	shape := parameters[0]
+	return shape >= 1.0/3
+}
 
 // Family returns the description of how the model language writes the distribution.
 func (Gamma) Family() *Family { return gamma }
@@ -119,7 +131,7 @@ func (l Gamma) Hazard(t float64) float64 {
 // Quantile returns the smallest t with CDF(t) >= p, or NaN if p is outside [0, 1]. It inverts the CDF numerically.
 func (l Gamma) Quantile(p float64) float64 { return invert(l, probOrNaN(p), 1-p) }
 
-// SurvivalQuantile returns the smallest t with Survival(t) <= q.
+// SurvivalQuantile returns the smallest t with Survival(t) <= q, or NaN if q is outside [0, 1].
 func (l Gamma) SurvivalQuantile(q float64) float64 { return invert(l, 1-probOrNaN(q), q) }
 
 // Mean returns the mean in seconds.
@@ -186,19 +198,22 @@ func logGammaTerm(a, x float64) float64 {
 //
 // The fraction is evaluated by the modified Lentz method (Thompson and Barnett, 1986).
 func gammaFraction(a, x float64) float64 {
-	b := x + 1 - a
-	// num is the ratio of successive numerators of the truncated fraction. den is the inverse ratio of its denominators.
-	num, den := b, 0.0
-	product := b
-	for n := 1.0; n < 10000; n++ {
-		term := n * (a - n)
-		b += 2
-		den = 1 / (b + term*den)
-		num = b + term/num
-		product *= num * den
-		if math.Abs(num*den-1) < 1e-16 {
+	const maxLevels = 10000
+	// Level n of the denominator has the form partialNumerator/(partialDenominator + ...). Cutting the denominator off
+	// after level n gives a fraction A(n)/B(n).
+	partialDenominator := x + 1 - a
+	ratioA := partialDenominator      // A(n)/A(n-1)
+	ratioB := 0.0                     // B(n-1)/B(n)
+	denominator := partialDenominator // A(n)/B(n)
+	for n := 1.0; n < maxLevels; n++ {
+		partialNumerator := n * (a - n)
+		partialDenominator += 2
+		ratioB = 1 / (partialDenominator + partialNumerator*ratioB)
+		ratioA = partialDenominator + partialNumerator/ratioA
+		denominator *= ratioA * ratioB
+		if math.Abs(ratioA*ratioB-1) < 1e-16 { // this level has changed nothing
 			break
 		}
 	}
-	return 1 / product
+	return 1 / denominator
 }

@@ -22,39 +22,45 @@ var hyperexponential = &Family{
 	About: "A mixture: with probability P, the time is exponential with mean D. The probabilities must add up to 100%.",
 	Forms: []Form{{Parameters: []Parameter{{Kind: Branches}}, build: buildHyperexponential}},
 	breaks: func(v []float64) (all []float64) {
-		for i := 1; i < len(v); i += 2 { // v alternates between probabilities and means
-			all = append(all, Breaks(Exponential{MeanTime: v[i]})...)
+		for _, b := range branchesOf(v) {
+			all = append(all, Breaks(Exponential{MeanTime: b.MeanTime})...)
 		}
 		return all
 	},
+}
+
+// branchesOf returns the branches for values that alternate between a branch's probability and its mean.
+func branchesOf(v []float64) []Branch {
+	var branches []Branch
+	for i := 0; i+1 < len(v); i += 2 {
+		branches = append(branches, Branch{P: v[i], MeanTime: v[i+1]})
+	}
+	return branches
 }
 
 // buildHyperexponential creates a mixture from values that alternate between a branch's probability and its mean. It
 // returns an error unless all values are finite and above 0, and the probabilities add up to 1 within 1e-9. It scales
 // them to add up to exactly 1.
 func buildHyperexponential(v []float64) (Law, error) {
-	sum := 0.0
+	sum := 0.0 // of the probabilities
 	for i, x := range v {
 		what := "mean"
-		isProbability := i%2 == 0
-		if isProbability {
+		if i%2 == 0 {
 			what = "probability"
+			sum += x
 		}
-		if !(x > 0 && x <= math.MaxFloat64) { // also rejects NaN
+		if !isFinitePositive(x) {
 			branch := i/2 + 1
 			return nil, fmt.Errorf("the %s of branch %d must be finite and greater than zero, but it is %g",
 				what, branch, x)
 		}
-		if isProbability {
-			sum += x
-		}
 	}
-	if !(math.Abs(sum-1) <= 1e-9) { // also rejects NaN
+	if math.Abs(sum-1) > 1e-9 {
 		return nil, fmt.Errorf("the probabilities must add up to 100%%, but they add up to %.12g%%", 100*sum)
 	}
-	var branches []Branch
-	for i := 0; i+1 < len(v); i += 2 {
-		branches = append(branches, Branch{P: v[i] / sum, MeanTime: v[i+1]})
+	branches := branchesOf(v)
+	for i := range branches {
+		branches[i].P /= sum
 	}
 	return Hyperexponential{Branches: branches}, nil
 }
@@ -76,18 +82,17 @@ type Branch struct{ P, MeanTime float64 }
 // NewHyperexponential returns the mixture of one or more branches. Their means, in seconds, must be finite and above 0.
 // Their probabilities must be above 0 and add up to 1 within 1e-9. They are then scaled to add up to exactly 1.
 func NewHyperexponential(branches []Branch) (Law, error) {
-	// 0 is the index in hyperexponential.Forms.
-	return hyperexponential.New(0, Hyperexponential{Branches: branches}.Parameters()...)
+	return hyperexponential.New(onlyForm, Hyperexponential{Branches: branches}.Parameters()...)
 }
 
 // CDF returns P(T <= t).
 func (l Hyperexponential) CDF(t float64) float64 {
-	return l.mix(func(m float64) float64 { return Exponential{MeanTime: m}.CDF(t) })
+	return l.average(func(m float64) float64 { return Exponential{MeanTime: m}.CDF(t) })
 }
 
 // Survival returns P(T > t).
 func (l Hyperexponential) Survival(t float64) float64 {
-	return l.mix(func(m float64) float64 { return Exponential{MeanTime: m}.Survival(t) })
+	return l.average(func(m float64) float64 { return Exponential{MeanTime: m}.Survival(t) })
 }
 
 // LogSurvival returns the natural logarithm of P(T > t).
@@ -101,7 +106,7 @@ func (l Hyperexponential) LogSurvival(t float64) float64 {
 
 // Density returns the probability density at t, per second.
 func (l Hyperexponential) Density(t float64) float64 {
-	return l.mix(func(m float64) float64 { return Exponential{MeanTime: m}.Density(t) })
+	return l.average(func(m float64) float64 { return Exponential{MeanTime: m}.Density(t) })
 }
 
 // Hazard returns the hazard rate at age t, per second.
@@ -113,21 +118,21 @@ func (l Hyperexponential) Hazard(t float64) float64 {
 	return density / survival
 }
 
-// Quantile returns the smallest t with CDF(t) >= p.
+// Quantile returns the smallest t with CDF(t) >= p, or NaN if p is outside [0, 1]. It inverts the CDF numerically.
 func (l Hyperexponential) Quantile(p float64) float64 { return invert(l, probOrNaN(p), 1-p) }
 
-// SurvivalQuantile returns the smallest t with Survival(t) <= q.
+// SurvivalQuantile returns the smallest t with Survival(t) <= q, or NaN if q is outside [0, 1].
 func (l Hyperexponential) SurvivalQuantile(q float64) float64 { return invert(l, 1-probOrNaN(q), q) }
 
 // Mean returns the mean in seconds.
 func (l Hyperexponential) Mean() float64 {
-	return l.mix(func(m float64) float64 { return m })
+	return l.average(func(m float64) float64 { return m })
 }
 
 // Variance returns the mean of the branches' variances plus the variance of their means.
 func (l Hyperexponential) Variance() float64 {
 	mean := l.Mean()
-	return l.mix(func(m float64) float64 { return m*m + (m-mean)*(m-mean) })
+	return l.average(func(m float64) float64 { return m*m + (m-mean)*(m-mean) })
 }
 
 // Sample draws a random duration.
@@ -143,8 +148,8 @@ func (l Hyperexponential) Sample(r *rand.Rand) float64 {
 	return l.Branches[last].MeanTime * r.ExpFloat64()
 }
 
-// mix returns the average of f over the means of the branches, weighted by their probabilities.
-func (l Hyperexponential) mix(f func(mean float64) float64) float64 {
+// average returns the average of f over the means of the branches, weighted by their probabilities.
+func (l Hyperexponential) average(f func(mean float64) float64) float64 {
 	sum := 0.0
 	for _, b := range l.Branches {
 		sum += b.P * f(b.MeanTime)

@@ -36,38 +36,49 @@ func Integrate(f func(float64) float64, a, b float64, breaks []float64) (value, 
 	}
 	fromA := func(s float64) float64 { return f(a + s) }
 	var panels []panel
-	ends := edges(a, b, breaks)
+	ends := initialPanelEnds(a, b, breaks)
 	for i := 1; i < len(ends); i++ {
 		panels = append(panels, integratePanel(fromA, ends[i-1], ends[i]))
 	}
 	limit := len(panels) + maxBisections
 	for {
-		var total panel
-		for _, p := range panels {
-			total.value += p.value
-			total.size += p.size
-			total.err += p.err
+		total := sumPanels(panels)
+		goal := relativeGoal * max(total.absIntegral, smallestAccurateSize)
+		needsWork := total.err > goal && len(panels) < limit
+		if !needsWork {
+			return total.value, total.err
 		}
-		goal := 1e-13 * max(total.size, 1e-299)
-		n := len(panels)
-		if total.err > goal && n < limit {
-			panels = bisect(fromA, panels, goal/float64(n))
-		}
-		if len(panels) == n { // accurate enough, or no further progress
+		before := len(panels)
+		panels = bisect(fromA, panels, goal/float64(before))
+		if len(panels) == before { // no panel could be split
 			return total.value, total.err
 		}
 	}
 }
 
-// maxBisections is the number of bisections after which Integrate gives up.
-const maxBisections = 4096
+const (
+	relativeGoal         = 1e-13  // the error that Integrate aims for, relative to the integral of |f|
+	smallestAccurateSize = 1e-299 // smaller integrals lose precision, so the goal shrinks no further
+	maxBisections        = 4096   // the number of bisections after which Integrate gives up
+)
 
 // A panel is one subinterval of the range of integration.
 type panel struct {
-	lo, hi float64 // its ends, as distances from the start of the range
-	value  float64 // the integral of f
-	size   float64 // the integral of |f|
-	err    float64 // the estimated absolute error of value
+	lo, hi      float64 // its ends, as distances from the start of the range
+	value       float64 // the integral of f
+	absIntegral float64 // the integral of |f|
+	err         float64 // the estimated absolute error of value
+}
+
+// sumPanels returns a panel whose integrals and error are the sums over panels. Its ends are not set.
+func sumPanels(panels []panel) panel {
+	var total panel
+	for _, p := range panels {
+		total.value += p.value
+		total.absIntegral += p.absIntegral
+		total.err += p.err
+	}
+	return total
 }
 
 // bisect splits each panel whose error is above tolerance into two, integrates f over both, and returns the updated
@@ -94,7 +105,7 @@ func (p panel) logarithmic() bool { return p.hi > 2*p.lo && p.lo > 0 }
 func integratePanel(f func(float64) float64, lo, hi float64) panel {
 	p := panel{lo: lo, hi: hi}
 	if !p.logarithmic() {
-		p.value, p.size, p.err = kronrod(func(u float64) float64 { return f(lo + u) }, hi-lo)
+		p.value, p.absIntegral, p.err = kronrod(func(u float64) float64 { return f(lo + u) }, hi-lo)
 		return p
 	}
 	// Substitute s = lo e^u, so that ds = s du.
@@ -102,14 +113,15 @@ func integratePanel(f func(float64) float64, lo, hi float64) panel {
 		s := lo * math.Exp(u)
 		return s * f(s)
 	}
-	p.value, p.size, p.err = kronrod(overLog, math.Log(hi)-math.Log(lo))
+	p.value, p.absIntegral, p.err = kronrod(overLog, math.Log(hi)-math.Log(lo))
 	return p
 }
 
-// edges returns the sorted ends of the initial panels for integrating over [a, b], as distances from a. They include
-// the breaks. The scale of the integrand is unknown before the first break and after the last, so the panels grow
-// quickly there. The first break is divided by e, e^4, e^16 and so on, and the last is multiplied by the same factors.
-func edges(a, b float64, breaks []float64) []float64 {
+// initialPanelEnds returns the sorted ends of the initial panels for integrating over [a, b], as distances from a.
+// They include the breaks. The scale of the integrand is unknown before the first break and after the last, so the
+// panels grow quickly there. The first break is divided by e, e^4, e^16 and so on, and the last is multiplied by the
+// same factors.
+func initialPanelEnds(a, b float64, breaks []float64) []float64 {
 	width := min(b-a, math.MaxFloat64)
 	var all []float64
 	for _, x := range breaks {
@@ -129,7 +141,8 @@ func edges(a, b float64, breaks []float64) []float64 {
 		all = append(all, first*math.Exp(-step), last*math.Exp(step))
 	}
 	all = append(all, minDistance, width)
-	all = slices.DeleteFunc(all, func(x float64) bool { return !(x >= minDistance && x <= width) })
+	inRange := func(x float64) bool { return minDistance <= x && x <= width }
+	all = slices.DeleteFunc(all, func(x float64) bool { return !inRange(x) })
 	slices.Sort(all)
 	return slices.Compact(all)
 }
@@ -161,10 +174,10 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 			gauss += gaussWeights[i/2] * (low[i] + high[i])
 		}
 	}
-	spread := 0.0 // the integral of the distance of g from its mean, as QUADPACK's formula needs it
-	// The weights add up to 2, so the mean of g is value/2.
+	mean := value / 2 // of g, because the weights add up to 2
+	spread := 0.0     // the integral of |g - mean|, as QUADPACK's formula needs it
 	for i, w := range kronrodWeights {
-		spread += w * (math.Abs(low[i]-value/2) + math.Abs(high[i]-value/2))
+		spread += w * (math.Abs(low[i]-mean) + math.Abs(high[i]-mean))
 	}
 	err = math.Abs(value - gauss)
 	if spread > 0 && err > 0 {
@@ -172,11 +185,11 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 	}
 	const roundoff = 0x1p-53 // the relative error of one operation
 	err = max(err, 100*roundoff*size)
-	return half * value, half * size, half * err
+	return half * value, half * size, half * err // scale from the rule's interval [-1, 1] to the width
 }
 
-// The nodes and weights of the rules on [-1, 1], to 20 digits. Every second Kronrod node is a Gauss node. See
-// A. S. Kronrod, Nodes and Weights of Quadrature Formulas, 1965.
+// The nodes and weights of the rules on [-1, 1], to 20 digits. The rules are symmetric, so the negative nodes are left
+// out. Every second Kronrod node is a Gauss node. See A. S. Kronrod, Nodes and Weights of Quadrature Formulas, 1965.
 var (
 	kronrodNodes = [11]float64{
 		0.99565716302580808074, 0.97390652851717172008, 0.93015749135570822600,

@@ -48,9 +48,12 @@ type Law interface {
 	Parameters() []float64
 }
 
+// isProbability reports whether p is in [0, 1]. It is false for NaN.
+func isProbability(p float64) bool { return p >= 0 && p <= 1 }
+
 // probOrNaN returns p if it is in [0, 1], and otherwise NaN.
 func probOrNaN(p float64) float64 {
-	if p >= 0 && p <= 1 {
+	if isProbability(p) {
 		return p
 	}
 	return math.NaN()
@@ -63,6 +66,9 @@ func zeroOrNaN(t float64) float64 {
 	}
 	return 0
 }
+
+// nanUnlessProbability returns 0 if p is in [0, 1], and otherwise NaN. Add it to a result to reject an invalid p.
+func nanUnlessProbability(p float64) float64 { return zeroOrNaN(probOrNaN(p)) }
 
 // logSurvival returns log(survival). It uses cdf, which must be 1 - survival, where that is more accurate.
 func logSurvival(cdf, survival float64) float64 {
@@ -86,10 +92,13 @@ func invert(l Law, p, q float64) float64 {
 	case q == 0:
 		return math.Inf(1)
 	}
-	const newtonSteps = 30 // after these, only bisect
+	const (
+		newtonSteps = 30  // after these, only bisect
+		maxSteps    = 100 // leaves room for 64 bisections
+	)
 	lo, hi := 0.0, math.MaxFloat64
 	t := l.Mean()
-	for i := range 100 {
+	for i := range maxSteps {
 		next, above := newton(l, t, p, q)
 		if math.Abs(next-t) <= 1e-14*t {
 			return next
@@ -126,8 +135,10 @@ func newton(l Law, t, p, q float64) (next float64, above bool) {
 	if p <= q {
 		cdf := l.CDF(t)
 		residual := math.Log(cdf / p)
+		// The slope of log CDF over log t is t*Density/CDF. The step is -residual/slope, and applies to log t.
 		return t * math.Exp(-residual*cdf/(t*l.Density(t))), residual > 0
 	}
+	// The slope of this residual over t is the hazard rate.
 	residual := math.Log(q / l.Survival(t))
 	return t - residual/l.Hazard(t), residual > 0
 }

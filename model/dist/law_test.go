@@ -84,7 +84,7 @@ func TestQuantileInverts(t *testing.T) {
 	everyLaw(t, func(t *testing.T, l Law) {
 		for _, p := range []float64{1e-9, 0.01, 0.2, 0.5, 0.8, 0.99} {
 			at := l.Quantile(p)
-			if discrete(l) {
+			if isDiscrete(l) {
 				if below := math.Nextafter(at, -1); l.CDF(at) < p || l.CDF(below) >= p {
 					t.Errorf("Quantile(%g) = %g is not the first", p, at)
 				}
@@ -154,7 +154,7 @@ func TestIntegrals(t *testing.T) {
 		within(t, "∫ S", mean, l.Mean(), 1e-12)
 		square, _ := Integrate(func(t float64) float64 { return 2 * t * l.Survival(t) }, 0, inf, breaks)
 		within(t, "∫ 2tS", square, l.Variance()+l.Mean()*l.Mean(), 1e-12)
-		if discrete(l) {
+		if isDiscrete(l) {
 			return
 		}
 		spread := func(t float64) float64 { return (t - l.Mean()) * (t - l.Mean()) * l.Density(t) }

@@ -36,23 +36,33 @@ const (
 var lognormal = shiftable(Family{
 	Name:  "lognormal",
 	About: "Usually short, with a long tail. This often fits repair times and latency.",
-	Forms: []Form{{
-		Parameters: []Parameter{meanParam, cvParam},
-		build:      func(v []float64) (Law, error) { return lognormalByMean(v[0], sigmaOf(v[1])), nil },
-	}, {
-		Parameters: []Parameter{meanParam, sigmaParam},
-		build:      func(v []float64) (Law, error) { return lognormalByMean(v[0], v[1]), nil },
-	}, {
-		Parameters: []Parameter{medianParam, {Label: "p99", Kind: Duration}},
-		build:      func(v []float64) (Law, error) { return lognormalByP99(v[0], v[1]) },
-	}, {
-		Parameters: []Parameter{medianParam, cvParam},
-		build:      func(v []float64) (Law, error) { return Lognormal{Median: v[0], Sigma: sigmaOf(v[1])}, nil },
-	}, {
-		Parameters: []Parameter{medianParam, sigmaParam},
-		build:      func(v []float64) (Law, error) { return Lognormal{Median: v[0], Sigma: v[1]}, nil },
-	}},
-	Interpolate: func(v []float64) bool { return v[1] <= 3 },
+	// Each build function gets the values v in the order of its Parameters.
+	Forms: []Form{
+		lognormalMeanCVForm: {
+			Parameters: []Parameter{meanParam, cvParam},
+			build:      func(v []float64) (Law, error) { return lognormalByMean(v[0], sigmaOf(v[1])), nil },
+		},
+		lognormalMeanSigmaForm: {
+			Parameters: []Parameter{meanParam, sigmaParam},
+			build:      func(v []float64) (Law, error) { return lognormalByMean(v[0], v[1]), nil },
+		},
+		lognormalMedianP99Form: {
+			Parameters: []Parameter{medianParam, {Label: "p99", Kind: Duration}},
+			build:      func(v []float64) (Law, error) { return lognormalByP99(v[0], v[1]) },
+		},
+		lognormalMedianCVForm: {
+			Parameters: []Parameter{medianParam, cvParam},
+			build:      func(v []float64) (Law, error) { return Lognormal{Median: v[0], Sigma: sigmaOf(v[1])}, nil },
+		},
+		lognormalMedianSigmaForm: {
+			Parameters: []Parameter{medianParam, sigmaParam},
+			build:      func(v []float64) (Law, error) { return Lognormal{Median: v[0], Sigma: v[1]}, nil },
+		},
+	},
+	Interpolate: func(parameters []float64) bool {
+		sigma := parameters[1]
+		return sigma <= 3
+	},
 })
 
 // Family returns the description of how the model language writes the distribution.
@@ -108,18 +118,18 @@ func sigmaOf(cv float64) float64 {
 }
 
 // CDF returns P(T <= t).
-func (l Lognormal) CDF(t float64) float64 { return normalTail(-l.score(t)) }
+func (l Lognormal) CDF(t float64) float64 { return normalTail(-l.zScore(t)) }
 
 // Survival returns P(T > t).
-func (l Lognormal) Survival(t float64) float64 { return normalTail(l.score(t)) }
+func (l Lognormal) Survival(t float64) float64 { return normalTail(l.zScore(t)) }
 
 // LogSurvival returns the natural logarithm of P(T > t).
 func (l Lognormal) LogSurvival(t float64) float64 {
-	z := l.score(t)
-	if z < millsFrom { // the tail does not underflow yet
+	z := l.zScore(t)
+	if z < farNormalTail {
 		return logSurvival(normalTail(-z), normalTail(z))
 	}
-	return logNormalTail(z) // the logarithm of the standard normal tail, without underflow
+	return logNormalTail(z) // normalTail(z) may underflow here
 }
 
 // Density returns the probability density at t, per second.
@@ -127,7 +137,7 @@ func (l Lognormal) Density(t float64) float64 {
 	if t <= 0 {
 		return 0
 	}
-	return normalDensity(l.score(t)) / l.Sigma / t
+	return normalDensity(l.zScore(t)) / l.Sigma / t
 }
 
 // Hazard returns the hazard rate at age t, per second.
@@ -135,8 +145,8 @@ func (l Lognormal) Hazard(t float64) float64 {
 	if t <= 0 || math.IsInf(t, 1) {
 		return 0
 	}
-	// mills is the tail of the standard normal distribution divided by its density.
-	return 1 / (mills(l.score(t)) * l.Sigma * t)
+	// Mills' ratio is the tail of the standard normal distribution divided by its density.
+	return 1 / (millsRatio(l.zScore(t)) * l.Sigma * t)
 }
 
 // Quantile returns the smallest t with CDF(t) >= p.
@@ -163,9 +173,9 @@ func (l Lognormal) Sample(r *rand.Rand) float64 {
 	return l.Median * math.Exp(l.Sigma*r.NormFloat64())
 }
 
-// score returns log(t/Median)/Sigma. Near the median it uses Log1p, because a small Sigma would magnify the rounding
+// zScore returns log(t/Median)/Sigma. Near the median it uses Log1p, because a small Sigma would magnify the rounding
 // error of the ratio.
-func (l Lognormal) score(t float64) float64 {
+func (l Lognormal) zScore(t float64) float64 {
 	ratio := max(t, 0) / l.Median
 	if ratio > 0.5 && ratio < 2 {
 		return math.Log1p((t-l.Median)/l.Median) / l.Sigma

@@ -38,20 +38,18 @@ func (l Normal) Parameters() []float64 { return []float64{l.Centre, l.Deviation}
 
 // NewNormal returns the normal distribution with the given mean and standard deviation in seconds, truncated at 0. Both
 // must be finite and above 0.
-func NewNormal(mean, sd float64) (Law, error) {
-	return normal.New(0, mean, sd) // 0 is the index in normal.Forms
-}
+func NewNormal(mean, sd float64) (Law, error) { return normal.New(onlyForm, mean, sd) }
 
 // CDF returns P(T <= t).
 func (l Normal) CDF(t float64) float64 {
 	if s := l.Survival(t); s < 0.5 {
 		return 1 - s
 	}
-	// Before the truncation, the probability of [0, t] is below - cut.
-	below := normalTail(-l.score(t))
-	cut := l.cut()
-	if cut < below*0.75 { // the subtraction loses hardly any digits
-		return (below - cut) / l.kept()
+	// Before the truncation, the probability of [0, t] is belowT - belowZero.
+	belowT := normalTail(-l.zScore(t))
+	belowZero := l.negativeMass()
+	if belowZero < belowT*0.75 { // the subtraction loses hardly any digits
+		return (belowT - belowZero) / l.positiveMass()
 	}
 	// The subtraction would cancel, so integrate the density from 0 to t instead. At u standard deviations above 0,
 	// the density is φ(u-a) = φ(a) exp(u(a - u/2)).
@@ -59,17 +57,17 @@ func (l Normal) CDF(t float64) float64 {
 	relativeDensity := func(u float64) float64 { return math.Exp(u * (a - u/2)) }
 	end := max(t, 0) / l.Deviation
 	area, _, _ := kronrod(relativeDensity, end) // a quadrature over [0, end]
-	return normalDensity(a) * area / l.kept()
+	return normalDensity(a) * area / l.positiveMass()
 }
 
 // Survival returns P(T > t).
-func (l Normal) Survival(t float64) float64 { return normalTail(l.score(t)) / l.kept() }
+func (l Normal) Survival(t float64) float64 { return normalTail(l.zScore(t)) / l.positiveMass() }
 
 // LogSurvival returns the natural logarithm of P(T > t).
 func (l Normal) LogSurvival(t float64) float64 {
-	if z := l.score(t); z >= millsFrom {
-		// The tail may underflow, so calculate log(tail/kept) from logarithms.
-		return logNormalTail(z) - math.Log1p(-l.cut())
+	if z := l.zScore(t); z >= farNormalTail {
+		// The tail may underflow, so calculate log(tail/(1 - negativeMass)) from logarithms.
+		return logNormalTail(z) - math.Log1p(-l.negativeMass())
 	}
 	return logSurvival(l.CDF(t), l.Survival(t))
 }
@@ -79,7 +77,7 @@ func (l Normal) Density(t float64) float64 {
 	if t < 0 {
 		return 0
 	}
-	return normalDensity(l.score(t)) / l.Deviation / l.kept()
+	return normalDensity(l.zScore(t)) / l.Deviation / l.positiveMass()
 }
 
 // Hazard returns the hazard rate at age t, per second.
@@ -87,7 +85,7 @@ func (l Normal) Hazard(t float64) float64 {
 	if t < 0 {
 		return 0
 	}
-	return 1 / (mills(l.score(t)) * l.Deviation)
+	return 1 / (millsRatio(l.zScore(t)) * l.Deviation)
 }
 
 // Quantile returns the smallest t with CDF(t) >= p.
@@ -99,10 +97,11 @@ func (l Normal) SurvivalQuantile(q float64) float64 { return l.quantile(1-probOr
 // quantile returns the t with CDF(t) = p, where q is 1 - p. It uses the quantile of the standard normal distribution,
 // unless t is so near 0 that this would lose digits.
 func (l Normal) quantile(p, q float64) float64 {
-	// Before the truncation, the probability above t is q*kept, and the probability below t is cut + p*kept.
-	z := -normalQuantile(min(1, q*l.kept()))
+	// Before the truncation, the probability above t is q*positiveMass. The probability below t is
+	// negativeMass + p*positiveMass.
+	z := -normalQuantile(min(1, q*l.positiveMass()))
 	if z < 0 { // in the lower half, p has the accurate digits
-		z = normalQuantile(l.cut() + p*l.kept())
+		z = normalQuantile(l.negativeMass() + p*l.positiveMass())
 	}
 	// The sum is accurate unless it is much smaller than Centre or Deviation.
 	if t := l.Centre + l.Deviation*z; t > max(l.Centre, l.Deviation)/4 {
@@ -112,11 +111,11 @@ func (l Normal) quantile(p, q float64) float64 {
 }
 
 // Mean returns the mean in seconds.
-func (l Normal) Mean() float64 { return l.Centre + l.Deviation*l.excess() }
+func (l Normal) Mean() float64 { return l.Centre + l.Deviation*l.meanShift() }
 
 // Variance returns the variance in square seconds.
 func (l Normal) Variance() float64 {
-	h := l.excess()
+	h := l.meanShift()
 	// The truncation multiplies the variance by 1 - h(a + h), where a = mean/sd.
 	return l.Deviation * l.Deviation * (1 - h*(l.Centre/l.Deviation+h))
 }
@@ -130,27 +129,27 @@ func (l Normal) Sample(r *rand.Rand) float64 {
 	}
 }
 
-// score returns the signed distance of t from Centre, in standard deviations. A negative t counts as 0.
-func (l Normal) score(t float64) float64 { return (max(t, 0) - l.Centre) / l.Deviation }
+// zScore returns the signed distance of t from Centre, in standard deviations. A negative t counts as 0.
+func (l Normal) zScore(t float64) float64 { return (max(t, 0) - l.Centre) / l.Deviation }
 
-// cut returns the probability of the negative values that the truncation removes. It is at most 1/2.
-func (l Normal) cut() float64 { return normalTail(l.Centre / l.Deviation) }
+// negativeMass returns the probability of the negative values that the truncation removes. It is at most 1/2.
+func (l Normal) negativeMass() float64 { return normalTail(l.Centre / l.Deviation) }
 
-// kept returns the probability of the positive values before the truncation.
-func (l Normal) kept() float64 { return normalTail(-l.Centre / l.Deviation) }
+// positiveMass returns the probability of the positive values before the truncation.
+func (l Normal) positiveMass() float64 { return normalTail(-l.Centre / l.Deviation) }
 
-// excess returns by how many standard deviations the truncation raises the mean.
-func (l Normal) excess() float64 { return normalDensity(l.Centre/l.Deviation) / l.kept() }
+// meanShift returns by how many standard deviations the truncation raises the mean.
+func (l Normal) meanShift() float64 { return normalDensity(l.Centre/l.Deviation) / l.positiveMass() }
 
 // normalTail returns Q(z) = P(Z > z), the upper tail of the standard normal distribution.
 func normalTail(z float64) float64 { return math.Erfc(z/math.Sqrt2) / 2 }
 
-// logNormalTail returns the logarithm of normalTail(z) for z >= millsFrom, where the tail itself may underflow.
+// logNormalTail returns the logarithm of normalTail(z) for z >= farNormalTail, where the tail itself may underflow.
 func logNormalTail(z float64) float64 {
 	if math.IsInf(z, 1) {
-		return -z
+		return math.Inf(-1)
 	}
-	return math.Log(mills(z)) - z*z/2 - math.Log(2*math.Pi)/2
+	return math.Log(millsRatio(z)) - z*z/2 - math.Log(2*math.Pi)/2 // log(Q/φ) + log φ
 }
 
 // normalDensity returns φ(z), the density of the standard normal distribution.
@@ -159,20 +158,20 @@ func normalDensity(z float64) float64 { return math.Exp(-z*z/2) / math.Sqrt(2*ma
 // normalQuantile returns the z with P(Z <= z) = p for a standard normal Z, or NaN if p is outside [0, 1]. Its error,
 // measured for p from 1e-300 to 0.4, is below 5e-16.
 func normalQuantile(p float64) float64 {
-	if math.IsNaN(probOrNaN(p)) {
+	if !isProbability(p) {
 		return math.NaN()
 	}
 	return mathext.NormalQuantile(p)
 }
 
-// millsFrom is the z from which mills uses a continued fraction. Q(35) is 1e-268, so it has not yet underflowed.
-const millsFrom = 35
+// farNormalTail is the z from which Q(z) is replaced by a continued fraction, to avoid underflow. Q(35) is 1e-268.
+const farNormalTail = 35
 
-// mills returns Mills' ratio Q(z)/φ(z), the tail of the standard normal distribution divided by its density, with an
-// error below 1e-13. For a large z it uses Laplace's continued fraction 1/(z + 1/(z + 2/(z + 3/...))), Abramowitz and
-// Stegun 26.2.14.
-func mills(z float64) float64 {
-	if z < millsFrom {
+// millsRatio returns Mills' ratio Q(z)/φ(z), the tail of the standard normal distribution divided by its density, with
+// an error below 1e-13. For a large z it uses Laplace's continued fraction 1/(z + 1/(z + 2/(z + 3/...))), Abramowitz
+// and Stegun 26.2.14.
+func millsRatio(z float64) float64 {
+	if z < farNormalTail {
 		return normalTail(z) * math.Exp(z*z/2) * math.Sqrt(2*math.Pi)
 	}
 	c := z

@@ -52,7 +52,7 @@ func winBy(laws []Law, i int, t float64, breaks []float64) float64 {
 	if len(laws) == 1 {
 		return laws[0].CDF(t)
 	}
-	if discrete(laws[i]) {
+	if isDiscrete(laws[i]) {
 		return discreteWinBy(laws, i, t)
 	}
 	one := func(float64) float64 { return 1 }
@@ -68,7 +68,7 @@ func discreteWinBy(laws []Law, i int, t float64) float64 {
 	for _, at := range times {
 		if at <= t {
 			// On a tie, clock i loses to the clocks before it, and beats those after it.
-			win += RaceSurvival(before, at) * survivalUpTo(after, at) / float64(len(times))
+			win += RaceSurvival(before, at) * probAllAtLeast(after, at) / float64(len(times))
 		}
 	}
 	return win
@@ -85,14 +85,16 @@ func IntegrateFirst(laws []Law, i int, t float64, f func(t float64) float64, bre
 		law = l.Law
 		start = l.After
 	}
-	later := make([]float64, len(breaks)) // the breaks, measured from start
+	breaksFromStart := make([]float64, len(breaks))
 	for j, b := range breaks {
-		later[j] = b - start
+		breaksFromStart[j] = b - start
 	}
-	first := func(s float64) float64 {
-		return law.Density(s) * RaceSurvival(laws[:i], start+s) * RaceSurvival(laws[i+1:], start+s) * f(start+s)
+	integrand := func(sinceStart float64) float64 {
+		x := start + sinceStart
+		// Clock i fires at x, and the other clocks are still running.
+		return law.Density(sinceStart) * RaceSurvival(laws[:i], x) * RaceSurvival(laws[i+1:], x) * f(x)
 	}
-	integral, _ := Integrate(first, 0, max(t-start, 0), later)
+	integral, _ := Integrate(integrand, 0, max(t-start, 0), breaksFromStart)
 	return integral
 }
 
@@ -108,8 +110,8 @@ func meanOfFirst(laws []Law) float64 {
 		return 1 / rate
 	}
 	// The mean of a duration is the integral of its survival function.
-	none := func(t float64) float64 { return RaceSurvival(laws, t) }
-	mean, _ := Integrate(none, 0, horizon(laws), allBreaks(laws))
+	survival := func(t float64) float64 { return RaceSurvival(laws, t) }
+	mean, _ := Integrate(survival, 0, horizon(laws), allBreaks(laws))
 	return mean
 }
 
@@ -150,13 +152,13 @@ func RaceDensity(laws []Law, i int, t float64) float64 {
 	return laws[i].Density(t) * RaceSurvival(laws[:i], t) * RaceSurvival(laws[i+1:], t)
 }
 
-// survivalUpTo returns the probability that all the independent durations in laws are at least t. Unlike RaceSurvival,
-// it allows a duration to be exactly t.
-func survivalUpTo(laws []Law, t float64) float64 {
+// probAllAtLeast returns the probability that all the independent durations in laws are at least t. Unlike
+// RaceSurvival, it allows a duration to be exactly t.
+func probAllAtLeast(laws []Law, t float64) float64 {
 	s := 1.0
 	for _, l := range laws {
 		at := t
-		if discrete(l) {
+		if isDiscrete(l) {
 			at = math.Nextafter(t, math.Inf(-1)) // just before t, so that an atom at t counts as surviving
 		}
 		s *= l.Survival(at)
@@ -164,6 +166,6 @@ func survivalUpTo(laws []Law, t float64) float64 {
 	return s
 }
 
-// discrete reports whether l is a discrete distribution: all its probability is on single times, and it has no
+// isDiscrete reports whether l is a discrete distribution: all its probability is on single times, and it has no
 // density.
-func discrete(l Law) bool { return l.Family().Continuity == Discrete }
+func isDiscrete(l Law) bool { return l.Family().Continuity == Discrete }

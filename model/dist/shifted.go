@@ -24,8 +24,9 @@ func shiftable(f Family) *Family {
 	for _, form := range f.Forms {
 		shifted.Forms = append(shifted.Forms, form.withAfter())
 	}
-	// The last form must accept the values that Shifted.Parameters returns. Those values exclude the failure-free
-	// period, but a mean or median would include it. So if the last form has no scale, add a form that has one.
+	// The last form must accept the values that Shifted.Parameters returns. For 1h plus an exponential time with the
+	// mean 2h, those are 2h and 1h. The form (mean, after) would read 2h as the overall mean, which is 3h. So unless
+	// the last form has a scale, add a copy of it that takes one: (scale, after).
 	last := f.Forms[len(f.Forms)-1]
 	if !slices.Contains(last.Parameters, scaleParam) {
 		last.Parameters = slices.Clone(last.Parameters)

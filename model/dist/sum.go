@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// maxSum is the largest number of combinations of values that SumAt evaluates.
-const maxSum = 10_000_000
+// maxConvolutionWork is the largest number of combinations of values that SumAt evaluates.
+const maxConvolutionWork = 10_000_000
 
 // SumAt returns P(S <= t) and P(S > t) for the sum S of independent durations, each with a relative error of 1e-9. It
 // returns an error if that takes too much work, or if the quadrature is not accurate enough.
@@ -21,24 +21,24 @@ const maxSum = 10_000_000
 func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 	t += 1e-14 * t // so that durations that add up to exactly t still do after rounding
 	terms, t := simplifySum(laws, t)
-	if convolutionWork(terms) > maxSum {
+	if convolutionWork(terms) > maxConvolutionWork {
 		return 0, 0, errors.New("the lists of measured times have too many different values to combine")
 	}
 
 	// Find a lower bound for each tail. The sum is at most t if each of the n terms is at most t/n. It is above t if
 	// any term is.
-	lower := convolution{least: 1}
+	lower := convolution{lowerBound: 1}
 	upper := convolution{upperTail: true}
 	for _, l := range terms {
-		lower.least *= l.CDF(t / float64(len(terms)))
-		upper.least = max(upper.least, l.Survival(t))
+		lower.lowerBound *= l.CDF(t / float64(len(terms)))
+		upper.lowerBound = max(upper.lowerBound, l.Survival(t))
 	}
 	// Calculate the smaller probability directly, and the larger one as its complement.
-	survival = upper.at(terms, t)
+	survival = upper.tailAt(terms, t)
 	if survival < 0.5 {
 		cdf = 1 - survival
 	} else {
-		cdf = lower.at(terms, t)
+		cdf = lower.tailAt(terms, t)
 		if cdf < 0.5 {
 			survival = 1 - cdf
 		}
@@ -78,20 +78,25 @@ func simplifySum(laws []Law, t float64) (terms []Law, threshold float64) {
 			t -= f.Time
 			continue
 		}
-		for i, other := range terms {
-			if sum := addLaws(l, other); sum != nil {
-				l = sum
-				terms = slices.Delete(terms, i, i+1)
-				break
-			}
-		}
-		if discrete(l) {
+		terms, l = absorbTerm(terms, l)
+		if isDiscrete(l) {
 			terms = slices.Insert(terms, 0, l)
 		} else {
 			terms = append(terms, l)
 		}
 	}
 	return terms, t
+}
+
+// absorbTerm finds the first of terms whose sum with l has a closed form. It deletes that term in place, and returns
+// the remaining terms and the distribution of the sum. If there is no such term, it returns terms and l.
+func absorbTerm(terms []Law, l Law) (remaining []Law, merged Law) {
+	for i, other := range terms {
+		if sum := addLaws(l, other); sum != nil {
+			return slices.Delete(terms, i, i+1), sum
+		}
+	}
+	return terms, l
 }
 
 // addLaws returns the distribution of the sum of two independent durations, or nil if it has no closed form here. It
@@ -126,20 +131,19 @@ func asGamma(l Law) (g Gamma, ok bool) {
 // A convolution calculates one tail of the distribution of a sum of independent durations.
 type convolution struct {
 	upperTail  bool    // calculate P(sum > t), and not P(sum <= t)
-	least      float64 // a lower bound on the result; terms far below it need not be accurate
+	lowerBound float64 // a lower bound on the result; terms far below it need not be accurate
 	inaccurate bool    // set when a quadrature has a relative error above 1e-9
 }
 
-// at returns the probability that the sum of the durations is above t if c.upperTail is set, and otherwise that it is
-// at most t. It conditions on the first duration, and calls itself for the rest. The sum of no durations is 0. It sets
-// c.inaccurate if an integral that matters has a relative error above 1e-9.
-func (c *convolution) at(laws []Law, t float64) float64 {
+// tailAt returns the probability that the sum of the durations is above t if c.upperTail is set, and otherwise that it
+// is at most t. It conditions on the first duration, and calls itself for the rest. The sum of no durations is 0. It
+// sets c.inaccurate if an integral that matters has a relative error above 1e-9.
+func (c *convolution) tailAt(laws []Law, t float64) float64 {
 	switch {
-	case len(laws) == 0 || t < 0: // the result is certain: the sum exceeds t exactly if t is negative
-		if exceeds := t < 0; exceeds == c.upperTail {
-			return 1
-		}
-		return 0
+	case t < 0: // every sum is above t
+		return indicator(c.upperTail)
+	case len(laws) == 0: // the sum is 0, which is at most t
+		return indicator(!c.upperTail)
 	case len(laws) == 1 && c.upperTail:
 		return laws[0].Survival(t)
 	case len(laws) == 1:
@@ -147,25 +151,45 @@ func (c *convolution) at(laws []Law, t float64) float64 {
 	}
 	first, rest := laws[0], laws[1:]
 	if e, ok := first.(Empirical); ok {
-		total := 0.0
-		// The samples are sorted. Handle each run of equal ones at once.
-		for i := 0; i < len(e.Samples); {
-			repeats := e.countUpTo(e.Samples[i]) - i
-			total += float64(repeats) / e.size() * c.at(rest, t-e.Samples[i])
-			i += repeats
-		}
-		return total
+		return c.sumOverSamples(e, rest, t)
 	}
+	return c.integrateOverDensity(first, rest, t)
+}
+
+// indicator returns 1 for true and 0 for false.
+func indicator(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// sumOverSamples returns the tail at t of first plus the durations in rest, by conditioning on each sample of first.
+func (c *convolution) sumOverSamples(first Empirical, rest []Law, t float64) float64 {
+	total := 0.0
+	// The samples are sorted. Handle each run of equal ones at once.
+	for i := 0; i < len(first.Samples); {
+		x := first.Samples[i]
+		repeats := first.countUpTo(x) - i
+		total += float64(repeats) / first.size() * c.tailAt(rest, t-x)
+		i += repeats
+	}
+	return total
+}
+
+// integrateOverDensity returns the tail at t of first plus the durations in rest, by integrating over the density of
+// first. It sets c.inaccurate if the result is not negligible and has a relative error above 1e-9.
+func (c *convolution) integrateOverDensity(first Law, rest []Law, t float64) float64 {
 
 	breaks := convolutionBreaks(first, rest, t)
-	negligible := 1e-14 * c.least
+	negligible := 1e-14 * c.lowerBound
 	integrand := func(x float64) float64 {
 		density := first.Density(x)
 		// Skip an inner integral that cannot matter. density*x estimates the probability of values of the order of x.
 		if len(rest) > 1 && density*x < negligible {
 			return 0
 		}
-		return density * c.at(rest, t-x)
+		return density * c.tailAt(rest, t-x)
 	}
 	total, absError := Integrate(integrand, 0, t, breaks)
 	if c.upperTail {

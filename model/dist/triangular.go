@@ -23,10 +23,11 @@ var triangular = &Family{
 	Forms: []Form{{
 		Parameters: []Parameter{timeParam, timeParam, timeParam},
 		build: func(v []float64) (Law, error) {
-			if v[0] == v[2] {
-				return Fixed{Time: v[0]}, nil
+			low, mode, high := v[0], v[1], v[2]
+			if low == high {
+				return Fixed{Time: low}, nil
 			}
-			return Triangular{Low: v[0], Mode: v[1], High: v[2]}, nil
+			return Triangular{Low: low, Mode: mode, High: high}, nil
 		},
 	}},
 	Continuity: Kinked,
@@ -41,7 +42,7 @@ func (l Triangular) Parameters() []float64 { return []float64{l.Low, l.Mode, l.H
 // NewTriangular returns the triangular distribution with the given times in seconds. It requires
 // 0 <= low <= mode <= high < +Inf. If all three are equal, the result is a Fixed.
 func NewTriangular(low, mode, high float64) (Law, error) {
-	return triangular.New(0, low, mode, high) // 0 is the index in triangular.Forms
+	return triangular.New(onlyForm, low, mode, high)
 }
 
 // CDF returns P(T <= t).
@@ -88,14 +89,16 @@ func (l Triangular) SurvivalQuantile(q float64) float64 { return l.quantile(1-q,
 
 // quantile returns the t with CDF(t) = p, where q is 1 - p.
 func (l Triangular) quantile(p, q float64) float64 {
-	c := l.Mode - l.Low
-	d := l.High - l.Mode
-	w := l.High - l.Low
-	if p*w <= c { // t is at or before the mode, where CDF is c/w
-		return l.Low + math.Sqrt(p*w)*math.Sqrt(c)
+	rise := l.Mode - l.Low
+	fall := l.High - l.Mode
+	width := l.High - l.Low
+	if p*width <= rise { // t is at or before the mode, where CDF is rise/width
+		return l.Low + math.Sqrt(p*width)*math.Sqrt(rise)
 	}
-	// The solution is High - sqrt(q w d). That subtraction can cancel, so use an equal expression without it.
-	return min(l.High, l.Mode+(p*w-c)/(1+math.Sqrt(q*(w/d))))
+	// The solution is High - fall*s, with s = sqrt(q*width/fall). That subtraction can cancel. So use
+	// Mode + fall*(1 - s²)/(1 + s), where fall*(1 - s²) equals p*width - rise.
+	s := math.Sqrt(q * (width / fall))
+	return min(l.High, l.Mode+(p*width-rise)/(1+s))
 }
 
 // Mean returns the mean in seconds.
@@ -103,26 +106,28 @@ func (l Triangular) Mean() float64 { return l.Low/3 + l.Mode/3 + l.High/3 }
 
 // Variance returns the variance in square seconds.
 func (l Triangular) Variance() float64 {
-	c := l.Mode - l.Low
-	d := l.High - l.Mode
-	w := l.High - l.Low
-	return (c*c + d*d + w*w) / 36
+	rise := l.Mode - l.Low
+	fall := l.High - l.Mode
+	width := l.High - l.Low
+	return (rise*rise + fall*fall + width*width) / 36
 }
 
 // Sample draws a random duration.
 func (l Triangular) Sample(r *rand.Rand) float64 { return l.Quantile(r.Float64()) }
 
-// triangleArea returns the probability of [0, x] under a triangular density that starts at 0, rises over the length c,
-// and then falls over the length d.
-func triangleArea(x, c, d float64) float64 {
-	w := c + d
+// triangleArea returns the probability of [0, x] under a triangular density that starts at 0. The density goes up over
+// the length rise, and then down over the length fall.
+func triangleArea(x, rise, fall float64) float64 {
+	width := rise + fall
 	switch {
 	case x <= 0:
 		return 0
-	case x >= w:
+	case x >= width:
 		return 1
-	case x < c:
-		return x / c * (x / w)
+	case x < rise:
+		return x / rise * (x / width)
 	}
-	return (c + (x-c)*(1+(w-x)/d)) / w
+	// Add the trapezoid between the peak and x to the triangle before the peak.
+	heightAtX := (width - x) / fall // relative to the peak
+	return (rise + (x-rise)*(1+heightAtX)) / width
 }

@@ -15,10 +15,11 @@ var uniform = &Family{
 	Forms: []Form{{
 		Parameters: []Parameter{timeParam, timeParam},
 		build: func(v []float64) (Law, error) {
-			if v[0] == v[1] {
-				return Fixed{Time: v[0]}, nil
+			low, high := v[0], v[1]
+			if low == high {
+				return Fixed{Time: low}, nil
 			}
-			return Uniform{Low: v[0], High: v[1]}, nil
+			return Uniform{Low: low, High: high}, nil
 		},
 	}},
 	Continuity: Kinked,
@@ -32,9 +33,7 @@ func (l Uniform) Parameters() []float64 { return []float64{l.Low, l.High} }
 
 // NewUniform returns the uniform distribution from low to high seconds. It requires 0 <= low <= high < +Inf. If the
 // bounds are equal, the result is a Fixed.
-func NewUniform(low, high float64) (Law, error) {
-	return uniform.New(0, low, high) // 0 is the index in uniform.Forms
-}
+func NewUniform(low, high float64) (Law, error) { return uniform.New(onlyForm, low, high) }
 
 // CDF returns P(T <= t).
 func (l Uniform) CDF(t float64) float64 {

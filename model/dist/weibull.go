@@ -31,16 +31,20 @@ const (
 var weibull = shiftable(Family{
 	Name:  "weibull",
 	About: "Models wear-out if the shape is above 1, and early failures if it is below 1.",
-	Forms: []Form{{
-		Parameters: []Parameter{shapeParam, meanParam},
-		build: func(v []float64) (Law, error) {
-			return Weibull{Shape: v[0], Scale: v[1] / math.Gamma(1+1/v[0])}, nil
+	Forms: []Form{
+		weibullShapeMeanForm: {
+			Parameters: []Parameter{shapeParam, meanParam},
+			build: func(v []float64) (Law, error) {
+				shape, mean := v[0], v[1]
+				return Weibull{Shape: shape, Scale: mean / math.Gamma(1+1/shape)}, nil
+			},
 		},
-	}, {
-		Parameters: []Parameter{shapeParam, scaleParam},
-		build:      func(v []float64) (Law, error) { return Weibull{Shape: v[0], Scale: v[1]}, nil },
-	}},
-	Interpolate: func(v []float64) bool { return v[0] >= 1.0/3 },
+		weibullShapeScaleForm: {
+			Parameters: []Parameter{shapeParam, scaleParam},
+			build:      func(v []float64) (Law, error) { return Weibull{Shape: v[0], Scale: v[1]}, nil },
+		},
+	},
+	Interpolate: shapeSuitsTable,
 })
 
 // Family returns the description of how the model language writes the distribution.
@@ -121,15 +125,16 @@ func (l Weibull) Sample(r *rand.Rand) float64 {
 //	Σ_{n>=2} (-x)^n ζ(n) (2^n - 2)/n
 func logGammaRatio(x float64) float64 {
 	if x > 0.1 {
-		two, _ := math.Lgamma(1 + 2*x)
-		one, _ := math.Lgamma(1 + x)
-		return two - 2*one
+		logNumerator, _ := math.Lgamma(1 + 2*x)
+		logBase, _ := math.Lgamma(1 + x)
+		return logNumerator - 2*logBase
 	}
 	sum := 0.0
 	power := -x
 	for n := 2.0; n < 26; n++ { // each term is at most a fifth of the one before, so the rest is negligible
 		power *= -x
-		sum += power * mathext.Zeta(n, 1) * (math.Exp2(n) - 2) / n
+		zeta := mathext.Zeta(n, 1) // with the second argument 1, this is Riemann's ζ(n)
+		sum += power * zeta * (math.Exp2(n) - 2) / n
 	}
 	return sum
 }
