@@ -32,8 +32,10 @@ const dateHelp = "Write it like `2026-03-14 15:09` or `2026-03-14T15:09:00+01:00
 
 // These patterns match the date at the start of a text.
 var (
-	yearFirst = lazyRegexp(`^(\d{4})([-/.])(\d{1,2})[-/.](\d{1,2})`)         // 2026-03-14
-	yearLast  = lazyRegexp(`^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2})\b`) // 14.03.2026 or 3/14/26
+	// "2026-03-14". The groups capture the year, the separator, the month and the day.
+	yearFirst = lazyRegexp(`^(\d{4})([-/.])(\d{1,2})[-/.](\d{1,2})`)
+	// "14.03.2026" or "3/14/26". The groups capture the first number, the separator, the second number and the year.
+	yearLast = lazyRegexp(`^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2})\b`)
 
 	// "14th March 2026" or "14/Mar/26". The groups capture the day, the month's name and the year.
 	dayNamed = lazyRegexp(`^(\d{1,2})(?:st|nd|rd|th|er)?[-./ ]+(\pL[\pL\pM]+)[-., /]+(\d{4}|\d{2})\b`)
@@ -44,19 +46,26 @@ var (
 // weekdayPrefix matches the name of a day before a date, such as "Sat, ".
 var weekdayPrefix = lazyRegexp(`^\pL+[.,]+ *`)
 
-// timeFirst matches a time of day followed by a date, such as "3:09 pm, 14 March 2026". Group 1 captures the time,
-// whose seconds and "am" or "pm" are optional. Group 2 captures the rest, which must contain a digit.
-var timeFirst = lazyRegexp(`^(\d{1,2}:\d{2}(?::\d{2})?(?: ?[AaPp]\.?[Mm]\.?)?)[, ]+(.*\d.*)$`)
+// clockPattern is the pattern for a time of day, such as "15:09", "15:09:30" or "3:09 p.m.".
+const clockPattern = `\d{1,2}:\d{2}(?::\d{2})?(?: ?[AaPp]\.?[Mm]\.?)?`
+
+// timeFirst matches a time of day followed by a date, such as "3:09 pm, 14 March 2026". Group 1 captures the time.
+// Group 2 captures the rest, which must contain a digit.
+var timeFirst = lazyRegexp(`^(` + clockPattern + `)[, ]+(.*\d.*)$`)
+
+// These are the pieces of timeAndZone.
+const (
+	beforeTime  = `(?:[Tt, ]+| (?:at|um|à) )`                        // "T", ", " or " at "
+	timeDigits  = `(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,]\d+)?)?`       // groups 1 to 3: hour, minute and second
+	halfOfDay   = `(?: ?([AaPp])\.?[Mm]\.?)?`                        // group 4: the first letter of a.m. or p.m.
+	zoneName    = `\(?([A-Za-z]{1,4})\)?`                            // group 5: "CET"
+	zoneOffset  = `\(?(?:GMT|UTC)?([+-])(\d{1,2}?)(?::?(\d{2}))?\)?` // groups 6 to 8: sign, hours and minutes
+	zoneComment = `(?: \([\w ]+\))?`                                 // " (Central European Time)"
+)
 
 // timeAndZone matches the text after a date: an optional time of day and an optional time zone.
-var timeAndZone = lazyRegexp(`^(?:` +
-	`(?:[Tt, ]+| (?:at|um|à) )` + // a separator
-	`(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,]\d+)?)?` + // groups 1 to 3: the hour, minute and second
-	`(?: ?([AaPp])\.?[Mm]\.?)?` + // group 4: the first letter of a.m. or p.m.
-	`)? ?` +
-	// Group 5 is the name of a zone. Groups 6 to 8 are the sign, hours and minutes of an offset instead.
-	`(?:\(?([A-Za-z]{1,4})\)?|\(?(?:GMT|UTC)?([+-])(\d{1,2}?)(?::?(\d{2}))?\)?)?` +
-	`(?: \([\w ]+\))?$`) // a comment such as "(Central European Time)"
+var timeAndZone = lazyRegexp(
+	`^(?:` + beforeTime + timeDigits + halfOfDay + `)? ?(?:` + zoneName + `|` + zoneOffset + `)?` + zoneComment + `$`)
 
 // timestampPattern matches a Unix time in milliseconds (13 digits) or seconds (10 digits), or a spreadsheet's serial
 // day number (5 digits). The last two can have a fraction.
@@ -129,7 +138,8 @@ func parseDate(text string) (date, error) {
 		rest = weekdayPrefix().ReplaceAllString(text, "")
 	}
 	if m := timeFirst().FindStringSubmatch(rest); m != nil {
-		rest = m[2] + " " + m[1] // move the time of day after the date
+		clock, day := m[1], m[2]
+		rest = day + " " + clock
 	}
 	rest, err := d.parseDay(rest)
 	if err != nil {
@@ -145,12 +155,12 @@ func parseDate(text string) (date, error) {
 func (d *date) parseDay(text string) (rest string, err error) {
 	var monthName string
 	var m []string
-	// In the two numeric formats, m[2] is the separator.
 	if m = yearFirst().FindStringSubmatch(text); m != nil {
 		d.year, d.month, d.day = atoi(m[1]), atoi(m[3]), atoi(m[4])
 	} else if m = yearLast().FindStringSubmatch(text); m != nil {
 		d.day, d.month, d.year = atoi(m[1]), atoi(m[3]), atoi(m[4])
-		d.ambiguous = m[2] != "." // with dots, the day always comes first
+		separator := m[2]
+		d.ambiguous = separator != "." // with dots, the day always comes first
 	} else if m = dayNamed().FindStringSubmatch(text); m != nil {
 		d.day, monthName, d.year = atoi(m[1]), m[2], atoi(m[3])
 	} else if m = monthNamed().FindStringSubmatch(text); m != nil {
@@ -193,14 +203,15 @@ func (d *date) parseTimeOfDay(text string) error {
 	}
 	d.clock = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second
 
-	if name := m[5]; name != "" {
+	name, sign, offsetHours, offsetMinutes := m[5], m[6], m[7], m[8]
+	if name != "" {
 		hours, known := zoneOffsets[strings.ToUpper(name)]
 		if !known {
 			return fmt.Errorf("`%s` is not a known time zone", name)
 		}
 		d.zone = time.FixedZone("", int(hours*3600))
-	} else if sign := m[6]; sign != "" { // as in "+0100" or "GMT+1"
-		offset := atoi(m[7])*3600 + atoi(m[8])*60
+	} else if sign != "" { // as in "+0100" or "GMT+1"
+		offset := atoi(offsetHours)*3600 + atoi(offsetMinutes)*60
 		if sign == "-" {
 			offset = -offset
 		}
@@ -248,6 +259,9 @@ func (d *date) time() (t time.Time, ok bool) {
 	return t.Add(d.clock), exists && d.year >= 1970 && d.year < 2200
 }
 
+// hasZone reports whether the date was written with a time zone.
+func (d *date) hasZone() bool { return d.zone != nil }
+
 // detectDateOrder reports whether the table's ambiguous dates have the month first. It assumes that all
 // dates have the same order, so one date with a day above 12 decides. Otherwise the option Dates decides.
 // If the dates contradict each other or nothing decides, it reports an error and ok is false.
@@ -277,9 +291,10 @@ func (r *reader) detectDateOrder() (isMonthFirst, ok bool) {
 		return monthFirst != nil, true
 	case ambiguous != nil && r.options.Dates == "":
 		d := ambiguous
-		help := fmt.Sprintf(
-			"Add `--dates day-first` if it means %d-%02d-%02d, or `--dates month-first` if it means %d-%02d-%02d.",
-			d.year, d.month, d.day, d.year, d.day, d.month)
+		asDayFirst := fmt.Sprintf("%d-%02d-%02d", d.year, d.month, d.day)
+		asMonthFirst := fmt.Sprintf("%d-%02d-%02d", d.year, d.day, d.month)
+		help := fmt.Sprintf("Add `--dates day-first` if it means %s, or `--dates month-first` if it means %s.",
+			asDayFirst, asMonthFirst)
 		r.errorf(d.at, help,
 			"`%s` is ambiguous, and no other date shows whether the day or the month comes first.", d.text)
 		return false, false
@@ -313,7 +328,7 @@ func (r *reader) resolveDates() {
 		case !ok:
 			r.errorf(d.at, "Check the day, the month and the year, which must be from 1970 to 2199.",
 				"`%s` is not a valid date.", d.text)
-		case first != nil && (first.zone == nil) != (d.zone == nil):
+		case first != nil && first.hasZone() != d.hasZone():
 			r.errorf(d.at, "Give every time a zone, as in `2026-03-14T15:09:00+01:00`, or remove all the zones.",
 				"Only one of `%s` and `%s` has a time zone.", first.text, d.text)
 			return

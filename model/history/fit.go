@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"gonum.org/v1/gonum/stat/distuv"
@@ -82,8 +83,8 @@ var (
 	ErrTooFewDeploys = errors.New("there are more bad deploys than deploys")
 )
 
-// tail is the probability of each of the two tails outside a 90% interval.
-const tail = 0.05
+// tailProbability is the probability of each of the two tails outside a 90% interval.
+const tailProbability = 0.05
 
 // Fit estimates how often each component fails and how long its outages last.
 //
@@ -106,17 +107,7 @@ func (h *History) Fit(o Options) (*Fit, error) {
 		return nil, ErrNoPeriod
 	}
 
-	incidents := map[string][]Incident{} // those that overlap the period, by component
-	outside := map[string]int{}
-	for _, i := range h.incidents {
-		startsInTime := !i.Start.After(f.To)
-		endsTooEarly := !i.End.IsZero() && i.End.Before(f.From) // an incident that is still open has a zero End
-		if startsInTime && !endsTooEarly {
-			incidents[i.Component] = append(incidents[i.Component], i)
-		} else {
-			outside[i.Component]++
-		}
-	}
+	incidents, outside := f.splitByPeriod(h.incidents)
 
 	var byDeploys []Incident
 	for _, name := range h.Components {
@@ -140,6 +131,23 @@ func (h *History) Fit(o Options) (*Fit, error) {
 	return f, nil
 }
 
+// splitByPeriod returns the incidents that overlap the observed period, and the number of those that do not. Both maps
+// are keyed by component.
+func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outside map[string]int) {
+	inside = map[string][]Incident{}
+	outside = map[string]int{}
+	for _, i := range all {
+		startsTooLate := i.Start.After(f.To)
+		endsTooEarly := !i.isOpen() && i.End.Before(f.From)
+		if startsTooLate || endsTooEarly {
+			outside[i.Component]++
+		} else {
+			inside[i.Component] = append(inside[i.Component], i)
+		}
+	}
+	return inside, outside
+}
+
 // completePeriod sets the bounds of the observed period that are still zero. From becomes the earliest start of an
 // incident, and To becomes the latest start or end.
 func (f *Fit) completePeriod(incidents []Incident) {
@@ -161,22 +169,24 @@ func (f *Fit) completePeriod(incidents []Incident) {
 func (f *Fit) fitDeploys(incidents []Incident) error {
 	var rollbacks repairTimes
 	// These are totals over the bad deploys whose share of failed requests is known.
-	var count, length, lost float64 // their number, and the length and lost time of their outages
+	var measured struct{ count, length, lost float64 } // their number, and the length and lost time of their outages
 
-	// One deploy can break several components, so merge the incidents of all of them.
-	for _, outage := range mergeIncidents(incidents, f.To, 1) { // as if they were the incidents of 1 unit
+	// One deploy can break several components, so merge the incidents of all of them as if they had hit one unit.
+	const units = 1
+	for _, outage := range mergeIncidents(incidents, f.To, units) {
 		if outage.start().Before(f.From) {
 			continue // this deploy is not one of f.Deploys
 		}
 		f.BadDeploys++
 		if outage.incidents[0].Hits > 0 { // the share of failed requests is known
-			count++
-			length += outage.length()
-			lost += outage.lost
+			measured.count++
+			measured.length += outage.length()
+			measured.lost += outage.lost
 		}
-		// rollbacks averages outage.lost. f.Undo must be the unweighted length, because f.Harm holds the weight.
-		outage.lost = outage.length()
-		rollbacks.add(outage)
+		// rollbacks averages the field lost. f.Undo must be the unweighted length, because f.Harm holds the weight.
+		unweighted := outage
+		unweighted.lost = outage.length()
+		rollbacks.add(unweighted)
 	}
 	if f.BadDeploys > f.Deploys {
 		return fmt.Errorf("%w (%d bad, %d in total)", ErrTooFewDeploys, f.BadDeploys, f.Deploys)
@@ -185,9 +195,9 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 		return nil
 	}
 	f.Bad = estimateShare(float64(f.BadDeploys), float64(f.Deploys))
-	if length > 0 {
+	if measured.length > 0 {
 		// Each bad deploy counts as one trial, and lost/length is the mean share of requests that failed.
-		f.Harm = estimateShare(count*lost/length, count)
+		f.Harm = estimateShare(measured.count*measured.lost/measured.length, measured.count)
 	}
 	if means := rollbacks.posteriorMeans(); means != nil { // the distribution of the mean; nil without data
 		f.Undo, _ = rollbacks.estimateMean(means)
@@ -200,8 +210,9 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 // n shares. The interval is then conservative, because shares vary less than outcomes of 0 and 1.
 func estimateShare(k, n float64) Estimate {
 	posterior := distuv.Beta{Alpha: k + 0.5, Beta: n - k + 0.5}
-	e := Estimate{Value: k / n, Low: posterior.Quantile(tail), High: posterior.Quantile(1 - tail)}
-	if !(e.Low < e.Value && e.Value < e.High) { // outside the interval, as when k is 0 or n
+	e := Estimate{Value: k / n, Low: posterior.Quantile(tailProbability), High: posterior.Quantile(1 - tailProbability)}
+	inside := e.Low < e.Value && e.Value < e.High // false when k is 0 or n
+	if !inside {
 		e.Value = posterior.Quantile(0.5)
 	}
 	return e
@@ -217,66 +228,81 @@ func estimateShare(k, n float64) Estimate {
 func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: float64(units) * f.To.Sub(f.From).Seconds()}
-	r := repairTimes{prior: prior.Repair} // collects the lost times of the outages
-	shape := 0.5                          // from Jeffreys' prior
-	fromIsGiven := !o.From.IsZero()
+	repairs := repairTimes{prior: prior.Repair}
 	for _, outage := range outages {
-		start := outage.start()
-		// Subtract the part of the outage that lies inside the period.
-		c.Up -= earliest(outage.end, f.To).Sub(latest(start, f.From)).Seconds()
-		// If o.From is not given, the period starts with the first incident, which does not count.
-		if start.After(f.From) || (fromIsGiven && start.Equal(f.From)) {
-			c.Failures++
-			if outage.incidents[0].causedByDeploy() {
-				c.ByDeploys++
-			}
-		} else if fromIsGiven {
-			c.Outside++
-		}
-		if o.To.IsZero() && outage.end.Equal(f.To) { // the period ends with this failure
-			shape = 0 // gamma(n, T) instead of gamma(n + 1/2, T); see Fit
-		}
-		if !start.Before(f.From) {
-			r.add(outage)
-			c.Lost += outage.lost
-			if outage.lost > c.WorstLost {
-				c.WorstLost = outage.lost
-				c.WorstStart = start
-			}
+		f.countOutage(&c, outage, o)
+		if !outage.start().Before(f.From) {
+			repairs.add(outage)
+			c.addLostTime(outage)
 		}
 	}
 
-	// The posterior of the failure rate is gamma(shape, exposure).
-	exposure := c.Up
-	if known {
-		var priorExposure float64
-		shape, priorExposure = prior.gamma()
-		exposure += priorExposure
+	// The posterior of the failure rate is gamma(shape, exposure). The comment on History.Fit explains the cases.
+	endsPeriod := func(x outage) bool { return x.end.Equal(f.To) }
+	var priorShape, priorExposure float64
+	switch {
+	case known:
+		priorShape, priorExposure = prior.gamma()
+	case o.To.IsZero() && slices.ContainsFunc(outages, endsPeriod):
+		priorShape = 0 // the observation stopped at a failure of this component
+	default:
+		priorShape = jeffreysShape
 	}
-	shape += float64(c.Failures)
-	if !(exposure > 0 && shape > 0) { // there is no such gamma distribution
+	shape := priorShape + float64(c.Failures)
+	exposure := c.Up + priorExposure
+	hasPosterior := exposure > 0 && shape > 0
+	if !hasPosterior {
 		c.Up = max(c.Up, 0)
 		return c
+	}
+
+	evidence := float64(c.Failures) // the number of failures that the estimate rests on
+	if known {
+		evidence = shape // the prior counts as further failures
 	}
 	// Every is the inverse of the rate, so its lower bound comes from the rate's upper quantile.
 	rate := distuv.Gamma{Alpha: shape, Beta: exposure}
 	c.Every = Estimate{
-		Value: exposure / cmp.Or(float64(c.Failures), 0.5), // without any failures, assume half a failure
-		Low:   1 / rate.Quantile(1-tail),
-		High:  1 / rate.Quantile(tail),
+		Value: exposure / cmp.Or(evidence, jeffreysShape), // without any failures, assume half a failure
+		Low:   1 / rate.Quantile(1-tailProbability),
+		High:  1 / rate.Quantile(tailProbability),
 	}
-	if known {
-		c.Every.Value = exposure / shape // the inverse of the posterior mean of the rate
-	}
-	c.fitRepairs(&r, rate)
-	evidence := float64(c.Failures)
-	if known {
-		evidence = shape // the prior counts as further failures
-	}
+	c.fitRepairs(&repairs, rate)
 	if evidence > 0 && c.Repair.Value > 0 {
-		c.forecast(evidence, r.observed(), o.Forecast) // forecast the next year from the observed repair times
+		c.forecast(evidence, repairs.observed(), o.Forecast)
 	}
 	return c
+}
+
+// jeffreysShape is the shape of Jeffreys' prior for a failure rate. It acts like half a failure.
+const jeffreysShape = 0.5
+
+// countOutage subtracts from c.Up the part of the outage that lies inside the period. It counts the outage in
+// c.Failures if it began in the period, and in c.Outside if it began earlier. If o.From is not given, the period starts
+// with the first incident, and the outage of that incident counts in neither.
+func (f *Fit) countOutage(c *Component, x outage, o *Options) {
+	start := x.start()
+	c.Up -= earliest(x.end, f.To).Sub(latest(start, f.From)).Seconds()
+
+	fromIsGiven := !o.From.IsZero()
+	beganInPeriod := start.After(f.From) || (fromIsGiven && start.Equal(f.From))
+	if beganInPeriod {
+		c.Failures++
+		if x.incidents[0].causedByDeploy() {
+			c.ByDeploys++
+		}
+	} else if fromIsGiven {
+		c.Outside++
+	}
+}
+
+// addLostTime adds the lost time of an outage to c.Lost, and records the outage if it is the worst so far.
+func (c *Component) addLostTime(x outage) {
+	c.Lost += x.lost
+	if x.lost > c.WorstLost {
+		c.WorstLost = x.lost
+		c.WorstStart = x.start()
+	}
 }
 
 // fitRepairs sets the fields Repair, Sigma, Longest and Downtime of c, given its repair times and the posterior of its
@@ -289,50 +315,52 @@ func (c *Component) fitRepairs(r *repairTimes, rate distuv.Gamma) {
 	if means == nil {
 		return
 	}
-	// This is the posterior variance of the logarithms of the repair times.
-	_, _, variance, _ := r.posterior()
-	c.Sigma = math.Sqrt(variance)
+	c.Sigma = math.Sqrt(r.posterior().variance)
 	c.Repair, c.Widened = r.estimateMean(means)
 	seen := r.observed() // statistics of the repair times that assume no distribution
-	c.Longest = seen.longest
+	c.Longest = seen.longestShare
 
 	d := downtimeRatio{rate: rate, means: equallyLikely(means)}
 	c.Downtime = Estimate{
-		Value: yearly(d.quantile(0.5)),
-		Low:   yearly(d.quantile(tail)),
-		High:  yearly(d.quantile(1 - tail)),
+		Value: downtimePerYear(d.quantile(0.5)),
+		Low:   downtimePerYear(d.quantile(tailProbability)),
+		High:  downtimePerYear(d.quantile(1 - tailProbability)),
 	}
 	// The repair times do not look log-normal, so also cover the range around the observed mean.
 	if c.Widened {
-		x := c.Repair.Value / c.Every.Value // the ratio of downtime to uptime
-		// The uncertain failure rate adds 1/shape to the relative variance. The shape is rate.Alpha.
-		// rangeFactor converts a relative variance to the factor between an estimate and its 90% bounds.
-		factor := rangeFactor(seen.relativeVariance + 1/rate.Alpha)
+		ratio := c.Repair.Value / c.Every.Value // of downtime to uptime
+		// The relative variance of the gamma-distributed failure rate is 1/shape. It adds to that of the mean repair
+		// time.
+		rateVariance := 1 / rate.Alpha
+		factor := rangeFactor(seen.relativeVariance + rateVariance) // between the estimate and its 90% bounds
 		c.Downtime = Estimate{
-			Value: yearly(x),
-			Low:   min(c.Downtime.Low, yearly(x/factor)),
-			High:  max(c.Downtime.High, yearly(x*factor)),
+			Value: downtimePerYear(ratio),
+			Low:   min(c.Downtime.Low, downtimePerYear(ratio/factor)),
+			High:  max(c.Downtime.High, downtimePerYear(ratio*factor)),
 		}
 	}
 }
 
-// yearly converts a ratio of downtime to uptime into seconds of downtime per year.
-func yearly(ratio float64) float64 { return model.Year * ratio / (1 + ratio) }
+// downtimePerYear converts a ratio of downtime to uptime into seconds of downtime per year.
+func downtimePerYear(ratio float64) float64 { return model.Year * ratio / (1 + ratio) }
 
 // gamma returns the prior of the failure rate as a gamma distribution: its shape, and its exposure in
 // seconds. The 90% interval of the distribution is from 1/p.High to 1/p.Low. A prior without a range
 // counts as one failure in the time p.Every.
 func (p Prior) gamma() (shape, exposure float64) {
-	if !(p.Low > 0 && p.High > p.Low) { // the prior has no valid range
+	hasRange := p.Low > 0 && p.High > p.Low
+	if !hasRange {
 		return 1, p.Every
 	}
 	// Find the shape by bisecting its logarithm. The ratio of the two quantiles decreases as the shape grows.
-	low, high := math.Log(1e-2), math.Log(1e6)
+	const minShape, maxShape = 1e-2, 1e6
+	low, high := math.Log(minShape), math.Log(maxShape)
 	for range 60 { // enough halvings for the precision of a float64
 		middle := (low + high) / 2
 		g := distuv.Gamma{Alpha: math.Exp(middle), Beta: 1}
-		// The interval of g is wider than High/Low, so the shape must grow.
-		if g.Quantile(1-tail)*p.Low > g.Quantile(tail)*p.High {
+		// This compares the ratio of the bounds of g with High/Low, without dividing.
+		tooWide := g.Quantile(1-tailProbability)*p.Low > g.Quantile(tailProbability)*p.High
+		if tooWide {
 			low = middle
 		} else {
 			high = middle
@@ -340,7 +368,7 @@ func (p Prior) gamma() (shape, exposure float64) {
 	}
 	shape = math.Exp(low)
 	// Choose the exposure that puts the upper quantile of the rate at 1/p.Low.
-	return shape, distuv.Gamma{Alpha: shape, Beta: 1}.Quantile(1-tail) * p.Low
+	return shape, distuv.Gamma{Alpha: shape, Beta: 1}.Quantile(1-tailProbability) * p.Low
 }
 
 // A downtimeRatio is the posterior distribution of the ratio of downtime to uptime. That ratio is the
@@ -365,8 +393,10 @@ func (d downtimeRatio) cdf(x float64) float64 {
 // inverts cdf by bisection on a logarithmic scale.
 func (d downtimeRatio) quantile(p float64) float64 {
 	// These bounds enclose the quantile: each combines a far tail of the rate with an extreme repair time.
-	low := math.Log(d.rate.Quantile(p/1000) * d.means[0])
-	high := math.Log(d.rate.Quantile(1-(1-p)/1000) * d.means[len(d.means)-1])
+	const margin = 1000 // how much less likely those tails are than the tails at the quantile
+	shortest, longest := d.means[0], d.means[len(d.means)-1]
+	low := math.Log(d.rate.Quantile(p/margin) * shortest)
+	high := math.Log(d.rate.Quantile(1-(1-p)/margin) * longest)
 	for range 40 { // this narrows the bounds by a factor of 1e12
 		if middle := (low + high) / 2; d.cdf(math.Exp(middle)) < p {
 			low = middle

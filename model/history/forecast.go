@@ -29,7 +29,7 @@ const RareFailures = 3
 //	V = min(tailFactor × c² × k, maxRepairVariance) + drift     for the repair time
 //
 // The variance for the downtime is the sum of the two.
-func (c *Component) forecast(n float64, repairs sample, widen bool) {
+func (c *Component) forecast(n float64, repairs repairSummary, widen bool) {
 	// Units is the number of identical instances that c represents.
 	c.PerYear = float64(c.Units) * model.Year / (c.Every.Value + c.Repair.Value)
 	k := 1/n + 1/max(c.PerYear, RareFailures)
@@ -40,9 +40,13 @@ func (c *Component) forecast(n float64, repairs sample, widen bool) {
 	failsVariance := k + drift
 	repairVariance := min(tailFactor*variation*k, maxRepairVariance) + drift
 
-	// ratio is downtime divided by uptime. yearly converts it to the downtime per year.
+	// ratio is downtime divided by uptime.
 	ratio := logNormalRange(c.Repair.Value/c.Every.Value, failsVariance+repairVariance)
-	c.NextYear = Estimate{Value: yearly(ratio.Value), Low: yearly(ratio.Low), High: yearly(ratio.High)}
+	c.NextYear = Estimate{
+		Value: downtimePerYear(ratio.Value),
+		Low:   downtimePerYear(ratio.Low),
+		High:  downtimePerYear(ratio.High),
+	}
 	if widen {
 		c.Every = logNormalRange(c.Every.Value, failsVariance)
 		c.Repair = logNormalRange(c.Repair.Value, repairVariance)

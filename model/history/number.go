@@ -70,13 +70,18 @@ func parseNumber(number string, mark byte) float64 {
 var (
 	// clockDuration matches a duration such as "1:30:00" or "2 days, 1:30:00". Its groups are the optional days, the
 	// hours, the minutes and the seconds. Any word may follow the days, and a fraction of a second is ignored.
-	clockDuration = lazyRegexp(`^(?:(\d{1,5}) *(?:[a-z]+,?)? +)?(\d{1,6}):(\d{2}):(\d{2})(?:[.,]\d+)?$`)
+	clockDuration = lazyRegexp(`^` +
+		`(?:(\d{1,5}) *(?:[a-z]+,?)? +)?` + // "2 days, "
+		`(\d{1,6}):(\d{2}):(\d{2})` + // "1:30:00"
+		`(?:[.,]\d+)?$`) // ".25"
 	// durationTerm matches the first number and unit of a duration such as "1 hour and 30 minutes". Those are its two
 	// groups. It also consumes the punctuation after them, and "and" in English, German or French.
-	durationTerm = lazyRegexp(`^(` + numeral + `)\s*(\pL+)\.?[\s,]*(?:(?:and|und|et)\s+)?`)
+	durationTerm = lazyRegexp(`^(` + numeral + `)\s*(\pL+)` + // "1 hour"
+		`\.?[\s,]*(?:(?:and|und|et)\s+)?`) // " and "
 	// isoDuration matches an ISO 8601 duration such as "PT1H30M". Its groups are the weeks, days, hours, minutes and
 	// whole seconds. Each is optional.
-	isoDuration = lazyRegexp(`^P(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,]\d+)?S)?)?$`)
+	isoDuration = lazyRegexp(`^P(?:(\d+)W)?(?:(\d+)D)?` + // "P1W2D"
+		`(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,]\d+)?S)?)?$`) // "T3H4M5.6S"
 )
 
 // maxDuration is the longest duration that parseDuration accepts.
@@ -100,43 +105,54 @@ func unitLength(name string) time.Duration {
 	return 0
 }
 
+// rewriteWithUnits rewrites a duration in clock or ISO 8601 form as numbers with units: "1:30:00" becomes "1h30m00s",
+// and "pt1h30m" becomes "1h30m". It returns any other text unchanged. The text must be in lower case.
+func rewriteWithUnits(text string) string {
+	if m := clockDuration().FindStringSubmatch(text); m != nil {
+		return joinWithUnits(m[1:], "d", "h", "m", "s")
+	}
+	if m := isoDuration().FindStringSubmatch(strings.ToUpper(text)); m != nil && text != "p" {
+		return joinWithUnits(m[1:], "w", "d", "h", "m", "s")
+	}
+	return text
+}
+
+// joinWithUnits concatenates the numbers that are not empty, each followed by the unit with the same index.
+func joinWithUnits(numbers []string, units ...string) string {
+	text := ""
+	for i, number := range numbers {
+		if number != "" {
+			text += number + units[i]
+		}
+	}
+	return text
+}
+
 // parseDuration parses a duration such as "1h30m", "90 min", "1:30:00", "2 days 1:30:00" or "PT1H30M".
 // It uses mark as the decimal mark of ambiguous numbers. It returns an error if the text is not a duration
 // or exceeds maxDuration.
 func parseDuration(text string, mark byte) (time.Duration, error) {
-	// Rewrite the clock and ISO forms as numbers with units.
-	rest := strings.ToLower(strings.TrimSpace(text))
-	if m := clockDuration().FindStringSubmatch(rest); m != nil {
-		rest = m[2] + "h" + m[3] + "m" + m[4] + "s"
-		if m[1] != "" {
-			rest = m[1] + "d" + rest
-		}
-	} else if m := isoDuration().FindStringSubmatch(strings.ToUpper(rest)); m != nil && rest != "p" {
-		// The groups are in the order of these units.
-		rest = ""
-		for i, unit := range []string{"w", "d", "h", "m", "s"} {
-			if m[i+1] != "" {
-				rest += m[i+1] + unit
-			}
-		}
-	}
-
+	rest := rewriteWithUnits(strings.ToLower(strings.TrimSpace(text)))
 	invalid := fmt.Errorf("`%s` is not a duration with a unit", text)
 	if rest == "" {
 		return 0, invalid
 	}
 	sum := time.Duration(0)
 	for rest != "" {
-		m := durationTerm().FindStringSubmatch(rest) // m[1] is the number, and m[2] the unit
-		if m == nil || unitLength(m[2]) == 0 {
+		m := durationTerm().FindStringSubmatch(rest)
+		if m == nil {
 			return 0, invalid
 		}
-		x := parseNumber(m[1], mark) * float64(unitLength(m[2]))
-		if x > float64(maxDuration-sum) {
+		term, number, unit := m[0], m[1], unitLength(m[2])
+		if unit == 0 {
+			return 0, invalid
+		}
+		length := parseNumber(number, mark) * float64(unit)
+		if length > float64(maxDuration-sum) {
 			return 0, fmt.Errorf("`%s` is longer than 100 years", text)
 		}
-		sum += time.Duration(x)
-		rest = rest[len(m[0]):]
+		sum += time.Duration(length)
+		rest = rest[len(term):]
 	}
 	return sum, nil
 }

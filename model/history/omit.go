@@ -78,7 +78,8 @@ func (r *reader) reportOmissions() {
 			continue
 		}
 		if omission(why) == noComponent && len(r.rows) == 0 {
-			r.errorf(rows[0], "Fill in the component that failed. If all rows are about one service, delete the column.",
+			r.errorf(rows[0],
+				"Fill in the component that failed. If all rows are about one service, delete the column.",
 				"This incident has no component.")
 			continue
 		}
@@ -104,15 +105,16 @@ func listLines(positions []model.Pos) string {
 	return strings.Join(lines[:last], ", ") + " and " + lines[last]
 }
 
+// These are the two forms of a one-digit rank with a label. \pL matches any letter. Neither pattern checks that
+// parentheses are balanced.
+const (
+	digitThenLabel = `\d(?: ?[-–:.] ?| \()\pL[\pL /]*\)?`         // "1 - High", "2 (Medium)"
+	labelThenDigit = `\pL+[- ]?\(?\d\)?(?: ?[-–:] ?\pL[\pL /]*)?` // "P2", "SEV-1", "High (1)", "P1 - Critical"
+)
+
 var (
-	// labeledRank matches a one-digit rank with a label. The expression has two alternatives:
-	//
-	//   - The digit comes first, then a separator or "(", then words: "1 - High", "2 (Medium)".
-	//   - A word comes first, then the digit: "P2", "SEV-1", "High (1)". A separator and more words may follow, as in
-	//     "P1 - Critical".
-	//
-	// \pL matches any letter. The expression does not check that parentheses are balanced.
-	labeledRank = lazyRegexp(`^(?:\d(?: ?[-–:.] ?| \()\pL[\pL /]*\)?|\pL+[- ]?\(?\d\)?(?: ?[-–:] ?\pL[\pL /]*)?)$`)
+	// labeledRank matches a one-digit rank with a label.
+	labeledRank = lazyRegexp(`^(?:` + digitThenLabel + `|` + labelThenDigit + `)$`)
 	// bareRank matches the ranks that ServiceNow exports without their labels.
 	bareRank = lazyRegexp(`^[1-3]$`)
 )

@@ -36,10 +36,6 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 		for len(down) > 0 && down[0].end.Before(i.Start) {
 			heap.Pop(&down)
 		}
-		end := i.End
-		if end.IsZero() {
-			end = latest(now, i.Start)
-		}
 		if len(down) < units { // some unit is still up
 			o := &outage{}
 			all = append(all, o)
@@ -47,9 +43,9 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 		}
 		// Add the incident to the outage that ends first, and move that outage to its new place in the heap.
 		o := down[0]
-		o.open = o.open || i.End.IsZero()
+		o.open = o.open || i.isOpen()
 		o.incidents = append(o.incidents, i)
-		o.end = latest(o.end, end)
+		o.end = latest(o.end, i.endOr(now))
 		heap.Fix(&down, 0)
 	}
 	var outages []outage
@@ -57,15 +53,27 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 		// lostTime needs an end for every incident, so give the open ones an end in a copy.
 		ended := slices.Clone(o.incidents)
 		for k := range ended {
-			if ended[k].End.IsZero() {
-				ended[k].End = latest(now, ended[k].Start)
-			}
+			ended[k].End = ended[k].endOr(now)
 		}
 		o.lost = lostTime(ended)
 		outages = append(outages, *o)
 	}
 	return outages
 }
+
+// isOpen reports whether the incident has not ended.
+func (i Incident) isOpen() bool { return i.End.IsZero() }
+
+// endOr returns the end of the incident. For an open incident it returns now, or the start if that is later.
+func (i Incident) endOr(now time.Time) time.Time {
+	if i.isOpen() {
+		return latest(now, i.Start)
+	}
+	return i.End
+}
+
+// failedShare returns the share of requests that failed during the incident. An unknown share counts as 1.
+func (i Incident) failedShare() float64 { return cmp.Or(i.Hits, 1) }
 
 // byEnd is a heap of outages with the earliest end on top. Its methods implement heap.Interface.
 type byEnd []*outage
@@ -94,16 +102,16 @@ func lostTime(list []Incident) float64 {
 	next := 0 // the first incident that has not started
 	// Between two consecutive times, no incident starts or ends.
 	for k, at := range times[:len(times)-1] {
-		for ; next < len(list) && !list[next].Start.After(at); next++ {
+		for next < len(list) && !list[next].Start.After(at) {
 			heap.Push(&active, list[next])
+			next++
 		}
 		// Only the top of the heap matters, so an ended incident is removed when it gets there.
 		for len(active) > 0 && !active[0].End.After(at) {
 			heap.Pop(&active)
 		}
 		if len(active) > 0 {
-			// Hits is the share of failed requests. It is 0 if that is unknown, which counts as all requests.
-			sum += cmp.Or(active[0].Hits, 1) * times[k+1].Sub(at).Seconds()
+			sum += active[0].failedShare() * times[k+1].Sub(at).Seconds()
 		}
 	}
 	return sum
@@ -114,7 +122,7 @@ func lostTime(list []Incident) float64 {
 type byHits []Incident
 
 func (w byHits) Len() int           { return len(w) }
-func (w byHits) Less(i, j int) bool { return cmp.Or(w[i].Hits, 1) > cmp.Or(w[j].Hits, 1) }
+func (w byHits) Less(i, j int) bool { return w[i].failedShare() > w[j].failedShare() }
 func (w byHits) Swap(i, j int)      { w[i], w[j] = w[j], w[i] }
 func (w *byHits) Push(x any)        { *w = append(*w, x.(Incident)) }
 func (w *byHits) Pop() any {

@@ -31,8 +31,9 @@ type promSeries struct {
 
 // A promPoint is a value of a series, with the offset of its text in the file.
 type promPoint struct {
-	time, share float64 // the Unix time in milliseconds, and the share of failed requests (NaN without requests)
-	offset      int
+	time   float64 // the Unix time in milliseconds
+	share  float64 // the share of requests that failed, or NaN if there were no requests
+	offset int
 }
 
 // queryHelp is the help text for a file that is not the result of a suitable query.
@@ -128,27 +129,38 @@ func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
 	return s
 }
 
-// appendPoints appends the points of one JSON document, which begins at an offset of text. The document is a response
-// of the HTTP API, or the bare list of series that promtool prints. Times are converted to milliseconds.
-func (r *seriesReader) appendPoints(points []promPoint, text []byte, offset int, document []byte) []promPoint {
+// decodeSeries returns the series in one JSON document, which begins at an offset of text. The document is a response
+// of the HTTP API, or the bare list of series that promtool prints. If it is neither, or if it is an error response,
+// decodeSeries reports that and ok is false.
+func (r *seriesReader) decodeSeries(text []byte, offset int, document []byte) (all []promSeries, ok bool) {
+	const notRangeQuery = "This JSON is not the result of a Prometheus range query."
 	list := document
-	if document[0] != '[' {
+	if isResponse := document[0] != '['; isResponse {
 		var response promResponse
 		err := json.Unmarshal(document, &response)
 		switch {
 		case err == nil && response.Status == "error":
 			r.invalid(r.position(text, offset), "Correct the query, and save its result again.",
 				"The file holds an error from Prometheus: %s.", response.Error)
-			return nil
+			return nil, false
 		case err != nil || response.Data.ResultType != "matrix":
-			r.invalid(r.position(text, offset), queryHelp, "This JSON is not the result of a Prometheus range query.")
-			return nil
+			r.invalid(r.position(text, offset), queryHelp, notRangeQuery)
+			return nil, false
 		}
 		list = response.Data.Result
 	}
-	var all []promSeries
 	if err := json.Unmarshal(list, &all); err != nil {
-		r.invalid(r.position(text, offset), queryHelp, "This JSON is not the result of a Prometheus range query.")
+		r.invalid(r.position(text, offset), queryHelp, notRangeQuery)
+		return nil, false
+	}
+	return all, true
+}
+
+// appendPoints appends the points of one JSON document, which begins at an offset of text. If the document is invalid
+// or has several series, it reports an error and returns nil.
+func (r *seriesReader) appendPoints(points []promPoint, text []byte, offset int, document []byte) []promPoint {
+	all, ok := r.decodeSeries(text, offset, document)
+	if !ok {
 		return nil
 	}
 	if len(all) > 1 {
@@ -173,14 +185,15 @@ func (r *seriesReader) appendPoints(points []promPoint, text []byte, offset int,
 
 // parsePoint parses a value such as [1767225600, "0.01"]. If it is invalid, problem is a sentence that says why.
 func parsePoint(value []byte) (p promPoint, problem string) {
-	const latest = 7e9     // a Unix time in the 2190s
-	const maxShare = 1.001 // a ratio of two rates can exceed 1 slightly
+	const maxUnixTime = 7e9 // in the 2190s
+	const maxShare = 1.001  // a ratio of two rates can exceed 1 slightly
 	inner := bytes.TrimSuffix(bytes.TrimPrefix(value, []byte("[")), []byte("]"))
-	first, second, _ := bytes.Cut(inner, []byte(","))
-	seconds, timeErr := strconv.ParseFloat(string(bytes.TrimSpace(first)), 64)
-	share, shareErr := strconv.ParseFloat(string(bytes.Trim(second, "\" \t\r\n")), 64)
+	timeText, shareText, _ := bytes.Cut(inner, []byte(","))
+	seconds, timeErr := strconv.ParseFloat(string(bytes.TrimSpace(timeText)), 64)
+	share, shareErr := strconv.ParseFloat(string(bytes.Trim(shareText, "\" \t\r\n")), 64)
+	validTime := timeErr == nil && seconds >= 0 && seconds < maxUnixTime
 	switch {
-	case timeErr != nil || shareErr != nil || !(seconds >= 0 && seconds < latest): // the negation also rejects NaN
+	case !validTime || shareErr != nil:
 		return p, "This value is not a Unix time with a number."
 	case share < 0 || share > maxShare:
 		return p, "This value is not an error ratio, which is from 0 to 1."

@@ -86,7 +86,7 @@ type Reading struct {
 type row struct {
 	components     []string
 	start, end     *time.Time // filled in by resolveDates; nil if missing or invalid
-	endIsClock     bool       // the end is only a time of day
+	endIsTimeOfDay bool       // the end is only a time of day
 	duration, hits cell       // the duration and the share of failed requests, if they are given
 	cause          string
 	mode           cell
@@ -109,14 +109,14 @@ type reader struct {
 	names           map[string]string      // the first spelling of each component, by its name in lower case
 	singleLineNames func() map[string]bool // returns the names in one-line component cells, calculated once
 
-	only    string                          // the component of all rows, if the table has no such column
-	omitted [len(omissionTexts)][]model.Pos // the rows that were left out, by omission
+	soleComponent string                          // the component of all rows, if the table has no such column
+	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, by omission
 
-	rows      []row
-	dates     []date // every date in the table, for resolveDates
-	numbers   []cell // every cell with numbers, for detectDecimalMark
-	delimiter rune   // the character between cells
-	mark      byte   // the decimal mark for ambiguous numbers
+	rows        []row
+	dates       []date // every date in the table, for resolveDates
+	numbers     []cell // every cell with numbers, for detectDecimalMark
+	delimiter   rune   // the character between cells
+	decimalMark byte   // the decimal mark for ambiguous numbers
 }
 
 // errorf reports an error in the table, with a help text and a formatted message.
@@ -137,7 +137,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		history:         h,
 		names:           map[string]string{},
 		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text) }),
-		mark:            '.',
+		decimalMark:     '.',
 	}
 	tableErrors := table.Read(name, text, r.chooseColumns(name, text), r.readRow)
 	r.Diagnostics = append(tableErrors, r.Diagnostics...)
@@ -172,8 +172,8 @@ var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 // chooseColumns returns the columns to read. Normally these are all columns of an incident table (see columns.go).
 //
 // A table can lack the component column if it has a start and one of the lengthColumns. All its rows are then about
-// one component, whose name chooseColumns stores in r.only. The name is Reading.Component. If that is "", it is the
-// stem of the file name or else "app", and a note reports it.
+// one component, whose name chooseColumns stores in r.soleComponent. The name is Reading.Component. If that is "", it
+// is the stem of the file name or else "app", and a note reports it.
 func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 	// Try this first. Otherwise a title with words such as "from" and "to" could pass for the header.
 	if hasHeader(text, columns) {
@@ -185,11 +185,12 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 			continue
 		}
 		stem, _, _ := strings.Cut(filepath.Base(file), ".")
-		r.only = cmp.Or(r.options.Component, strings.Trim(stem, "-<> "), "app")
+		r.soleComponent = cmp.Or(r.options.Component, strings.Trim(stem, "-<> "), "app")
 		if r.options.Component == "" {
 			r.Report(model.Note, "N270", model.Pos{File: file},
 				"If the rows are about several components, name that column `component`.",
-				"All rows count as incidents of one service, `%s`, because the table has no component column.", r.only)
+				"All rows count as incidents of one service, `%s`, because the table has no component column.",
+				r.soleComponent)
 		}
 		return others
 	}
@@ -209,10 +210,12 @@ func columnsWithoutComponent(required string) []table.Column {
 	return list
 }
 
-// hasHeader reports whether a table has all required columns.
+// hasHeader reports whether a table has all required columns. It does if table.Read gets as far as a row, or finds no
+// problem in a table without rows.
 func hasHeader(text []byte, columns []table.Column) bool {
+	const noFileName = "" // the problems are not reported
 	hasRows := false
-	problems := table.Read("", text, columns, func(*table.Row) { hasRows = true })
+	problems := table.Read(noFileName, text, columns, func(*table.Row) { hasRows = true })
 	return hasRows || problems == nil
 }
 
@@ -226,12 +229,7 @@ func (r *reader) readRow(cells *table.Row) {
 	r.delimiter = cells.Delimiter()
 	at := cells.At("component")
 	components := componentNames(r.joinWrappedNames(cells.Cells("component"), at))
-	// NFKC replaces full-width digits with ordinary ones.
-	start, end := norm.NFKC.String(cells.Cell("start")), norm.NFKC.String(cells.Cell("end"))
-	// If the start is only a time of day, take its date from the day column.
-	if day := cells.Cell("day"); day != "" && timeOnly().MatchString(start) {
-		start = midnight().ReplaceAllString(day, "") + " " + start
-	}
+	start, end := startAndEnd(cells)
 	noTimes := start == "" && end == ""
 	labeledAsTotal := components != nil && slices.Contains(summaryWords, strings.ToLower(components[0]))
 	// A row of totals has no times, unless the times are plain numbers that a spreadsheet has added up.
@@ -241,13 +239,13 @@ func (r *reader) readRow(cells *table.Row) {
 			"This row was skipped: it has no dates, and its component is empty or looks like a total.")
 		return
 	}
-	if r.only != "" {
+	if r.soleComponent != "" {
 		// Without a component column, the label of a total is in the first column, which is usually the start.
 		if slices.Contains(summaryWords, strings.ToLower(start)) {
 			r.Report(model.Note, "N231", at, "", "This row was skipped: it looks like a total.")
 			return
 		}
-		components = []string{r.only}
+		components = []string{r.soleComponent}
 	}
 	if !r.register(components, at) {
 		return
@@ -261,11 +259,29 @@ func (r *reader) readRow(cells *table.Row) {
 		return
 	}
 
+	r.addRow(cells, components, start, end)
+}
+
+// startAndEnd returns the texts of a row's start and end. If the start is only a time of day, it takes the date from
+// the day column.
+func startAndEnd(cells *table.Row) (start, end string) {
+	// NFKC replaces full-width digits with ordinary ones.
+	start = norm.NFKC.String(cells.Cell("start"))
+	end = norm.NFKC.String(cells.Cell("end"))
+	if day := cells.Cell("day"); day != "" && timeOnly().MatchString(start) {
+		start = midnight().ReplaceAllString(day, "") + " " + start
+	}
+	return start, end
+}
+
+// addRow adds a row to r.rows, and collects its dates and numbers. start and end are the results of startAndEnd. It
+// adds nothing if start is empty, and then reports an error if there is an end.
+func (r *reader) addRow(cells *table.Row, components []string, start, end string) {
 	w := row{
 		components:  components,
 		cause:       norm.NFKC.String(cells.Cell("cause")),
 		mode:        cell{text: norm.NFKC.String(cells.Cell("mode")), at: cells.At("mode")},
-		componentAt: at,
+		componentAt: cells.At("component"),
 		at:          cells.At("start"),
 	}
 	if start == "" {
@@ -283,7 +299,7 @@ func (r *reader) readRow(cells *table.Row) {
 	case end == "" || slices.Contains(openWords, strings.ToLower(end)): // such as "ongoing"
 		w.duration = r.addDuration(cells)
 	case timeOnly().MatchString(end):
-		w.endIsClock = true
+		w.endIsTimeOfDay = true
 		w.end = r.addTimeOnSameDay(start, end, cells.At("end"))
 	default:
 		w.end = r.addDate(end, cells.At("end"))
@@ -327,11 +343,12 @@ func (r *reader) joinWrappedNames(cells []string, at model.Pos) []string {
 		known := r.singleLineNames()
 		isUnknown := func(line string) bool { return !known[strings.ToLower(strings.TrimSpace(line))] }
 		joined := strings.Join(strings.Fields(cell), " ")
-		// If neither case applies, each line is a known name, so the cell is a list.
-		switch {
-		case known[strings.ToLower(joined)]:
+		if known[strings.ToLower(joined)] {
 			cells[i] = joined
-		case slices.ContainsFunc(lines, isUnknown):
+			continue
+		}
+		isListOfKnownNames := !slices.ContainsFunc(lines, isUnknown)
+		if !isListOfKnownNames {
 			r.errorf(at, "Put the cell on one line, with commas between different components.",
 				"`%s` is spread over %d lines, so it could be one component or %d.", joined, len(lines), len(lines))
 		}
@@ -399,7 +416,7 @@ func (r *reader) addDate(text string, at model.Pos) *time.Time {
 
 var (
 	// timeOnly matches a time of day without a date: hours and minutes, optional seconds, and an optional AM or PM.
-	timeOnly = lazyRegexp(`^\d{1,2}:\d{2}(?::\d{2})?(?: ?[AaPp]\.?[Mm]\.?)?$`)
+	timeOnly = lazyRegexp(`^` + clockPattern + `$`)
 	// midnight matches the "00:00" that spreadsheets append to a plain date.
 	midnight = lazyRegexp(`[T ]0?0:00(?::00)?$`)
 )
@@ -460,40 +477,78 @@ func (r *reader) addDuration(cells *table.Row) cell {
 // table's other numbers show, or else Reading.Decimal. It reports an error if there is an ambiguous
 // number and neither decides.
 func (r *reader) detectDecimalMark() {
-	var sawPoint, sawComma bool
-	var example string // the first ambiguous number
-	var exampleAt model.Pos
+	marks := r.surveyDecimalMarks()
+	undecided := marks.sawPoint == marks.sawComma // the numbers show neither mark, or both
+	switch {
+	case marks.sawComma && !marks.sawPoint:
+		r.decimalMark = ','
+	case undecided && r.options.Decimal == Comma:
+		r.decimalMark = ','
+	case undecided && marks.firstAmbiguous.text != "" && r.options.Decimal == "":
+		example := marks.firstAmbiguous.text
+		help := fmt.Sprintf("Add `--decimal point` if it means %g, or `--decimal comma` if it means %g.",
+			parseNumber(example, '.'), parseNumber(example, ','))
+		r.errorf(marks.firstAmbiguous.at, help,
+			"`%s` is ambiguous, and no other number shows which decimal sign the table uses.", example)
+	}
+}
+
+// A markSurvey is what the numbers of a table show about its decimal mark.
+type markSurvey struct {
+	sawPoint, sawComma bool // some number certainly has this decimal mark
+	firstAmbiguous     cell // the first number such as 2,400; its text is "" if there is none
+}
+
+// surveyDecimalMarks examines all numbers in r.numbers.
+func (r *reader) surveyDecimalMarks() markSurvey {
+	var s markSurvey
 	for _, c := range r.numbers {
 		for _, number := range numerals().FindAllString(c.text, -1) {
-			sign, ambiguous := decimalMark(number)
-			if sign == 0 { // the number has no point or comma
-				continue
-			}
+			mark, ambiguous := decimalMark(number)
 			if !ambiguous {
-				sawPoint = sawPoint || sign == '.'
-				sawComma = sawComma || sign == ','
+				s.sawPoint = s.sawPoint || mark == '.'
+				s.sawComma = s.sawComma || mark == ','
 				continue
 			}
 			// Programs that separate cells with commas write decimal points, so a point raises no doubt there.
-			expectedPoint := r.delimiter == ',' && sign == '.'
-			if example == "" && !expectedPoint {
-				example = number
-				exampleAt = c.at
+			expectedPoint := r.delimiter == ',' && mark == '.'
+			if s.firstAmbiguous.text == "" && !expectedPoint {
+				s.firstAmbiguous = cell{text: number, at: c.at}
 			}
 		}
 	}
-	undecided := sawPoint == sawComma // the numbers show neither mark, or both
-	switch {
-	case sawComma && !sawPoint:
-		r.mark = ','
-	case undecided && r.options.Decimal == Comma:
-		r.mark = ','
-	case undecided && example != "" && r.options.Decimal == "":
-		help := fmt.Sprintf("Add `--decimal point` if it means %g, or `--decimal comma` if it means %g.",
-			parseNumber(example, '.'), parseNumber(example, ','))
-		r.errorf(exampleAt, help,
-			"`%s` is ambiguous, and no other number shows which decimal sign the table uses.", example)
+	return s
+}
+
+// parseShare returns the share of failed requests in a cell, such as "20%" or "0.2". It reports an error unless the
+// cell is a number above 0 and up to 100%.
+func (r *reader) parseShare(c cell) float64 {
+	share := parseNumber(numerals().FindString(c.text), r.decimalMark)
+	if strings.HasSuffix(c.text, "%") {
+		share /= 100
 	}
+	valid := share > 0 && share <= 1 && sharePattern().MatchString(c.text)
+	if !valid {
+		r.errorf(c.at, "Write a percentage above 0% and up to 100%, such as `20%`.",
+			"`%s` is not a valid share of failed requests.", c.text)
+	}
+	return share
+}
+
+// parseLength returns the duration in a cell. If the table's times are plain seconds, so is a number without a unit.
+// It reports an error and returns 0 if the cell is not a duration.
+func (r *reader) parseLength(c cell) time.Duration {
+	text := c.text
+	if r.history.Relative && plainNumber().MatchString(text) {
+		text += "s"
+	}
+	length, err := parseDuration(text, r.decimalMark)
+	if err != nil {
+		r.errorf(c.at,
+			"Write it like `90m`, `1h30m` or `1:30:00`. For plain numbers, name the column `minutes` or `hours`.",
+			"%v.", err)
+	}
+	return length
 }
 
 // addIncidents interprets the numbers of a row, and adds an incident for each of its components to the history. If the
@@ -502,14 +557,7 @@ func (r *reader) detectDecimalMark() {
 func (r *reader) addIncidents(w *row) {
 	i := Incident{Cause: w.cause, Mode: w.mode.text, at: w.at, componentAt: w.componentAt, modeAt: w.mode.at}
 	if w.hits.text != "" {
-		i.Hits = parseNumber(numerals().FindString(w.hits.text), r.mark)
-		if strings.HasSuffix(w.hits.text, "%") {
-			i.Hits /= 100
-		}
-		if !(i.Hits > 0 && i.Hits <= 1) || !sharePattern().MatchString(w.hits.text) {
-			r.errorf(w.hits.at, "Write a percentage above 0% and up to 100%, such as `20%`.",
-				"`%s` is not a valid share of failed requests.", w.hits.text)
-		}
+		i.Hits = r.parseShare(w.hits)
 	}
 	if w.start != nil {
 		i.Start = *w.start
@@ -517,24 +565,15 @@ func (r *reader) addIncidents(w *row) {
 	if w.end != nil {
 		i.End = *w.end
 	} else if w.duration.text != "" {
-		if r.history.Relative && plainNumber().MatchString(w.duration.text) {
-			w.duration.text += "s"
-		}
-		lasted, err := parseDuration(w.duration.text, r.mark)
-		if err != nil {
-			r.errorf(w.duration.at,
-				"Write it like `90m`, `1h30m` or `1:30:00`. For plain numbers, name the column `minutes` or `hours`.",
-				"%v.", err)
-		}
-		i.End = i.Start.Add(lasted)
+		i.End = i.Start.Add(r.parseLength(w.duration))
 	}
 	// An end such as 01:00 after a start at 23:00 is on the next day, if that gives less than 12 hours.
-	if w.endIsClock && i.End.Before(i.Start) {
+	if w.endIsTimeOfDay && i.End.Before(i.Start) {
 		if nextDay := i.End.Add(24 * time.Hour); nextDay.Sub(i.Start) < 12*time.Hour {
 			i.End = nextDay
 		}
 	}
-	if !r.Failed && !i.End.IsZero() && i.End.Before(i.Start) {
+	if !r.Failed && !i.isOpen() && i.End.Before(i.Start) {
 		r.errorf(w.at, "Correct its start or its end.", "This incident ends before it begins.")
 	}
 	for _, component := range w.components {
@@ -550,7 +589,7 @@ func (r *reader) checkOpenIncidents() {
 	open := map[string]*Incident{} // the earliest open incident of each component
 	for k := range h.incidents {
 		i := &h.incidents[k]
-		if !i.End.IsZero() || h.units[i.Component] > 1 { // it has ended, or has several units
+		if !i.isOpen() || h.units[i.Component] > 1 {
 			continue
 		}
 		if other := open[i.Component]; other == nil || i.Start.Before(other.Start) {
@@ -558,7 +597,7 @@ func (r *reader) checkOpenIncidents() {
 		}
 	}
 	for _, i := range h.incidents {
-		if o := open[i.Component]; o != nil && !i.End.IsZero() && i.Start.After(o.Start) {
+		if o := open[i.Component]; o != nil && !i.isOpen() && i.Start.After(o.Start) {
 			when := "on " + i.Start.Format(time.DateOnly)
 			if h.Relative {
 				when = fmt.Sprintf("on line %d", i.at.Line)

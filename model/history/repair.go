@@ -51,11 +51,19 @@ func (r *repairTimes) add(o outage) {
 	}
 }
 
-// posterior returns the parameters of the normal-inverse-chi-squared posterior, without the unfinished
-// repairs. They are the mean mu of the logarithms, the number n of observations behind it, the variance of
-// the logarithms, and its degrees of freedom. A known mean (r.prior) counts as one more observation.
-func (r *repairTimes) posterior() (mu, n, variance, freedom float64) {
-	n = float64(len(r.logs))
+// A logPosterior holds the parameters of the normal-inverse-chi-squared posterior of the logarithms of repair times.
+type logPosterior struct {
+	mu       float64 // the mean of the logarithms
+	n        float64 // the number of observations behind mu
+	variance float64 // the variance of the logarithms
+	freedom  float64 // the degrees of freedom of variance
+}
+
+// posterior returns the posterior without the unfinished repairs. A known mean (r.prior) counts as one more
+// observation.
+func (r *repairTimes) posterior() logPosterior {
+	n := float64(len(r.logs))
+	mu := 0.0
 	for _, x := range r.logs {
 		mu += x / n
 	}
@@ -64,7 +72,7 @@ func (r *repairTimes) posterior() (mu, n, variance, freedom float64) {
 	for _, x := range r.logs {
 		squares += (x - mu) * (x - mu)
 	}
-	freedom = priorEvents + n - 1 // estimating mu uses up one degree of freedom
+	freedom := priorEvents + n - 1 // estimating mu uses up one degree of freedom
 	if r.prior > 0 {
 		// Add the known mean as one more observation, converted to the mean of the logarithms.
 		known := math.Log(r.prior) - priorSigma*priorSigma/2
@@ -74,7 +82,7 @@ func (r *repairTimes) posterior() (mu, n, variance, freedom float64) {
 		n++
 		freedom++
 	}
-	return mu, n, squares / freedom, freedom
+	return logPosterior{mu: mu, n: n, variance: squares / freedom, freedom: freedom}
 }
 
 // weighted is one value of a discrete distribution, with its probability.
@@ -84,28 +92,23 @@ type weighted struct{ value, weight float64 }
 // over mu and s². The values are in increasing order, and their weights add up to 1. It returns nil if
 // there is neither a finished repair nor a prior.
 func (r *repairTimes) posteriorMeans() []weighted {
-	mu, n, variance, freedom := r.posterior()
-	if n == 0 {
+	p := r.posterior()
+	if p.n == 0 {
 		return nil
 	}
-	// Represent the standard normal distribution by the midpoints of gridSize equally likely slices.
-	var normal [gridSize]float64
-	for i := range normal {
-		normal[i] = mathext.NormalQuantile((float64(i) + 0.5) / gridSize)
+	var standardNormal [gridSize]float64
+	for i := range standardNormal {
+		standardNormal[i] = mathext.NormalQuantile(gridProbability(i))
 	}
 	var list []weighted
 	total := 0.0
 	for i := range gridSize {
-		// v is a value of s², from the same grid of quantiles of its scaled inverse chi-squared posterior.
-		// m below is a value of mu given v.
-		v := variance * freedom / distuv.ChiSquared{K: freedom}.Quantile((float64(i)+0.5)/gridSize)
-		for _, z := range normal {
-			m := mu + z*math.Sqrt(v/n)
-			weight := 1.0
-			for _, x := range r.open {
-				weight *= math.Erfc((x-m)/math.Sqrt(2*v)) / 2 // the probability of lasting longer than x
-			}
-			list = append(list, weighted{value: math.Exp(m + v/2), weight: weight})
+		// s² has a scaled inverse chi-squared distribution. Given s², mu is normal with the variance s²/n.
+		variance := p.variance * p.freedom / distuv.ChiSquared{K: p.freedom}.Quantile(gridProbability(i))
+		for _, z := range standardNormal {
+			mu := p.mu + z*math.Sqrt(variance/p.n)
+			weight := r.likelihoodOfOpen(mu, variance)
+			list = append(list, weighted{value: math.Exp(mu + variance/2), weight: weight})
 			total += weight
 		}
 	}
@@ -116,6 +119,19 @@ func (r *repairTimes) posteriorMeans() []weighted {
 	return list
 }
 
+// gridProbability returns the middle of slice i when [0, 1] is cut into gridSize equal slices.
+func gridProbability(i int) float64 { return (float64(i) + 0.5) / gridSize }
+
+// likelihoodOfOpen returns the probability that all unfinished repairs last longer than they have so far, if the
+// logarithm of a repair time is normal with the given mean and variance.
+func (r *repairTimes) likelihoodOfOpen(mu, variance float64) float64 {
+	likelihood := 1.0
+	for _, x := range r.open {
+		likelihood *= math.Erfc((x-mu)/math.Sqrt(2*variance)) / 2 // the upper tail of the normal distribution
+	}
+	return likelihood
+}
+
 // quantiles returns the quantiles of a sorted discrete distribution at the given probabilities, which must
 // be in increasing order. Each quantile is the first value at which the cumulative weight reaches the probability.
 func quantiles(list []weighted, probabilities ...float64) []float64 {
@@ -123,8 +139,9 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 	sum := 0.0 // the total weight of list[:i]
 	i := 0
 	for _, p := range probabilities {
-		for ; i < len(list)-1 && sum+list[i].weight < p; i++ {
+		for i < len(list)-1 && sum+list[i].weight < p {
 			sum += list[i].weight
+			i++
 		}
 		found = append(found, list[i].value)
 	}
@@ -140,8 +157,8 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 // A value outside the interval shows that the times are not log-normal, usually because of one very long incident.
 // The interval is then widened to include the 90% interval of the observed mean itself, and widened is true.
 func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bool) {
-	q := quantiles(posterior, tail, 0.5, 1-tail) // the constant tail is 5%
-	e = Estimate{Value: q[1], Low: q[0], High: q[2]}
+	q := quantiles(posterior, tailProbability, 0.5, 1-tailProbability)
+	e = Estimate{Low: q[0], Value: q[1], High: q[2]}
 	seen := r.observed()
 	onlyFinishedRepairs := r.prior == 0 && r.open == nil
 	if onlyFinishedRepairs || seen.mean > e.High {
@@ -159,21 +176,21 @@ func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bo
 // rangeFactor returns the factor between an estimate and each bound of its 90% interval, by the normal approximation
 // of its logarithm. relativeVariance is the variance of the estimate divided by its square.
 func rangeFactor(relativeVariance float64) float64 {
-	return math.Exp(mathext.NormalQuantile(1-tail) * math.Sqrt(relativeVariance))
+	return math.Exp(mathext.NormalQuantile(1-tailProbability) * math.Sqrt(relativeVariance))
 }
 
-// A sample summarizes repair times without assuming a distribution.
-type sample struct {
+// A repairSummary summarizes repair times without assuming a distribution.
+type repairSummary struct {
 	count            int
 	mean             float64 // in seconds
 	relativeVariance float64 // of the mean; it is c²/n for n times with the coefficient of variation c
-	longest          float64 // the longest time's share of the total
+	longestShare     float64 // the longest time's share of the total
 }
 
 // observed returns the count and the mean of the repair times in r, the variance of that mean divided by its square,
 // and the longest time's share of the total. An open incident counts with its length so far, and the prior mean
 // r.prior counts as one incident.
-func (r *repairTimes) observed() sample {
+func (r *repairTimes) observed() repairSummary {
 	var times []float64
 	for _, x := range slices.Concat(r.logs, r.open) {
 		times = append(times, math.Exp(x))
@@ -182,7 +199,7 @@ func (r *repairTimes) observed() sample {
 		times = append(times, r.prior)
 	}
 	n := float64(len(times))
-	s := sample{count: len(times)}
+	s := repairSummary{count: len(times)}
 	for _, x := range times {
 		s.mean += x / n
 	}
@@ -190,7 +207,7 @@ func (r *repairTimes) observed() sample {
 		deviation := x/s.mean - 1
 		// Dividing by n-1 gives the sample variance, and dividing by n gives the variance of the mean.
 		s.relativeVariance += deviation * deviation / max(n-1, 1) / n
-		s.longest = max(s.longest, x/s.mean/n) // s.mean*n is the total
+		s.longestShare = max(s.longestShare, x/s.mean/n) // s.mean*n is the total
 	}
 	return s
 }
@@ -200,7 +217,7 @@ func (r *repairTimes) observed() sample {
 func equallyLikely(list []weighted) []float64 {
 	var at [gridSize]float64
 	for i := range at {
-		at[i] = (float64(i) + 0.5) / gridSize // the middle of slice i of the probabilities
+		at[i] = gridProbability(i)
 	}
 	return quantiles(list, at[:]...)
 }

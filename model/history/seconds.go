@@ -16,7 +16,9 @@ const maxSeconds = 1e9
 var (
 	// plainNumber matches a number such as "16.95", "16,95", "86,400" or "1.3E+03". Its whole part may be in groups of
 	// three digits. An optional fraction and an optional exponent follow.
-	plainNumber = lazyRegexp(`^(?:\d+|\d{1,3}(?:[,. '’]\d{3})+)(?:[.,]\d+)?(?:[eE][+-]?\d{1,2})?$`)
+	plainNumber = lazyRegexp(`^(?:\d+|\d{1,3}(?:[,. '’]\d{3})+)` + // the whole part
+		`(?:[.,]\d+)?` + // the fraction
+		`(?:[eE][+-]?\d{1,2})?$`) // the exponent
 	// compactDate matches a date such as 20260314: a year from 1900 to 2099, a month and a day.
 	compactDate = lazyRegexp(`^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])$`)
 )
@@ -27,17 +29,19 @@ func (r *reader) hasPlainSeconds() bool {
 	if r.options.Dates == Seconds {
 		return true
 	}
-	found := false
+	someIsNoDate := false
 	for i := range r.dates {
 		d := &r.dates[i]
 		if !plainNumber().MatchString(d.text) {
 			return false
 		}
-		if _, isDate := d.time(); !isDate && !compactDate().MatchString(d.text) {
-			found = true
+		_, isTimestamp := d.time()
+		couldBeDate := isTimestamp || compactDate().MatchString(d.text)
+		if !couldBeDate {
+			someIsNoDate = true
 		}
 	}
-	return found
+	return someIsNoDate
 }
 
 // resolveSeconds converts the collected times in r.dates, for a table whose times are plain seconds. It stores each
@@ -50,7 +54,7 @@ func (r *reader) resolveSeconds() {
 	r.detectDecimalMark()
 	for i := range r.dates {
 		d := &r.dates[i]
-		t, ok := parseSeconds(d.text, r.mark)
+		t, ok := parseSeconds(d.text, r.decimalMark)
 		if !ok {
 			r.errorf(d.at, "Write all times as dates, or all as seconds below one billion.",
 				"`%s` is not a time in plain seconds.", d.text)

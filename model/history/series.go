@@ -85,7 +85,10 @@ func requiredIncidentColumn(name string) table.Column {
 }
 
 // isJSON reports whether a text begins like a JSON object or array.
-func isJSON(text []byte) bool { return bytes.IndexAny(bytes.TrimSpace(text), "{[") == 0 }
+func isJSON(text []byte) bool {
+	text = bytes.TrimSpace(text)
+	return bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("["))
+}
 
 // ReadSeries parses a table with the columns time, total and failed, or the result of a Prometheus range query. The
 // file name is used in diagnostics. The Series is nil if any diagnostic is an error.
@@ -94,7 +97,7 @@ func isJSON(text []byte) bool { return bytes.IndexAny(bytes.TrimSpace(text), "{[
 func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnostic) {
 	// The embedded reader parses dates and numbers with the caller's options. It expects a History, although a series
 	// has no incidents. The decimal mark is a point until detectDecimalMark finds otherwise.
-	r := &seriesReader{reader: reader{options: as, history: &History{}, mark: '.'}, file: name}
+	r := &seriesReader{reader: reader{options: as, history: &History{}, decimalMark: '.'}, file: name}
 	var series *Series
 	if isJSON(text) {
 		series = r.readPrometheus(text)
@@ -125,9 +128,9 @@ type countRow struct {
 	time    time.Time
 }
 
-// at returns the file, line and character column of one cell of the row w. The argument column selects the cell:
+// cellPos returns the file, line and character column of one cell of the row w. The argument column selects the cell:
 // timeColumn, totalColumn or failedColumn.
-func (r *seriesReader) at(w *countRow, column int) model.Pos {
+func (r *seriesReader) cellPos(w *countRow, column int) model.Pos {
 	return model.Pos{File: r.file, Line: int(w.line), Column: int(w.columns[column])}
 }
 
@@ -155,6 +158,12 @@ func (r *seriesReader) readCounts(text []byte) *Series {
 		return nil
 	}
 	slices.SortStableFunc(r.counts, func(a, b countRow) int { return a.time.Compare(b.time) })
+	return r.seriesOfCounts()
+}
+
+// seriesOfCounts converts r.counts, which must be sorted by time, to a Series. It reports impossible counts, and rows
+// with the same time.
+func (r *seriesReader) seriesOfCounts() *Series {
 	s := &Series{Origin: r.counts[0].time, Counts: true, Samples: make([]Sample, len(r.counts))}
 	for i := 0; i < len(r.counts) && !r.Full(); i++ {
 		w := &r.counts[i]
@@ -163,11 +172,12 @@ func (r *seriesReader) readCounts(text []byte) *Series {
 		if i == 0 {
 			continue
 		}
-		s.Samples[i-1].End = s.Samples[i].Start
+		previous, sample := &s.Samples[i-1], &s.Samples[i]
+		previous.End = sample.Start
 		// Make the sample as long as the previous one. The next row, if there is one, overwrites this end.
-		s.Samples[i].End = 2*s.Samples[i].Start - s.Samples[i-1].Start
+		sample.End = 2*sample.Start - previous.Start
 		if w.time.Equal(r.counts[i-1].time) {
-			r.invalid(r.at(w, timeColumn), "Add up the rows for each time, or give the times in UTC.",
+			r.invalid(r.cellPos(w, timeColumn), "Add up the rows for each time, or give the times in UTC.",
 				"`%s` is also the time of the row on line %d.", w.texts[timeColumn], r.counts[i-1].line)
 		}
 	}
@@ -187,12 +197,11 @@ func (r *seriesReader) addCountRow(cells *table.Row) {
 	}
 	switch when := w.texts[timeColumn]; {
 	case when == "":
-		r.invalid(r.at(&w, timeColumn), "Fill in when the interval begins, or delete the row.", "This row has no time.")
+		r.invalid(r.cellPos(&w, timeColumn), "Fill in when the interval begins, or delete the row.",
+			"This row has no time.")
 		return
-	case when[0] > '9' && slices.Contains(summaryWords, strings.ToLower(when)):
-		// The time is a word such as "total". Letters sort after '9', so the first test saves the search for
-		// the many times that start with a digit.
-		r.Report(model.Note, "N231", r.at(&w, timeColumn), "", "This row was skipped: it looks like a total.")
+	case isTotalLabel(when):
+		r.Report(model.Note, "N231", r.cellPos(&w, timeColumn), "", "This row was skipped: it looks like a total.")
 		return
 	case w.texts[totalColumn] == "" && w.texts[failedColumn] == "":
 		w.texts[totalColumn] = "0"
@@ -205,16 +214,23 @@ func (r *seriesReader) addCountRow(cells *table.Row) {
 		}
 		switch {
 		case countPattern().MatchString(text):
-			r.addNumber(text, r.at(&w, column))
+			r.addNumber(text, r.cellPos(&w, column))
 		case text == "":
-			r.invalid(r.at(&w, column), "Write 0 if there were none.",
+			r.invalid(r.cellPos(&w, column), "Write 0 if there were none.",
 				"This row has no number in the column `%s`.", seriesColumns[column].Name)
 		default:
-			r.invalid(r.at(&w, column), "Write a count such as 1200.", "`%s` is not a number of requests.", text)
+			r.invalid(r.cellPos(&w, column), "Write a count such as 1200.", "`%s` is not a number of requests.", text)
 		}
 	}
 	r.checkEnd(w.texts[timeColumn], cell{text: norm.NFKC.String(cells.Cell("end")), at: cells.At("end")})
 	r.counts = append(r.counts, w)
+}
+
+// isTotalLabel reports whether a text, which must not be empty, is a word such as "total".
+func isTotalLabel(text string) bool {
+	// Letters sort after '9'. This test saves the search for the many times that start with a digit.
+	couldBeWord := text[0] > '9'
+	return couldBeWord && slices.Contains(summaryWords, strings.ToLower(text))
 }
 
 // checkEnd warns, once per table, if the "end" cell of the previous row differs from start, the time of the current
@@ -257,15 +273,15 @@ func (r *seriesReader) sampleOf(w *countRow) Sample {
 		if n, err := strconv.ParseUint(w.texts[column], 10, 64); err == nil {
 			return float64(n)
 		}
-		return parseNumber(w.texts[column], r.mark)
+		return parseNumber(w.texts[column], r.decimalMark)
 	}
 	total, failed := count(totalColumn), count(failedColumn)
 	// The comparisons are negated so that they also reject NaN.
 	switch {
 	case !(total < maxRequests):
-		r.invalid(r.at(w, totalColumn), "Write a count such as 1200.", "`%s` is too large.", w.texts[totalColumn])
+		r.invalid(r.cellPos(w, totalColumn), "Write a count such as 1200.", "`%s` is too large.", w.texts[totalColumn])
 	case !(failed <= total):
-		r.invalid(r.at(w, failedColumn), "Make `total` count all requests, including the failed ones.",
+		r.invalid(r.cellPos(w, failedColumn), "Make `total` count all requests, including the failed ones.",
 			"This row has more failed requests (%s) than requests (%s).", w.texts[failedColumn], w.texts[totalColumn])
 	case total > 0:
 		return Sample{Requests: total, Failed: failed / total}
@@ -284,7 +300,7 @@ func (r *seriesReader) resolveTimes() {
 	// Fall back to the general rules. resolveDates fills in the times that addDate has returned pointers to.
 	times := make([]*time.Time, len(r.counts))
 	for i := 0; i < len(r.counts) && !r.Full(); i++ {
-		times[i] = r.addDate(r.counts[i].texts[timeColumn], r.at(&r.counts[i], timeColumn))
+		times[i] = r.addDate(r.counts[i].texts[timeColumn], r.cellPos(&r.counts[i], timeColumn))
 	}
 	if !r.Failed {
 		r.resolveDates()
@@ -296,7 +312,7 @@ func (r *seriesReader) resolveTimes() {
 
 // parseAllTimes sets the time of each row with parse. It stops and returns false at the first text that is not a time
 // in the years 1970 to 2199.
-func (r *seriesReader) parseAllTimes(parse func(string) (time.Time, error)) bool {
+func (r *seriesReader) parseAllTimes(parse timeParser) bool {
 	for i := range r.counts {
 		w := &r.counts[i]
 		t, err := parse(w.texts[timeColumn])
@@ -308,30 +324,37 @@ func (r *seriesReader) parseAllTimes(parse func(string) (time.Time, error)) bool
 	return true
 }
 
+// A timeParser parses a time in one fixed format.
+type timeParser func(text string) (time.Time, error)
+
+// wholeNumberParser returns a parser for a whole number of units since the Unix epoch, with minDigits to maxDigits
+// digits.
+func wholeNumberParser(unit time.Duration, minDigits, maxDigits int) timeParser {
+	return func(text string) (time.Time, error) {
+		n, err := strconv.ParseUint(text, 10, 64)
+		overflows := n > uint64(math.MaxInt64/unit)
+		if len(text) < minDigits || len(text) > maxDigits || overflows {
+			err = strconv.ErrRange
+		}
+		return Origin.Add(time.Duration(n) * unit), err
+	}
+}
+
 // quickParsers returns parsers for the formats in which programs write times. They are many times faster than the
 // general rules of parseDate, and give the same times if one of them accepts every row.
-func (r *seriesReader) quickParsers() []func(string) (time.Time, error) {
-	// number returns a parser for a whole number of units since the Unix epoch, which is the variable Origin.
-	number := func(minDigits, maxDigits int, unit time.Duration) func(string) (time.Time, error) {
-		return func(text string) (time.Time, error) {
-			n, err := strconv.ParseUint(text, 10, 64)
-			if len(text) < minDigits || len(text) > maxDigits || n > uint64(math.MaxInt64/unit) {
-				err = strconv.ErrRange
-			}
-			return Origin.Add(time.Duration(n) * unit), err
-		}
-	}
-	var parsers []func(string) (time.Time, error)
-	// A number with fewer than five digits cannot be a date, so the table counts seconds from an arbitrary origin.
-	// Such times have up to 9 digits.
-	if r.options.Dates == Seconds || len(r.counts[0].texts[timeColumn]) < 5 {
-		parsers = append(parsers, number(1, 9, time.Second))
-	}
+func (r *seriesReader) quickParsers() []timeParser {
+	plainSeconds := wholeNumberParser(time.Second, 1, 9) // from an arbitrary origin
 	if r.options.Dates == Seconds {
-		return parsers
+		return []timeParser{plainSeconds}
 	}
-	// A Unix time has 10 digits in seconds, and 13 in milliseconds.
-	parsers = append(parsers, number(10, 10, time.Second), number(13, 13, time.Millisecond))
+	var parsers []timeParser
+	const minDateDigits = 5 // a spreadsheet's day number
+	if firstTime := r.counts[0].texts[timeColumn]; len(firstTime) < minDateDigits {
+		parsers = append(parsers, plainSeconds)
+	}
+	unixSeconds := wholeNumberParser(time.Second, 10, 10)
+	unixMilliseconds := wholeNumberParser(time.Millisecond, 13, 13)
+	parsers = append(parsers, unixSeconds, unixMilliseconds)
 	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02T15:04:05", "2006-01-02 15:04"} {
 		parsers = append(parsers, func(text string) (time.Time, error) {
 			return time.ParseInLocation(layout, text, time.UTC)
