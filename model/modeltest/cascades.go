@@ -2,7 +2,6 @@ package modeltest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 )
 
@@ -16,10 +15,10 @@ import (
 // A start dependency is needed only to start. A cold start brings a service up without it. A recovery tail is the time
 // that a service still needs after its dependencies have recovered.
 func Cascades(seed uint64) string {
-	c := &cascade{writer: &writer{Rand: rand.New(rand.NewPCG(seed, 6))}}
+	c := &cascade{writer: &writer{Rand: newRand(seed, cascadesStream)}}
 	if c.IntN(3) == 0 {
 		c.place = " in zone"
-		c.add("domain zone[2] { %s }", c.frequentFailure(0)) // the argument is the probability of a silent failure
+		c.add("domain zone[2] { %s }", c.frequentFailure(neverSilent))
 	}
 	c.addRegistry()
 	appNeedsDB := c.addApp()
@@ -30,14 +29,14 @@ func Cascades(seed uint64) string {
 		c.add("crew ops x 1 { repairs %s, store }", members)
 	}
 	if seed%4 == 3 { // not a random draw, so exactly one of any four consecutive seeds has maintenance
-		c.add("maintenance patch { takes %s every 3d for %s%s }", members, c.brief(), c.oneOf("", " anyway"))
+		c.add("maintenance patch { takes %s every 3d for %s%s }", members, c.shortTime(), c.oneOf("", " anyway"))
 	}
 	return c.text.String()
 }
 
 // A cascade holds the model that Cascades is writing.
 type cascade struct {
-	*writer // draws random text: soon is a time of days, brief a time of minutes or hours, and oneOf picks a choice
+	*writer // draws random text, such as times and `fails` clauses
 	text    strings.Builder
 	place   string // the clause that spreads replicas over the zones, or ""
 }
@@ -52,12 +51,12 @@ func (c *cascade) usually(text string) string { return c.oneOf(text, text, text,
 // compete for its capacity, and it may then count as unavailable when one of its two replicas is down.
 func (c *cascade) addRegistry() {
 	if c.IntN(3) > 0 {
-		c.add("component store%s { %s }", firstDomainOf(c.place), c.frequentFailure(0.2))
+		c.add("component store%s { %s }", firstDomainOf(c.place), c.frequentFailure(sometimesSilent))
 		c.add("service registry { needs store }")
 		return
 	}
-	c.add("component store { %s  capacity 100 rps }", c.frequentFailure(0))
-	c.add("component mirror { %s  capacity 100 rps }", c.frequentFailure(0))
+	c.add("component store { %s  capacity 100 rps }", c.frequentFailure(neverSilent))
+	c.add("component mirror { %s  capacity 100 rps }", c.frequentFailure(neverSilent))
 	c.add("pool stores { store, mirror }")
 	c.add("service registry { needs stores%s }", c.oneOf("", "  up at 90%", "  up at 60%"))
 	c.add("service pulls { demand 70 rps  priority %s  needs registry }", c.oneOf("high", "low"))
@@ -66,34 +65,39 @@ func (c *cascade) addRegistry() {
 
 // addApp declares the service app, whose pods have a limited capacity. It reports whether app depends on the database.
 func (c *cascade) addApp() (needsDB bool) {
-	restart := fmt.Sprintf("fails restart every %s repair %s", c.soon(), c.brief())
-	c.add("component pod { %s  capacity 100 rps }", c.oneOf(restart, restart, c.frequentFailure(0)))
+	restart := fmt.Sprintf("fails restart every %s repair %s", c.someDays(), c.shortTime())
+	c.add("component pod { %s  capacity 100 rps }", c.oneOf(restart, restart, c.frequentFailure(neverSilent)))
 	clauses := c.usually("  needs registry to start")
 	if clauses != "" && c.IntN(3) > 0 {
-		clauses += "  cold start " + c.brief()
+		clauses += "  cold start " + c.shortTime()
 	} else if c.IntN(2) == 0 {
-		// db usually has reduced service after a failover (see addDatabase). A service with a cold start must not depend
-		// on reduced service, so app needs db only if it has no cold start.
+		// db usually has reduced service after a failover (see addDatabase). A service with a cold start must not
+		// depend on reduced service, so app needs db only if it has no cold start.
 		clauses += "  needs db"
 		needsDB = true
 	}
-	c.add("service app { runs pod x 2%s%s%s }", c.oneOf("", c.place), clauses, c.oneOf("", "", "  up at 70%"))
+	place := c.oneOf("", c.place)
+	upAt := c.oneOf("", "", "  up at 70%")
+	c.add("service app { runs pod x 2%s%s }", place, clauses+upAt)
 	return needsDB
 }
 
 // addDatabase declares the standby db, which usually has reduced service after a failover.
 func (c *cascade) addDatabase() {
-	c.add("component pg { %s%s%s }",
-		c.frequentFailure(0.15), c.oneOf("", "", "  needs registry to start"), c.oneOf("", "", "  capacity 160 rps"))
-	serves := fmt.Sprintf("  serves %s for %s", c.oneOf("30%", "75%", "0%"), c.brief())
+	const silentChance = 0.15
+	fails := c.frequentFailure(silentChance)
+	startDependency := c.oneOf("", "", "  needs registry to start")
+	capacity := c.oneOf("", "", "  capacity 160 rps")
+	c.add("component pg { %s }", fails+startDependency+capacity)
+
+	serves := fmt.Sprintf("  serves %s for %s", c.oneOf("30%", "75%", "0%"), c.shortTime())
 	// An example: standby db { pg x 2 in zone  hot  detect 5m  switch 0s  returns  serves 30% for 1h }
-	c.add("standby db { pg x 2%s  %s%s  switch %s%s%s }",
-		c.place,
-		c.oneOf("hot", "cold"),
-		c.oneOf("", "  detect "+c.brief()),
-		c.oneOf("0s", c.brief(), c.brief()),
-		c.oneOf("", "", "  returns", "  succeeds 80% else "+c.brief(), "  needs store"),
-		c.usually(serves))
+	clauses := "  " + c.oneOf("hot", "cold")
+	clauses += c.oneOf("", "  detect "+c.shortTime())
+	clauses += "  switch " + c.oneOf("0s", c.shortTime(), c.shortTime())
+	clauses += c.oneOf("", "", "  returns", "  succeeds 80% else "+c.shortTime(), "  needs store")
+	clauses += c.usually(serves)
+	c.add("standby db { pg x 2%s%s }", c.place, clauses)
 }
 
 // addCallers declares two services that compete for app, and usually a third that recovers late after one of them.
@@ -102,9 +106,11 @@ func (c *cascade) addCallers(appNeedsDB bool) {
 	if appNeedsDB {
 		needs = "app"
 	}
-	c.add("service paid { demand 60 rps%s  needs %s%s }", c.usually("  priority high"), needs, c.oneOf("", "  up at 70%"))
+	priority := c.usually("  priority high")
+	upAt := c.oneOf("", "  up at 70%")
+	c.add("service paid { demand 60 rps%s  needs %s%s }", priority, needs, upAt)
 	c.add("service free { demand 90 rps%s  needs %s }", c.oneOf("", "  priority low"), c.oneOf(needs, "app"))
 	if c.IntN(4) > 0 {
-		c.add("service launcher { needs %s recovers in %s }", c.oneOf("paid", "free"), c.brief())
+		c.add("service launcher { needs %s recovers in %s }", c.oneOf("paid", "free"), c.shortTime())
 	}
 }

@@ -7,11 +7,12 @@ import (
 
 // Each method in this file writes the statements for one language feature of a random model. They use these helpers:
 //
-//   - w.newName returns an unused name with the given prefix.
+//   - w.newName returns an unused name with the given prefix: "c" for a component, "g" for a group, "a" for a service,
+//     "z" for a failure domain, and so on.
 //   - w.offer lets later expressions use a name, and returns it. w.operand picks such a name at random.
 //   - w.parts lists the components and groups that a shock may hit or a crew may repair.
-//   - w.stop, w.hidden, w.restart and w.failureModes return `fails` clauses with random times.
-//   - w.between, w.duration and w.percent draw a value between two bounds. w.time formats a number of seconds.
+//   - w.stopFailure, w.hiddenFailure, w.restartFailure and w.failureModes return `fails` clauses with random times.
+//   - w.between, w.duration and w.percent draw a value between two bounds. w.formatTime formats a number of seconds.
 //   - w.list joins items with commas.
 //   - w.wrap puts an operand into an expression that the test asks for, such as series(...), if there is one.
 
@@ -21,8 +22,8 @@ func (w *writer) nestedDomains() {
 	region := w.newName("r")
 	zone := w.newName("z")
 	c := w.newName("c")
-	w.statement("domain %s { %s }", region, w.stop())
-	w.statement("domain %s[2] in %s { %s  %s }", zone, region, w.stop(), w.hidden("silent"))
+	w.statement("domain %s { %s }", region, w.stopFailure())
+	w.statement("domain %s[2] in %s { %s  %s }", zone, region, w.stopFailure(), w.hiddenFailure("silent"))
 	w.statement("component %s[3] in %s { %s }", c, zone, w.failureModes())
 	w.offer(fmt.Sprintf("%s[%d]", c, 1+w.IntN(3)))
 	w.offer(fmt.Sprintf("%d of %s", 1+w.IntN(3), c))
@@ -33,7 +34,7 @@ func (w *writer) nestedDomains() {
 func (w *writer) group() {
 	c := w.newName("c")
 	g := w.newName("g")
-	w.statement("component %s { %s  %s }", c, w.failureModes(), w.hidden("byzantine"))
+	w.statement("component %s { %s  %s }", c, w.failureModes(), w.hiddenFailure("byzantine"))
 	n := 3 + w.IntN(2)
 	switch w.IntN(4) {
 	case 0:
@@ -52,18 +53,20 @@ func (w *writer) group() {
 // needs it. It offers both services as operands for later expressions.
 func (w *writer) service() {
 	pod := w.newName("c")
-	below := w.newName("a")
-	above := w.newName("a")
+	dependency := w.newName("a")
+	caller := w.newName("a")
 	w.statement("component %s { %s }", pod, w.failureModes())
-	deploys := fmt.Sprintf("deploys %s bad %s detect %s rollback %s hits %s",
-		w.rate(w.between(day, 30*day)), w.percent(0.01, 5),
-		w.duration(minute, hour), w.duration(minute, hour), w.percent(1, 100))
+	deploys := "deploys " + w.formatRate(w.between(day, 30*day))
+	deploys += " bad " + w.percent(0.01, 5)
+	deploys += " detect " + w.duration(minute, hour)
+	deploys += " rollback " + w.duration(minute, hour)
+	deploys += " hits " + w.percent(1, 100)
 	w.statement("service %s { runs %s x 2 retry 1  needs %s  uses %s  %s }",
-		below, pod, w.operand(), w.operand(), deploys)
+		dependency, pod, w.operand(), w.operand(), deploys)
 	w.statement("service %s { %s  needs %s  up at %s }",
-		above, w.failureModes(), w.list([]string{w.wrap(below), w.operand()}), w.percent(30, 100))
-	w.offer(below)
-	w.offer(above)
+		caller, w.failureModes(), w.list([]string{w.wrap(dependency), w.operand()}), w.percent(30, 100))
+	w.offer(dependency)
+	w.offer(caller)
 }
 
 // standby declares a hot, warm or cold standby of two or three members whose automatic failover can fail. It makes the
@@ -72,10 +75,11 @@ func (w *writer) standby() {
 	c := w.newName("c")
 	g := w.newName("g")
 	w.statement("component %s { %s }", c, w.failureModes())
-	wait := w.oneOf("hot", "warm 30%", "cold")
-	w.statement("standby %s { %s x %d %s detect %s switch %s succeeds %s else %s }",
-		g, c, 2+w.IntN(2), wait,
-		w.duration(second, minute), w.duration(second, hour), w.percent(50, 100), w.duration(hour, 10*day))
+	spareKind := w.oneOf("hot", "warm 30%", "cold")
+	members := 2 + w.IntN(2)
+	times := fmt.Sprintf("detect %s switch %s", w.duration(second, minute), w.duration(second, hour))
+	failure := fmt.Sprintf("succeeds %s else %s", w.percent(50, 100), w.duration(hour, 10*day))
+	w.statement("standby %s { %s x %d %s %s %s }", g, c, members, spareKind, times, failure)
 	w.parts = append(w.parts, w.offer(g))
 }
 
@@ -106,8 +110,8 @@ func (w *writer) store() {
 	hall := w.newName("z")
 	disk := w.newName("c")
 	g := w.newName("g")
-	w.statement("domain %s[3] { %s }", hall, w.stop("loses data"))
-	w.statement("component %s { %s  %s }", disk, w.stop("loses data"), w.restart())
+	w.statement("domain %s[3] { %s }", hall, w.stopFailure("loses data"))
+	w.statement("component %s { %s  %s }", disk, w.stopFailure("loses data"), w.restartFailure())
 	n := 2 + w.IntN(3)
 	if w.IntN(2) == 0 {
 		w.statement("store %s { %s x %d in %s read 1 write %d }", g, disk, n, hall, n)
@@ -124,16 +128,17 @@ func (w *writer) network() {
 	node := w.newName("z")
 	c := w.newName("c")
 	net := w.newName("n")
-	w.statement("domain %s[3] { %s }", node, w.stop())
+	w.statement("domain %s[3] { %s }", node, w.stopFailure())
 	w.statement("component %s[3] in %s { %s }", c, node, w.failureModes())
 	links := make([]string, 3)
 	for i := range links {
-		// Link each node to the next, and the last to the first. Indexes in a model start at 1.
-		links[i] = fmt.Sprintf("link %s[%d] - %s[%d] %s", node, 1+i, node, 1+(i+1)%3, w.stop())
+		from, to := 1+i, 1+(i+1)%3 // the last node links to the first; indexes in a model start at 1
+		links[i] = fmt.Sprintf("link %s[%d] - %s[%d] %s", node, from, node, to, w.stopFailure())
 	}
 	every := w.mttf()
-	w.statement("network %s { nodes %s  %s  partition %s[1] from rest every %s repair %s }",
-		net, node, strings.Join(links, "  "), node, w.time(every), w.duration(second, every/20))
+	partition := fmt.Sprintf("partition %s[1] from rest every %s repair %s",
+		node, w.formatTime(every), w.duration(second, every/20))
+	w.statement("network %s { nodes %s  %s  %s }", net, node, strings.Join(links, "  "), partition)
 	w.offer(fmt.Sprintf("(%s[1] reaches %s[2] over %s)", c, c, net))
 	w.offer(fmt.Sprintf("(all of %s connected)", net))
 	g := w.newName("g")
@@ -145,14 +150,15 @@ func (w *writer) network() {
 // both services as operands for later expressions.
 func (w *writer) calls() {
 	net := w.newName("n")
-	below := w.newName("a")
-	above := w.newName("a")
+	callee := w.newName("a")
+	caller := w.newName("a")
 	w.statement("network %s { loss %s }", net, w.percent(0.001, 20))
-	w.statement("service %s { %s  needs %s }", below, w.failureModes(), w.operand())
-	w.statement("service %s { %s  calls %s retry %d over %s  uses %s }",
-		above, w.failureModes(), below, w.IntN(3), net, w.operand())
-	w.offer(below)
-	w.offer(above)
+	w.statement("service %s { %s  needs %s }", callee, w.failureModes(), w.operand())
+	modes := w.failureModes()
+	call := fmt.Sprintf("calls %s retry %d over %s", callee, w.IntN(3), net)
+	w.statement("service %s { %s  %s  uses %s }", caller, modes, call, w.operand())
+	w.offer(callee)
+	w.offer(caller)
 }
 
 // capacity adds to the random model a service of three instances with limited capacity, which uses a disk through a
@@ -166,8 +172,10 @@ func (w *writer) capacity() {
 	w.statement("component %s { %s capacity 100 rps }", pod, w.failureModes())
 	w.statement("component %s { %s capacity %d rps }", disk, w.failureModes(), 50+w.IntN(300))
 	w.statement("cache %s { %s x 1 hit %s before %s }", cache, pod, w.percent(10, 99), disk)
+	demand := 100 + w.IntN(200)
+	upAt := w.percent(30, 100)
 	w.statement("service %s { demand %d rps  runs %s x 3  needs %s via %s  up at %s }",
-		s, 100+w.IntN(200), pod, disk, cache, w.percent(30, 100))
+		s, demand, pod, disk, cache, upAt)
 	w.offer(s)
 }
 
@@ -189,14 +197,14 @@ func (w *writer) shock() {
 	c := w.newName("c")
 	w.component(c)
 	w.statement("shock every %s hits %s each %s %s",
-		w.time(every), w.list([]string{other, c}), w.percent(0.1, 100), w.repair(every))
+		w.formatTime(every), w.list([]string{other, c}), w.percent(0.1, 100), w.repair(every))
 }
 
 // aging declares two components whose time to failure or repair time is not exponential. It adds the first one to
 // w.line, a series that every random model has. It offers that component and a random "k of" both as operands.
 func (w *writer) aging() {
 	every := w.between(year, 1e6*year)
-	mean := w.time(every)
+	mean := w.formatTime(every)
 	exponentialRepair := w.repair(every)
 	lognormalRepair := w.ifRepaired(fmt.Sprintf("repair lognormal(median %s, sigma 1)", w.duration(minute, day)))
 	mode := w.oneOf(
@@ -228,10 +236,10 @@ func (w *writer) detector() {
 	net := w.newName("n")
 	detector := w.newName("d")
 	g := w.newName("g")
-	w.statement("component %s[2] { %s }", c, w.stop())
+	w.statement("component %s[2] { %s }", c, w.stopFailure())
 	w.statement("network %s { nodes %s delay lognormal(median %s, sigma 1) loss %s }",
-		net, c, w.time(0.1), w.percent(0.01, 1))
-	w.statement("detector %s { heartbeat %s timeout %s over %s }", detector, w.time(1), w.time(3), net)
+		net, c, w.formatTime(0.1), w.percent(0.01, 1))
+	w.statement("detector %s { heartbeat %s timeout %s over %s }", detector, w.formatTime(1), w.formatTime(3), net)
 	w.statement("standby %s { %s detect %s switch %s %s }",
 		g, c, detector, w.duration(second, minute), w.oneOf("", "fenced"))
 	w.parts = append(w.parts, w.offer(g))
@@ -242,7 +250,7 @@ func (w *writer) detector() {
 func (w *writer) lanes() {
 	bus := w.newName("c")
 	unit := w.newName("c")
-	w.statement("component %s { %s }", bus, w.stop())
+	w.statement("component %s { %s }", bus, w.stopFailure())
 	every := w.mttf()
 	repair := ""
 	if w.IntN(2) == 0 {
@@ -264,7 +272,8 @@ func (w *writer) lanes() {
 		}
 		lanes[i] = "series(" + w.list(units) + ")"
 	}
-	w.statement("system %s = series(%s, parallel(%s))", w.offer(w.newName("s")), w.wrap(bus), w.list(lanes))
+	system := w.offer(w.newName("s"))
+	w.statement("system %s = series(%s, parallel(%s))", system, w.wrap(bus), w.list(lanes))
 }
 
 // failover declares a standby whose members are two or three whole services, and offers it as an operand for later
@@ -276,7 +285,7 @@ func (w *writer) failover() {
 		first := w.newName("c")
 		second := w.newName("c")
 		w.statement("component %s { %s }", first, w.failureModes())
-		w.statement("component %s { %s }", second, w.stop())
+		w.statement("component %s { %s }", second, w.stopFailure())
 		if w.IntN(3) == 0 { // a service with a partial fallback, which may answer only some of its requests
 			w.statement("service %s { needs %s else %s covers %s  up at %s }",
 				stacks[i], w.wrap(first), w.wrap(second), w.percent(50, 100), w.percent(30, 90))
@@ -287,13 +296,13 @@ func (w *writer) failover() {
 	needs := ""
 	if w.IntN(3) == 0 {
 		controller := w.newName("c")
-		w.statement("component %s { %s }", controller, w.stop())
+		w.statement("component %s { %s }", controller, w.stopFailure())
 		needs = "needs " + w.wrap(controller)
 	}
 	g := w.newName("g")
-	w.statement("standby %s { (%s) detect %s switch %s %s %s }",
-		g, strings.Join(stacks, ", "), w.duration(second, hour), w.duration(second, hour), needs,
-		w.oneOf("", "returns"))
+	times := fmt.Sprintf("detect %s switch %s", w.duration(second, hour), w.duration(second, hour))
+	failback := w.oneOf("", "returns")
+	w.statement("standby %s { (%s) %s %s %s }", g, strings.Join(stacks, ", "), times, needs, failback)
 	w.offer(g)
 }
 
@@ -303,10 +312,10 @@ func (w *writer) spares() {
 	c := w.newName("c")
 	g := w.newName("g")
 	w.statement("component %s { %s }", c, w.failureModes())
-	wait := w.oneOf("hot", "warm 30%", "cold")
+	spareKind := w.oneOf("hot", "warm 30%", "cold")
 	times := fmt.Sprintf("detect %s switch %s", w.duration(second, minute), w.duration(second, hour))
 	if w.IntN(2) == 0 {
-		w.statement("standby %s { 2 of %s x %d %s %s }", g, c, 3+w.IntN(2), wait, times)
+		w.statement("standby %s { 2 of %s x %d %s %s }", g, c, 3+w.IntN(2), spareKind, times)
 		w.offer(g)
 		return
 	}
@@ -315,8 +324,8 @@ func (w *writer) spares() {
 	right := w.newName("c")
 	w.statement("component %s { %s }", left, w.failureModes())
 	w.statement("component %s { %s }", right, w.failureModes())
-	w.statement("standby %s { (%s, %s) %s %s }", g, left, c, wait, times)
-	w.statement("standby %s { (%s, %s) %s %s }", other, right, c, wait, times)
+	w.statement("standby %s { (%s, %s) %s %s }", g, left, c, spareKind, times)
+	w.statement("standby %s { (%s, %s) %s %s }", other, right, c, spareKind, times)
 	w.offer(g)
 	w.offer(other)
 }

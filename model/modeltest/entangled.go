@@ -2,7 +2,6 @@ package modeltest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 )
@@ -30,19 +29,25 @@ type declaration struct {
 // has overlapping maintenance instead.
 func NewEntangled(seed uint64) *Entangled {
 	e := &Entangled{Series: map[string][]string{}}
-	w := &writer{Rand: rand.New(rand.NewPCG(seed, 3))}           // w draws the random times and choices
+	w := &writer{Rand: newRand(seed, entangledStream)}           // w draws the random times and choices
 	e.declare("component spare", "fails every 10000y repair 1m") // practically never fails
-	if seed%3 == 2 {
+	switch seed % 3 {
+	case 0:
+		e.addFlatDomains(w)
+		e.addDomainUsers(w)
+	case 1:
+		e.addNestedDomains(w)
+		e.addDomainUsers(w)
+	case 2:
 		e.addOverlappingMaintenance(w)
-	} else {
-		e.addSharedDomains(w, seed%3 == 1)
 	}
 	return e
 }
 
 // Text returns the model file.
 func (e *Entangled) Text() string {
-	return e.text(func(int, func(i, j int)) {}) // no reordering
+	keepOrder := func(n int, swap func(i, j int)) {}
+	return e.text(keepOrder)
 }
 
 // Reversed returns the model file with all declarations and clauses in the opposite order.
@@ -56,7 +61,7 @@ func (e *Entangled) Reversed() string {
 
 // Shuffled returns the model file with all declarations and clauses in a random order.
 func (e *Entangled) Shuffled(seed uint64) string {
-	return e.text(rand.New(rand.NewPCG(seed, 4)).Shuffle)
+	return e.text(newRand(seed, shuffleStream).Shuffle)
 }
 
 // text returns the model file, after calling reorder on the list of declarations and on each list of clauses. reorder
@@ -94,31 +99,45 @@ func (e *Entangled) addSeries(name, subsystem, other string) {
 	e.Series[name] = append(e.Series[name], subsystem)
 }
 
+// These are values for the argument of frequentFailure.
+const (
+	neverSilent     = 0
+	sometimesSilent = 0.2
+	halfSilent      = 0.5
+	mostlySilent    = 0.8
+)
+
 // frequentFailure returns a `fails` clause for a failure that happens every few days. The failure is silent, which
 // means that it takes time to detect, with the probability silentChance.
 func (w *writer) frequentFailure(silentChance float64) string {
-	// w.soon draws a time of days, and w.brief a time of minutes or hours.
 	if w.Float64() < silentChance {
-		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.soon(), w.brief(), w.brief())
+		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.someDays(), w.shortTime(), w.shortTime())
 	}
-	return fmt.Sprintf("fails every %s repair %s", w.soon(), w.brief())
+	return fmt.Sprintf("fails every %s repair %s", w.someDays(), w.shortTime())
 }
 
-// addSharedDomains declares a group of two components, and some services and systems that depend on it. The first
-// component needs two failure domains. If nested is set, one of these lies in a third domain.
-func (e *Entangled) addSharedDomains(w *writer, nested bool) {
-	e.declare("domain rack", w.frequentFailure(0.2)) // the argument is the probability that the failure is silent
-	if !nested {
-		e.declare("domain feed", w.frequentFailure(0.8))
-	} else {
-		e.declare("domain site", w.frequentFailure(0.5))
-		e.declare("domain feed in site", w.frequentFailure(0.3))
-	}
+// addFlatDomains declares the failure domains rack and feed.
+func (e *Entangled) addFlatDomains(w *writer) {
+	e.declare("domain rack", w.frequentFailure(sometimesSilent))
+	e.declare("domain feed", w.frequentFailure(mostlySilent))
+}
+
+// addNestedDomains declares the failure domains rack and feed, with feed inside a third domain.
+func (e *Entangled) addNestedDomains(w *writer) {
+	const feedSilentChance = 0.3
+	e.declare("domain rack", w.frequentFailure(sometimesSilent))
+	e.declare("domain site", w.frequentFailure(halfSilent))
+	e.declare("domain feed in site", w.frequentFailure(feedSilentChance))
+}
+
+// addDomainUsers declares a group of two components, and some services and systems that depend on it. The first
+// component needs both the failure domains rack and feed.
+func (e *Entangled) addDomainUsers(w *writer) {
 	if w.IntN(4) == 0 {
-		e.declareList("maintenance checks", "takes feed", "every 1w", "for "+w.brief())
+		e.declareList("maintenance checks", "takes feed", "every 1w", "for "+w.shortTime())
 	}
-	e.declare("component a", "needs rack", "needs feed", w.frequentFailure(0.2))
-	other := []string{w.frequentFailure(0.2)}
+	e.declare("component a", "needs rack", "needs feed", w.frequentFailure(sometimesSilent))
+	other := []string{w.frequentFailure(sometimesSilent)}
 	if need := w.oneOf("", "", "needs rack", "needs feed"); need != "" {
 		other = append(other, need)
 	}
@@ -129,9 +148,9 @@ func (e *Entangled) addSharedDomains(w *writer, nested bool) {
 	case 1:
 		e.declareList("pool group", "(a, b)", "retry 1")
 	default:
-		e.declareList("standby group", "(a, b)", "detect "+w.brief(), "switch "+w.brief())
+		e.declareList("standby group", "(a, b)", "detect "+w.shortTime(), "switch "+w.shortTime())
 	}
-	e.declare("component db", w.frequentFailure(0), "fails restart every "+w.soon()+" repair 1m")
+	e.declare("component db", w.frequentFailure(neverSilent), "fails restart every "+w.someDays()+" repair 1m")
 	e.declare("system front = group")
 	e.declare("service app", "needs group", "needs db", "uses spare")
 	e.addSeries("guarded", "front", "spare")

@@ -25,17 +25,23 @@ func Ends(v model.Value) (low, high float64) {
 // AtMost reports whether a <= b is possible within the accuracy of both values (see Ends). If both measures are usually
 // near 1, like availability, 1-b <= 1-a must also be possible for their complements.
 func AtMost(a, b model.Value) bool {
-	low, _ := Ends(a)
-	_, high := Ends(b)
-	if low > high {
+	if !a.Measure.NearOne() || !b.Measure.NearOne() {
+		return canBeAtMost(a, b)
+	}
+	lowA, _ := Ends(a)
+	_, highB := Ends(b)
+	if lowA > highB {
 		return false
 	}
-	if !a.Measure.NearOne() || !b.Measure.NearOne() {
-		return low <= high // false for NaN
-	}
 	// a <= b also means 1-b <= 1-a, where a small difference is not lost in rounding. Not returns the complement.
-	low, _ = Ends(b.Not())
-	_, high = Ends(a.Not())
+	return canBeAtMost(b.Not(), a.Not())
+}
+
+// canBeAtMost reports whether the lowest possible value of a is at most the highest possible value of b. It is false
+// for NaN.
+func canBeAtMost(a, b model.Value) bool {
+	low, _ := Ends(a)
+	_, high := Ends(b)
 	return low <= high
 }
 
@@ -103,5 +109,6 @@ func inRange(v model.Value) bool {
 	if v.Measure.Unit() == "1" && v.Measure != model.Nines { // a probability
 		most = 1
 	}
-	return 0 <= v.Low && v.Low <= v.Value && v.Value <= v.High && v.High <= most && !math.IsInf(v.Value, 1)
+	ordered := v.Low <= v.Value && v.Value <= v.High
+	return ordered && v.Low >= 0 && v.High <= most && !math.IsInf(v.Value, 1)
 }

@@ -18,19 +18,19 @@ import (
 	"testing"
 )
 
-// reserve is a heap ballast, like the one in the program itself. It makes the garbage collector run far less often for
-// small models, which saves the tests a quarter of their time.
-var reserve = make([]byte, 64<<20)
+// ballast is an unused block of heap memory, like the one in the program itself. It makes the garbage collector run far
+// less often for small models, which saves the tests a quarter of their time.
+var ballast = make([]byte, 64<<20)
 
-// init refers to reserve, a heap ballast that makes garbage collection rarer, so that the linker does not drop it.
-func init() { runtime.KeepAlive(reserve) }
+// init refers to ballast, so that the linker does not drop it.
+func init() { runtime.KeepAlive(ballast) }
 
 // Long reports whether the environment variable LONG is set. Tests then run their full sweeps and calibrations, and not
 // just a sample.
 func Long() bool { return os.Getenv("LONG") != "" }
 
-// SkipUnlessLong skips a slow test, unless the environment variable LONG is set. .ci/run must name such a test in one of
-// its LONG=1 commands.
+// SkipUnlessLong skips a slow test, unless the environment variable LONG is set. .ci/run must name such a test in one
+// of its LONG=1 commands.
 func SkipUnlessLong(t testing.TB) {
 	t.Helper()
 	if !Long() {

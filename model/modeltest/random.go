@@ -43,21 +43,18 @@ var Constructs = len(constructs)
 // language feature, and later seeds mostly have two. how selects a variant of the same model, such as a renamed or
 // reversed one.
 func Random(seed uint64, how Telling) string {
-	w := &writer{Rand: rand.New(rand.NewPCG(seed, 1)), Telling: how}
+	w := &writer{Rand: newRand(seed, randomStream), Telling: how}
 	for range 2 + w.IntN(2) {
 		c := w.newName("c")
 		w.component(c)
 		w.line = append(w.line, c)
 	}
-	n := len(constructs)
-	first := int(seed) % n
-	offset := int(seed) / n % n // the distance in constructs to the second feature; 0 for none
-	constructs[first](w)
-	if offset > 0 {
-		constructs[(first+offset)%n](w)
+	for _, i := range chooseFeatures(seed, len(constructs)) {
+		constructs[i](w)
 	}
+	const maxDepth = 2
 	for range 1 + w.IntN(2) {
-		w.statement("system %s = %s", w.newName("s"), w.expression(2)) // at most two levels deep
+		w.statement("system %s = %s", w.newName("s"), w.expression(maxDepth))
 	}
 	w.statement("system %s = series(%s)", w.rename(Line), w.list(w.line))
 	// A format such as "series(%s, perfect)" refers to this component.
@@ -70,6 +67,34 @@ func Random(seed uint64, how Telling) string {
 	return strings.Join(w.statements, "\n") + "\n"
 }
 
+// chooseFeatures returns the indexes of one or two of n features. The seeds 0 to n-1 give each feature alone. The next
+// n seeds pair each feature with the following one, the next n with the one after that, and so on in a cycle.
+func chooseFeatures(seed uint64, n int) []int {
+	first := int(seed) % n
+	distance := int(seed) / n % n
+	if distance == 0 {
+		return []int{first}
+	}
+	return []int{first, (first + distance) % n}
+}
+
+// Each generator has its own stream of random numbers, so that equal seeds give unrelated models. The values are
+// arbitrary, but stored test results depend on them.
+const (
+	randomStream    = 1
+	timedStream     = 2
+	entangledStream = 3
+	shuffleStream   = 4
+	startupsStream  = 5
+	cascadesStream  = 6
+	designStream    = 29
+	tiesStream      = 2929
+	onCallStream    = 292929
+)
+
+// newRand returns the random numbers of one stream for a seed.
+func newRand(seed, stream uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, stream)) }
+
 // A writer writes one random model. Its random draws do not depend on the Telling.
 type writer struct {
 	*rand.Rand
@@ -78,7 +103,7 @@ type writer struct {
 	operands   []string // the names and expressions that later expressions may use
 	parts      []string // the components and groups that a shock may hit, or a crew may repair
 	line       []string // the components of the system Line
-	named      int      // the number of names created so far
+	nameCount  int      // the number of names created so far
 }
 
 // statement appends a formatted statement to the model.
@@ -96,8 +121,8 @@ func (w *writer) rename(s string) string {
 
 // newName returns an unused name that consists of a prefix and a number.
 func (w *writer) newName(prefix string) string {
-	w.named++
-	return w.rename(prefix + strconv.Itoa(w.named))
+	w.nameCount++
+	return w.rename(prefix + strconv.Itoa(w.nameCount))
 }
 
 // offer adds a name or expression to the operands that later expressions may use, and returns it.
@@ -116,23 +141,26 @@ const (
 
 // between draws a number from low to high, uniformly on a logarithmic scale, and rounds it to four significant digits.
 func (w *writer) between(low, high float64) float64 {
-	rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.4g", low*math.Pow(high/low, w.Float64())), 64)
+	x := low * math.Pow(high/low, w.Float64())
+	rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.4g", x), 64)
 	return rounded
 }
 
-// oneOf returns one of the choices at random.
+// oneOf returns one of the choices at random. A choice that is repeated is more likely.
 func (w *writer) oneOf(choices ...string) string { return choices[w.IntN(len(choices))] }
 
-// time formats t seconds as a duration of the model language, multiplied by the factor Telling.Times if that is set.
-func (w *writer) time(t float64) string {
+// formatTime formats t seconds as a duration of the model language, multiplied by the factor Telling.Times if that is
+// set.
+func (w *writer) formatTime(t float64) string {
 	return strconv.FormatFloat(t*cmp.Or(w.Times, 1), 'f', -1, 64) + "s"
 }
 
 // duration draws a time from low to high seconds on a logarithmic scale, and formats it for the model language.
-func (w *writer) duration(low, high float64) string { return w.time(w.between(low, high)) }
+func (w *writer) duration(low, high float64) string { return w.formatTime(w.between(low, high)) }
 
-// rate formats a mean interval, given in seconds, as a rate per year. It first scales the interval by Telling.Times.
-func (w *writer) rate(every float64) string {
+// formatRate formats a mean interval, given in seconds, as a rate per year. It first scales the interval by
+// Telling.Times.
+func (w *writer) formatRate(every float64) string {
 	return strconv.FormatFloat(year/(every*cmp.Or(w.Times, 1)), 'g', -1, 64) + "/y"
 }
 
@@ -150,10 +178,10 @@ func (w *writer) fails(kind string, every float64, recovery string) string {
 		recovery = "detect 0s " + recovery
 	}
 	if w.Halves {
-		half := fmt.Sprintf("fails %s every %s %s", kind, w.time(2*every), recovery)
+		half := fmt.Sprintf("fails %s every %s %s", kind, w.formatTime(2*every), recovery)
 		return half + "  " + half
 	}
-	return fmt.Sprintf("fails %s every %s %s", kind, w.time(every), recovery)
+	return fmt.Sprintf("fails %s every %s %s", kind, w.formatTime(every), recovery)
 }
 
 // repair returns a `repair` clause with a random time, or "" if Telling.Unrepaired is set. The time is at least 10
@@ -173,27 +201,27 @@ func (w *writer) ifRepaired(clause string) string {
 // mttf draws a mean time to failure in seconds, from a day to a million years.
 func (w *writer) mttf() float64 { return w.between(day, 1e6*year) }
 
-// stop returns a `fails stop` clause with random times, and with the extra options in more.
-func (w *writer) stop(more ...string) string {
+// stopFailure returns a `fails stop` clause with random times, and with the extra options in more.
+func (w *writer) stopFailure(more ...string) string {
 	every := w.mttf()
 	return w.fails("stop", every, strings.Join(append(more, w.repair(every)), " "))
 }
 
-// hidden returns a `fails` clause with random times for a failure that must be detected. kind is "silent" or
+// hiddenFailure returns a `fails` clause with random times for a failure that must be detected. kind is "silent" or
 // "byzantine".
-func (w *writer) hidden(kind string) string {
+func (w *writer) hiddenFailure(kind string) string {
 	every := w.mttf()
 	detect := "detect " + w.duration(second, every/20)
 	return w.fails(kind, every, detect+" "+w.repair(every))
 }
 
-// restart returns a `fails restart` clause with random times. If Telling.Unrepaired is set, it returns a permanent stop
-// failure instead.
-func (w *writer) restart() string {
+// restartFailure returns a `fails restart` clause with random times. If Telling.Unrepaired is set, it returns a
+// permanent stop failure instead.
+func (w *writer) restartFailure() string {
 	every := w.mttf()
 	resync := " resync " + w.duration(second, hour) // drawn even if unused, so that no Telling changes the draws
 	repair := w.repair(every)
-	if repair == "" {
+	if w.Unrepaired {
 		return w.fails("stop", every, "")
 	}
 	return w.fails("restart", every, repair+resync)
@@ -204,15 +232,15 @@ func (w *writer) restart() string {
 func (w *writer) failureModes() string {
 	switch w.IntN(8) {
 	case 0:
-		return w.hidden("silent")
+		return w.hiddenFailure("silent")
 	case 1:
-		return w.hidden("byzantine")
+		return w.hiddenFailure("byzantine")
 	case 2:
-		return w.restart()
+		return w.restartFailure()
 	case 3:
-		return w.stop() + "  " + w.restart()
+		return w.stopFailure() + "  " + w.restartFailure()
 	}
-	return w.stop()
+	return w.stopFailure()
 }
 
 // component declares a component with random failure modes, and makes it available to expressions, crews and shocks.

@@ -2,7 +2,6 @@ package modeltest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 )
 
@@ -12,78 +11,100 @@ import (
 //
 // A start dependency is needed only to start. A cold start brings a service up without it.
 func Startups(seed uint64) string {
-	// w draws random text: soon is a time of days, brief a time of minutes or hours, and oneOf picks a choice.
-	w := &writer{Rand: rand.New(rand.NewPCG(seed, 5))}
-	var lines []string
-	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	fails := func() string { return w.frequentFailure(0.2) } // a `fails` clause that is silent one time in five
+	s := &startup{writer: &writer{Rand: newRand(seed, startupsStream)}}
+	s.place = s.oneOf("", "", " in rack", " in zone")
+	serviceNeedsRegistry := s.IntN(3) == 0 // otherwise the component pod has this start dependency
+	instances := s.addApp(serviceNeedsRegistry)
+	restart := fmt.Sprintf("fails restart every %s repair %s", s.someDays(), s.shortTime())
+	s.addPod(restart, !serviceNeedsRegistry)
+	s.addRegistry(restart)
 
-	// The service, with its instances.
-	place := w.oneOf("", "", " in rack", " in zone")
-	serviceNeedsRegistry := w.IntN(3) == 0 // otherwise the component pod has this start dependency
-	cycle := w.IntN(4) == 0                // app and secrets need each other
+	switch s.IntN(4) {
+	case 0:
+		s.statement("crew ops x 1 { repairs %s, dhcp }", instances)
+	case 1:
+		s.statement("shock every %s hits %s each 60%% repair %s", s.someDays(), instances, s.shortTime())
+	}
+	if seed%4 == 3 {
+		s.statement("maintenance patch { takes %s every 3d for %s%s }",
+			instances, s.shortTime(), s.oneOf("", " anyway"))
+	}
+	return strings.Join(s.statements, "\n") + "\n"
+}
+
+// A startup holds the model that Startups is writing.
+type startup struct {
+	*writer        // collects the statements, and draws random text such as times and `fails` clauses
+	place   string // the clause that puts the instances of app into failure domains, or ""
+}
+
+// failure returns a random `fails` clause that is silent one time in five.
+func (s *startup) failure() string { return s.frequentFailure(sometimesSilent) }
+
+// addApp declares the service app, which runs pods itself or needs a standby of them. It returns the name by which a
+// crew, a shock or maintenance refers to those pods.
+func (s *startup) addApp(needsRegistry bool) (instances string) {
+	cycle := s.IntN(4) == 0 // app and secrets need each other
 	clauses := ""
-	if serviceNeedsRegistry {
+	if needsRegistry {
 		clauses += "  needs registry to start"
 	}
 	if cycle {
 		clauses += "  needs secrets"
-		add("service secrets { %s  needs app }", fails())
+		s.statement("service secrets { %s  needs app }", s.failure())
 	}
-	hasColdStart := cycle || w.IntN(5) == 0
+	hasColdStart := cycle || s.IntN(5) == 0
 	if hasColdStart {
-		clauses += "  cold start " + w.brief()
+		clauses += "  cold start " + s.shortTime()
 	}
-	clauses += w.oneOf("", "", "", "  needs registry", "  up at 100%")
-	members := "app.pod" // the name by which a crew, a shock or maintenance refers to the instances
-	canBeStandby := !serviceNeedsRegistry && !hasColdStart
-	if canBeStandby && w.IntN(3) == 0 {
-		members = "pods.pod"
-		add("service app { needs pods%s }", clauses)
-		add("standby pods { pod x 2%s %s  detect %s switch %s }", place, w.oneOf("hot", "cold"), w.brief(), w.brief())
-	} else {
-		add("service app { runs %s%s%s }", w.oneOf("pod x 1", "pod x 2", "pod x 2", "2 of pod x 3"), place, clauses)
+	clauses += s.oneOf("", "", "", "  needs registry", "  up at 100%")
+	canBeStandby := !needsRegistry && !hasColdStart
+	if canBeStandby && s.IntN(3) == 0 {
+		s.statement("service app { needs pods%s }", clauses)
+		s.statement("standby pods { pod x 2%s %s  detect %s switch %s }",
+			s.place, s.oneOf("hot", "cold"), s.shortTime(), s.shortTime())
+		return "pods.pod"
 	}
-	restart := fmt.Sprintf("fails restart every %s repair %s", w.soon(), w.brief())
-	pod := w.oneOf(restart, restart, restart+" resync "+w.brief(), fails(), restart+"  "+fails())
-	if !serviceNeedsRegistry {
-		pod += "  needs registry to start"
+	replicas := s.oneOf("pod x 1", "pod x 2", "pod x 2", "2 of pod x 3")
+	s.statement("service app { runs %s%s%s }", replicas, s.place, clauses)
+	return "app.pod"
+}
+
+// addPod declares the component pod, and the failure domains that s.place names. restart is a `fails restart` clause
+// that the pod may get.
+func (s *startup) addPod(restart string, needsRegistry bool) {
+	clauses := s.oneOf(restart, restart, restart+" resync "+s.shortTime(), s.failure(), restart+"  "+s.failure())
+	if needsRegistry {
+		clauses += "  needs registry to start"
 	}
-	add("component pod { %s }", pod)
-	switch place {
+	s.statement("component pod { %s }", clauses)
+	switch s.place {
 	case " in rack":
-		add("domain rack { %s%s }", fails(), w.oneOf("", "  needs dhcp to start"))
+		s.statement("domain rack { %s%s }", s.failure(), s.oneOf("", "  needs dhcp to start"))
 	case " in zone":
-		add("domain zone[2] { %s }", w.frequentFailure(0)) // 0 means never silent
+		s.statement("domain zone[2] { %s }", s.frequentFailure(neverSilent))
 	}
+}
 
-	// The start dependency, which may have a start dependency of its own.
-	add("component dhcp { %s }", w.frequentFailure(0))
-	needsDHCP := w.oneOf("", "", "  needs dhcp to start")
-	switch w.IntN(5) {
+// addRegistry declares the start dependency registry as a standby, a fallback, a service or a component. It also
+// declares dhcp, which the registry may need to start. restart is the `fails restart` clause for the service's
+// instance.
+func (s *startup) addRegistry(restart string) {
+	s.statement("component dhcp { %s }", s.frequentFailure(neverSilent))
+	needsDHCP := s.oneOf("", "", "  needs dhcp to start")
+	switch s.IntN(5) {
 	case 0:
-		add("component store { %s }", w.frequentFailure(0))
-		add("standby registry { store x 2 switch %s }", w.oneOf("0s", w.brief()))
+		s.statement("component store { %s }", s.frequentFailure(neverSilent))
+		s.statement("standby registry { store x 2 switch %s }", s.oneOf("0s", s.shortTime()))
 	case 1:
-		add("component main { %s%s }", fails(), needsDHCP)
-		add("let registry = main else dhcp")
+		s.statement("component main { %s%s }", s.failure(), needsDHCP)
+		s.statement("let registry = main else dhcp")
 	case 2:
-		add("component node { %s%s }", restart, needsDHCP)
-		add("service registry { runs node%s }", firstDomainOf(place))
+		s.statement("component node { %s%s }", restart, needsDHCP)
+		s.statement("service registry { runs node%s }", firstDomainOf(s.place))
 	default:
-		add("component registry%s { %s%s }", firstDomainOf(place), fails(), needsDHCP)
+		s.statement("component registry%s { %s%s }", firstDomainOf(s.place), s.failure(), needsDHCP)
 	}
-
-	switch w.IntN(4) {
-	case 0:
-		add("crew ops x 1 { repairs %s, dhcp }", members)
-	case 1:
-		add("shock every %s hits %s each 60%% repair %s", w.soon(), members, w.brief())
-	}
-	if seed%4 == 3 {
-		add("maintenance patch { takes %s every 3d for %s%s }", members, w.brief(), w.oneOf("", " anyway"))
-	}
-	return strings.Join(lines, "\n") + "\n"
 }
 
 // firstDomainOf returns the clause that puts a single component into the first zone, if place is " in zone". For any

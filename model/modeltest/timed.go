@@ -2,7 +2,6 @@ package modeltest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 )
 
@@ -20,13 +19,10 @@ var TimedConstructs = len(timedConstructs)
 // also has two requirements. Its components fail every few days, so that a short simulation is accurate. Each of the
 // first TimedConstructs seeds has one feature, and later seeds mostly have two.
 func RandomTimed(seed uint64) string {
-	w := &writer{Rand: rand.New(rand.NewPCG(seed, 2))}
-	n := len(timedConstructs)
-	first := int(seed) % n
-	offset := int(seed) / n % n // the distance in timedConstructs to the second feature; 0 for none
-	clauses := []string{"needs " + w.subsystem(), timedConstructs[first](w)}
-	if offset > 0 {
-		clauses = append(clauses, timedConstructs[(first+offset)%n](w))
+	w := &writer{Rand: newRand(seed, timedStream)}
+	clauses := []string{"needs " + w.subsystem()}
+	for _, i := range chooseFeatures(seed, len(timedConstructs)) {
+		clauses = append(clauses, timedConstructs[i](w))
 	}
 	w.statement("service s {\n  %s\n}", strings.Join(clauses, "\n  "))
 	w.statement("require s.downtime <= 100h/y counting outages over %s", w.duration(5*minute, 3*hour))
@@ -34,17 +30,18 @@ func RandomTimed(seed uint64) string {
 	return strings.Join(w.statements, "\n") + "\n"
 }
 
-// soon returns a random time between failures, from 5 to 40 days.
-func (w *writer) soon() string { return w.duration(5*day, 40*day) }
+// someDays returns a random time between failures, from 5 to 40 days.
+func (w *writer) someDays() string { return w.duration(5*day, 40*day) }
 
-// brief returns a random recovery time, from 10 minutes to 5 hours.
-func (w *writer) brief() string { return w.duration(10*minute, 5*hour) }
+// shortTime returns a random recovery time, from 10 minutes to 5 hours.
+func (w *writer) shortTime() string { return w.duration(10*minute, 5*hour) }
 
-// flaky declares a component that fails every few days and has the extra clauses in more. It returns the component's
-// name.
-func (w *writer) flaky(more string) string {
+// newFlakyComponent declares a component that fails every few days and has the given extra clauses. It returns the
+// component's name.
+func (w *writer) newFlakyComponent(clauses ...string) string {
 	c := w.newName("c")
-	w.statement("component %s { fails every %s repair %s %s }", c, w.soon(), w.brief(), more)
+	w.statement("component %s { fails every %s repair %s %s }",
+		c, w.someDays(), w.shortTime(), strings.Join(clauses, " "))
 	return c
 }
 
@@ -53,26 +50,27 @@ func (w *writer) flaky(more string) string {
 func (w *writer) subsystem() string {
 	name := w.newName("a")
 	silent := func() string {
-		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.soon(), w.brief(), w.brief())
+		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.someDays(), w.shortTime(), w.shortTime())
 	}
 	switch w.IntN(7) {
 	case 0:
 		law := w.oneOf("fixed(%s)", "lognormal(median %s, sigma 1)", "erlang(3, mean %s)")
-		w.statement("component %s { fails every %s repair %s }", name, w.soon(), fmt.Sprintf(law, w.brief()))
+		w.statement("component %s { fails every %s repair %s }", name, w.someDays(), fmt.Sprintf(law, w.shortTime()))
 	case 1:
-		w.statement("service %s { needs %s, %s }", name, w.flaky(""), w.flaky(silent()))
+		w.statement("service %s { needs %s, %s }", name, w.newFlakyComponent(), w.newFlakyComponent(silent()))
 	case 2:
-		w.statement("service %s { runs 2 of %s x 3 }", name, w.flaky(silent()))
+		w.statement("service %s { runs 2 of %s x 3 }", name, w.newFlakyComponent(silent()))
 	case 3:
 		w.statement("standby %s { %s x 2 detect %s switch %s }",
-			name, w.flaky(""), w.duration(minute, hour), w.duration(minute, hour))
+			name, w.newFlakyComponent(), w.duration(minute, hour), w.duration(minute, hour))
 	case 4:
 		w.statement("service %s { needs %s  deploys 1/d bad 10%% detect %s rollback %s hits %s }",
-			name, w.flaky(""), w.brief(), w.brief(), w.percent(10, 100))
+			name, w.newFlakyComponent(), w.shortTime(), w.shortTime(), w.percent(10, 100))
 	case 5:
-		w.statement("service %s { needs %s else %s covers %s }", name, w.flaky(""), w.flaky(""), w.percent(10, 100))
+		w.statement("service %s { needs %s else %s covers %s }",
+			name, w.newFlakyComponent(), w.newFlakyComponent(), w.percent(10, 100))
 	default:
-		return w.flaky("")
+		return w.newFlakyComponent()
 	}
 	return name
 }
@@ -84,14 +82,14 @@ func (w *writer) tolerates() string {
 	if w.IntN(4) == 0 { // the dependency is in the same zones as the service
 		zone := w.newName("z")
 		inner := w.newName("a")
-		w.statement("domain %s[2] { fails every %s repair %s }", zone, w.soon(), w.brief())
-		w.statement("service %s { runs %s x %d in %s  needs %s }", inner, w.flaky(""), 1+w.IntN(2), zone, x)
+		w.statement("domain %s[2] { fails every %s repair %s }", zone, w.someDays(), w.shortTime())
+		w.statement("service %s { runs %s x %d in %s  needs %s }", inner, w.newFlakyComponent(), 1+w.IntN(2), zone, x)
 		return fmt.Sprintf("runs %s x 2 in %s  needs %s tolerates %s",
-			w.flaky(""), zone, inner, w.duration(5*minute, hour))
+			w.newFlakyComponent(), zone, inner, w.duration(5*minute, hour))
 	}
 	if w.IntN(3) == 0 { // two nested tolerances, with a shared component
 		inner := w.newName("a")
-		common := w.flaky("")
+		common := w.newFlakyComponent()
 		w.statement("service %s { needs %s, %s tolerates %s }", inner, common, x, w.duration(5*minute, hour))
 		return fmt.Sprintf("needs %s, %s tolerates %s", common, inner, w.duration(5*minute, hour))
 	}
@@ -102,14 +100,14 @@ func (w *writer) tolerates() string {
 func (w *writer) starts() string {
 	g := w.newName("g")
 	spare := w.newName("c")
-	repair := w.oneOf("", " repair "+w.brief())
+	repair := w.oneOf("", " repair "+w.shortTime())
 	w.statement("component %s { fails to start %s%s  fails every %s while running repair %s }",
-		spare, w.percent(2, 40), repair, w.duration(5*hour, 5*day), w.brief())
-	// Each call of flaky declares a component, even if its list of members is not the one chosen.
+		spare, w.percent(2, 40), repair, w.duration(5*hour, 5*day), w.shortTime())
+	// Each call of newFlakyComponent declares a component, even if its list of members is not the one chosen.
 	members := w.oneOf(
-		w.flaky("")+", "+spare,        // a primary and one spare
-		spare+" x 2",                  // two members that can both fail to start
-		w.flaky("")+", "+spare+" x 2", // a primary and two spares
+		w.newFlakyComponent()+", "+spare,        // a primary and one spare
+		spare+" x 2",                            // two members that can both fail to start
+		w.newFlakyComponent()+", "+spare+" x 2", // a primary and two spares
 	)
 	w.statement("standby %s { %s switch %s }", g, members, w.duration(minute, 10*minute))
 	return "needs " + g
@@ -118,14 +116,15 @@ func (w *writer) starts() string {
 // errors declares a service whose instances return errors at random, and returns a `calls` clause for it with retries.
 func (w *writer) errors() string {
 	name := w.newName("a")
-	w.statement("service %s { runs %s x 2 }", name, w.flaky("errors "+w.percent(1, 20)))
+	w.statement("service %s { runs %s x 2 }", name, w.newFlakyComponent("errors "+w.percent(1, 20)))
 	return fmt.Sprintf("calls %s retry %d", name, 1+w.IntN(2))
 }
 
 // drops declares a service whose daily deploys drop requests, and returns a `needs` clause for it.
 func (w *writer) drops() string {
 	name := w.newName("a")
-	w.statement("service %s { runs %s x 3  deploys 1/d drops %s }", name, w.flaky(""), w.duration(minute, 10*minute))
+	w.statement("service %s { runs %s x 3  deploys 1/d drops %s }",
+		name, w.newFlakyComponent(), w.duration(minute, 10*minute))
 	return "needs " + name
 }
 
@@ -139,7 +138,7 @@ func (w *writer) weeklyHours() string {
 func (w *writer) shifts() string {
 	needed := 1 + w.IntN(2)
 	shift := w.oneOf("during ", "oncall ") + w.weeklyHours()
-	return fmt.Sprintf("needs %d of %s x 2", needed, w.flaky(shift))
+	return fmt.Sprintf("needs %d of %s x 2", needed, w.newFlakyComponent(shift))
 }
 
 // hours returns an `hours` clause with random service hours.
@@ -149,7 +148,7 @@ func (w *writer) hours() string { return "hours " + w.weeklyHours() }
 // capacity.
 func (w *writer) traffic() string {
 	peak := w.weeklyHours()
-	instance := w.flaky(w.oneOf("", "capacity 500 rps"))
+	instance := w.newFlakyComponent(w.oneOf("", "capacity 500 rps"))
 	return fmt.Sprintf("demand 900 rps %s else 100 rps  runs %s x 2", peak, instance)
 }
 
@@ -159,7 +158,7 @@ func (w *writer) stackFailover() string {
 	g := w.newName("g")
 	stacks := []string{w.newName("a"), w.newName("a")}
 	for _, name := range stacks {
-		w.statement("service %s { needs %s, %s }", name, w.flaky(""), w.flaky(""))
+		w.statement("service %s { needs %s, %s }", name, w.newFlakyComponent(), w.newFlakyComponent())
 	}
 	w.statement("standby %s { %s detect %s switch %s %s }",
 		g, strings.Join(stacks, ", "), w.duration(5*minute, hour), w.duration(minute, hour), w.oneOf("", "fails 20%"))

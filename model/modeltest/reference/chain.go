@@ -29,10 +29,12 @@ func (c chain) stationary() ([]float64, error) {
 			into[e.to] = append(into[e.to], edge{to: i, rate: e.rate})
 		}
 	}
-	switch {
-	case into.reachable(0, make([]bool, len(c))) < len(c):
+	const maxDenseStates = 400
+	seen := make([]bool, len(c))
+	if statesThatReturn := into.reachable(0, seen); statesThatReturn < len(c) {
 		return nil, errNoReturn
-	case len(c) <= 400: // small enough for a dense matrix
+	}
+	if len(c) <= maxDenseStates {
 		return c.eliminate(), nil
 	}
 	return c.iterate(into)
@@ -53,7 +55,7 @@ func (c chain) reachable(from int, seen []bool) int {
 
 // eliminate returns the steady-state probabilities, by the elimination method of Grassmann, Taksar and Heyman (1985).
 func (c chain) eliminate() []float64 {
-	q := make([][]float64, len(c))
+	q := make([][]float64, len(c)) // q[i][j] is the rate from state i to state j
 	for i, edges := range c {
 		q[i] = make([]float64, len(c))
 		for _, e := range edges {
@@ -90,7 +92,8 @@ func (c chain) iterate(into chain) ([]float64, error) {
 	out := c.exitRates()
 	p := make([]float64, len(c))
 	p[0] = 1
-	for range 3000 {
+	const maxSweeps = 3000
+	for range maxSweeps {
 		settled := true
 		for k := range c {
 			j := (k + 1) % len(c) // update state 0 last, because it has all the probability at first
@@ -98,8 +101,9 @@ func (c chain) iterate(into chain) ([]float64, error) {
 			for _, e := range into[j] {
 				inflow += p[e.to] * e.rate // in a reversed edge, to is the source
 			}
-			settled = settled && math.Abs(inflow/out[j]-p[j]) <= 1e-14*p[j]
-			p[j] = inflow / out[j]
+			balanced := inflow / out[j] // with this probability, the outflow of state j equals its inflow
+			settled = settled && math.Abs(balanced-p[j]) <= 1e-14*p[j]
+			p[j] = balanced
 		}
 		if settled {
 			return normalize(p), nil
@@ -143,17 +147,7 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 		fastest = max(fastest, rate)
 	}
 	steps := fastest * t // the mean number of steps
-	// The probability of each number of steps, up to ten standard deviations above the mean.
-	poisson := make([]float64, int(steps+10*math.Sqrt(steps))+30)
-	for k := range poisson {
-		logFactorial, _ := math.Lgamma(float64(k + 1))
-		poisson[k] = math.Exp(float64(k)*math.Log(steps) - steps - logFactorial)
-	}
-	normalize(poisson)
-	more := make([]float64, len(poisson)) // the probability of more than k steps
-	for k := len(poisson) - 2; k >= 0; k-- {
-		more[k] = more[k+1] + poisson[k+1]
-	}
+	poisson, more := poissonWeights(steps)
 	point = make([]float64, len(c))
 	interval = make([]float64, len(c))
 	now := make([]float64, len(c)) // the distribution after k steps
@@ -162,6 +156,7 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 	for k := range poisson {
 		for i, p := range now {
 			point[i] += p * poisson[k]
+			// The mean time that the chain spends between step k and the next one, up to t, is t*more[k]/steps.
 			interval[i] += p * more[k] / steps
 			// In one step, an edge carries its rate times perRate. The rest of the probability stays in state i.
 			perRate := p / fastest
@@ -174,6 +169,22 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 		clear(next)
 	}
 	return point, interval
+}
+
+// poissonWeights returns P(N = k) and P(N > k) for a Poisson variable N with the given mean. The lists end 30 entries
+// after ten standard deviations above the mean, where the rest is negligible.
+func poissonWeights(mean float64) (exactly, more []float64) {
+	exactly = make([]float64, int(mean+10*math.Sqrt(mean))+30)
+	for k := range exactly {
+		logFactorial, _ := math.Lgamma(float64(k + 1))
+		exactly[k] = math.Exp(float64(k)*math.Log(mean) - mean - logFactorial)
+	}
+	normalize(exactly)
+	more = make([]float64, len(exactly))
+	for k := len(exactly) - 2; k >= 0; k-- {
+		more[k] = more[k+1] + exactly[k+1]
+	}
+	return exactly, more
 }
 
 // exitRates returns the total rate out of each state.

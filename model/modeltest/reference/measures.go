@@ -17,19 +17,19 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 	var x model.Prob // the value in P and, for a measure near 1, its complement in Q
 	switch m {
 	case model.Availability:
-		x = q.longRun(q.succeeding)
+		x = q.steadyMean(q.succeeding)
 	case model.Unavailability:
-		x = q.longRun(q.succeeding).Not()
+		x = q.steadyMean(q.succeeding).Not()
 	case model.WrongShare:
-		x = q.longRun(func(s *State) model.Prob { return model.Prob{P: q.shares(s).Wrong} })
+		x = q.steadyMean(func(s *State) model.Prob { return model.Prob{P: q.shares(s).Wrong} })
 	case model.TimeUp:
-		x = q.longRun(func(s *State) model.Prob { return certain(!q.down(s)) })
+		x = q.steadyMean(func(s *State) model.Prob { return certain(!q.down(s)) })
 	case model.Degraded:
-		x = q.longRun(func(s *State) model.Prob { return certain(!q.down(s) && !q.full(s)) })
+		x = q.steadyMean(func(s *State) model.Prob { return certain(!q.down(s) && !q.full(s)) })
 	case model.Outages:
 		x.P = q.perYear(func(from *State, t Transition) bool { return !q.down(from) && q.down(t.To) })
 	case model.Takeovers:
-		for k, node := range in.slots { // count the failovers of each active position of the target's group
+		for k, node := range in.slotNodes { // count the failovers of each active position of the target's group
 			if node == t.Node {
 				x.P += q.perYear(func(_ *State, t Transition) bool { return t.takeovers[k] })
 			}
@@ -63,11 +63,8 @@ type query struct {
 	err    error
 }
 
-// ok records err if it is the first error, and reports whether there has been no error so far.
-func (q *query) ok(err error) bool {
-	q.err = cmp.Or(q.err, err)
-	return q.err == nil
-}
+// record stores err in q.err, unless that already holds an error.
+func (q *query) record(err error) { q.err = cmp.Or(q.err, err) }
 
 // certain returns the probability 1 for true, and 0 for false.
 func certain(is bool) model.Prob {
@@ -77,8 +74,8 @@ func certain(is bool) model.Prob {
 	return model.Prob{Q: 1}
 }
 
-// add adds weight times x to sum.
-func add(sum *model.Prob, weight float64, x model.Prob) {
+// addWeighted adds weight times x to sum.
+func addWeighted(sum *model.Prob, weight float64, x model.Prob) {
 	sum.P += weight * x.P
 	sum.Q += weight * x.Q
 }
@@ -86,7 +83,7 @@ func add(sum *model.Prob, weight float64, x model.Prob) {
 // shares returns the outcome distribution of the requests to the target in s. It records any error in q.err.
 func (q *query) shares(s *State) model.Shares {
 	shares, err := s.Shares(q.target.Node)
-	q.ok(err)
+	q.record(err)
 	return shares
 }
 
@@ -99,14 +96,16 @@ func (q *query) succeeding(s *State) model.Prob {
 // down reports whether the target is down in s. It records any error in q.err, and is false once there is one.
 func (q *query) down(s *State) bool {
 	up, err := s.Up(q.target)
-	return q.ok(err) && !up
+	q.record(err)
+	return q.err == nil && !up
 }
 
 // full reports whether the target is neither down nor degraded in s. It records any error in q.err, and is false once
 // there is one.
 func (q *query) full(s *State) bool {
 	full, err := s.Full(q.target.Node)
-	return q.ok(err) && full
+	q.record(err)
+	return q.err == nil && full
 }
 
 // dataLost reports whether the target is a store that has lost its data in s.
@@ -115,12 +114,12 @@ func (q *query) dataLost(s *State) bool {
 	return store != nil && q.Interpreter.dataLost(&s.state, store)
 }
 
-// longRun returns the steady-state mean of a probability that depends on the state.
-func (q *query) longRun(share func(*State) model.Prob) (mean model.Prob) {
+// steadyMean returns the steady-state mean of a probability that depends on the state.
+func (q *query) steadyMean(share func(*State) model.Prob) (mean model.Prob) {
 	states, err := q.States()
-	q.ok(err)
+	q.record(err)
 	for _, s := range states {
-		add(&mean, s.Probability, share(s))
+		addWeighted(&mean, s.Probability, share(s))
 	}
 	return mean
 }
@@ -128,7 +127,7 @@ func (q *query) longRun(share func(*State) model.Prob) (mean model.Prob) {
 // perYear returns the steady-state number per year of the transitions for which counts is true.
 func (q *query) perYear(counts func(*State, Transition) bool) (n float64) {
 	states, err := q.States()
-	q.ok(err)
+	q.record(err)
 	for _, s := range states {
 		for _, t := range s.Next {
 			if counts(s, t) {
@@ -145,51 +144,60 @@ func (q *query) perYear(counts func(*State, Transition) bool) (n float64) {
 // It records an error unless every bad deploy lasts an exponential time. The steady state depends only on the mean of
 // that time, but transient and first-passage measures depend on its distribution.
 func (q *query) fromStart(from start, absorbing func(*State) bool) ([]*State, chain) {
+	oneState := make(chain, 1)
 	// A bad deploy lasts for Detect plus Rollback, which is exponential only if the rollback takes no time.
 	notExponential := func(d model.Deploys) bool { return !isExponential(d.Detect) || d.Rollback.Mean() > 0 }
 	if slices.ContainsFunc(q.sys.Deploys, notExponential) {
-		q.ok(fmt.Errorf("%w: bad deploys that last no exponential time", ErrUnsupported))
-		return nil, chain{nil}
+		q.record(fmt.Errorf("%w: bad deploys that last no exponential time", ErrUnsupported))
+		return nil, oneState
 	}
 	states, c, err := q.explore(from, absorbing)
-	if !q.ok(err) {
-		return nil, chain{nil}
+	q.record(err)
+	if q.err != nil {
+		return nil, oneState
 	}
 	return states, c
 }
 
-// A moment holds the transient probabilities of one state.
-type moment struct {
+// A transientState holds the transient probabilities of one state.
+type transientState struct {
 	*State
 	point    float64 // its probability at some time
 	interval float64 // its mean probability from 0 to that time
 }
 
 // overTime returns the target's point availability at the time at, and its interval availability up to that time.
-// It averages over the possible start states, and caches the state probabilities in q.moments.
+// It averages over the possible start states.
 func (q *query) overTime(at float64) (point, interval model.Prob) {
-	moments := q.moments[at]
-	if moments == nil {
-		for _, from := range q.starts { // each combination of the parts that have only a probability of being up
-			states, c := q.fromStart(from, never) // no state is absorbing
-			now, mean := c.transient(at)
-			for i, s := range states {
-				moments = append(moments, moment{
-					State:    s,
-					point:    from.probability * now[i],
-					interval: from.probability * mean[i],
-				})
-			}
-		}
-		if q.err == nil {
-			q.moments[at] = moments
-		}
-	}
-	for _, m := range moments {
-		add(&point, m.point, q.succeeding(m.State))
-		add(&interval, m.interval, q.succeeding(m.State))
+	transients := q.transientsAt(at)
+	for _, m := range transients {
+		addWeighted(&point, m.point, q.succeeding(m.State))
+		addWeighted(&interval, m.interval, q.succeeding(m.State))
 	}
 	return point, interval
+}
+
+// transientsAt returns the transient probabilities of all states for the time at. It caches them in q.transients.
+func (q *query) transientsAt(at float64) []transientState {
+	if cached := q.transients[at]; cached != nil {
+		return cached
+	}
+	var transients []transientState
+	for _, from := range q.starts {
+		states, c := q.fromStart(from, never) // no state is absorbing
+		point, interval := c.transient(at)
+		for i, s := range states {
+			transients = append(transients, transientState{
+				State:    s,
+				point:    from.probability * point[i],
+				interval: from.probability * interval[i],
+			})
+		}
+	}
+	if q.err == nil {
+		q.transients[at] = transients
+	}
+	return transients
 }
 
 // survival returns the probability that the system enters no bad state from time 0 to at.
@@ -198,7 +206,7 @@ func (q *query) survival(bad func(*State) bool, at float64) (x model.Prob) {
 		states, c := q.fromStart(from, bad)
 		p, _ := c.transient(at)
 		// The chain's extra, last state represents all bad states.
-		add(&x, from.probability, model.Prob{P: sum(p[:len(states)]), Q: p[len(states)]})
+		addWeighted(&x, from.probability, model.Prob{P: sum(p[:len(states)]), Q: p[len(states)]})
 	}
 	return x
 }
@@ -207,10 +215,10 @@ func (q *query) survival(bad func(*State) bool, at float64) (x model.Prob) {
 // several possible starts. That is the case if some parts have only a probability of being up.
 func (q *query) meanTimeTo(bad func(*State) bool) float64 {
 	if len(q.starts) > 1 {
-		q.ok(fmt.Errorf("%w: a mean time with parts that are known by a probability alone", ErrUnsupported))
+		q.record(fmt.Errorf("%w: a mean time with parts that are known by a probability alone", ErrUnsupported))
 	}
 	_, c := q.fromStart(q.starts[0], bad)
 	mean, err := c.meanTimeToLast()
-	q.ok(err)
+	q.record(err)
 	return mean
 }

@@ -16,11 +16,11 @@ const (
 
 // A state holds everything that the future of a system depends on.
 type state struct {
-	parts     [maxParts]part
-	live      [maxDeploys]uint8 // by index of System.Deploys: the bad deploys that are not yet rolled back
-	mustStart [maxParts]bool    // by part: it has been down, and has not started since
-	slots     [maxSlots]slot    // a slot is the role of a leader, or of one active member of a standby
-	takeovers [maxSlots]bool    // by slot: the current event has completed a failover
+	parts       [maxParts]part
+	liveDeploys [maxDeploys]uint8 // by index of System.Deploys: the bad deploys that are not yet rolled back
+	mustStart   [maxParts]bool    // by part: it has been down, and has not started since
+	slots       [maxSlots]slot    // a slot is the role of a leader, or of one active member of a standby
+	takeovers   [maxSlots]bool    // by slot: the current event has completed a failover
 }
 
 // A part is the state of one component, failure domain or other element of System.Parts. The zero value is up.
@@ -35,22 +35,22 @@ type part struct {
 // An emit function receives a successor state, and the rate of the transition to it.
 type emit func(s state, rate float64)
 
-// events emits the result of every event that can happen in s, before crews and groups have reacted to it. The events
-// are failures, steps of recovery, ends of cold starts, shocks, bad deploys and their rollbacks, and the timers of
-// groups. A part that a start dependency blocks has no events of its own.
-func (in *Interpreter) events(s state, to emit) {
+// emitEvents emits the result of every event that can happen in s, before crews and groups have reacted to it. The
+// events are failures, steps of recovery, ends of cold starts, shocks, bad deploys and their rollbacks, and the timers
+// of groups. A part that a start dependency blocks has no events of its own.
+func (in *Interpreter) emitEvents(s state, to emit) {
 	for i, p := range in.sys.Parts {
 		if p.Kind == model.ColdStart {
-			in.coldStartEnds(s, i, to)
+			in.emitColdStartEnd(s, i, to)
 			continue
 		}
 		if in.blocked(&s, i) {
 			continue
 		}
 		if s.parts[i].condition == model.Up {
-			in.failures(s, i, to)
+			in.emitFailures(s, i, to)
 		} else if p.Static == nil { // a static part has only a probability of being up, and no recovery
-			in.recovery(s, i, to)
+			in.emitRecovery(s, i, to)
 		}
 	}
 	for _, shock := range in.sys.Shocks {
@@ -60,20 +60,21 @@ func (in *Interpreter) events(s state, to emit) {
 			in.strike(s, shock.Parts, strike.Modes, shock.Each, 1/strike.Every.Mean(), to)
 		}
 	}
-	in.deploys(s, to)
-	for k := range in.slots {
-		in.slotEvents(s, k, to)
+	in.emitDeploys(s, to)
+	for k := range in.slotNodes {
+		in.emitSlotEvents(s, k, to)
 	}
 }
 
-// failures emits a successor of s for each way in which part i, which is up, can fail without a shock.
-func (in *Interpreter) failures(s state, i int, to emit) {
+// emitFailures emits a successor of s for each way in which part i, which is up, can fail without a shock.
+func (in *Interpreter) emitFailures(s state, i int, to emit) {
 	if in.sys.Parts[i].Kind == model.ReducedService { // only a failover begins a period of reduced service
 		return
 	}
 	for mode, m := range in.sys.Parts[i].Modes {
 		if !in.triggeredByShock(i, mode) {
-			in.fail(s, i, mode, in.speed(&s, i, mode)/m.Every.Mean(), to) // speed slows the failures of a waiting spare
+			rate := in.failureRateFactor(&s, i, mode) / m.Every.Mean()
+			in.fail(s, i, mode, rate, to)
 		}
 	}
 }
@@ -92,21 +93,23 @@ func (in *Interpreter) triggeredByShock(i, mode int) bool {
 }
 
 // strike emits every outcome of a shock that happens at the given rate. Each of the parts that is up fails in its mode
-// with the probability each.P, independently of the others. A waiting spare fails less often, by the factor in.speed.
+// with the probability each.P, independently of the others. A waiting spare fails less often (see failureRateFactor).
 func (in *Interpreter) strike(s state, parts, modes []int, each model.Prob, rate float64, to emit) {
 	if len(parts) == 0 {
 		to(s, rate)
 		return
 	}
-	// Decide the fate of the first part here. others does the same for the remaining parts.
-	others := func(s state, rate float64) { in.strike(s, parts[1:], modes[1:], each, rate, to) }
-	if p := s.parts[parts[0]]; p.condition != model.Up || p.waits {
-		others(s, rate)
+	// Decide the fate of the first part here. strikeRest does the same for the remaining parts.
+	i, mode := parts[0], modes[0]
+	strikeRest := func(s state, rate float64) { in.strike(s, parts[1:], modes[1:], each, rate, to) }
+	if p := s.parts[i]; p.condition != model.Up || p.waits {
+		strikeRest(s, rate)
 		return
 	}
-	speed := in.speed(&s, parts[0], modes[0])
-	in.fail(s, parts[0], modes[0], rate*each.P*speed, others)
-	others(s, rate*(each.Q+each.P*(1-speed))) // the shock misses the part, or spares it because it is waiting
+	factor := in.failureRateFactor(&s, i, mode)
+	in.fail(s, i, mode, rate*each.P*factor, strikeRest)
+	survives := each.Q + each.P*(1-factor) // the shock misses the part, or spares it because it is waiting
+	strikeRest(s, rate*survives)
 }
 
 // fail emits the states that follow s if part i fails in the given mode, which happens at the given rate. There are
@@ -121,7 +124,8 @@ func (in *Interpreter) fail(s state, i, mode int, rate float64, to emit) {
 	case m.Kind == model.FailByzantine && mean(m.Detect) > 0:
 		s.parts[i].condition = model.Wrong
 	}
-	in.loseData(s, i, m.Loses, 0, rate, to) // 0: begin with the first copy
+	const firstCopy = 0
+	in.loseData(s, i, m.Loses, firstCopy, rate, to)
 }
 
 // loseData emits a state for each subset of the data copies that a failure of part i can destroy, and splits rate among
@@ -140,8 +144,11 @@ func (in *Interpreter) loseData(s state, i int, loses model.Prob, first int, rat
 
 // liesIn reports whether the part inner is the part outer, or is directly or indirectly in the failure domain outer.
 func (in *Interpreter) liesIn(inner, outer int) bool {
-	if inner == outer || inner == model.None {
-		return inner == outer
+	if inner == outer {
+		return true
+	}
+	if inner == model.None { // the walk has left the outermost domain
+		return false
 	}
 	// Place is the part's failure domain, and a domain among its Causes acts as a second one.
 	for _, cause := range in.sys.Parts[inner].Causes {
@@ -157,16 +164,17 @@ func (in *Interpreter) dataLost(s *state, store *model.Store) bool {
 	left := 0
 	for _, holder := range store.Parts {
 		bit := uint8(1) << slices.Index(in.copies, holder)
-		if !slices.ContainsFunc(s.parts[:], func(p part) bool { return p.lostData&bit != 0 }) {
+		destroysCopy := func(p part) bool { return p.lostData&bit != 0 }
+		if !slices.ContainsFunc(s.parts[:], destroysCopy) {
 			left++
 		}
 	}
 	return left < store.K // K copies are needed
 }
 
-// recovery emits the next step in the recovery of the failed part i: its failure is detected, its repair ends, or it
-// catches up. It emits nothing if the part is never repaired, or is waiting for a repairer.
-func (in *Interpreter) recovery(s state, i int, to emit) {
+// emitRecovery emits the next step in the recovery of the failed part i: its failure is detected, its repair ends, or
+// it catches up. It emits nothing if the part is never repaired, or is waiting for a repairer.
+func (in *Interpreter) emitRecovery(s state, i int, to emit) {
 	p := &s.parts[i]
 	m := &in.sys.Parts[i].Modes[p.mode]
 	crew := in.crewOf(i)
@@ -174,26 +182,32 @@ func (in *Interpreter) recovery(s state, i int, to emit) {
 	switch {
 	case p.condition == model.Lost, p.condition == model.Wrong:
 		p.condition = model.Down
-		in.detected(&s, i)
+		in.reactToDetection(&s, i)
 		to(s, 1/m.Detect.Mean())
 	case p.condition == model.Stale: // repaired, but still catching up
 		*p = part{}
 		to(s, 1/m.Resync.Mean())
 	case m.Repair != nil && !waitsForCrew: // the repair ends
-		if p.turn > 0 { // the parts behind it in the queue move up
-			for _, other := range crew.Parts {
-				if s.parts[other].turn > p.turn {
-					s.parts[other].turn--
-				}
-			}
+		if p.turn > 0 {
+			s.leaveQueue(crew, i)
 		}
-		p.condition = model.Stale
-		p.turn = 0
 		if mean(m.Resync) == 0 {
 			*p = part{}
+		} else {
+			p.condition = model.Stale
 		}
 		to(s, 1/m.Repair.Mean())
 	}
+}
+
+// leaveQueue takes part i out of the queue of its crew. The parts behind it move up.
+func (s *state) leaveQueue(crew *model.Crew, i int) {
+	for _, other := range crew.Parts {
+		if s.parts[other].turn > s.parts[i].turn {
+			s.parts[other].turn--
+		}
+	}
+	s.parts[i].turn = 0
 }
 
 // crewOf returns the crew that repairs part i, or nil if it has none.
@@ -217,8 +231,9 @@ func (in *Interpreter) enqueue(s *state) {
 		for _, i := range crew.Parts {
 			p := &s.parts[i]
 			modes := in.sys.Parts[i].Modes
-			// Skip a part that is not known to be down, is already queued, or is static.
-			if p.condition != model.Down || p.turn != 0 || modes == nil {
+			isStatic := modes == nil
+			isQueued := p.turn != 0
+			if p.condition != model.Down || isQueued || isStatic {
 				continue
 			}
 			if m := &modes[p.mode]; m.Repair != nil && m.Kind != model.FailRestart { // a restart needs no crew
@@ -229,27 +244,28 @@ func (in *Interpreter) enqueue(s *state) {
 	}
 }
 
-// deploys emits the successors of s in which a bad deploy begins or is rolled back.
+// emitDeploys emits the successors of s in which a bad deploy begins or is rolled back.
 //
 // The number of live deploys has no limit, so states with a probability below 1e-20 are left out. This is the
 // interpreter's only truncation. Detection and rollback count as one exponential time, because the steady state depends
 // only on their mean.
-func (in *Interpreter) deploys(s state, to emit) {
+func (in *Interpreter) emitDeploys(s state, to emit) {
 	for i, d := range in.sys.Deploys {
-		n := int(s.live[i])
+		n := int(s.liveDeploys[i])
 		lasts := d.Detect.Mean() + d.Rollback.Mean()
-		poisson := 1.0         // an upper bound on the probability of n+1 live deploys
-		for k := range n + 1 { // (rate × duration)^(n+1) / (n+1)!
-			poisson *= d.Rate * lasts / float64(k+1)
+		// The probability of n+1 live deploys is at most (rate × duration)^(n+1) / (n+1)!.
+		bound := 1.0
+		for k := range n + 1 {
+			bound *= d.Rate * lasts / float64(k+1)
 		}
-		if poisson > 1e-20 {
+		if bound > 1e-20 {
 			more := s
-			more.live[i]++
+			more.liveDeploys[i]++
 			to(more, d.Rate)
 		}
 		if n > 0 {
 			fewer := s
-			fewer.live[i]--
+			fewer.liveDeploys[i]--
 			to(fewer, float64(n)/lasts)
 		}
 	}
@@ -272,14 +288,14 @@ func (in *Interpreter) conditions(s *state) []model.Condition {
 // deploys, and the active members and outcome of each group. A group has the worst outcome of any of its slots.
 func (in *Interpreter) snapshot(s *state) model.Snapshot {
 	snapshot := model.Snapshot{Conditions: in.conditions(s)}
-	for _, n := range s.live[:len(in.sys.Deploys)] {
+	for _, n := range s.liveDeploys[:len(in.sys.Deploys)] {
 		snapshot.Live = append(snapshot.Live, int(n))
 	}
-	if in.slots != nil {
+	if in.slotNodes != nil {
 		snapshot.Groups = slices.Repeat([]model.Outcome{model.OK}, len(in.sys.Nodes))
 		snapshot.Active = make([][]int, len(in.sys.Nodes))
 	}
-	for k, node := range in.slots {
+	for k, node := range in.slotNodes {
 		snapshot.Active[node] = append(snapshot.Active[node], int(s.slots[k].member))
 		// NoAnswer is worse than a wrong answer, which is worse than OK.
 		answer := in.answer(s, k)

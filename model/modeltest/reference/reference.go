@@ -32,14 +32,14 @@ var (
 type Interpreter struct {
 	MaxStates int // New sets it to 50,000
 
-	sys       *model.System
-	structure *model.Structure
-	slots     []int // by slot (the role of a leader, or of one active member of a standby): the node of its group
-	copies    []int // the parts that hold data
-	starts    []start
-	known     map[state]*State     // all states found so far
-	all       []*State             // caches the result of States
-	moments   map[float64][]moment // caches the transient solutions, by time
+	sys        *model.System
+	structure  *model.Structure
+	slotNodes  []int // by slot (the role of a leader, or of one active member of a standby): the node of its group
+	copies     []int // the parts that hold data
+	starts     []start
+	known      map[state]*State             // all states found so far
+	all        []*State                     // caches the result of States
+	transients map[float64][]transientState // caches the transient solutions, by time
 }
 
 // A start is a possible state at time 0. There is one for each combination of up and down of the static parts, which
@@ -76,18 +76,18 @@ func (s *State) Mode(part int) int { return int(s.state.parts[part].mode) }
 // has too many parts, streams of deploys, active members, data copies or starts.
 func New(sys *model.System) (*Interpreter, error) {
 	in := &Interpreter{
-		MaxStates: 50_000,
-		sys:       sys,
-		structure: model.NewStructure(sys),
-		known:     map[state]*State{},
-		moments:   map[float64][]moment{},
+		MaxStates:  50_000,
+		sys:        sys,
+		structure:  model.NewStructure(sys),
+		known:      map[state]*State{},
+		transients: map[float64][]transientState{},
 	}
 	for node, n := range sys.Nodes {
 		switch {
 		case n.Waiting != nil: // a standby has a slot for each of its K active members; 0 means 1
-			in.slots = append(in.slots, slices.Repeat([]int{node}, max(n.K, 1))...)
+			in.slotNodes = append(in.slotNodes, slices.Repeat([]int{node}, max(n.K, 1))...)
 		case n.Elect != nil: // a quorum that elects a leader
-			in.slots = append(in.slots, node)
+			in.slotNodes = append(in.slotNodes, node)
 		}
 	}
 	for _, store := range sys.Stores {
@@ -97,7 +97,7 @@ func New(sys *model.System) (*Interpreter, error) {
 		return nil, fmt.Errorf("%w: %s", ErrUnsupported, what)
 	}
 	fitsState := len(sys.Parts) <= maxParts && len(sys.Deploys) <= maxDeploys &&
-		len(in.slots) <= maxSlots && len(in.copies) <= maxCopies
+		len(in.slotNodes) <= maxSlots && len(in.copies) <= maxCopies
 	if !fitsState {
 		return nil, ErrTooLarge
 	}
@@ -112,7 +112,7 @@ func New(sys *model.System) (*Interpreter, error) {
 // combinations.
 func (in *Interpreter) listStarts() error {
 	var allNew state
-	for k := range in.slots {
+	for k := range in.slotNodes {
 		allNew.slots[k].member = uint8(in.firstMember(k))
 	}
 	in.starts = []start{{state: allNew, probability: 1}}
@@ -149,7 +149,22 @@ func (in *Interpreter) unsupported() string {
 	if in.sys.Behaviour != nil {
 		return "the data view of a store"
 	}
-	var laws []dist.Law
+	if what := in.unsupportedPart(); what != "" {
+		return what
+	}
+	if what := in.unsupportedNode(); what != "" {
+		return what
+	}
+	for _, law := range in.allLaws() {
+		if !isExponential(law) && mean(law) > 0 { // a time that is always 0 is supported
+			return fmt.Sprintf("the law %T", law)
+		}
+	}
+	return ""
+}
+
+// unsupportedPart describes the first part with a failure mode that has no rule, or returns "" if there is none.
+func (in *Interpreter) unsupportedPart() string {
 	for i, p := range in.sys.Parts {
 		for _, m := range p.Modes {
 			if m.By != "" && in.standbysOf(i) != nil { // By names the detector of the failure
@@ -159,6 +174,35 @@ func (in *Interpreter) unsupported() string {
 			if m.Inspection != nil || m.Shift != nil || m.Round != nil || m.Starts != nil {
 				return "the failures of " + p.Name
 			}
+		}
+	}
+	return ""
+}
+
+// unsupportedNode describes the first node that has no rule, or returns "" if there is none.
+func (in *Interpreter) unsupportedNode() string {
+	// A stack is a member of a standby that is more than a single part, such as a whole service.
+	isStack := func(child int) bool { return in.sys.Nodes[child].Kind != model.Leaf }
+	for _, n := range in.sys.Nodes {
+		electsOverNetwork := n.Elect != nil && n.Over != nil
+		if n.Kind == model.Tolerant || electsOverNetwork {
+			return "a tolerated outage, or an election over a network"
+		}
+		if w := n.Waiting; w != nil {
+			canFailUnaided := w.Succeeds.Q > 0 && w.Else == nil // a promotion can fail, and no manual one follows
+			if canFailUnaided || slices.ContainsFunc(n.Children, isStack) {
+				return "the standby " + n.Name
+			}
+		}
+	}
+	return ""
+}
+
+// allLaws lists the distributions of the failure modes, shocks, elections and failovers. Some of them are nil.
+func (in *Interpreter) allLaws() []dist.Law {
+	var laws []dist.Law
+	for _, p := range in.sys.Parts {
+		for _, m := range p.Modes {
 			laws = append(laws, m.Every, m.Detect, m.Repair, m.Resync)
 		}
 	}
@@ -167,28 +211,13 @@ func (in *Interpreter) unsupported() string {
 			laws = append(laws, strike.Every)
 		}
 	}
-	// A stack is a member of a standby that is more than a single part, such as a whole service.
-	isStack := func(child int) bool { return in.sys.Nodes[child].Kind != model.Leaf }
 	for _, n := range in.sys.Nodes {
-		electsOverNetwork := n.Elect != nil && n.Over != nil
-		if n.Kind == model.Tolerant || electsOverNetwork {
-			return "a tolerated outage, or an election over a network"
-		}
 		laws = append(laws, n.Elect)
 		if w := n.Waiting; w != nil {
-			canFailUnaided := w.Succeeds.Q > 0 && w.Else == nil // a promotion can fail, and no manual one follows
-			if canFailUnaided || slices.ContainsFunc(n.Children, isStack) {
-				return "the standby " + n.Name
-			}
 			laws = append(laws, w.Detect, w.Switch, w.Else)
 		}
 	}
-	for _, law := range laws {
-		if !isExponential(law) && mean(law) > 0 { // a time that is always 0 is supported
-			return fmt.Sprintf("the law %T", law)
-		}
-	}
-	return ""
+	return laws
 }
 
 // isExponential reports whether a distribution is exponential. It is false for nil.
@@ -227,7 +256,7 @@ func (in *Interpreter) transitions(from *State) []Transition {
 		s.takeovers = [maxSlots]bool{}
 		from.Next = append(from.Next, Transition{To: in.lookUp(s), Rate: rate, takeovers: takeovers})
 	}
-	in.events(from.state, func(s state, rate float64) { in.settle(s, rate, record) })
+	in.emitEvents(from.state, func(s state, rate float64) { in.settle(s, rate, record) })
 	return from.Next
 }
 
@@ -235,42 +264,57 @@ func (in *Interpreter) transitions(from *State) []Transition {
 // is true are not returned. They are merged into one extra, last state of the chain, which is never left. explore
 // returns ErrTooLarge if there are more than MaxStates states.
 func (in *Interpreter) explore(from start, absorbing func(*State) bool) ([]*State, chain, error) {
-	const absorbed = -1
-	var states []*State
-	index := map[*State]int{}
-	add := func(s *State) {
-		if _, seen := index[s]; seen {
-			return
+	found := &stateList{absorbing: absorbing, index: map[*State]int{}}
+	found.add(in.lookUp(from.state))
+	for i := 0; i < len(found.states); i++ { // the list grows during the loop
+		for _, t := range in.transitions(found.states[i]) {
+			found.add(t.To)
 		}
-		if absorbing(s) {
-			index[s] = absorbed
-			return
-		}
-		index[s] = len(states)
-		states = append(states, s)
-	}
-	add(in.lookUp(from.state))
-	for i := 0; i < len(states); i++ {
-		for _, t := range in.transitions(states[i]) {
-			add(t.To)
-		}
-		if len(states) > in.MaxStates {
+		if len(found.states) > in.MaxStates {
 			return nil, nil, ErrTooLarge
 		}
 	}
-	c := make(chain, len(states)+1)
-	for i, s := range states {
+	return found.states, found.chain(), nil
+}
+
+// A stateList numbers the states that a search finds, except the absorbing ones.
+type stateList struct {
+	absorbing func(*State) bool
+	states    []*State
+	index     map[*State]int // the position of each state in states, or absorbed
+}
+
+// absorbed is the entry of an absorbing state in stateList.index.
+const absorbed = -1
+
+// add records s, unless it is already known.
+func (l *stateList) add(s *State) {
+	if _, seen := l.index[s]; seen {
+		return
+	}
+	if l.absorbing(s) {
+		l.index[s] = absorbed
+		return
+	}
+	l.index[s] = len(l.states)
+	l.states = append(l.states, s)
+}
+
+// chain returns the Markov chain of the states, with one extra, last state that represents all absorbing states.
+func (l *stateList) chain() chain {
+	c := make(chain, len(l.states)+1)
+	for i, s := range l.states {
 		for _, t := range s.Next {
-			j := index[t.To]
+			j := l.index[t.To]
 			if j == absorbed {
-				j = len(states)
+				j = len(l.states)
 			}
 			if j != i {
 				c[i] = append(c[i], edge{to: j, rate: t.Rate})
 			}
 		}
 	}
-	return states, c, nil
+	return c
 }
 
 // never is the predicate that is false for every state.

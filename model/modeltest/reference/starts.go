@@ -36,10 +36,13 @@ func (in *Interpreter) canStart(s *state, i int) bool {
 	return true
 }
 
+// hasStartNeeds reports whether p has start dependencies to wait for. The timer of a cold start never waits.
+func hasStartNeeds(p *model.Part) bool { return p.StartNeeds != nil && p.Kind != model.ColdStart }
+
 // blocked reports whether part i waits for a start dependency in s, or is in a restart that cannot advance.
 func (in *Interpreter) blocked(s *state, i int) bool {
 	p := &in.sys.Parts[i]
-	if p.StartNeeds == nil || p.Kind == model.ColdStart {
+	if !hasStartNeeds(p) {
 		return false
 	}
 	now := s.parts[i]
@@ -67,8 +70,8 @@ func (in *Interpreter) holdStarts(s *state) {
 	// A domain that waits keeps its members down, so go from the outermost parts inward. The depth of a part is the
 	// number of domains around it, which is less than the number of parts.
 	for depth := range len(in.sys.Parts) {
-		for i, p := range in.sys.Parts {
-			if p.StartNeeds == nil || p.Kind == model.ColdStart || len(in.sys.Enclosing(i)) != depth {
+		for i := range in.sys.Parts {
+			if !hasStartNeeds(&in.sys.Parts[i]) || len(in.sys.Enclosing(i)) != depth {
 				continue
 			}
 			condition := in.sys.Effective(in.conditions(s), nil)[i] // including the effect of its domains
@@ -93,20 +96,23 @@ func (in *Interpreter) startOne(s *state) bool {
 	return false
 }
 
-// coldStartEnds emits the state that follows s when a cold start of a service ends. timer is the index of the auxiliary
-// part whose repair time is the length of the cold start. In the new state, each instance of the service that only a
-// start dependency kept down has started. It emits nothing if the service is up or has no such instance.
-func (in *Interpreter) coldStartEnds(s state, timer int, to emit) {
+// onlyBlocked reports whether a start dependency blocks part i in s, and none of its failure domains keeps it down.
+func (in *Interpreter) onlyBlocked(s *state, i int) bool {
+	own := in.conditions(s)
+	own[i] = model.Up // so that only its domains can affect the result
+	return in.blocked(s, i) && in.sys.Effective(own, nil)[i] == model.Up
+}
+
+// emitColdStartEnd emits the state that follows s when a cold start of a service ends. timer is the index of the
+// auxiliary part whose repair time is the length of the cold start. In the new state, each instance of the service
+// that only a start dependency kept down has started. It emits nothing if the service is up or has no such instance.
+func (in *Interpreter) emitColdStartEnd(s state, timer int, to emit) {
 	if in.canStart(&s, timer) { // a timer's start dependency is its own service, which needs no cold start if it is up
 		return
 	}
 	next := s
 	for i, p := range in.sys.Parts {
-		// Test whether the part would be up if it had no failure of its own. Its domains may still keep it down.
-		own := in.conditions(&s)
-		own[i] = model.Up
-		onlyBlocked := in.blocked(&s, i) && in.sys.Effective(own, nil)[i] == model.Up
-		if !onlyBlocked || !slices.Contains(p.ColdStarts, timer) {
+		if !slices.Contains(p.ColdStarts, timer) || !in.onlyBlocked(&s, i) {
 			continue
 		}
 		next.mustStart[i] = false

@@ -29,15 +29,17 @@ func (in *Interpreter) UnavailabilityWithTail(t model.Target, recoveryTime float
 	levels = slices.Compact(levels)
 	mean := 0.0
 	for i, level := range levels[:len(levels)-1] {
-		if width := levels[i+1] - level; width > 1e-12 { // skip the levels that differ only by rounding
-			mean += width * visitsWithin(states, recoveryTime, func(s *State) bool { return failing[s] > level })
+		width := levels[i+1] - level
+		if width > 1e-12 { // skip the levels that differ only by rounding
+			exceedsLevel := func(s *State) bool { return failing[s] > level }
+			mean += width * visitsWithin(states, recoveryTime, exceedsLevel)
 		}
 	}
 	return mean, q.err
 }
 
 // visitsWithin returns the probability that the chain, starting from its steady state, is in a bad state at some moment
-// of the given time.
+// from time 0 to the given time in seconds.
 func visitsWithin(states []*State, time float64, bad func(*State) bool) float64 {
 	index := map[*State]int{}
 	for i, s := range states {

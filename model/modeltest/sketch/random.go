@@ -33,7 +33,8 @@ const (
 // NewRandom builds a small random system for tests, with failure domains, services and bad deploys. The seed
 // determines it. Its targets are its services and four expressions.
 func NewRandom(seed uint64) *Random {
-	d := &Random{Rand: rand.New(rand.NewPCG(seed, 7)), Places: []int{model.None, model.None}, States: 1}
+	const stream = 7 // arbitrary, but stored test results depend on it
+	d := &Random{Rand: rand.New(rand.NewPCG(seed, stream)), Places: []int{model.None, model.None}, States: 1}
 	for i := range d.IntN(3) {
 		place := d.In(d.Pick(d.Places), fmt.Sprint("domain", i), d.modes(noByzantine)...)
 		d.Parts[place].Kind = model.Domain
@@ -43,21 +44,7 @@ func NewRandom(seed uint64) *Random {
 		d.Services = append(d.Services, d.Service(fmt.Sprint("service", i), d.UpAt()))
 	}
 	for _, s := range d.Services {
-		d.Nodes[s].Children = append(d.Nodes[s].Children, d.Expression(2, withServices))
-		if d.IntN(2) == 0 {
-			d.Nodes[s].Uses = []int{d.Expression(1, withServices)}
-		}
-		if d.IntN(3) == 0 && d.reserveStates(2) { // up and down
-			d.OwnFailures(s, Stop(d.Time(50), d.Time(5)))
-		}
-		if d.IntN(2) == 0 && d.reserveStates(8) { // an allowance for several bad deploys at once
-			d.AddDeploys(s, model.Deploys{
-				Rate:     0.002,
-				Detect:   Exp(d.Time(1)),
-				Rollback: Exp(d.Time(2)),
-				Hits:     model.ProbOf(d.Float64()),
-			})
-		}
+		d.fillService(s)
 		d.Report(s) // makes it a target
 	}
 	for i := range 3 {
@@ -65,6 +52,31 @@ func NewRandom(seed uint64) *Random {
 	}
 	d.Target("with not", d.Expression(3, withNegations))
 	return d
+}
+
+// fillService gives a service a random hard dependency. At random it also adds a soft dependency, failures of the
+// service itself and bad deploys.
+func (d *Random) fillService(s int) {
+	const (
+		hardDepth, softDepth = 2, 1
+		ownFailureStates     = 2 // up and down
+		deployStates         = 8 // an allowance for several bad deploys at once
+	)
+	d.Nodes[s].Children = append(d.Nodes[s].Children, d.Expression(hardDepth, withServices))
+	if d.IntN(2) == 0 {
+		d.Nodes[s].Uses = []int{d.Expression(softDepth, withServices)}
+	}
+	if d.IntN(3) == 0 && d.reserveStates(ownFailureStates) {
+		d.OwnFailures(s, Stop(d.Time(50), d.Time(5)))
+	}
+	if d.IntN(2) == 0 && d.reserveStates(deployStates) {
+		d.AddDeploys(s, model.Deploys{
+			Rate:     0.002,
+			Detect:   Exp(d.Time(1)),
+			Rollback: Exp(d.Time(2)),
+			Hits:     model.ProbOf(d.Float64()),
+		})
+	}
 }
 
 // Pick returns a random element of from.
@@ -100,7 +112,7 @@ func (d *Random) modes(byzantineToo bool) []model.Mode {
 		Byzantine(d.Time(70), d.Time(5), d.Time(4)), // to fail, detect and repair
 	}
 	if !byzantineToo {
-		kinds = kinds[:3]
+		kinds = kinds[:len(kinds)-1] // drop the last one
 	}
 	var modes []model.Mode
 	for range 1 + d.IntN(2) {
@@ -168,7 +180,8 @@ func (d *Random) gate(depth int, services bool) int {
 		return d.AtLeast(1+d.IntN(n), children(n)...)
 	case 3:
 		two := children(2)
-		return d.Fallback(two[0], two[1], []float64{0.3, 0.8, 1}[d.IntN(3)])
+		covers := []float64{0.3, 0.8, 1}[d.IntN(3)] // the share of requests that can use the fallback
+		return d.Fallback(two[0], two[1], covers)
 	case 4:
 		return d.Add(model.Node{Kind: model.Mix, Children: children(2), Shares: Halves(d.Float64())})
 	case 5:

@@ -18,6 +18,7 @@ func Shop(services int) *Builder {
 	s := &Builder{}
 	rng := rand.New(rand.NewPCG(13, 14))
 	var zones, all []int
+	anyEarlier := func() int { return all[rng.IntN(len(all))] } // picks one of the services added so far
 	for i := range 3 {
 		zone := s.Part(fmt.Sprint("zone", i), Stop(3*model.Year, 2*hour))
 		s.Parts[zone].Kind = model.Domain
@@ -34,14 +35,14 @@ func Shop(services int) *Builder {
 		s.Nodes[pool].Retry = 1
 		needs := []int{pool}
 		for range min(1+rng.IntN(3), len(all)) { // up to three earlier services
-			needs = append(needs, all[rng.IntN(len(all))])
+			needs = append(needs, anyEarlier())
 		}
 		if i > 4 && rng.IntN(3) == 0 {
-			// The fallback covers 80% of the requests.
-			needs = append(needs, s.Fallback(all[rng.IntN(len(all))], all[rng.IntN(len(all))], 0.8))
+			const covers = 0.8 // the share of requests that can use the fallback
+			needs = append(needs, s.Fallback(anyEarlier(), anyEarlier(), covers))
 		}
-		// The second argument is the `up at` threshold: the share of requests that must succeed, or 0 for all.
-		service := s.Service(fmt.Sprint("s", i), []float64{0, 0.5, 0.95}[rng.IntN(3)], needs...)
+		upAt := []float64{0, 0.5, 0.95}[rng.IntN(3)] // the share of requests that must succeed, or 0 for all
+		service := s.Service(fmt.Sprint("s", i), upAt, needs...)
 		s.OwnFailures(service, Stop(60*day, 12*minute))
 		s.AddDeploys(service, model.Deploys{
 			Rate:     3 * 0.02 / (7 * day), // three deploys a week, of which 2% are bad
