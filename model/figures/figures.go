@@ -79,45 +79,75 @@ func Read(name string, text []byte) ([]Figure, []model.Diagnostic) {
 	var rowErrors []model.Diagnostic
 	seen := map[string]bool{}
 	tableErrors := table.Read(name, text, columns, func(row *table.Row) {
-		f := Figure{
-			Key:    row.Cell("key"),
-			What:   row.Cell("what"),
-			Scope:  row.Cell("scope"),
-			Value:  row.Cell("value"),
-			Low:    row.Cell("low"),
-			High:   row.Cell("high"),
-			Use:    row.Cell("use"),
-			Covers: row.Cell("covers"),
-			Grade:  Grade(row.Cell("grade")),
-			Year:   row.Cell("year"),
-			Source: row.Cell("source"),
-			Note:   row.Cell("note"),
-			Pos:    row.At("value"),
-		}
-		fail := func(column, help, format string, args ...any) {
+		f := figureOf(row)
+		if problem := f.check(seen); problem != nil {
 			rowErrors = append(rowErrors, model.Diagnostic{
 				Code:    "E152",
-				Pos:     row.At(column),
-				Summary: fmt.Sprintf(format, args...),
-				Help:    help,
+				Pos:     row.At(problem.column),
+				Summary: problem.summary,
+				Help:    problem.help,
 			})
-		}
-		switch {
-		case f.Key == "" || f.Value == "":
-			fail("key", "Fill in both columns, such as `search.node,130d`.", "This row needs both a key and a value.")
-		case seen[f.Key]:
-			fail("key", "Rename or delete one of the two rows.", "The key `%s` appears twice.", f.Key)
-		case (f.Low == "") != (f.High == ""): // exactly one is given
-			fail("low", "Fill in both columns, or leave both empty.", "This row has only one of `low` and `high`.")
-		case f.Grade == "":
+		} else if f.Grade == "" {
 			f.Grade = Assumption
-		case !slices.Contains([]Grade{Measured, Documented, Contract, Assumption}, f.Grade):
-			fail("grade", "Use measured, documented, contract or assumption.", "`%s` is not a valid grade.", f.Grade)
 		}
 		seen[f.Key] = true
 		list = append(list, f)
 	})
 	return list, append(tableErrors, rowErrors...)
+}
+
+// figureOf returns the entry in one row of a catalog, without checking it.
+func figureOf(row *table.Row) Figure {
+	return Figure{
+		Key:    row.Cell("key"),
+		What:   row.Cell("what"),
+		Scope:  row.Cell("scope"),
+		Value:  row.Cell("value"),
+		Low:    row.Cell("low"),
+		High:   row.Cell("high"),
+		Use:    row.Cell("use"),
+		Covers: row.Cell("covers"),
+		Grade:  Grade(row.Cell("grade")),
+		Year:   row.Cell("year"),
+		Source: row.Cell("source"),
+		Note:   row.Cell("note"),
+		Pos:    row.At("value"),
+	}
+}
+
+// A rowProblem says why an entry is invalid, and in which column.
+type rowProblem struct{ column, summary, help string }
+
+// check returns the first problem of f, or nil if it is valid. earlierKeys holds the keys of the rows before it.
+func (f *Figure) check(earlierKeys map[string]bool) *rowProblem {
+	hasLow, hasHigh := f.Low != "", f.High != ""
+	switch {
+	case f.Key == "" || f.Value == "":
+		return &rowProblem{
+			column:  "key",
+			summary: "This row needs both a key and a value.",
+			help:    "Fill in both columns, such as `search.node,130d`.",
+		}
+	case earlierKeys[f.Key]:
+		return &rowProblem{
+			column:  "key",
+			summary: fmt.Sprintf("The key `%s` appears twice.", f.Key),
+			help:    "Rename or delete one of the two rows.",
+		}
+	case hasLow != hasHigh:
+		return &rowProblem{
+			column:  "low",
+			summary: "This row has only one of `low` and `high`.",
+			help:    "Fill in both columns, or leave both empty.",
+		}
+	case f.Grade != "" && !slices.Contains([]Grade{Measured, Documented, Contract, Assumption}, f.Grade):
+		return &rowProblem{
+			column:  "grade",
+			summary: fmt.Sprintf("`%s` is not a valid grade.", f.Grade),
+			help:    "Use measured, documented, contract or assumption.",
+		}
+	}
+	return nil
 }
 
 // Write writes the figures to w as a CSV catalog that Read can parse.

@@ -72,13 +72,15 @@ func Suggest(list []Figure, terms ...string) string {
 	for _, f := range list {
 		vocabulary = append(vocabulary, words(f.Key+" "+f.What)...)
 	}
-	const shortest = 4 // shorter words are abbreviations, where one different letter is not a typo
+	const (
+		minTypoLength     = 4 // shorter words are abbreviations, where one different letter is not a typo
+		minFallbackLength = 3 // shorter words are fillers, such as "of"
+	)
 	fallback := ""
 	for _, term := range terms {
 		term = strings.ToLower(term)
-		if Search(list, term) != nil {
-			// Remember the first term that has matches, unless it is a filler word such as "of".
-			if fallback == "" && len(term) > len("of") {
+		if hasMatches := Search(list, term) != nil; hasMatches {
+			if fallback == "" && len(term) >= minFallbackLength {
 				fallback = term
 			}
 			continue
@@ -86,7 +88,7 @@ func Suggest(list []Figure, terms ...string) string {
 		if category := categories[term]; category != "" {
 			return category
 		}
-		if near := model.Nearest(term, vocabulary); near != "" && len(term) >= shortest {
+		if near := model.Nearest(term, vocabulary); near != "" && len(term) >= minTypoLength {
 			return near
 		}
 	}

@@ -135,30 +135,35 @@ func (find search) inElements(v reflect.Value) string {
 // newStructSearch is newSearch for a struct type. The search returns "Type.Field" for the first unreviewed field that
 // is not zero, and looks inside the reviewed fields recursively. It is nil if t cannot contain an unreviewed field.
 func newStructSearch(t reflect.Type) search {
-	var indexes []int  // the fields that need a search
-	var finds []search // the search for each of those fields
+	type fieldSearch struct {
+		index int
+		find  search
+	}
+	var toSearch []fieldSearch
 	for i := range t.NumField() {
-		field := t.Field(i)
-		find := reportIfSet(t.Name() + "." + field.Name)
-		if isReviewed(t, field.Name) {
-			find = newSearch(field.Type)
-		}
-		if find != nil {
-			indexes = append(indexes, i)
-			finds = append(finds, find)
+		if find := newFieldSearch(t, t.Field(i)); find != nil {
+			toSearch = append(toSearch, fieldSearch{index: i, find: find})
 		}
 	}
-	if finds == nil {
+	if toSearch == nil {
 		return nil
 	}
 	return func(v reflect.Value) string {
-		for k, find := range finds {
-			if name := find(v.Field(indexes[k])); name != "" {
+		for _, field := range toSearch {
+			if name := field.find(v.Field(field.index)); name != "" {
 				return name
 			}
 		}
 		return ""
 	}
+}
+
+// newFieldSearch returns the search for one field of the struct type owner, or nil if the field needs none.
+func newFieldSearch(owner reflect.Type, field reflect.StructField) search {
+	if isReviewed(owner, field.Name) {
+		return newSearch(field.Type)
+	}
+	return reportIfSet(owner.Name() + "." + field.Name)
 }
 
 // reportIfSet returns a search that returns name for any value that is not zero, and "" for a zero value.
