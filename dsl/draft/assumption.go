@@ -78,6 +78,5 @@ func (a assumption) text() string {
 	if a.bounds != "" {
 		value += " (" + a.bounds + ")"
 	}
-	// The method after returns a comment of the form "# meaning [marker]".
-	return fmt.Sprintf("param %s = %s  %s\n", a.name, value, a.marker().after(a.meaning))
+	return fmt.Sprintf("param %s = %s  %s\n", a.name, value, a.marker().suffixComment(a.meaning))
 }

@@ -51,19 +51,13 @@ func (u *update) readBlocks(statements []syntax.Statement, parent *block) {
 			keyword += "s"
 		}
 		b := &block{
-			name:      name.Text,
-			keyword:   keyword,
-			statement: s,
-			parent:    parent,
-			words:     wordsOf(u.code[at.Pos.Offset:at.EndPos.Offset]),
+			name:         name.Text,
+			keyword:      keyword,
+			statement:    s,
+			parent:       parent,
+			words:        wordsOf(u.code[at.Pos.Offset:at.EndPos.Offset]),
+			commentWords: u.commentWordsOf(s),
 		}
-		var remarks []byte
-		for _, c := range u.commentsIn(at.Pos.Offset, u.lineEnd(at.EndPos.Offset)) { // up to the end of its last line
-			if countsAsMention(c.Text) {
-				remarks = append(remarks, c.Text+" "...)
-			}
-		}
-		b.commentWords = wordsOf(remarks)
 		u.blocks[b.name] = append(u.blocks[b.name], b)
 		if c, ok := s.(*syntax.Component); ok {
 			u.readBlocks(c.Inside, b)
@@ -71,12 +65,28 @@ func (u *update) readBlocks(statements []syntax.Statement, parent *block) {
 	}
 }
 
+// commentWordsOf returns the words in the comments of s that satisfy countsAsMention. That includes a comment after
+// s on its last line.
+func (u *update) commentWordsOf(s syntax.Statement) map[string]bool {
+	at := s.Extent()
+	var text []byte
+	for _, c := range u.commentsIn(at.Pos.Offset, u.lineEnd(at.EndPos.Offset)) {
+		if countsAsMention(c.Text) {
+			text = append(text, c.Text+" "...)
+		}
+	}
+	return wordsOf(text)
+}
+
 // find returns the top-level declaration with the given name, or else the only declaration with that name inside a
 // domain. It returns nil if there is none or if the name is ambiguous.
 func (u *update) find(name string) *block {
 	all := u.blocks[name]
+	if len(all) == 1 {
+		return all[0]
+	}
 	for _, b := range all {
-		if b.parent == nil || len(all) == 1 {
+		if b.parent == nil {
 			return b
 		}
 	}
@@ -149,6 +159,14 @@ func (u *update) commentsIn(from, to int) []*syntax.Comment {
 	return u.file.Comments[first(from):first(to)]
 }
 
+// commentsAfter returns the comments from the byte offset to the end of its line. There is at most one.
+func (u *update) commentsAfter(offset int) []*syntax.Comment {
+	return u.commentsIn(offset, u.lineEnd(offset))
+}
+
+// isBlank reports whether text has only white space.
+func isBlank(text []byte) bool { return len(bytes.TrimSpace(text)) == 0 }
+
 // lineStart returns the offset of the start of the line that contains offset.
 func (u *update) lineStart(offset int) int {
 	return bytes.LastIndexByte(u.text[:offset], '\n') + 1
@@ -162,12 +180,15 @@ func (u *update) lineEnd(offset int) int {
 	return len(u.text)
 }
 
+// nextLineStart returns the offset of the line after the one that contains offset, or the length of the text.
+func (u *update) nextLineStart(offset int) int { return min(u.lineEnd(offset)+1, len(u.text)) }
+
 // offsetAfter returns the offset at which to insert text after a statement. That is the end of its last line, unless
 // more code follows on that line.
 func (u *update) offsetAfter(s syntax.Statement) int {
 	end := s.Extent().EndPos.Offset
-	if line := u.lineEnd(end); len(bytes.TrimSpace(u.code[end:line])) == 0 {
-		return line
+	if lineEnd := u.lineEnd(end); isBlank(u.code[end:lineEnd]) {
+		return lineEnd
 	}
 	return end
 }
@@ -187,18 +208,24 @@ func (u *update) insert(at int, text string) {
 	u.edits = append(u.edits, edit{from: at, to: at, text: text})
 }
 
-// remove adds an edit that deletes a comment, or its whole line if there is nothing else on it. Removing a comment a
-// second time has no effect.
-func (u *update) remove(c *syntax.Comment) {
-	if u.removed[c] {
+// deleteBytes adds an edit that deletes u.text[from:to].
+func (u *update) deleteBytes(from, to int) {
+	u.edits = append(u.edits, edit{from: from, to: to})
+}
+
+// removeComment adds an edit that deletes a comment, or its whole line if there is nothing else on it. Removing a
+// comment a second time has no effect.
+func (u *update) removeComment(c *syntax.Comment) {
+	if u.removedComments[c] {
 		return
 	}
-	u.removed[c] = true
-	e := edit{from: c.Pos.Offset, to: c.EndPos.Offset, text: ""}
-	if begin := u.lineStart(e.from); len(bytes.TrimSpace(u.text[begin:e.from])) == 0 {
-		e.from, e.to = begin, min(u.lineEnd(e.from)+1, len(u.text))
+	u.removedComments[c] = true
+	start := c.Pos.Offset
+	if lineStart := u.lineStart(start); isBlank(u.text[lineStart:start]) {
+		u.deleteBytes(lineStart, u.nextLineStart(start))
+	} else {
+		u.deleteBytes(start, c.EndPos.Offset)
 	}
-	u.edits = append(u.edits, e)
 }
 
 // wordCounts returns how often each word appears in the model, outside of comments and strings.

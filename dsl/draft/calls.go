@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,7 +11,7 @@ import (
 )
 
 // "The files" are the imported files, such as Kubernetes manifests or traces. A marker is a tag in brackets that nines
-// can read back from a comment. Its method before returns a comment that begins with it.
+// can read back from a comment. Its method prefixComment returns a comment that begins with it.
 
 // dependencyClauses returns the lines that declare the dependencies of a service. They cover its calls, and the extra
 // names in the argument needs. A Kubernetes service that receives user traffic also gets the load balancer. Calls to
@@ -20,13 +19,7 @@ import (
 func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string {
 	// s.Entry says how users reach the service. s.Behind is true if it already depends on their ingress controller.
 	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
-		lb := "lb"
-		// Declare a load balancer, unless the model already has something named lb that a service can depend on.
-		if !canBeNeeded(d.declared[lb]) {
-			lb = d.declareOnce(&d.parts, lb,
-				`component lb "Load balancer" { availability 99.99% repair 1h }  # a typical cloud SLA`)
-		}
-		needs = append(needs, lb)
+		needs = append(needs, d.loadBalancer())
 	}
 	unknown := ""
 	for i := range s.Calls {
@@ -37,40 +30,81 @@ func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string
 	return d.callClauses(d.declaredCalls(s), needs...) + unknown
 }
 
+// loadBalancer returns the name of the load balancer. It declares one, unless the model already has something named lb
+// that a service can depend on.
+func (d *drafter) loadBalancer() string {
+	if canBeNeeded(d.declared["lb"]) {
+		return "lb"
+	}
+	return d.declareOnce(&d.otherComponents, "lb",
+		`component lb "Load balancer" { availability 99.99% repair 1h }  # a typical cloud SLA`)
+}
+
 // callClauses returns the `needs` and `optional` lines for calls. The argument needs names further hard dependencies.
 // Calls with the same keyword and comment share a line. Calls with the same Group are alternatives, joined with `else`.
 func (d *drafter) callClauses(calls []*topology.Call, needs ...string) string {
-	type clause struct{ keyword, comment string }
-	order := []clause{{keyword: "needs"}, {keyword: "optional"}} // the lines without a comment come first
-	names := map[clause][]string{{keyword: "needs"}: needs}
-	groups := map[string][]string{} // by group: the names of its alternatives
-	firstInGroup := map[string]*topology.Call{}
+	var grouped, single []*topology.Call
 	for _, c := range calls {
 		if c.Group != "" {
-			groups[c.Group] = append(groups[c.Group], d.nameOf(c.To))
-			firstInGroup[c.Group] = cmp.Or(firstInGroup[c.Group], c)
-			continue
+			grouped = append(grouped, c)
+		} else {
+			single = append(single, c)
 		}
-		k := clause{keyword: callKeyword(c), comment: callComment(c)}
-		if !slices.Contains(order, k) {
-			order = append(order, k)
-		}
-		names[k] = append(names[k], d.nameOf(c.To))
 	}
-	line := func(keyword, callees, comment string) string {
-		return strings.TrimSpace(keyword+" "+callees+"  "+comment) + "\n"
+	return d.alternativeClauses(grouped) + d.listClauses(single, needs)
+}
+
+// alternativeClauses returns a line such as "needs a else b" for each Group among the calls, sorted by group. The
+// first call of a group determines the keyword and the comment.
+func (d *drafter) alternativeClauses(calls []*topology.Call) string {
+	groups := map[string][]*topology.Call{}
+	for _, c := range calls {
+		groups[c.Group] = append(groups[c.Group], c)
 	}
 	text := ""
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
-		c := firstInGroup[group]
-		text += line(callKeyword(c), strings.Join(groups[group], " else "), callComment(c))
+		var names []string
+		for _, c := range groups[group] {
+			names = append(names, d.nameOf(c.To))
+		}
+		text += styleOf(groups[group][0]).line(strings.Join(names, " else "))
 	}
-	for _, k := range order {
-		if len(names[k]) > 0 {
-			text += line(k.keyword, strings.Join(names[k], ", "), k.comment)
+	return text
+}
+
+// listClauses returns a line such as "needs a, b" for each clauseStyle among the calls. The names in needs come first
+// in the plain `needs` line.
+func (d *drafter) listClauses(calls []*topology.Call, needs []string) string {
+	plainNeeds, plainOptional := clauseStyle{keyword: "needs"}, clauseStyle{keyword: "optional"}
+	order := []clauseStyle{plainNeeds, plainOptional} // the lines without a comment come first
+	names := map[clauseStyle][]string{plainNeeds: needs}
+	for _, c := range calls {
+		style := styleOf(c)
+		if !slices.Contains(order, style) {
+			order = append(order, style)
+		}
+		names[style] = append(names[style], d.nameOf(c.To))
+	}
+	text := ""
+	for _, style := range order {
+		if len(names[style]) > 0 {
+			text += style.line(strings.Join(names[style], ", "))
 		}
 	}
 	return text
+}
+
+// A clauseStyle is the keyword and the comment of a line that declares dependencies. The comment may be "".
+type clauseStyle struct{ keyword, comment string }
+
+// styleOf returns the style of the line for a call.
+func styleOf(c *topology.Call) clauseStyle {
+	return clauseStyle{keyword: callKeyword(c), comment: callComment(c)}
+}
+
+// line returns the line that declares the given dependencies, with its newline.
+func (s clauseStyle) line(dependencies string) string {
+	return strings.TrimSpace(s.keyword+" "+dependencies+"  "+s.comment) + "\n"
 }
 
 // unknownCallsComment returns the comment that lists the services for which the files show no calls. The list has at
@@ -84,7 +118,7 @@ func (d *drafter) unknownCallsComment() string {
 	for i := range names {
 		names[i] = d.nameOf(names[i])
 	}
-	return marker{tag: tagUnknownCalls, value: firstFew(names, most)}.before(
+	return marker{tag: tagUnknownCalls, value: firstFew(names, most)}.prefixComment(
 		"No calls were found. Add them with `needs` or `nines import traces`.")
 }
 
@@ -97,15 +131,15 @@ func notModeledComment(c *topology.Call, t *topology.Topology) string {
 	if isExternalHost(c.To) {
 		problem = "is an external host: add a component if requests depend on it"
 	}
-	return marker{tag: tagNotModeled, value: oneLine(c.To)}.before(
+	return marker{tag: tagNotModeled, value: oneLine(c.To)}.prefixComment(
 		fmt.Sprintf("appears in %s, but %s", oneLine(c.Source), problem))
 }
 
 // callKeyword returns "optional" if the files mark a call as a soft dependency, or if the callee is well-known
 // software that is always one. Otherwise it returns "needs".
 func callKeyword(c *topology.Call) string {
-	// SoftwareOf recognizes the software by its name.
-	if c.Optional || topology.SoftwareOf(c.To, "").Optional {
+	const noImage = "" // so SoftwareOf recognizes the software by its name alone
+	if c.Optional || topology.SoftwareOf(c.To, noImage).Optional {
 		return "optional"
 	}
 	return "needs"
@@ -114,21 +148,23 @@ func callKeyword(c *topology.Call) string {
 // callComment returns the comment for a call: why it may not be real, or how often traces saw it and how often it
 // failed. It returns "" if there is nothing to say.
 func callComment(c *topology.Call) string {
-	failed := strconv.FormatFloat(significant(100*c.Failures, 2), 'f', -1, 64) // a percentage with two digits
+	if c.Doubt != "" {
+		return marker{tag: tagUnconfirmed}.prefixComment(oneLine(c.Doubt))
+	}
+	// c.Seen is the number of calls in the traces, or 0 if it is unknown. c.Failures is the share that failed.
+	calls := "the calls"
+	if c.Seen == 1 {
+		calls = "1 call"
+	} else if c.Seen > 0 {
+		calls = fmt.Sprintf("%.0f calls", c.Seen)
+	}
 	observed := marker{tag: tagObserved}
 	switch {
-	case c.Doubt != "":
-		return marker{tag: tagUnconfirmed}.before(oneLine(c.Doubt))
-	case c.Failures > 0 && c.Seen == 1:
-		return observed.before(failed + " % of 1 call failed")
-	case c.Failures > 0 && c.Seen > 0:
-		return observed.before(fmt.Sprintf("%s %% of %.0f calls failed", failed, c.Seen))
 	case c.Failures > 0:
-		return observed.before(failed + " % of the calls failed")
-	case c.Seen == 1:
-		return observed.before("1 call")
+		percent := plainDecimal(significant(100*c.Failures, 2))
+		return observed.prefixComment(percent + " % of " + calls + " failed")
 	case c.Seen > 0:
-		return observed.before(fmt.Sprintf("%.0f calls", c.Seen))
+		return observed.prefixComment(calls)
 	}
 	return ""
 }

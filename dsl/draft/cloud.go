@@ -36,15 +36,16 @@ const usualZones = 3
 // The model ends with a comment that lists what was generated (a cloudRecord), for use by UpdateCloud.
 func NewCloud(c *topology.Cloud) []byte {
 	text := cloudText(c)
-	return format(fmt.Appendf(text, "\n%s\n", recordOf(newUpdate(text)).text()))
+	record := recordOf(newUpdate(text))
+	return format(fmt.Appendf(text, "\n%s\n", record.text()))
 }
 
 // A cloudDrafter generates the model text for a topology.Cloud. A part is one resource of the cloud, such as a database
 // or a workload. The catalog is the list of published values that `nines known` prints. The Figure of a part is the key
 // of its entry in the catalog.
 //
-// Many methods, such as param, zone and machine, return a name for use in the text. They also write the declaration of
-// that name on first use.
+// Many methods, such as param, declareZones and declareMachine, return a name for use in the text. They also write the
+// declaration of that name on first use.
 type cloudDrafter struct {
 	*topology.Cloud
 	catalog map[string]figures.Figure // by key
@@ -68,13 +69,13 @@ func cloudText(c *topology.Cloud) []byte {
 		p := &c.Parts[i]
 		switch p.Kind {
 		case topology.Hosted:
-			products.WriteString(d.hosted(p))
+			products.WriteString(d.hostedText(p))
 		case topology.Store:
-			members, service := d.store(p)
+			members, service := d.storeText(p)
 			products.WriteString(members)
 			services.WriteString(service)
 		default:
-			services.WriteString(d.service(p))
+			services.WriteString(d.serviceText(p))
 		}
 	}
 	deploys := ""
@@ -82,7 +83,7 @@ func cloudText(c *topology.Cloud) []byte {
 	if slices.ContainsFunc(c.Parts, runsCode) {
 		deploys = defaultDeploys(d.param)
 	}
-	return suppressWarnings(format([]byte(strings.Join([]string{
+	sections := []string{
 		d.introduction(),
 		d.params.String(),
 		deploys,
@@ -90,7 +91,8 @@ func cloudText(c *topology.Cloud) []byte {
 		products.String(),
 		services.String(),
 		d.closingComments(),
-	}, "\n"))))
+	}
+	return suppressWarnings(format([]byte(strings.Join(sections, "\n"))))
 }
 
 // cloudReserved matches the names that a model from Terraform uses for its shared declarations. The first line of the
@@ -114,39 +116,49 @@ func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 	for _, f := range figures.Known() {
 		d.catalog[f.Key] = f
 	}
-	// Reserve the names of regions and shared products (see platformName) first, so that no part takes one of them.
-	taken := map[string]bool{}
 	for i := range c.Parts {
 		if p := &c.Parts[i]; p.Region != "" && !d.isGlobal(p) && !slices.Contains(d.regions, p.Region) {
 			d.regions = append(d.regions, p.Region)
-			taken[nameFor(p.Region)] = true
 		}
 	}
 	for i := range c.Parts {
 		p := &c.Parts[i]
-		d.zones[d.regionOf(p)] = max(d.zones[d.regionOf(p)], usualZones, p.Zones)
-		if p.Shared || p.Kind == topology.Function {
+		region := d.regionOf(p)
+		d.zones[region] = max(d.zones[region], usualZones, p.Zones)
+		d.markCallees(p)
+	}
+	d.nameParts()
+	return d
+}
+
+// markCallees adds the parts that p calls or routes to to d.called.
+func (d *cloudDrafter) markCallees(p *topology.Part) {
+	for _, call := range p.Calls {
+		d.called[call.To] = true
+	}
+	for _, route := range p.Routes {
+		for _, name := range route.Parts {
+			d.called[name] = true
+		}
+	}
+}
+
+// nameParts fills in d.names with a unique name for each part. d.regions must be complete.
+func (d *cloudDrafter) nameParts() {
+	// Reserve the names of regions and shared products (see platformName) first, so that no part takes one of them.
+	taken := map[string]bool{}
+	for _, region := range d.regions {
+		taken[nameFor(region)] = true
+	}
+	for i := range d.Parts {
+		if p := &d.Parts[i]; p.Shared || p.Kind == topology.Function {
 			taken[d.platformName(p)] = true
 		}
-		for _, call := range p.Calls {
-			d.called[call.To] = true
-		}
-		for _, route := range p.Routes {
-			for _, name := range route.Parts {
-				d.called[name] = true
-			}
-		}
 	}
-	for _, p := range c.Parts {
-		base := cloudBaseName(&p)
-		name := base
-		for i := 2; taken[name]; i++ {
-			name = fmt.Sprintf("%s-%d", base, i)
-		}
-		taken[name] = true
-		d.names[p.Name] = name
+	for i := range d.Parts {
+		p := &d.Parts[i]
+		d.names[p.Name] = takeUniqueName(cloudBaseName(p), taken)
 	}
-	return d
 }
 
 // cloudBaseName returns the name of p in the model, before it is made unique. A reserved name gets the suffix
@@ -157,7 +169,8 @@ func cloudBaseName(p *topology.Part) string {
 		base += "-service"
 	}
 	isData := p.Kind == topology.Store || p.Kind == topology.Hosted
-	if isData && base == p.Name+"-service" {
+	wasReserved := base == p.Name+"-service"
+	if isData && wasReserved {
 		return p.Name + "-" + strings.ToLower(syntax.NameFor(cmp.Or(p.Title, "store")))
 	}
 	return base
@@ -166,7 +179,7 @@ func cloudBaseName(p *topology.Part) string {
 // isGlobal reports whether a part survives the loss of any region. That is true of a router. It is also true of a
 // hosted product, which is modeled by its SLA, if its catalog entry has global scope.
 func (d *cloudDrafter) isGlobal(p *topology.Part) bool {
-	return p.Kind == topology.Router || p.Kind == topology.Hosted && d.catalog[p.Figure].Scope == "global"
+	return p.Kind == topology.Router || (p.Kind == topology.Hosted && d.catalog[p.Figure].Scope == "global")
 }
 
 // regionOf returns the region of a part. A part without one is in the first region that the files name. The result is
@@ -198,7 +211,7 @@ func (d *cloudDrafter) figureParam(name, key, meaning string) string {
 	f := d.catalog[key]
 	p := Param{Value: f.Value, Low: f.Low, High: f.High}
 	return d.declare(&d.params, name,
-		fmt.Sprintf("param %s = %s  %s\n", name, p.valueWithRange(), d.figureMarker(key).after(meaning)))
+		fmt.Sprintf("param %s = %s  %s\n", name, p.valueWithRange(), d.figureMarker(key).suffixComment(meaning)))
 }
 
 // figureMarker returns the marker that says where the value of an entry of the catalog comes from: [guess] if the
@@ -210,42 +223,44 @@ func (d *cloudDrafter) figureMarker(key string) marker {
 	return marker{tag: tagSource, value: "nines known " + key}
 }
 
-// started declares the time until a new instance answers requests, and returns the name of its param.
-func (d *cloudDrafter) started() string {
+// startedParam declares the time until a new instance answers requests, and returns the name of its param.
+func (d *cloudDrafter) startedParam() string {
 	return d.figureParam("started", "cloud.task-replaced", "time until a new instance answers requests")
 }
 
-// rebuilt declares the time to replace a machine, and returns the name of its param.
-func (d *cloudDrafter) rebuilt() string {
+// rebuiltParam declares the time to replace a machine, and returns the name of its param.
+func (d *cloudDrafter) rebuiltParam() string {
 	return d.figureParam("rebuilt", "cloud.machine-replaced", "time until the provider has replaced a machine")
 }
 
-// region declares the cloud region of the resource p as a failure domain on first use, and returns the domain's name.
-// If the system has only one region, that name is "region".
-func (d *cloudDrafter) region(p *topology.Part) string {
+// declareRegion declares the cloud region of the resource p as a failure domain on first use, and returns the domain's
+// name. If the system has only one region, that name is "region".
+func (d *cloudDrafter) declareRegion(p *topology.Part) string {
 	name := "region"
 	if len(d.regions) > 1 {
 		name = nameFor(d.regionOf(p))
 	}
 	return d.declare(&d.domains, name, fmt.Sprintf("domain %s { fails every 5y repair 3h }  %s\n",
-		name, marker{tag: tagGuess}.after("a whole region fails")))
+		name, marker{tag: tagGuess}.suffixComment("a whole region fails")))
 }
 
-// zone declares the zones of the region of a part, and returns the name of their array.
-func (d *cloudDrafter) zone(p *topology.Part) string {
-	region := d.region(p)
+// declareZones declares the zones of the region of a part, and returns the name of their array.
+func (d *cloudDrafter) declareZones(p *topology.Part) string {
+	region := d.declareRegion(p)
 	name := "zone"
 	if len(d.regions) > 1 {
 		name = region + "-zone"
 	}
-	return d.declare(&d.domains, name, fmt.Sprintf("domain %s[%d] in %s { fails every 3y repair 2h }  %s\n",
-		name, d.zones[d.regionOf(p)], region, marker{tag: tagGuess}.after("one availability zone fails")))
+	count := d.zones[d.regionOf(p)]
+	comment := marker{tag: tagGuess}.suffixComment("one availability zone fails")
+	return d.declare(&d.domains, name,
+		fmt.Sprintf("domain %s[%d] in %s { fails every 3y repair 2h }  %s\n", name, count, region, comment))
 }
 
 // replicas returns the text for the instances of a part, such as "machine x 2 in zone". The files rarely show which
 // zone something is in, so every part uses the first zones of its region.
 func (d *cloudDrafter) replicas(component string, p *topology.Part) string {
-	place := d.zone(p)
+	place := d.declareZones(p)
 	if p.Zones == 1 {
 		// All instances are in the first zone.
 		place += "[1]"
@@ -259,33 +274,22 @@ func (d *cloudDrafter) replicas(component string, p *topology.Part) string {
 // machineFailure returns the clause `fails every node repair rebuilt`, for a machine that the provider replaces. It
 // declares both params on first use.
 func (d *cloudDrafter) machineFailure() string {
-	return fmt.Sprintf("fails every %s repair %s", d.param("node"), d.rebuilt())
+	return fmt.Sprintf("fails every %s repair %s", d.param("node"), d.rebuiltParam())
 }
 
-// machine declares the component for the machines of data stores and clusters, and returns its name.
-func (d *cloudDrafter) machine() string {
+// declareMachine declares the component for the machines of data stores and clusters, and returns its name.
+func (d *cloudDrafter) declareMachine() string {
 	return d.declare(&d.components, "machine", "component machine { "+d.machineFailure()+" }\n")
 }
 
-// instance declares the component for an instance of a workload, and returns its name. The name says how hangs are
-// detected and repaired, as in "task-30s" or "vm-unchecked-by-hand".
-func (d *cloudDrafter) instance(p *topology.Part) string {
+// declareInstance declares the component for an instance of a workload, and returns its name. The name says how hangs
+// are detected and repaired, as in "task-30s" or "vm-unchecked-by-hand".
+func (d *cloudDrafter) declareInstance(p *topology.Part) string {
 	// These three params are the mean times between crashes, hangs and failures of the machine.
 	crash := d.param("crash")
 	hang := d.param("hang")
 	node := d.param("node")
-	var restart, replace string // the times to repair a crash, and to replace the instance
-	switch {
-	case p.Recovery == topology.ByHand: // nothing recovers automatically
-		restart = d.param("noticed")
-		replace = restart
-	case p.Instance == "task":
-		restart = d.started()
-		replace = restart
-	default:
-		restart = d.started()
-		replace = d.rebuilt()
-	}
+	restart, replace := d.recoveryTimes(p)
 	name := p.Instance + "-" + seconds(p.Detect)
 	detect := seconds(p.Detect) // the time to detect a hang
 	detectedBy := "a health check fails"
@@ -302,30 +306,47 @@ func (d *cloudDrafter) instance(p *topology.Part) string {
 	if p.Recovery == topology.ByHand {
 		name += "-by-hand"
 	}
-	return d.declare(&d.components, name, fmt.Sprintf("component %s {\n"+
-		"fails restart every %s repair %s  # crashes\n"+
-		"fails silent every %s detect %s repair %s  # hangs, and gets requests until %s\n"+
-		"fails every %s repair %s  # its machine fails\n}\n",
-		name, crash, restart, hang, detect, hangRepair, detectedBy, node, replace))
+	text := "component " + name + " {\n"
+	text += fmt.Sprintf("fails restart every %s repair %s  # crashes\n", crash, restart)
+	text += fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs, and gets requests until %s\n",
+		hang, detect, hangRepair, detectedBy)
+	text += fmt.Sprintf("fails every %s repair %s  # its machine fails\n", node, replace)
+	return d.declare(&d.components, name, text+"}\n")
 }
 
-// product returns the declaration of a component that is modeled by its SLA, with a repair time of 1h. The
+// recoveryTimes returns the params for the time to restart an instance of the workload p after a crash, and for the
+// time to replace the instance. It declares them on first use.
+func (d *cloudDrafter) recoveryTimes(p *topology.Part) (restart, replace string) {
+	switch {
+	case p.Recovery == topology.ByHand: // nothing recovers automatically
+		return d.param("noticed"), d.param("noticed")
+	case p.Instance == "task": // a task has no machine of its own to wait for
+		return d.startedParam(), d.startedParam()
+	}
+	return d.startedParam(), d.rebuiltParam()
+}
+
+// productText returns the declaration of a component that is modeled by its SLA, with a repair time of 1h. The
 // availability comes from the catalog entry of p, or else from the param "managed". The component is placed in the
 // region of p, unless p is global.
-func (d *cloudDrafter) product(name string, p *topology.Part) string {
+func (d *cloudDrafter) productText(name string, p *topology.Part) string {
 	title, place := "", ""
 	if p.Title != "" {
 		title = quoted(p.Title)
 	}
 	if !d.isGlobal(p) {
-		place = "in " + d.region(p)
+		place = "in " + d.declareRegion(p)
 	}
+	var availability, comment string
 	if p.Figure == "" {
-		return fmt.Sprintf("component %s %s %s { availability %s repair 1h }%s\n",
-			name, title, place, d.param("managed"), trailingComment(p.Remark))
+		availability = d.param("managed")
+		comment = trailingComment(p.Remark)
+	} else {
+		availability = d.catalog[p.Figure].Value
+		comment = "  " + d.figureMarker(p.Figure).suffixComment("its SLA")
 	}
-	return fmt.Sprintf("component %s %s %s { availability %s repair 1h }  %s\n",
-		name, title, place, d.catalog[p.Figure].Value, d.figureMarker(p.Figure).after("its SLA"))
+	head := "component " + name + " " + title + " " + place
+	return fmt.Sprintf("%s { availability %s repair 1h }%s\n", head, availability, comment)
 }
 
 // platformName returns the name of the component that a part shares with others, such as "aws-lambda".
@@ -337,61 +358,68 @@ func (d *cloudDrafter) platformName(p *topology.Part) string {
 	return syntax.NameFor(p.Figure)
 }
 
-// platform declares the component for the cloud product that the resource p shares with other resources, such as
+// declarePlatform declares the component for the cloud product that the resource p shares with other resources, such as
 // "aws-lambda". It does so only once, and returns the component's name.
-func (d *cloudDrafter) platform(p *topology.Part) string {
+func (d *cloudDrafter) declarePlatform(p *topology.Part) string {
 	name := d.platformName(p)
-	return d.declare(&d.components, name, d.product(name, p))
+	return d.declare(&d.components, name, d.productText(name, p))
 }
 
-// hosted returns the declaration of a part that is modeled by its SLA. For a shared product, such as a queue of SQS,
-// that is a `let` for the component of its platform.
-func (d *cloudDrafter) hosted(p *topology.Part) string {
+// hostedText returns the declaration of a part that is modeled by its SLA. For a shared product, such as a queue of
+// SQS, that is a `let` for the component of its platform.
+func (d *cloudDrafter) hostedText(p *topology.Part) string {
 	if p.Shared {
-		return fmt.Sprintf("let %s = %s\n", d.names[p.Name], d.platform(p))
+		return fmt.Sprintf("let %s = %s\n", d.names[p.Name], d.declarePlatform(p))
 	}
-	return d.product(d.names[p.Name], p)
+	return d.productText(d.names[p.Name], p)
 }
 
-// store returns the declaration of the machines of a data store: a component for one instance, a quorum for instances
-// that need a majority, and a standby otherwise. If nothing needs the store, it also returns a service around the
-// machines, so that the store has a result of its own. Otherwise service is "".
-func (d *cloudDrafter) store(p *topology.Part) (members, service string) {
+// storeText returns the declaration of the machines of a data store: a component for one instance, a quorum for
+// instances that need a majority, and a standby otherwise. If nothing needs the store, it also returns a service
+// around the machines, so that the store has a result of its own. Otherwise service is "".
+func (d *cloudDrafter) storeText(p *topology.Part) (members, service string) {
 	name := d.names[p.Name]
 	if !d.called[p.Name] {
-		service = fmt.Sprintf("service %s %s {\nneeds %[1]s-nodes\nno deploys\n}\n", name, quoted(p.Title))
+		service = fmt.Sprintf("service %s %s {\nneeds %s-nodes\nno deploys\n}\n", name, quoted(p.Title), name)
 		name += "-nodes"
 	}
-	if p.Instances == 1 {
-		return fmt.Sprintf("component %s %s in %s[1] { %s }%s\n",
-			name, quoted(p.Title), d.zone(p), d.machineFailure(), trailingComment(p.Remark)), service
-	}
-	// The key "aws.rds.failover" gives the name "aws-rds-failover".
-	param := strings.TrimSuffix(syntax.NameFor(p.Figure), "-failover") + "-failover"
-	d.figureParam(param, p.Figure, "time to fail over to another machine")
-	keyword, option := "standby", "switch"
-	if p.Agreement == topology.Majority {
-		keyword, option = "quorum", "elect"
-	}
-	return fmt.Sprintf("%s %s { %s %s %s }%s\n",
-		keyword, name, d.replicas(d.machine(), p), option, param, trailingComment(p.Title, p.Remark)), service
+	return d.storeMachines(name, p), service
 }
 
-// service returns the declaration of a workload, a function, a router or the nodes of a cluster.
+// storeMachines returns the declaration of the machines of the data store p, under the given name.
+func (d *cloudDrafter) storeMachines(name string, p *topology.Part) string {
+	if p.Instances == 1 {
+		head := fmt.Sprintf("component %s %s in %s[1]", name, quoted(p.Title), d.declareZones(p))
+		return fmt.Sprintf("%s { %s }%s\n", head, d.machineFailure(), trailingComment(p.Remark))
+	}
+	// The key "aws.rds.failover" gives the name "aws-rds-failover".
+	failoverTime := strings.TrimSuffix(syntax.NameFor(p.Figure), "-failover") + "-failover"
+	d.figureParam(failoverTime, p.Figure, "time to fail over to another machine")
+	members := d.replicas(d.declareMachine(), p)
+	comment := trailingComment(p.Title, p.Remark)
+	if p.Agreement == topology.Majority {
+		return fmt.Sprintf("quorum %s { %s elect %s }%s\n", name, members, failoverTime, comment)
+	}
+	return fmt.Sprintf("standby %s { %s switch %s }%s\n", name, members, failoverTime, comment)
+}
+
+// serviceText returns the declaration of a workload, a function, a router or the nodes of a cluster.
 // Calls and routes become hard dependencies, except that a call to an outside host becomes a comment. A doubtful call
 // is marked as unconfirmed. Routers and cluster nodes get `no deploys`.
-func (d *cloudDrafter) service(p *topology.Part) string {
+func (d *cloudDrafter) serviceText(p *topology.Part) string {
 	var lines, needs, outside []string
-	var doubts []string               // in order of appearance
-	doubtful := map[string][]string{} // by the reason why a call may not be real: the names of the callees
+	var doubtful groupedNames // the callees, by the reason why a call may not be real
 	switch p.Kind {
 	case topology.Workload:
-		lines = append(lines, "runs "+d.replicas(d.instance(p), p))
+		lines = append(lines, "runs "+d.replicas(d.declareInstance(p), p))
 	case topology.Function:
-		needs = append(needs, d.platform(p))
+		needs = append(needs, d.declarePlatform(p))
 	case topology.ClusterNodes:
-		lines = append(lines, fmt.Sprintf("runs %s x %s in %s x %[2]s", d.machine(), clusterZones, d.zone(p)))
-		needs = append(needs, d.cluster(p))
+		// The cluster has one machine in each of its zones.
+		machine := d.declareMachine()
+		zones := d.declareZones(p)
+		lines = append(lines, fmt.Sprintf("runs %s x %s in %s x %s", machine, clusterZones, zones, clusterZones))
+		needs = append(needs, d.declareCluster(p))
 	}
 	for _, c := range p.Calls {
 		name := d.names[c.To]
@@ -401,21 +429,18 @@ func (d *cloudDrafter) service(p *topology.Part) string {
 		case c.Doubt == "":
 			needs = append(needs, name)
 		default:
-			if doubtful[c.Doubt] == nil {
-				doubts = append(doubts, c.Doubt)
-			}
-			doubtful[c.Doubt] = append(doubtful[c.Doubt], name)
+			doubtful.add(c.Doubt, name)
 		}
 	}
 	if needs != nil {
 		lines = append(lines, "needs "+strings.Join(needs, ", "))
 	}
 	if p.Routes != nil {
-		lines = append(lines, "needs "+d.routes(p.Routes))
+		lines = append(lines, "needs "+d.routesText(p.Routes))
 	}
-	for _, doubt := range doubts {
-		lines = append(lines,
-			"needs "+strings.Join(doubtful[doubt], ", ")+"  "+marker{tag: tagUnconfirmed}.before(oneLine(doubt)))
+	for _, doubt := range doubtful.reasons {
+		comment := marker{tag: tagUnconfirmed}.prefixComment(oneLine(doubt))
+		lines = append(lines, "needs "+strings.Join(doubtful.names[doubt], ", ")+"  "+comment)
 	}
 	if p.Kind == topology.Router || p.Kind == topology.ClusterNodes {
 		lines = append(lines, "no deploys")
@@ -434,22 +459,24 @@ func outsideComment(c topology.Call) string {
 	if c.Doubt != "" {
 		text += "; " + oneLine(c.Doubt)
 	}
-	return marker{tag: tagNotModeled, value: oneLine(c.To)}.before(text)
+	return marker{tag: tagNotModeled, value: oneLine(c.To)}.prefixComment(text)
 }
 
-// cluster declares the failure domain of the Kubernetes cluster p, and a param for the number of its zones. It
+// declareCluster declares the failure domain of the Kubernetes cluster p, and a param for the number of its zones. It
 // returns the name of the domain.
-func (d *cloudDrafter) cluster(p *topology.Part) string {
+func (d *cloudDrafter) declareCluster(p *topology.Part) string {
 	d.declare(&d.params, clusterZones,
 		fmt.Sprintf("param %s = %d  # zones that the nodes of the Kubernetes cluster are in\n", clusterZones, p.Zones))
-	return d.declare(&d.domains, clusterDomain, fmt.Sprintf("domain %s in %s { fails every 5y repair 2h }  %s\n",
-		clusterDomain, d.region(p), marker{tag: tagGuess}.after("the whole cluster fails: bad upgrade or network")))
+	region := d.declareRegion(p)
+	comment := marker{tag: tagGuess}.suffixComment("the whole cluster fails: bad upgrade or network")
+	return d.declare(&d.domains, clusterDomain,
+		fmt.Sprintf("domain %s in %s { fails every 5y repair 2h }  %s\n", clusterDomain, region, comment))
 }
 
-// routes returns the expression for the routes of a router, such as "(a or b) else c". A route's rank is its position
-// in the failover order, and the routes must be sorted by it. It joins the parts of a route with `and`, routes of equal
-// rank with `or`, and ranks with `else`.
-func (d *cloudDrafter) routes(routes []topology.Route) string {
+// routesText returns the expression for the routes of a router, such as "(a or b) else c". A route's rank is its
+// position in the failover order, and the routes must be sorted by it. It joins the parts of a route with `and`,
+// routes of equal rank with `or`, and ranks with `else`.
+func (d *cloudDrafter) routesText(routes []topology.Route) string {
 	// join joins operands with operator, and puts the result in parentheses if there is more than one.
 	join := func(operands []string, operator string) string {
 		if len(operands) == 1 {
@@ -490,9 +517,9 @@ func (d *cloudDrafter) introduction() string {
 		"# A range in parentheses is the uncertainty: the true value is 90 % likely to be inside it.\n" +
 		"# If a service still works while a dependency is down, change `needs` to `optional`.\n"
 	inputs := cmp.Or(strings.Join(d.Inputs, ", "), "their defaults")
-	text += marker{tag: tagInputs}.before("The variables have values from "+oneLineUpTo(inputs, longest)) + "\n"
+	text += marker{tag: tagInputs}.prefixComment("The variables have values from "+oneLineUpTo(inputs, longest)) + "\n"
 	for _, claim := range d.Assumed {
-		text += marker{tag: tagAssumed}.before(oneLineUpTo(claim, longest)) + "\n"
+		text += marker{tag: tagAssumed}.prefixComment(oneLineUpTo(claim, longest)) + "\n"
 	}
 	var uncalled []string
 	for _, p := range d.Parts {
@@ -501,7 +528,7 @@ func (d *cloudDrafter) introduction() string {
 		}
 	}
 	if uncalled != nil {
-		text += marker{tag: tagUncalled, value: strings.Join(uncalled, ", ")}.before(
+		text += marker{tag: tagUncalled, value: strings.Join(uncalled, ", ")}.prefixComment(
 			"No calls were found. Add them with `needs` or `nines import kubernetes`.") + "\n"
 	}
 	return text
@@ -513,19 +540,13 @@ func (d *cloudDrafter) closingComments() string {
 	text := ""
 	for _, p := range d.Parts {
 		if p.Hosts != nil {
-			text += marker{tag: tagAddress, value: d.names[p.Name]}.before(oneLine(strings.Join(p.Hosts, " "))) + "\n"
+			hosts := oneLine(strings.Join(p.Hosts, " "))
+			text += marker{tag: tagAddress, value: d.names[p.Name]}.prefixComment(hosts) + "\n"
 		}
 	}
-	var reasons []string
-	names := map[string][]string{}
-	for _, l := range d.LeftOut {
-		if names[l.Why] == nil {
-			reasons = append(reasons, l.Why)
-		}
-		names[l.Why] = append(names[l.Why], oneLine(l.Name))
-	}
-	for _, why := range reasons {
-		text += marker{tag: tagLeftOut}.before(firstFew(names[why], mostNames)+" ("+why+")") + "\n"
+	leftOut := groupLeftOut(d.LeftOut)
+	for _, why := range leftOut.reasons {
+		text += marker{tag: tagLeftOut}.prefixComment(firstFew(leftOut.names[why], mostNames)+" ("+why+")") + "\n"
 	}
 	return text
 }

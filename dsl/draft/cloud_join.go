@@ -19,9 +19,9 @@ import (
 
 // A cloudPlace says where pods run in a model from Terraform.
 type cloudPlace struct {
-	region string // the domain of the cluster's region
-	zones  string // the array of the region's zones
-	count  string // the text that selects the zones of the cluster's nodes from that array, or "" for all
+	region       string // the domain of the cluster's region
+	zones        string // the array of the region's zones
+	zoneSelector string // the text that selects the zones of the cluster's nodes from that array, or "" for all
 }
 
 // joinCloud connects the services of t to the resources of a model from Terraform. It returns a modified copy of t, and
@@ -81,8 +81,7 @@ func (u *update) resourceAt(host string) string {
 		if m.tag != tagAddress || host == "" || !u.isVisible(m.value, nil) {
 			continue
 		}
-		_, patterns, _ := strings.Cut(c.Text, "]")
-		for pattern := range strings.FieldsSeq(patterns) {
+		for pattern := range strings.FieldsSeq(textAfterMarker(c.Text)) {
 			if matches, _ := path.Match(pattern, host); matches && len(pattern) > longest {
 				name = m.value
 				longest = len(pattern)
@@ -108,7 +107,7 @@ func (u *update) placeInCloud() *cloudPlace {
 		if isZones && (region == "" || u.sourceOf(d.Place) == region) {
 			place := &cloudPlace{region: u.sourceOf(d.Place), zones: d.Name.Text}
 			if u.find(clusterZones) != nil {
-				place.count = " x " + clusterZones
+				place.zoneSelector = " x " + clusterZones
 			}
 			return place
 		}
@@ -131,13 +130,7 @@ func (u *update) addPodDefaults(added []*topology.Service) {
 	for _, e := range u.edits {
 		inserted += e.text + "\n"
 	}
-	// Find the params that the new text uses, ignoring its comments.
-	var code []byte
-	for line := range strings.Lines(inserted) {
-		line, _, _ = strings.Cut(line, "#")
-		code = append(code, line+"\n"...)
-	}
-	used := wordsOf(code)
+	used := wordsOf(withoutComments(inserted))
 	text := ""
 	for _, a := range u.params {
 		if used[a.name] && u.declared[a.name] == "" {
@@ -152,6 +145,16 @@ func (u *update) addPodDefaults(added []*topology.Service) {
 	if text+deploys != "" {
 		u.insert(at, "\n"+strings.TrimSuffix(text+deploys, "\n")+lineBreakIfCodeFollows(u, at))
 	}
+}
+
+// withoutComments returns generated text with each line cut off at its first "#".
+func withoutComments(text string) []byte {
+	var code []byte
+	for line := range strings.Lines(text) {
+		line, _, _ = strings.Cut(line, "#")
+		code = append(code, line+"\n"...)
+	}
+	return code
 }
 
 // assumedNote returns a diagnostic that quotes the first three [assumed] comments of a model from Terraform, and
@@ -169,8 +172,7 @@ func (u *update) assumedNote() *model.Diagnostic {
 	const most = 3
 	var claims []string
 	for _, c := range comments[:min(most, len(comments))] {
-		_, claim, _ := strings.Cut(c.Text, "]")
-		claims = append(claims, strings.TrimSpace(claim))
+		claims = append(claims, strings.TrimSpace(textAfterMarker(c.Text)))
 	}
 	summary := "Downtime may be wrong: the import assumed that " + strings.Join(claims, "; that ") + "."
 	if len(comments) > most {
@@ -180,7 +182,8 @@ func (u *update) assumedNote() *model.Diagnostic {
 	return &model.Diagnostic{
 		Pos:     model.Pos{Line: at.Line, Column: at.Column},
 		Summary: summary,
-		Help:    fmt.Sprintf("Correct the model if needed, then delete the [assumed] comments from line %d on.", at.Line),
+		Help: fmt.Sprintf("Correct the model if needed, then delete the [assumed] comments from line %d on.",
+			at.Line),
 	}
 }
 
@@ -205,7 +208,7 @@ func (u *update) uncalledNote() *model.Diagnostic {
 	}
 	return &model.Diagnostic{
 		Pos:     at,
-		Summary: "Downtime may be too low: no service depends on " + listOf(names, 0) + ".",
+		Summary: "Downtime may be too low: no service depends on " + listOf(names) + ".",
 		Help:    fmt.Sprintf("Add the missing dependencies with `needs`, or delete the comment on line %d.", at.Line),
 	}
 }

@@ -154,34 +154,39 @@ func (r *cloudRecord) add(name, checksum string) *cloudEntry {
 // if e has a `runs` clause or a dependency, as every generated service does.
 func (e *cloudEntry) isService() bool { return e.runs != "" || e.needs != nil }
 
+// serviceText returns the entry of a service as it appears in a record, such as "web=d41d8cd9; needs door".
+func (e *cloudEntry) serviceText() string {
+	fields := []string{e.name + "=" + e.checksum}
+	if e.runs != "" {
+		fields = append(fields, "runs "+e.runs)
+	}
+	for _, need := range e.needs {
+		fields = append(fields, "needs "+need)
+	}
+	for _, host := range e.calls {
+		fields = append(fields, "calls "+host)
+	}
+	return strings.Join(fields, "; ")
+}
+
 // text returns the [import-record] comment for r, without a final newline. It lists what a Terraform import
 // generated: name=checksum for each declaration and note, and what each service runs, needs and calls.
 func (r *cloudRecord) text() string {
 	const perLine = 4
-	lines := []string{cloudMarker.before("`nines import --update` uses this list to find changes. Do not edit it.")}
+	lines := []string{cloudMarker.prefixComment(recordWarning)}
 	var short []string // the entries that are only name=checksum, which share lines
 	for _, e := range r.entries {
-		fields := []string{e.name + "=" + e.checksum}
-		if !e.isService() {
-			short = append(short, fields[0])
-			continue
+		if e.isService() {
+			lines = append(lines, recordLinePrefix+e.serviceText())
+		} else {
+			short = append(short, e.name+"="+e.checksum)
 		}
-		if e.runs != "" {
-			fields = append(fields, "runs "+e.runs)
-		}
-		for _, need := range e.needs {
-			fields = append(fields, "needs "+need)
-		}
-		for _, host := range e.calls {
-			fields = append(fields, "calls "+host)
-		}
-		lines = append(lines, recordLine+strings.Join(fields, "; "))
 	}
 	for _, note := range r.notes {
 		short = append(short, noteName+"="+note)
 	}
 	for chunk := range slices.Chunk(short, perLine) {
-		lines = append(lines, recordLine+strings.Join(chunk, " "))
+		lines = append(lines, recordLinePrefix+strings.Join(chunk, " "))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -201,7 +206,7 @@ func (u *update) readCloudRecord() *cloudRecord {
 			continue
 		}
 		inside = inside && consecutive
-		content, indented := strings.CutPrefix(c.Text, recordLine)
+		content, indented := strings.CutPrefix(c.Text, recordLinePrefix)
 		if !inside || !indented {
 			continue
 		}

@@ -33,9 +33,9 @@ var (
 // or more services and the files now have none of them.
 func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []string, err error) {
 	m := &merge{update: newUpdate(text), fresh: newUpdate(cloudText(c))}
-	m.was = m.readCloudRecord()
-	m.now = recordOf(m.fresh)
-	if m.was.comments == nil {
+	m.lastRecord = m.readCloudRecord()
+	m.newRecord = recordOf(m.fresh)
+	if m.lastRecord.comments == nil {
 		return nil, nil, ErrNotFromTerraform
 	}
 	if !m.isSameSystem() {
@@ -54,11 +54,11 @@ func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []stri
 
 // A merge brings a model from Terraform up to date. It works in rounds, and parses the model again after each round.
 type merge struct {
-	*update                               // the user's model as it is now, with the pending edits
-	fresh     *update                     // the model that a first import would write now
-	generated map[string]syntax.Statement // the declarations in the fresh model, by name
-	was, now  *cloudRecord                // the records of the last import and of this one
-	services  []string                    // the names of the services whose clauses are merged one by one
+	*update                                           // the user's model as it is now, with the pending edits
+	fresh                 *update                     // the model that a first import would write now
+	generated             map[string]syntax.Statement // the declarations in the fresh model, by name
+	lastRecord, newRecord *cloudRecord                // the records of the last import and of this one
+	services              []string                    // the names of the services whose clauses are merged one by one
 }
 
 // apply applies the pending edits to the text, parses the result again, and reports whether there were any edits.
@@ -77,10 +77,10 @@ func (m *merge) apply() bool {
 // service may have been renamed, so fewer than two services always count as the same system.
 func (m *merge) isSameSystem() bool {
 	services := 0
-	for _, e := range m.was.entries {
+	for _, e := range m.lastRecord.entries {
 		if e.isService() {
 			services++
-			if m.now.byName[e.name] != nil {
+			if m.newRecord.byName[e.name] != nil {
 				return true
 			}
 		}
@@ -88,15 +88,15 @@ func (m *merge) isSameSystem() bool {
 	return services < 2
 }
 
-// lineOf returns the byte offsets of the start and the end of s in the model text. The end includes a comment that
+// spanOf returns the byte offsets of the start and the end of s in the model text. The end includes a comment that
 // follows s on its last line.
-func (u *update) lineOf(s syntax.Statement) (from, to int) {
+func (u *update) spanOf(s syntax.Statement) (from, to int) {
 	return s.Extent().Pos.Offset, u.offsetAfter(s)
 }
 
 // textOf returns the text of a statement, including a comment that follows it on its last line.
 func (u *update) textOf(s syntax.Statement) string {
-	from, to := u.lineOf(s)
+	from, to := u.spanOf(s)
 	return string(u.text[from:to])
 }
 
@@ -105,48 +105,60 @@ func (u *update) textOf(s syntax.Statement) string {
 // rounds.
 func (m *merge) replaceDeclarations() {
 	current := m.topLevel()
-	for _, now := range m.now.entries {
-		was, s := m.was.byName[now.name], current[now.name]
-		if was == nil { // it is new, which addDeclarations handles
-			continue
-		}
-		if s == nil { // the user has deleted or moved it
-			if was.checksum != now.checksum && !isSupport(m.generated[now.name]) {
+	for _, now := range m.newRecord.entries {
+		was, s := m.lastRecord.byName[now.name], current[now.name]
+		switch {
+		case was == nil: // it is new, which addDeclarations handles
+		case s == nil: // the user has deleted or moved it
+			if was.checksum != now.checksum && !isBoilerplate(m.generated[now.name]) {
 				m.report(
 					"%s has changed in the files, but the model has no top-level declaration of it. Update it by hand.",
 					now.name)
 			}
-			continue
-		}
-		service, isService := s.(*syntax.Service)
-		keepsRuns := (was.runs == "") == (now.runs == "") // it has neither gained nor lost its `runs` clause
-		if isService && was.isService() && now.isService() && keepsRuns {
+		case canMergeClauses(s, was, now):
 			m.services = append(m.services, now.name)
-			m.updateRuns(service, was, now)
-			continue
-		}
-		if was.checksum == now.checksum || m.checksumOf(s) == now.checksum {
-			continue
-		}
-		generated := m.generated[now.name]
-		text := m.fresh.textOf(generated)
-		_, isParam := s.(*syntax.Param)
-		// The user's value wins for a default. The param clusterZones is not a default, but a fact from the files.
-		isDefault := (isParam && now.name != clusterZones) || now.name == deploysName
-		switch {
-		case m.checksumOf(s) == was.checksum: // the user has not edited it
-			m.report("Changed %s to `%s`.", now.name, m.fresh.codeOf(generated))
-		case isDefault:
-			continue
+			m.updateRuns(s.(*syntax.Service), was, now)
 		default:
-			text = "# Before the update:\n# " + strings.ReplaceAll(m.textOf(s), "\n", "\n# ") + "\n" + text
-			m.report("Changed %s to `%s`. Your edited version is kept as a comment above it.",
-				now.name, m.fresh.codeOf(generated))
+			m.replaceDeclaration(s, was, now)
 		}
-		from, to := m.lineOf(s)
-		m.edits = append(m.edits, edit{from: from, to: to, text: text + lineBreakIfCodeFollows(m.update, to)})
 	}
 	m.apply()
+}
+
+// canMergeClauses reports whether s can be updated clause by clause. It must be a service in the model, in the last
+// import (was) and in this one (now), and must have neither gained nor lost its `runs` clause in the files.
+func canMergeClauses(s syntax.Statement, was, now *cloudEntry) bool {
+	_, isService := s.(*syntax.Service)
+	hadRuns, hasRuns := was.runs != "", now.runs != ""
+	return isService && was.isService() && now.isService() && hadRuns == hasRuns
+}
+
+// replaceDeclaration replaces s with its newly generated text, if it has changed in the files between the records was
+// and now. If the user has edited s, a default stays as it is, and any other declaration is kept as a comment.
+func (m *merge) replaceDeclaration(s syntax.Statement, was, now *cloudEntry) {
+	inModel := m.checksumOf(s)
+	if was.checksum == now.checksum || inModel == now.checksum {
+		return
+	}
+	edited := inModel != was.checksum
+	_, isParam := s.(*syntax.Param)
+	// The param clusterZones is not a default, but a fact from the files.
+	isDefault := (isParam && now.name != clusterZones) || now.name == deploysName
+	if edited && isDefault {
+		return
+	}
+	generated := m.generated[now.name]
+	text := m.fresh.textOf(generated)
+	if edited {
+		commentedOut := "# " + strings.ReplaceAll(m.textOf(s), "\n", "\n# ")
+		text = "# Before the update:\n" + commentedOut + "\n" + text
+		m.report("Changed %s to `%s`. Your edited version is kept as a comment above it.",
+			now.name, m.fresh.codeOf(generated))
+	} else {
+		m.report("Changed %s to `%s`.", now.name, m.fresh.codeOf(generated))
+	}
+	from, to := m.spanOf(s)
+	m.edits = append(m.edits, edit{from: from, to: to, text: text + lineBreakIfCodeFollows(m.update, to)})
 }
 
 // lineBreakIfCodeFollows returns "\n" unless the line in u ends at offset. Inserted text that ends in a comment needs
@@ -158,11 +170,37 @@ func lineBreakIfCodeFollows(u *update, offset int) string {
 	return "\n"
 }
 
-// splitReplicas splits text of the form "task x 2 in zone" into the component, the number and the place.
-func splitReplicas(text string) [3]string {
+// replicaText holds the pieces of a text such as "task x 2 in zone". The place is "" if there is no `in`.
+type replicaText struct{ component, count, place string }
+
+// splitReplicas splits a text such as "task x 2 in zone" into its pieces.
+func splitReplicas(text string) replicaText {
 	component, rest, _ := strings.Cut(text, " x ")
-	size, place, _ := strings.Cut(rest, " in ")
-	return [3]string{component, size, place}
+	count, place, _ := strings.Cut(rest, " in ")
+	return replicaText{component: component, count: count, place: place}
+}
+
+// String joins the pieces again.
+func (r replicaText) String() string {
+	text := r.component + " x " + r.count
+	if r.place != "" {
+		text += " in " + r.place
+	}
+	return text
+}
+
+// mergeValue returns the value that a setting of the named service should get. before and after are its values in the
+// last import and in this one, and current is its value in the model. If the user has edited the value, the user's
+// value wins, and a conflicting change in the files is reported.
+func (m *merge) mergeValue(service, before, after, current string) string {
+	if current == before {
+		return after
+	}
+	if after != before && after != current {
+		m.report("%s has `%s` in the files, but `%s` in the model. The model's value was kept.",
+			service, after, current)
+	}
+	return current
 }
 
 // updateRuns updates the `runs P x n in PLACE` clause of the service s. The arguments was and now describe s in the
@@ -181,31 +219,24 @@ func (m *merge) updateRuns(s *syntax.Service, was, now *cloudEntry) {
 	}
 	members := clauses[0].Members
 	at := syntax.Span{Pos: members.Part.Extent().Pos, EndPos: members.EndPos}
-	before, after, current := splitReplicas(was.runs), splitReplicas(now.runs), splitReplicas(m.codeOf(at))
-	merged := current
-	for i := range merged {
-		if current[i] == before[i] {
-			merged[i] = after[i]
-		} else if before[i] != after[i] && current[i] != after[i] {
-			m.report("%s has `%s` in the files, but `%s` in the model. The model's value was kept.",
-				now.name, after[i], current[i])
-		}
+	before := splitReplicas(was.runs)
+	after := splitReplicas(now.runs)
+	current := splitReplicas(m.codeOf(at))
+	merged := replicaText{
+		component: m.mergeValue(now.name, before.component, after.component, current.component),
+		count:     m.mergeValue(now.name, before.count, after.count, current.count),
+		place:     m.mergeValue(now.name, before.place, after.place, current.place),
 	}
 	if merged == current {
 		return
 	}
-	component, count, place := merged[0], merged[1], merged[2]
-	text := component + " x " + count
-	if place != "" {
-		text += " in " + place
-	}
-	m.replace(at, text)
-	m.report("%s now runs `%s` (was `%s`).", now.name, text, m.codeOf(at))
+	m.replace(at, merged.String())
+	m.report("%s now runs `%s` (was `%s`).", now.name, merged, m.codeOf(at))
 	// In `runs k of n`, lower k if there are now fewer than k replicas.
-	size, err := strconv.Atoi(count)
+	size, err := strconv.Atoi(merged.count)
 	if k, ok := members.K.(*syntax.Number); ok && err == nil {
 		if needed, _ := strconv.Atoi(k.Text); needed > size {
-			m.replace(k, count)
+			m.replace(k, merged.count)
 			m.report("%s now requires %s to be up (was %s).", now.name, pluralize(size, "replica"), k.Text)
 		}
 	}
@@ -218,7 +249,7 @@ func (m *merge) removeNeeds() {
 		current := m.topLevel()
 		more := false // some service had a dependency to remove in this round
 		for _, name := range m.services {
-			gone := missingFrom(m.now.byName[name].needs, m.was.byName[name].needs) // in was, but not in now
+			gone := without(m.lastRecord.byName[name].needs, m.newRecord.byName[name].needs)
 			if round < len(gone) {
 				more = true
 				m.removeNeedOf(current[name].(*syntax.Service), gone[round])
@@ -231,9 +262,9 @@ func (m *merge) removeNeeds() {
 	}
 }
 
-// missingFrom returns the elements of items that are not in list.
-func missingFrom(list, items []string) []string {
-	return slices.DeleteFunc(slices.Clone(items), func(item string) bool { return slices.Contains(list, item) })
+// without returns the elements of items that are not in excluded.
+func without(items, excluded []string) []string {
+	return slices.DeleteFunc(slices.Clone(items), func(item string) bool { return slices.Contains(excluded, item) })
 }
 
 // removeNeedOf removes a dependency from a service if it still has the form in which it was imported. If the service
@@ -244,8 +275,9 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 			if m.codeOf(item) != need {
 				continue
 			}
-			// A comment with the marker [entry] describes the whole service, so it must stay when its clause is removed.
-			comments := m.commentsIn(needs.EndPos.Offset, m.lineEnd(needs.EndPos.Offset))
+			// A comment with the marker [entry] describes the whole service, so it must stay when its clause is
+			// removed.
+			comments := m.commentsAfter(needs.EndPos.Offset)
 			hasEntryComment := len(comments) > 0 && leadingMarker(comments[0].Text).tag == tagEntry
 			if len(needs.Items) == 1 && hasEntryComment {
 				m.replace(needs, "")
@@ -259,7 +291,8 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 	// No item matched exactly. Check whether the first word of the dependency still appears in the service.
 	words := strings.Fields(strings.ReplaceAll(m.codeOf(s), ",", " "))
 	if slices.Contains(words, strings.Fields(need)[0]) {
-		m.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.", s.Name.Text, need)
+		m.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.",
+			s.Name.Text, need)
 	}
 }
 
@@ -268,37 +301,58 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 func (m *merge) addToServices() {
 	for _, name := range m.services {
 		b := m.find(name)
-		was, now := m.was.byName[name], m.now.byName[name]
-		lines := ""
-		for _, needs := range syntax.OfType[*syntax.Needs](m.generated[name].(*syntax.Service).Clauses) {
-			comment := ""
-			for _, c := range m.fresh.commentsIn(needs.EndPos.Offset, m.fresh.lineEnd(needs.EndPos.Offset)) {
-				if leadingMarker(c.Text).tag == tagUnconfirmed {
-					comment = "  " + c.Text
-				}
-			}
-			for _, item := range needs.Items {
-				if need := m.fresh.codeOf(item); !slices.Contains(was.needs, need) && !b.words[need] {
-					lines += "needs " + need + comment + "\n"
-					m.report("Added `needs %s` to %s.", need, name)
-				}
-			}
-		}
-		for _, c := range m.fresh.outsideCalls(m.generated[name]) {
-			if host := leadingMarker(c.Text).value; !slices.Contains(was.calls, host) {
-				lines += c.Text + "\n"
-				m.report("%s now calls %s, which is not modeled.", name, host)
-			}
-		}
-		for _, c := range m.outsideCalls(b.statement) {
-			if host := leadingMarker(c.Text).value; slices.Contains(missingFrom(now.calls, was.calls), host) {
-				m.remove(c)
-				m.report("%s no longer calls %s.", name, host)
-			}
-		}
+		was, now := m.lastRecord.byName[name], m.newRecord.byName[name]
+		lines := m.newNeeds(b, was)
+		lines += m.newOutsideCalls(name, was)
+		m.removeOutsideCalls(b, without(was.calls, now.calls))
 		m.appendClauses(b, lines)
 	}
 	m.apply()
+}
+
+// newNeeds returns a `needs` line for each new dependency of the service b, and reports each. was is the record of the
+// service from the last import. A line keeps its generated [unconfirmed] comment.
+func (m *merge) newNeeds(b *block, was *cloudEntry) string {
+	lines := ""
+	generated := m.generated[b.name].(*syntax.Service)
+	for _, needs := range syntax.OfType[*syntax.Needs](generated.Clauses) {
+		comment := ""
+		for _, c := range m.fresh.commentsAfter(needs.EndPos.Offset) {
+			if leadingMarker(c.Text).tag == tagUnconfirmed {
+				comment = "  " + c.Text
+			}
+		}
+		for _, item := range needs.Items {
+			if need := m.fresh.codeOf(item); !slices.Contains(was.needs, need) && !b.words[need] {
+				lines += "needs " + need + comment + "\n"
+				m.report("Added `needs %s` to %s.", need, b.name)
+			}
+		}
+	}
+	return lines
+}
+
+// newOutsideCalls returns a [not-modeled] comment line for each outside host that the named service calls now, but did
+// not call in the record was. It reports each.
+func (m *merge) newOutsideCalls(name string, was *cloudEntry) string {
+	lines := ""
+	for _, c := range m.fresh.outsideCalls(m.generated[name]) {
+		if host := leadingMarker(c.Text).value; !slices.Contains(was.calls, host) {
+			lines += c.Text + "\n"
+			m.report("%s now calls %s, which is not modeled.", name, host)
+		}
+	}
+	return lines
+}
+
+// removeOutsideCalls removes the [not-modeled] comments about the given hosts from the service b, and reports each.
+func (m *merge) removeOutsideCalls(b *block, hosts []string) {
+	for _, c := range m.outsideCalls(b.statement) {
+		if host := leadingMarker(c.Text).value; slices.Contains(hosts, host) {
+			m.removeComment(c)
+			m.report("%s no longer calls %s.", b.name, host)
+		}
+	}
 }
 
 // addDeclarations adds the declarations that are new. It also restores those that the user has deleted, if the model
@@ -306,41 +360,52 @@ func (m *merge) addToServices() {
 func (m *merge) addDeclarations() {
 	// Repeat until nothing is added, because an added declaration can refer to another that the user has deleted.
 	for {
-		current := m.topLevel()
-		uses := m.wordCounts()
-		// Insert after the first statement, or before the record if there is none. The loop moves this offset along.
-		at := m.readCloudRecord().comments[0].Pos.Offset
-		if len(m.file.Statements) > 0 {
-			at = m.offsetAfter(m.file.Statements[0])
-		}
-		for _, e := range m.now.entries {
-			isNew := m.was.byName[e.name] == nil
-			isUsedButUndeclared := uses[e.name] > 0 && m.blocks[e.name] == nil
-			if s := current[e.name]; s != nil {
-				at = m.offsetAfter(s)
-				if isNew && !isSupport(s) {
-					m.report("The files now have %s, but the model already declares that name. Check it by hand.", e.name)
-				}
-			} else if isNew || isUsedButUndeclared {
-				generated := m.generated[e.name]
-				m.insert(at, "\n"+m.fresh.textOf(generated)+lineBreakIfCodeFollows(m.update, at))
-				if !isSupport(generated) {
-					m.report("Added %s.", e.name)
-				}
-			}
-			if isNew {
-				m.was.add(e.name, e.checksum) // it is not new in the next round
-			}
-		}
-		if !m.apply() {
+		m.insertMissing()
+		if edited := m.apply(); !edited {
 			return
 		}
 	}
 }
 
-// isSupport reports whether a statement is a param, a domain or the default deploys. Adding or removing those is not
-// worth a message.
-func isSupport(s syntax.Statement) bool {
+// insertMissing collects the edits for one round of addDeclarations. It adds each new declaration to m.lastRecord, so
+// that it is not new in the next round.
+func (m *merge) insertMissing() {
+	current := m.topLevel()
+	uses := m.wordCounts()
+	// Insert after the first statement, or before the record if there is none. The loop moves this offset along.
+	at := m.recordOffset()
+	if len(m.file.Statements) > 0 {
+		at = m.offsetAfter(m.file.Statements[0])
+	}
+	for _, e := range m.newRecord.entries {
+		isNew := m.lastRecord.byName[e.name] == nil
+		isUsedButUndeclared := uses[e.name] > 0 && m.blocks[e.name] == nil
+		if s := current[e.name]; s != nil {
+			at = m.offsetAfter(s)
+			if isNew && !isBoilerplate(s) {
+				m.report("The files now have %s, but the model already declares that name. Check it by hand.", e.name)
+			}
+		} else if isNew || isUsedButUndeclared {
+			generated := m.generated[e.name]
+			m.insert(at, "\n"+m.fresh.textOf(generated)+lineBreakIfCodeFollows(m.update, at))
+			if !isBoilerplate(generated) {
+				m.report("Added %s.", e.name)
+			}
+		}
+		if isNew {
+			m.lastRecord.add(e.name, e.checksum)
+		}
+	}
+}
+
+// recordOffset returns the byte offset at which the model's record begins.
+func (m *merge) recordOffset() int {
+	return m.readCloudRecord().comments[0].Pos.Offset
+}
+
+// isBoilerplate reports whether a statement is a param, a domain or the default deploys. Adding or removing those is
+// not worth a message.
+func isBoilerplate(s syntax.Statement) bool {
 	keyword, _ := syntax.Declares(s)
 	return keyword == "param" || keyword == "domain" || recordedName(s) == deploysName
 }
@@ -351,39 +416,47 @@ func isSupport(s syntax.Statement) bool {
 func (m *merge) removeDeclarations() {
 	// Repeat until nothing is removed, because each removal can leave other declarations unused.
 	for {
-		current := m.topLevel()
-		uses := m.wordCounts()
-		var kept []string
-		for _, e := range m.was.entries {
-			s := current[e.name]
-			if s == nil || m.now.byName[e.name] != nil {
-				continue
-			}
-			isReferredTo := uses[e.name] > 1 // the declaration itself is one use of its name
-			isUsed := isReferredTo || (e.name == deploysName && m.usesDefaultDeploys())
-			if isUsed || !m.isUnedited(s, e) {
-				if !isSupport(s) {
-					kept = append(kept, e.name)
-				}
-				continue
-			}
-			from, to := m.lineOf(s)
-			if from == m.lineStart(from) && to == m.lineEnd(to) {
-				to = min(to+1, len(m.text)) // it fills its lines, so remove the last line break too
-			}
-			m.edits = append(m.edits, edit{from: from, to: to})
-			delete(current, e.name)
-			if !isSupport(s) {
-				m.report("Removed %s.", e.name)
-			}
+		kept := m.deleteObsolete()
+		if edited := m.apply(); edited {
+			continue
 		}
-		if !m.apply() {
-			for _, name := range kept {
-				m.report("%s is no longer in the Terraform files. Delete it from the model if it is gone for good.", name)
+		for _, name := range kept {
+			m.report("%s is no longer in the Terraform files. Delete it from the model if it is gone for good.", name)
+		}
+		return
+	}
+}
+
+// deleteObsolete collects the edits for one round of removeDeclarations. It returns the names of the declarations that
+// are gone from the files but have to stay, except for params, domains and the default deploys.
+func (m *merge) deleteObsolete() (kept []string) {
+	current := m.topLevel()
+	uses := m.wordCounts()
+	for _, e := range m.lastRecord.entries {
+		s := current[e.name]
+		stillInFiles := m.newRecord.byName[e.name] != nil
+		if s == nil || stillInFiles {
+			continue
+		}
+		isReferredTo := uses[e.name] > 1 // the declaration itself is one use of its name
+		isUsed := isReferredTo || (e.name == deploysName && m.usesDefaultDeploys())
+		if isUsed || !m.isUnedited(s, e) {
+			if !isBoilerplate(s) {
+				kept = append(kept, e.name)
 			}
-			return
+			continue
+		}
+		from, to := m.spanOf(s)
+		if fillsItsLines := from == m.lineStart(from) && to == m.lineEnd(to); fillsItsLines {
+			to = m.nextLineStart(to)
+		}
+		m.deleteBytes(from, to)
+		delete(current, e.name)
+		if !isBoilerplate(s) {
+			m.report("Removed %s.", e.name)
 		}
 	}
+	return kept
 }
 
 // usesDefaultDeploys reports whether any service, such as one from another source, says nothing about its deploys.
@@ -434,20 +507,21 @@ func (m *merge) isRecorded(clause syntax.Clause, e *cloudEntry) bool {
 // that begins with [assumed]. A note that the user has deleted stays deleted.
 func (m *merge) updateNotes() {
 	for _, c := range m.notes() {
-		if sum := checksum([]byte(c.Text)); slices.Contains(m.was.notes, sum) && !slices.Contains(m.now.notes, sum) {
-			m.remove(c)
+		sum := checksum([]byte(c.Text))
+		if slices.Contains(m.lastRecord.notes, sum) && !slices.Contains(m.newRecord.notes, sum) {
+			m.removeComment(c)
 		}
 	}
 	removed := m.apply()
 	top := 0 // the end of the comments at the top of the model
 	for _, c := range m.file.Comments {
 		if c.Pos.Offset == top {
-			top = min(m.lineEnd(top)+1, len(m.text))
+			top = m.nextLineStart(top)
 		}
 	}
-	bottom := m.readCloudRecord().comments[0].Pos.Offset
+	bottom := m.recordOffset()
 	for _, c := range m.fresh.notes() {
-		isNew := !slices.Contains(m.was.notes, checksum([]byte(c.Text)))
+		isNew := !slices.Contains(m.lastRecord.notes, checksum([]byte(c.Text)))
 		if !isNew || isSuppression(c) { // do not suppress a warning that a change causes
 			continue
 		}
@@ -468,13 +542,13 @@ func (m *merge) updateNotes() {
 // there is no other change.
 func (m *merge) replaceRecord() {
 	old := m.readCloudRecord()
-	text := m.now.text()
+	text := m.newRecord.text()
 	if old.text() == text {
 		return
 	}
 	m.replace(old.comments[0], text)
 	for _, c := range old.comments[1:] {
-		m.remove(c)
+		m.removeComment(c)
 	}
 	m.apply()
 	if m.changes == nil {

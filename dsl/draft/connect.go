@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 
@@ -21,8 +20,8 @@ func (u *update) writableCalls(name string, domain *block, calls []*topology.Cal
 		if u.isVisible(to, domain) {
 			return false
 		}
-		u.report("%[1]s now calls %[2]s, but %[2]s is not declared where %[1]s can refer to it. "+
-			"Add the dependency by hand.", name, to)
+		u.report("%s now calls %s, but %s is not declared where %s can refer to it. Add the dependency by hand.",
+			name, to, to, name)
 		return true
 	})
 }
@@ -33,17 +32,12 @@ func (u *update) addCalls(b *block, calls []*topology.Call) {
 	if len(calls) == 0 {
 		return
 	}
-	u.connected = true
+	u.addedCall = true
 	var separate []*topology.Call // the calls that need new clauses
 	list := u.extendableNeeds(b.statement.(*syntax.Service))
 	extension := "" // the text to append to list
 	for _, c := range calls {
-		at := b.statement.Extent()
-		for _, comment := range u.commentsIn(at.Pos.Offset, at.EndPos.Offset) {
-			if m := leadingMarker(comment.Text); m.tag == tagNotModeled && namesService(m.value, c.To) {
-				u.remove(comment)
-			}
-		}
+		u.removeNotModeled(b, c.To)
 		u.report("Added `%s %s` to %s.", callKeyword(c), u.nameOf(c.To), b.name)
 		// A call that needs its own keyword or its own comment cannot join the list.
 		if list != nil && callKeyword(c) == "needs" && callComment(c) == "" {
@@ -58,43 +52,52 @@ func (u *update) addCalls(b *block, calls []*topology.Call) {
 	u.appendClauses(b, u.callClauses(separate))
 }
 
+// removeNotModeled removes the [not-modeled] comments in b that are about the named service.
+func (u *update) removeNotModeled(b *block, service string) {
+	for _, comment := range u.outsideCalls(b.statement) {
+		if host := leadingMarker(comment.Text).value; namesService(host, service) {
+			u.removeComment(comment)
+		}
+	}
+}
+
 // namesService reports whether host refers to the service, either exactly or with a namespace, as in "cart.shop".
 func namesService(host, service string) bool {
 	name, _, _ := strings.Cut(host, ".")
-	return host == service || name == service && !isExternalHost(host)
+	return host == service || (name == service && !isExternalHost(host))
 }
 
 // appendClauses inserts clauses before the closing brace of the service b, and indents them. The argument list has one
-// clause on each line.
+// clause on each line. It does nothing if list is empty.
 func (u *update) appendClauses(b *block, list string) {
-	end := b.statement.Extent().EndPos.Offset - len("}")
-	begin := u.lineStart(end)
-	braceAlone := len(bytes.TrimSpace(u.text[begin:end])) == 0 // the closing brace starts its line
-	indent := "  "
-	if braceAlone {
-		indent += string(u.text[begin:end])
-	}
-	clauses := ""
-	for line := range strings.Lines(list) {
-		clauses += indent + line
-	}
-	if clauses == "" {
+	if list == "" {
 		return
 	}
-	if braceAlone {
-		end = begin // insert above the line of the brace
-	} else {
-		clauses = "\n" + clauses
-		brace := end + len("}")
-		trailing := u.commentsIn(brace, u.lineEnd(brace))
-		isOneLine := u.lineStart(b.statement.Extent().Pos.Offset) == begin
-		if isOneLine && len(trailing) == 1 && !u.removed[trailing[0]] {
-			// The brace moves down, but the comment after it stays on the first line.
-			clauses = "  " + trailing[0].Text + clauses
-			u.remove(trailing[0])
-		}
+	afterBrace := b.statement.Extent().EndPos.Offset
+	brace := afterBrace - len("}")
+	braceLine := u.lineStart(brace)
+	if beforeBrace := u.text[braceLine:brace]; isBlank(beforeBrace) { // insert above the line of the brace
+		u.insert(braceLine, indentLines("  "+string(beforeBrace), list))
+		return
 	}
-	u.insert(end, clauses)
+	clauses := "\n" + indentLines("  ", list)
+	trailing := u.commentsAfter(afterBrace)
+	isOneLine := u.lineStart(b.statement.Extent().Pos.Offset) == braceLine
+	if isOneLine && len(trailing) == 1 && !u.removedComments[trailing[0]] {
+		// The brace moves down, but the comment after it stays on the first line.
+		clauses = "  " + trailing[0].Text + clauses
+		u.removeComment(trailing[0])
+	}
+	u.insert(brace, clauses)
+}
+
+// indentLines returns text with indent in front of each line.
+func indentLines(indent, text string) string {
+	indented := ""
+	for line := range strings.Lines(text) {
+		indented += indent + line
+	}
+	return indented
 }
 
 // updateUnknownCalls updates the comment that lists the services with unknown calls, if it is still there. It removes
@@ -107,7 +110,7 @@ func (u *update) updateUnknownCalls() {
 			continue
 		}
 		if now == "" {
-			u.remove(c)
+			u.removeComment(c)
 		} else {
 			u.replace(c, now)
 		}
@@ -137,10 +140,10 @@ func (u *update) extendableNeeds(s *syntax.Service) *syntax.Needs {
 	return last
 }
 
-// reportRemoved handles the services and calls that the last import recorded, but that the files no longer contain.
+// handleRemoved handles the services and calls that the last import recorded, but that the files no longer contain.
 // A service that is gone is only reported. A call that is gone is reported, and also removed if that is safe.
 // It does nothing for an import from traces, whose platform is topology.Unknown.
-func (u *update) reportRemoved() {
+func (u *update) handleRemoved() {
 	if u.topology.Platform == topology.Unknown {
 		return // a call that is missing from traces may still exist
 	}
@@ -163,7 +166,7 @@ func (u *update) reportRemoved() {
 			continue
 		}
 		for _, to := range was.calls {
-			stillCalled := now[was.name][to] || u.otherCalls[[2]string{was.name, to}] // in these files or in others
+			stillCalled := now[was.name][to] || u.otherCalls[callPair{caller: was.name, callee: to}]
 			inModel := b.words[to]
 			if stillCalled || !inModel {
 				continue
@@ -203,42 +206,58 @@ func (u *update) removeCall(b *block, to string) bool {
 // It returns false if the removal would overlap another edit, or would remove a clause that the user has commented on.
 func (u *update) removeNeed(needs *syntax.Needs, i int) bool {
 	items := needs.Items
-	from, end := items[i].Pos.Offset, items[i].EndPos.Offset
-	// Find the edit, if any, with which addCalls appends names after this item.
-	extension := slices.IndexFunc(u.edits, func(e edit) bool {
-		return e.from == end && e.to == end && strings.HasPrefix(e.text, ", ")
-	})
+	item := items[i]
 	switch {
-	case len(items) == 1 && extension >= 0: // the names that addCalls appended take its place
-		u.edits[extension] = edit{from: from, to: end, text: strings.TrimPrefix(u.edits[extension].text, ", ")}
-		return true
 	case len(items) == 1:
-		from, end = needs.Pos.Offset, needs.EndPos.Offset
-		lineStart, lineEnd := u.lineStart(from), u.lineEnd(end)
-		if comments := u.commentsIn(end, lineEnd); len(comments) > 0 {
-			if tag := leadingMarker(comments[0].Text).tag; tag != tagUnconfirmed && tag != tagObserved {
-				return false // the comment is the user's
-			}
-			u.removed[comments[0]] = true
-			end = lineEnd
-		}
-		// If nothing else is left on the line, remove the whole line with its newline.
-		if len(bytes.TrimSpace(u.text[lineStart:from])) == 0 && len(bytes.TrimSpace(u.text[end:lineEnd])) == 0 {
-			from, end = lineStart, min(lineEnd+1, len(u.text))
-		}
+		return u.replaceWithAppended(item) || u.deleteClause(needs)
 	case i == 0: // also remove the comma after the item
-		end = items[1].Pos.Offset
+		return u.tryDelete(item.Pos.Offset, items[1].Pos.Offset)
 	default: // also remove the comma before the item
-		from = items[i-1].EndPos.Offset
+		return u.tryDelete(items[i-1].EndPos.Offset, item.EndPos.Offset)
 	}
-	overlaps := func(e edit) bool {
-		sharesBytes := e.from < end && from < e.to
-		startsInside := from < e.from && e.from < end
-		return sharesBytes || startsInside
+}
+
+// replaceWithAppended looks for the edit with which addCalls appends names after item, such as ", cart". If there is
+// one, it changes that edit so that the names replace item, and returns true.
+func (u *update) replaceWithAppended(item *syntax.Need) bool {
+	end := item.EndPos.Offset
+	for k, e := range u.edits {
+		names, isList := strings.CutPrefix(e.text, ", ")
+		if e.from == end && e.to == end && isList {
+			u.edits[k] = edit{from: item.Pos.Offset, to: end, text: names}
+			return true
+		}
 	}
-	if slices.ContainsFunc(u.edits, overlaps) {
-		return false
+	return false
+}
+
+// deleteClause deletes a `needs` clause, with a generated comment after it, and its line if nothing else is on it. It
+// returns false if the user has commented on the clause, or if the deletion would overlap another edit.
+func (u *update) deleteClause(needs *syntax.Needs) bool {
+	from, to := needs.Pos.Offset, needs.EndPos.Offset
+	lineStart, lineEnd := u.lineStart(from), u.lineEnd(to)
+	if comments := u.commentsAfter(to); len(comments) > 0 {
+		if tag := leadingMarker(comments[0].Text).tag; tag != tagUnconfirmed && tag != tagObserved {
+			return false // the comment is the user's
+		}
+		u.removedComments[comments[0]] = true
+		to = lineEnd
 	}
-	u.edits = append(u.edits, edit{from: from, to: end})
+	if isBlank(u.text[lineStart:from]) && isBlank(u.text[to:lineEnd]) {
+		from, to = lineStart, u.nextLineStart(lineEnd)
+	}
+	return u.tryDelete(from, to)
+}
+
+// tryDelete adds an edit that deletes u.text[from:to], unless it would overlap another edit. It reports whether it did.
+func (u *update) tryDelete(from, to int) bool {
+	for _, e := range u.edits {
+		sharesBytes := e.from < to && from < e.to
+		startsInside := from < e.from && e.from < to
+		if sharesBytes || startsInside {
+			return false
+		}
+	}
+	u.deleteBytes(from, to)
 	return true
 }

@@ -33,7 +33,7 @@ import (
 // first. Comments in the model suppress its warnings. A final comment lists the services and calls, for use by Update.
 func New(t *topology.Topology) []byte {
 	d := newDrafter(t)
-	d.isNew = true
+	d.canAddParams = true
 	var services []*topology.Service
 	for i := range t.Services {
 		services = append(services, &t.Services[i])
@@ -51,8 +51,8 @@ func New(t *topology.Topology) []byte {
 		text.WriteString(d.declaration(s))
 	}
 	text.WriteString(leftOutComment(t))
-	// End with the record of this import. A new model has no earlier one.
-	fmt.Fprintf(&text, "\n%s%s\n", d.scheduleComments(), (&record{}).text(d))
+	noEarlierRecord := &record{}
+	fmt.Fprintf(&text, "\n%s%s\n", d.scheduleComments(), noEarlierRecord.text(d))
 	return suppressWarnings(format([]byte(d.header() + text.String())))
 }
 
@@ -78,11 +78,11 @@ func (d *drafter) dependencyCounts() map[string]int {
 	const maxRounds = 50 // counts that are too low only affect the order of the services
 	services := d.topology.Services
 	index := map[string]int{}
-	reached := make([][]uint64, len(services)) // by service: a bit set of the services that it reaches
+	reached := make([]bitSet, len(services)) // by service: the indexes of the services that it reaches
 	for i, s := range services {
 		index[s.Name] = i
-		reached[i] = make([]uint64, len(services)/64+1)
-		reached[i][i/64] = 1 << (i % 64) // each service reaches itself
+		reached[i] = newBitSet(len(services))
+		reached[i].add(i) // each service reaches itself
 	}
 	// In each round, every service adds the sets of its callees to its own set, until no set grows.
 	for range maxRounds {
@@ -90,7 +90,7 @@ func (d *drafter) dependencyCounts() map[string]int {
 		for i, s := range services {
 			for _, c := range s.Calls {
 				if to, known := index[c.To]; known {
-					grew := addBits(reached[i], reached[to])
+					grew := reached[i].addAll(reached[to])
 					changed = changed || grew
 				}
 			}
@@ -101,15 +101,22 @@ func (d *drafter) dependencyCounts() map[string]int {
 	}
 	count := map[string]int{}
 	for i, s := range services {
-		for _, w := range reached[i] {
-			count[s.Name] += bits.OnesCount64(w)
-		}
+		count[s.Name] += reached[i].count()
 	}
 	return count
 }
 
-// addBits adds the bits of its second argument to set, which has the same length. It reports whether set grew.
-func addBits(set, more []uint64) (grew bool) {
+// A bitSet is a set of small integers. Bit i%64 of word i/64 is set if it contains i.
+type bitSet []uint64
+
+// newBitSet returns an empty set for the integers below n.
+func newBitSet(n int) bitSet { return make(bitSet, n/64+1) }
+
+// add adds i to the set.
+func (set bitSet) add(i int) { set[i/64] |= 1 << (i % 64) }
+
+// addAll adds the elements of more, which must have the same length. It reports whether the set grew.
+func (set bitSet) addAll(more bitSet) (grew bool) {
 	for i := range more {
 		if union := set[i] | more[i]; union != set[i] {
 			set[i] = union
@@ -119,22 +126,50 @@ func addBits(set, more []uint64) (grew bool) {
 	return grew
 }
 
+// count returns the number of elements.
+func (set bitSet) count() int {
+	n := 0
+	for _, word := range set {
+		n += bits.OnesCount64(word)
+	}
+	return n
+}
+
+// groupedNames collects names by a reason. The zero value is empty.
+type groupedNames struct {
+	reasons []string            // in order of first appearance
+	names   map[string][]string // by reason
+}
+
+// add appends name to the list for reason.
+func (g *groupedNames) add(reason, name string) {
+	if g.names == nil {
+		g.names = map[string][]string{}
+	}
+	if g.names[reason] == nil {
+		g.reasons = append(g.reasons, reason)
+	}
+	g.names[reason] = append(g.names[reason], name)
+}
+
+// groupLeftOut groups the names of what an import left out by the reason why.
+func groupLeftOut(list []topology.LeftOut) groupedNames {
+	var g groupedNames
+	for _, l := range list {
+		g.add(l.Why, oneLine(l.Name))
+	}
+	return g
+}
+
 // leftOutComment returns a comment that lists the workloads that are not in the model, or "" if there are none.
 func leftOutComment(t *topology.Topology) string {
-	var reasons []string
-	names := map[string][]string{}
-	for _, l := range t.LeftOut {
-		if names[l.Why] == nil {
-			reasons = append(reasons, l.Why)
-		}
-		names[l.Why] = append(names[l.Why], oneLine(l.Name))
-	}
-	if reasons == nil {
+	leftOut := groupLeftOut(t.LeftOut)
+	if leftOut.reasons == nil {
 		return ""
 	}
 	text := "\n# Left out, because user requests do not seem to depend on them:\n"
-	for _, why := range reasons {
-		text += fmt.Sprintf("#   %s (%s)\n", strings.Join(names[why], ", "), oneLine(why))
+	for _, why := range leftOut.reasons {
+		text += fmt.Sprintf("#   %s (%s)\n", strings.Join(leftOut.names[why], ", "), oneLine(why))
 	}
 	return text
 }
@@ -146,38 +181,41 @@ type drafter struct {
 	services      map[string]*topology.Service // by name in the files
 	names         map[string]string            // by name in the files: the name in the model
 	called        map[string]bool              // the services that others call
-	livenessTime  map[bool]float64             // the longest detection time of slow (true) and other liveness probes
+	slowLiveness  float64                      // the longest detection time of liveness probes above slowProbe
+	fastLiveness  float64                      // the longest detection time of the other liveness probes
 	hasReadiness  bool                         // some service has a readiness probe
 	withoutChecks bool                         // readiness probes must not become health checks
 	declared      map[string]string            // by name in the model: its keyword
 	cloud         *cloudPlace                  // where pods run in a model from Terraform; nil in any other model
-	isNew         bool                         // params can be added to the model
+	canAddParams  bool                         // params can be added to the model
 
 	// Declarations that the generated services need.
-	params    []assumption
-	domains   strings.Builder
-	instances strings.Builder // the components that services run
-	parts     strings.Builder // other components
+	params          []assumption
+	domains         strings.Builder
+	instances       strings.Builder // the components that services run
+	otherComponents strings.Builder // other components
 }
 
 // newDrafter returns a drafter, which generates the model text for the services and calls in t. It has declared
 // nothing yet.
 func newDrafter(t *topology.Topology) *drafter {
 	d := &drafter{
-		topology:     t,
-		services:     map[string]*topology.Service{},
-		names:        namesOf(t.Services),
-		declared:     map[string]string{},
-		called:       map[string]bool{},
-		livenessTime: map[bool]float64{},
+		topology: t,
+		services: map[string]*topology.Service{},
+		names:    namesOf(t.Services),
+		declared: map[string]string{},
+		called:   map[string]bool{},
 	}
 	for i := range t.Services {
 		s := &t.Services[i]
 		d.services[s.Name] = s
 		// Detect and Unready are the seconds that the liveness and the readiness probe take to notice a hang.
 		d.hasReadiness = d.hasReadiness || s.Unready > 0
-		slow := s.Detect > slowProbe
-		d.livenessTime[slow] = max(d.livenessTime[slow], s.Detect)
+		if s.Detect > slowProbe {
+			d.slowLiveness = max(d.slowLiveness, s.Detect)
+		} else {
+			d.fastLiveness = max(d.fastLiveness, s.Detect)
+		}
 		for _, c := range s.Calls {
 			d.called[c.To] = true
 		}
@@ -190,7 +228,7 @@ func newDrafter(t *topology.Topology) *drafter {
 // In an existing model, it is the name if the model declares that param, and the default value otherwise.
 func (d *drafter) param(name string) string {
 	a := assumptionNamed(name)
-	if d.isNew {
+	if d.canAddParams {
 		if !slices.Contains(d.params, a) {
 			d.params = append(d.params, a)
 		}
@@ -249,14 +287,15 @@ func (d *drafter) declareOnce(to *strings.Builder, name, declaration string) str
 	}
 	if d.declared[free] == "" {
 		d.declared[free] = keyword
-		fmt.Fprintf(to, "%s %s%s\n", keyword, free, strings.TrimPrefix(declaration, keyword+" "+name))
+		afterName := strings.TrimPrefix(declaration, keyword+" "+name)
+		fmt.Fprintf(to, "%s %s%s\n", keyword, free, afterName)
 	}
 	return free
 }
 
 // declarations returns the declarations of the domains and components used so far.
 func (d *drafter) declarations() string {
-	return d.domains.String() + d.instances.String() + d.parts.String()
+	return d.domains.String() + d.instances.String() + d.otherComponents.String()
 }
 
 // sharedDomain declares the failure domain that all instances share, and returns the text that places a component in
@@ -264,7 +303,7 @@ func (d *drafter) declarations() string {
 func (d *drafter) sharedDomain() string {
 	if d.topology.Platform == topology.Kubernetes {
 		return " in " + d.declareOnce(&d.domains, "cluster", "domain cluster { fails every 5y repair 2h }  "+
-			marker{tag: tagGuess}.after("the whole cluster fails: bad upgrade, network or region"))
+			marker{tag: tagGuess}.suffixComment("the whole cluster fails: bad upgrade, network or region"))
 	}
 	if d.topology.Platform == topology.Compose {
 		return " in " + d.declareOnce(&d.domains, "host", fmt.Sprintf(
@@ -278,46 +317,48 @@ func (d *drafter) sharedDomain() string {
 // third-party software such as a database.
 func hasDeploys(s topology.Service) bool {
 	// Only third-party software has a title. A data store without a title is recognized by its name.
-	return !s.External && s.Title == "" && !topology.SoftwareOf(s.Name, "").Store
+	const noImage = ""
+	return !s.External && s.Title == "" && !topology.SoftwareOf(s.Name, noImage).Store
 }
 
 // declaration returns the model text for a service: a `service`, a `quorum`, or both. An external service is declared
-// as a component in d.parts instead, and the result is "".
+// as a component in d.otherComponents instead, and the result is "".
 func (d *drafter) declaration(s *topology.Service) string {
 	name := d.nameOf(s.Name)
 	if s.External {
-		d.declareOnce(&d.parts, name, fmt.Sprintf("component %s %s { availability %s repair 1h }%s",
+		d.declareOnce(&d.otherComponents, name, fmt.Sprintf("component %s %s { availability %s repair 1h }%s",
 			name, quoted(cmp.Or(s.Title, s.Name)), d.param("managed"), trailingComment(s.Remark)))
 		return ""
 	}
 	size := max(s.Instances, 1)
 	members := fmt.Sprintf("%s x %d%s", d.instanceComponent(s), size, d.zonePlacement(s)) // as in "pod x 3 in zone"
 	failures := d.commonFailures(s)
-	var quorum, body string
-	switch {
-	case s.Agreement == topology.Majority && size > 2: // a cluster that needs a majority becomes a quorum
-		// It also needs a service around it if nothing calls it (to get a result), or if it has other clauses.
-		if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
-			return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
-		}
-		quorum = fmt.Sprintf("quorum %s-members { %s }\n", name, members)
-	case s.Agreement == topology.Majority && size == 2:
-		body = fmt.Sprintf("runs 2 of %s%s  # a majority of 2 needs both replicas\n", members, d.healthCheck(s))
-	case requiredInstances(s) > 1:
-		body = fmt.Sprintf("runs %d of %s%s\n", requiredInstances(s), members, d.healthCheck(s))
-	default:
-		body = "runs " + members + d.healthCheck(s) + "\n"
-	}
-	body += failures
-	if quorum != "" {
-		body += d.dependencyClauses(s, name+"-members") // the service also needs its quorum
-	} else {
-		body += d.dependencyClauses(s)
-	}
+	noDeploys := ""
 	if !hasDeploys(*s) {
-		body += "no deploys\n"
+		noDeploys = "no deploys\n"
 	}
-	return quorum + serviceText(s, name, body)
+	if isQuorum := s.Agreement == topology.Majority && size > 2; !isQuorum {
+		return serviceText(s, name, d.runsClause(s, members)+failures+d.dependencyClauses(s)+noDeploys)
+	}
+	// A quorum needs a service around it if nothing calls it (to get a result), or if it has other clauses.
+	if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
+		return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
+	}
+	quorumName := name + "-members"
+	quorum := fmt.Sprintf("quorum %s { %s }\n", quorumName, members)
+	return quorum + serviceText(s, name, failures+d.dependencyClauses(s, quorumName)+noDeploys)
+}
+
+// runsClause returns the `runs` line of s, for members such as "pod x 3 in zone".
+func (d *drafter) runsClause(s *topology.Service, members string) string {
+	checked := members + d.healthCheck(s)
+	switch {
+	case s.Agreement == topology.Majority && s.Instances == 2:
+		return fmt.Sprintf("runs 2 of %s  # a majority of 2 needs both replicas\n", checked)
+	case requiredInstances(s) > 1:
+		return fmt.Sprintf("runs %d of %s\n", requiredInstances(s), checked)
+	}
+	return "runs " + checked + "\n"
 }
 
 // serviceText returns the `service` declaration of s, with the given name in the model. The argument body holds its

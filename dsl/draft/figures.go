@@ -51,11 +51,9 @@ var gradeNames = map[figures.Grade]string{
 	figures.Assumption: "Assumption",
 }
 
-// Figure returns model text that uses a value from the catalog, with its source in comments. If that text does not
-// load, it returns the error instead, positioned at the catalog entry.
-func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
-	var text strings.Builder
-	text.WriteString(wrapComment(strings.TrimSuffix(f.Key+": "+f.What, ": ")))
+// sourceComments returns the comment lines that say what a figure is, where it comes from, and what to know about it.
+func sourceComments(f *figures.Figure) string {
+	text := wrapComment(strings.TrimSuffix(f.Key+": "+f.What, ": "))
 	evidence := cmp.Or(gradeNames[f.Grade], string(f.Grade))
 	if f.Year != "" {
 		evidence += " (" + f.Year + ")"
@@ -63,7 +61,7 @@ func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 	if f.Source != "" {
 		evidence += ". Source: " + f.Source
 	}
-	text.WriteString(wrapComment(evidence))
+	text += wrapComment(evidence)
 	var notes []string
 	if f.Covers != "" { // a list of failure domains, separated by spaces
 		covered := strings.Join(strings.Fields(f.Covers), " and ")
@@ -77,8 +75,16 @@ func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 		notes = append(notes, f.Note)
 	}
 	if notes != nil {
-		text.WriteString(wrapComment(strings.Join(notes, " ")))
+		text += wrapComment(strings.Join(notes, " "))
 	}
+	return text
+}
+
+// Figure returns model text that uses a value from the catalog, with its source in comments. If that text does not
+// load, it returns the error instead, positioned at the catalog entry.
+func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
+	var text strings.Builder
+	text.WriteString(sourceComments(f))
 	p := &Param{Name: syntax.NameFor(f.Key), Value: f.Value, Low: f.Low, High: f.High}
 	value := p.Value
 	// The value gets a param if there is no statement to put it in, or if it has a range.

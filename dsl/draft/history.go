@@ -24,7 +24,7 @@ const manyComponents = 5
 type section struct {
 	comment string
 	params  []Param
-	use     string // a line that uses the params; "" if there is too little data to write them
+	usage   string // a line that uses the params; "" if there is too little data to write them
 }
 
 // History returns model text with the params and components that were fitted to incidents. It also returns the fitted
@@ -48,18 +48,19 @@ func History(f *history.Fit) ([]byte, []Param) {
 	for _, s := range sections {
 		all = append(all, s.params...)
 		text.WriteString("\n" + wrapComment(s.comment))
-		if s.use == "" {
+		if s.usage == "" {
 			continue
 		}
 		for _, p := range s.params {
 			text.WriteString(p.text())
 		}
-		text.WriteString(s.use + "\n")
+		text.WriteString(s.usage + "\n")
 	}
 	return format([]byte(text.String())), all
 }
 
-// introduction returns the paragraphs above the fitted params, which say what the ranges mean and what limits they have.
+// introduction returns the paragraphs above the fitted params, which say what the ranges mean and what limits they
+// have.
 func introduction(f *history.Fit) []string {
 	meaning := "Each param's range is 90 % likely to contain its long-run mean. It is not a forecast. " +
 		"Add --forecast for ranges that describe next year."
@@ -90,7 +91,7 @@ func introduction(f *history.Fit) []string {
 func formatTime(f *history.Fit, t time.Time) string {
 	if f.Relative {
 		// Round to 12 digits to remove floating-point noise.
-		return strconv.FormatFloat(significant(t.Sub(history.Origin).Seconds(), 12), 'f', -1, 64) + "s"
+		return seconds(significant(t.Sub(history.Origin).Seconds(), 12))
 	}
 	return t.Format(time.DateOnly)
 }
@@ -117,7 +118,7 @@ func describeForecast(f *history.Fit, c *history.Component) string {
 	if c.Units > 1 { // the name represents several identical instances
 		text += " for each instance, on average"
 	}
-	if significant(c.PerYear, 3) < history.RareFailures {
+	if isRare := significant(c.PerYear, 3) < history.RareFailures; isRare { // rounding keeps 2.999 from being rare
 		text += ", unless there is no failure at all"
 	}
 	return text + "."
@@ -175,7 +176,7 @@ func componentSection(name string, f *history.Fit, c *history.Component) section
 	if c.Failures < fewFailures && !c.Known {
 		s.comment += " So few failures give only a rough estimate. Compare it with `nines known`."
 	}
-	s.use = fmt.Sprintf("component %s { %s }", name, fittedFailure(name+"-fails", name+"-repair", c.Sigma))
+	s.usage = fmt.Sprintf("component %s { %s }", name, fittedFailure(name+"-fails", name+"-repair", c.Sigma))
 	return s
 }
 
@@ -200,16 +201,16 @@ func deploysSection(f *history.Fit) section {
 			f.BadDeploys, pluralize(f.Deploys, "deploy"), perWeek),
 		// f.Bad is the share of deploys that are bad.
 		params: []Param{shareParam("faulty", f.Bad)},
-		use:    "# For a single service: deploys " + strconv.FormatFloat(perWeek, 'f', -1, 64) + "/w bad faulty",
+		usage:  "# For a single service: deploys " + plainDecimal(perWeek) + "/w bad faulty",
 	}
 	if f.Undo.Value > 0 { // the mean length of the outage after a bad deploy
 		value, low, high := formatEstimate(f.Undo)
 		s.params = append(s.params, deployParam("undo", value, low, high))
-		s.use += " detect undo rollback 0s"
+		s.usage += " detect undo rollback 0s"
 	}
 	if f.Harm.Value > 0 { // the share of requests that fail during that outage
 		s.params = append(s.params, shareParam("harm", f.Harm))
-		s.use += " hits harm"
+		s.usage += " hits harm"
 	}
 	if f.Undo.High > wideRangeRatio*f.Undo.Value {
 		s.comment += " The range of undo is wide because a few incidents cannot rule out rare long ones."

@@ -28,17 +28,35 @@ var instanceNames = map[topology.Platform]string{
 // hangs and, in Kubernetes, fails with its node. Services with the same probes and restart behavior share one, and its
 // name describes them, as in "stateful-pod-without-probe".
 func (d *drafter) instanceComponent(s *topology.Service) string {
+	in := d.sharedDomain()         // such as " in cluster"
+	plusDelay := plusStartDelay(s) // text that adds the initial delay of the readiness probe to a time, or ""
+	crash := d.crashClause(s, plusDelay)
+	hang, probeSuffix := d.hangClause(s, plusDelay)
+	name := d.instanceBaseName(s) + probeSuffix
+
+	clauses := []string{crash, hang}
+	if d.topology.Platform == topology.Kubernetes {
+		clauses = append(clauses, fmt.Sprintf("fails every %s repair %s  # its node fails",
+			d.param("node"), d.rescheduleTime(s)+plusDelay))
+	}
+	if d.cloud != nil { // in a model from Terraform, the pod is in the region's zones, and also needs the cluster
+		cluster := strings.TrimPrefix(in, " in ")
+		clauses = slices.Insert(clauses, 0, "needs "+cluster)
+		in = " in " + d.cloud.region
+	}
+	declaration := fmt.Sprintf("component %s%s {\n%s\n}", name, in, strings.Join(clauses, "\n"))
+	return d.declareOnce(&d.instances, name, declaration)
+}
+
+// instanceBaseName returns the name of the component for an instance of s, without the suffix from hangClause. The name
+// describes how the instance recovers, as in "stateful-pod-not-moved".
+func (d *drafter) instanceBaseName(s *topology.Service) string {
 	name := instanceNames[d.topology.Platform]
 	if s.Stateful {
 		name = "stateful-" + name
 	}
-	in := d.sharedDomain()         // such as " in cluster"
-	plusDelay := plusStartDelay(s) // text that adds the initial delay of the readiness probe to a time, or ""
-	crash := fmt.Sprintf("fails restart every %s repair 20s%s  # crashes and is restarted", d.param("crash"), plusDelay)
 	if s.StaysDown { // nothing restarts an instance that has stopped
 		name += "-not-restarted"
-		crash = fmt.Sprintf("fails every %s repair %s  # crashes and has to be restarted by hand",
-			d.param("crash"), d.param("noticed"))
 	}
 	if s.Alone { // nothing moves it to another node
 		name += "-not-moved"
@@ -48,22 +66,20 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 	} else if c.movedAfter > 0 {
 		name += "-moved-after-" + seconds(c.movedAfter)
 	}
-	if plusDelay != "" {
+	if plusStartDelay(s) != "" {
 		name += "-ready-after-" + seconds(s.Readiness.InitialDelay)
 	}
-	hang, suffix := d.hangClause(s, plusDelay)
-	name += suffix
-	declaration := fmt.Sprintf("component %s%s {\n%s\n", name, in, crash)
-	if d.cloud != nil { // in a model from Terraform, the pod is in the region's zones, and also needs the cluster
-		cluster := strings.TrimPrefix(in, " in ")
-		declaration = fmt.Sprintf("component %s in %s {\nneeds %s\n%s\n", name, d.cloud.region, cluster, crash)
+	return name
+}
+
+// crashClause returns the clause for the crashes of an instance of s. plusDelay is "" or text to add to the time of an
+// automatic restart, such as " + 60s".
+func (d *drafter) crashClause(s *topology.Service, plusDelay string) string {
+	if s.StaysDown {
+		return fmt.Sprintf("fails every %s repair %s  # crashes and has to be restarted by hand",
+			d.param("crash"), d.param("noticed"))
 	}
-	declaration += hang + "\n"
-	if d.topology.Platform == topology.Kubernetes {
-		declaration += fmt.Sprintf("fails every %s repair %s  # its node fails\n",
-			d.param("node"), d.rescheduleTime(s)+plusDelay)
-	}
-	return d.declareOnce(&d.instances, name, declaration+"}")
+	return fmt.Sprintf("fails restart every %s repair 20s%s  # crashes and is restarted", d.param("crash"), plusDelay)
 }
 
 // hangClause returns the clause for the hangs of an instance of s, which depends on its probes. It also returns the
@@ -76,12 +92,11 @@ func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suf
 	}
 	switch {
 	case s.Detect > 0: // it has a liveness probe
-		slow := s.Detect > slowProbe
-		if slow {
+		if s.Detect > slowProbe {
 			suffix = "-slowly-probed"
 		}
 		clause = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until the liveness probe restarts it",
-			d.param("hang"), d.livenessDetection(slow), restart+plusDelay)
+			d.param("hang"), d.livenessDetection(s), restart+plusDelay)
 	case s.Unready > 0: // it has only a readiness probe, which becomes the health check of the service
 		suffix = "-without-liveness"
 		clause = fmt.Sprintf("hangs every %s for %s  # without a liveness probe, only a person restarts it",
@@ -135,7 +150,7 @@ func (d *drafter) zonePlacement(s *topology.Service) string {
 		return ""
 	}
 	if d.cloud != nil {
-		return " in " + d.cloud.zones + d.cloud.count
+		return " in " + d.cloud.zones + d.cloud.zoneSelector
 	}
 	return " in " + d.zoneDomain("zone", zoneCount)
 }
@@ -163,7 +178,7 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 	if s.Agreement == topology.Primary && s.Instances > 1 {
 		// A standby would be more accurate, but a dozen of them in one cluster are too much for the exact engine.
 		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.param("crash"), d.param("failover"),
-			imported.after("down during a failover of the primary"))
+			imported.suffixComment("down during a failover of the primary"))
 		if d.topology.Platform == topology.Kubernetes {
 			text += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.param("failover"))
 		}
@@ -173,7 +188,7 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 		// "together" is the share of node failures that take down all replicas.
 		text += fmt.Sprintf("fails every %s / %s repair %s  %s\n",
 			d.param("node"), d.param("together"), d.rescheduleTime(s)+plusStartDelay(s),
-			imported.after("no spread rule, so the replicas may share a node"))
+			imported.suffixComment("no spread rule, so the replicas may share a node"))
 	}
 	if s.Recreated && hasDeploys(*s) {
 		text += d.deployOutage(plusStartDelay(s))
@@ -191,5 +206,5 @@ func (d *drafter) deployOutage(plusDelay string) string {
 		every = "1 / releases"
 	}
 	return fmt.Sprintf("fails every %s repair 20s%s  %s\n", every, plusDelay,
-		marker{tag: tagImported}.after("each deploy stops all replicas before it starts new ones"))
+		marker{tag: tagImported}.suffixComment("each deploy stops all replicas before it starts new ones"))
 }

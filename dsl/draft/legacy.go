@@ -44,11 +44,12 @@ var (
 // for any other comment.
 func legacyLeadingMarker(comment string) marker {
 	if m := legacyRecord().FindStringSubmatch(comment); m != nil {
-		platform, known := legacySources[m[1]]
+		kind, laterFormat := m[1], m[2]
+		platform, known := legacySources[kind]
 		// A record in a later format gets a marker even if its kind of files is unknown, so that Newer can report the
 		// format number. An unknown kind gives the zero platform, and so a value such as "traces, format 2".
-		if m[2] != "" {
-			return marker{tag: tagRecord, value: recordKinds[platform] + ", " + m[2]}
+		if laterFormat != "" {
+			return marker{tag: tagRecord, value: recordKinds[platform] + ", " + laterFormat}
 		}
 		if known {
 			return marker{tag: tagRecord, value: recordKinds[platform]}

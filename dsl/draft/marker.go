@@ -43,11 +43,11 @@ func (m marker) String() string {
 	return "[" + m.tag + ": " + strings.NewReplacer("[", "(", "]", ")").Replace(m.value) + "]"
 }
 
-// before returns the comment "# [tag] text", where [tag] is m, the machine-readable part of a generated comment.
-func (m marker) before(text string) string { return "# " + m.String() + " " + text }
+// prefixComment returns the comment "# [tag] text", where [tag] is m, the machine-readable part of a generated comment.
+func (m marker) prefixComment(text string) string { return "# " + m.String() + " " + text }
 
-// after returns the comment "# text [tag]", where [tag] is m, the machine-readable part of a generated comment.
-func (m marker) after(text string) string { return "# " + text + " " + m.String() }
+// suffixComment returns the comment "# text [tag]", where [tag] is m, the machine-readable part of a generated comment.
+func (m marker) suffixComment(text string) string { return "# " + text + " " + m.String() }
 
 // markerPattern matches "[tag]" or "[tag: value]". Its submatches are the tag and the value.
 const markerPattern = `\[([a-z-]+)(?:: ([^\[\]]+))?\]`
@@ -67,6 +67,12 @@ func leadingMarker(comment string) marker {
 		return marker{tag: m[1], value: m[2]}
 	}
 	return legacyLeadingMarker(comment)
+}
+
+// textAfterMarker returns the rest of a comment that begins with a marker.
+func textAfterMarker(comment string) string {
+	_, text, _ := strings.Cut(comment, "]")
+	return text
 }
 
 // trailingMarker returns the text of a comment and the marker that ends it, a tag in brackets such as [guess]. Both

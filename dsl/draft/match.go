@@ -54,24 +54,29 @@ func renameCallees(t *topology.Topology, names map[string]string) *topology.Topo
 	return &all
 }
 
+// normalizeName returns the form in which names are compared across tools: in lower case, without punctuation, and
+// without the ending "service" or "svc", unless nothing would be left.
+func normalizeName(name string) string {
+	name = strings.ToLower(strings.NewReplacer("-", "", "_", "", ".", "").Replace(name))
+	stem := strings.TrimSuffix(strings.TrimSuffix(name, "service"), "svc")
+	return cmp.Or(stem, name)
+}
+
 // matchNames returns a copy of a topology in which services have the spelling that the model uses. For example,
 // "cart-service" and "CartService" both match a declaration named "cart", if that is the only match.
-func (u *update) matchNames(of *topology.Topology) *topology.Topology {
-	normalize := func(name string) string {
-		name = strings.ToLower(strings.NewReplacer("-", "", "_", "", ".", "").Replace(name))
-		return cmp.Or(strings.TrimSuffix(strings.TrimSuffix(name, "service"), "svc"), name)
-	}
+func (u *update) matchNames(original *topology.Topology) *topology.Topology {
 	known := map[string][]string{} // the declared names that can be dependencies, by normalized name
 	for name := range u.blocks {
 		if b := u.find(name); b != nil && canBeNeeded(b.keyword) {
-			known[normalize(name)] = append(known[normalize(name)], name)
+			key := normalizeName(name)
+			known[key] = append(known[key], name)
 		}
 	}
+	t := renameCallees(original, nil) // a copy to modify, with no callee renamed yet
 	names := map[string]string{}
-	t := renameCallees(of, names) // names is still empty, so this makes a copy to modify
 	for i := range t.Services {
 		s := &t.Services[i]
-		matches := known[normalize(s.Name)]
+		matches := known[normalizeName(s.Name)]
 		// Skip a service that the model already declares under its own name, or that has no unique match.
 		if u.blocks[nameFor(s.Name)] != nil || len(matches) != 1 {
 			continue

@@ -26,18 +26,9 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	for i := range f.Components {
 		c := &f.Components[i]
 		name := u.declaredSpelling(syntax.NameFor(c.Name))
-		// The function fitted returns the service's param with the given suffix, renamed to the model's spelling of the
-		// service. It returns nil if there is no such param, or if the model already mentions it.
-		fitted := func(suffix string) *Param {
-			i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name+suffix) })
-			if i < 0 || u.mentioned[name+suffix] {
-				return nil
-			}
-			params[i].Name = name + suffix
-			return &params[i]
-		}
 		b := u.find(name)
-		fails, repair := fitted("-fails"), fitted("-repair")
+		fails := u.claimParam(params, name+"-fails")
+		repair := u.claimParam(params, name+"-repair")
 		isTopLevelService := b != nil && b.keyword == "service" && b.parent == nil
 		if !isTopLevelService || fails == nil || repair == nil {
 			continue
@@ -55,9 +46,20 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	updated = applyEdits(u.file, text, u.edits)
 	if u.removedClauses { // applyMeasured sets this when a service stops using a generic component
 		// Unused components stay in the model, but unused default params are deleted.
-		updated = dropUnusedAssumptions(keepUnused(updated, replaced))
+		updated = dropUnusedAssumptions(suppressUnusedWarnings(updated, replaced))
 	}
 	return updated, u.changes
+}
+
+// claimParam finds the element of params with the given name, ignoring case. It gives that element the exact name, and
+// returns it. It returns nil if there is no such param, or if the model already mentions the name.
+func (u *update) claimParam(params []Param, name string) *Param {
+	i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name) })
+	if i < 0 || u.mentioned[name] {
+		return nil
+	}
+	params[i].Name = name
+	return &params[i]
 }
 
 // declaredSpelling returns name if the model declares it. Otherwise it returns a declared name that differs only in
@@ -74,9 +76,9 @@ func (u *update) declaredSpelling(name string) string {
 	return name
 }
 
-// keepUnused returns text with a comment that suppresses the warning about each unused component among the given names.
-// The components are not deleted, because the user may have edited them.
-func keepUnused(text []byte, replaced []string) []byte {
+// suppressUnusedWarnings returns text with a comment that suppresses the warning about each unused component among the
+// given names. The components are not deleted, because the user may have edited them.
+func suppressUnusedWarnings(text []byte, replaced []string) []byte {
 	u := newUpdate(text)
 	uses := u.wordCounts()
 	handled := map[string]bool{} // several services may have run the same component
@@ -100,27 +102,32 @@ func (u *update) applyMeasured(b *block, fails, repair *Param, clause string) (r
 	declared := fails.text() + repair.text()
 	instance := b.name + "-instance"
 	m := u.instancesOf(b)
-	// In `runs pod x 1 in zone`, Part is pod and Size is 1. Place or Spread holds what follows `in`.
-	unplaced := m != nil && m.Place == nil && m.Spread == nil
-	single := unplaced && m.Part != nil && m.Size != nil && u.sourceOf(m.Size) == "1"
 	// A reserved name shows that the import generated the component.
-	if single && !u.mentioned[instance] && reservedName.MatchString(u.sourceOf(m.Part)) {
-		// The declaration ends with the comment "# incidents of all causes [measured]".
-		declared += fmt.Sprintf("component %s { %s }  %s\n", instance, clause,
-			marker{tag: tagMeasured}.after("incidents of all causes"))
-		u.report("%s now fails every %s for %s, based on its incidents. This replaces the defaults of %s.",
-			b.name, fails.valueWithRange(), repair.valueWithRange(), u.sourceOf(m.Part))
+	if u.isSingleInstance(m) && !u.mentioned[instance] && reservedName.MatchString(u.sourceOf(m.Part)) {
 		replaced = u.sourceOf(m.Part)
+		comment := marker{tag: tagMeasured}.suffixComment("incidents of all causes")
+		declared += fmt.Sprintf("component %s { %s }  %s\n", instance, clause, comment)
+		u.report("%s now fails every %s for %s, based on its incidents. This replaces the defaults of %s.",
+			b.name, fails.valueWithRange(), repair.valueWithRange(), replaced)
 		u.replace(m.Part, instance)
 		u.removedClauses = true
 	} else {
-		u.appendClauses(b, clause+"  "+marker{tag: tagMeasured}.after("outages of the whole service")+"\n")
+		u.appendClauses(b, clause+"  "+marker{tag: tagMeasured}.suffixComment("outages of the whole service")+"\n")
 		u.report("%s now also fails as a whole every %s for %s, based on its incidents.",
 			b.name, fails.valueWithRange(), repair.valueWithRange())
 	}
 	at := u.lineStart(b.statement.Extent().Pos.Offset)
 	u.insert(at, declared)
 	return replaced
+}
+
+// isSingleInstance reports whether m has the form `pod x 1`, without `in`. m may be nil.
+func (u *update) isSingleInstance(m *syntax.Members) bool {
+	if m == nil || m.Part == nil || m.Size == nil {
+		return false
+	}
+	hasIn := m.Place != nil || m.Spread != nil
+	return !hasIn && u.sourceOf(m.Size) == "1"
 }
 
 // Releases returns the fitted value of the param `releases`: the counted deploys per week, divided by the number of
@@ -144,7 +151,8 @@ func Releases(text []byte, f *history.Fit) *Param {
 	if !usesParam || services == 0 || f.Deploys == 0 {
 		return nil
 	}
-	weeks := f.To.Sub(f.From).Seconds() / (7 * 86400) // the length of the observed period
+	const secondsPerWeek = 7 * 86400
+	weeks := f.To.Sub(f.From).Seconds() / secondsPerWeek // the length of the observed period
 	perWeek := significant(float64(f.Deploys)/float64(services)/weeks, 2)
 	return &Param{Name: "releases", Value: fmt.Sprintf("%g/w", perWeek)}
 }

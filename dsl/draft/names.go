@@ -52,14 +52,19 @@ func namesOf(services []topology.Service) map[string]string {
 	}
 	slices.Sort(changed)
 	for _, s := range changed {
-		name := names[s]
-		for i := 2; used[name]; i++ {
-			name = fmt.Sprintf("%s-%d", names[s], i)
-		}
-		names[s] = name
-		used[name] = true
+		names[s] = takeUniqueName(names[s], used)
 	}
 	return names
+}
+
+// takeUniqueName returns the first of base, base-2, base-3 and so on that is not in taken, and adds it to taken.
+func takeUniqueName(base string, taken map[string]bool) string {
+	name := base
+	for i := 2; taken[name]; i++ {
+		name = fmt.Sprintf("%s-%d", base, i)
+	}
+	taken[name] = true
+	return name
 }
 
 // nameOf returns the name in the model for the name of a service or host in the files.

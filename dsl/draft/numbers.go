@@ -17,8 +17,11 @@ func formatShare(x float64) string {
 		// Round the distance from 100%. The outer rounding to 9 digits only removes floating-point noise.
 		percent = significant(100-significant(100*(1-x), 2), 9)
 	}
-	return strconv.FormatFloat(percent, 'f', -1, 64) + "%"
+	return plainDecimal(percent) + "%"
 }
+
+// plainDecimal formats x with as many digits as it needs, and without an exponent.
+func plainDecimal(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }
 
 // formatEstimate formats the value and the bounds of an estimate, which are in seconds, as durations.
 // It rounds the value to three significant digits, and the bounds outward to two.
@@ -32,10 +35,10 @@ func formatEstimate(e history.Estimate) (value, low, high string) {
 		value = formatDuration(e.Value, digits+1)
 		low = formatDurationBy(math.Floor, e.Low, digits)
 		high = formatDurationBy(math.Ceil, e.High, digits)
-		v, _ := dsl.Duration(value)
-		l, _ := dsl.Duration(low)
-		h, _ := dsl.Duration(high)
-		if (l < v && v < h) || digits == maxDigits {
+		roundedValue, _ := dsl.Duration(value)
+		roundedLow, _ := dsl.Duration(low)
+		roundedHigh, _ := dsl.Duration(high)
+		if (roundedLow < roundedValue && roundedValue < roundedHigh) || digits == maxDigits {
 			return value, low, high
 		}
 	}
@@ -48,27 +51,28 @@ func formatDuration(seconds float64, digits int) string {
 
 // formatDurationBy is like formatDuration, but uses round, such as math.Floor, to get the last digit.
 func formatDurationBy(round func(float64) float64, seconds float64, digits int) string {
-	// inUnit returns the rounded duration in a unit of size seconds.
-	inUnit := func(size float64) float64 {
-		x := seconds / size
-		if x <= 0 {
-			return 0
-		}
-		// step is the place value of the last digit to keep, such as 10 for 2 digits of 365.
-		step := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
-		steps := significant(x/step, 12) // remove floating-point noise, which math.Ceil could turn from 20 into 21
-		return significant(round(steps)*step, digits)
-	}
 	units := []struct {
 		name string
 		size float64 // seconds
 	}{{"y", model.Year}, {"d", 86400}, {"h", 3600}, {"m", 60}}
 	for _, u := range units {
-		if x := inUnit(u.size); x >= 1 {
-			return strconv.FormatFloat(x, 'f', -1, 64) + u.name
+		if x := roundDigits(round, seconds/u.size, digits); x >= 1 {
+			return plainDecimal(x) + u.name
 		}
 	}
-	return strconv.FormatFloat(inUnit(1), 'f', -1, 64) + "s"
+	return plainDecimal(roundDigits(round, seconds, digits)) + "s"
+}
+
+// roundDigits rounds x to the given number of significant digits, and uses round to get the last digit. It returns 0
+// for an x that is 0 or negative.
+func roundDigits(round func(float64) float64, x float64, digits int) float64 {
+	if x <= 0 {
+		return 0
+	}
+	// step is the place value of the last digit to keep, such as 10 for 2 digits of 365.
+	step := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
+	steps := significant(x/step, 12) // remove floating-point noise, which math.Ceil could turn from 20 into 21
+	return significant(round(steps)*step, digits)
 }
 
 // significant rounds x to the given number of significant digits.

@@ -51,15 +51,18 @@ func plusStartDelay(s *topology.Service) string {
 	return " + " + seconds(s.Readiness.InitialDelay)
 }
 
-// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance. If slow is
-// true, that is the longest time among the probes that are slower than slowProbe (120 s). Otherwise it is the longest
-// among the other probes.
+// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s. Services
+// share their components, so the time is the longest among the slow probes if s has one (see slowProbe), and
+// otherwise the longest among the other probes.
 //
 // If any service has a readiness probe, the restart races against a health check, so the distribution of the time
 // matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean
 // matters, and a plain time is easier to solve.
-func (d *drafter) livenessDetection(slow bool) string {
-	text := seconds(d.livenessTime[slow])
+func (d *drafter) livenessDetection(s *topology.Service) string {
+	text := seconds(d.fastLiveness)
+	if s.Detect > slowProbe {
+		text = seconds(d.slowLiveness)
+	}
 	if d.hasReadiness {
 		return "fixed(" + text + ")"
 	}

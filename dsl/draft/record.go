@@ -33,13 +33,16 @@ type recordedService struct {
 }
 
 const (
-	recordLine = "#   " // begins each line of a record after the first
+	recordLinePrefix = "#   " // begins each line of a record after the first
 
 	// Regular expressions for a name, and for a service in a record, such as "web x 3 over zones". A name is a letter
 	// or an underscore, followed by letters, combining marks, digits, underscores and hyphens.
 	nameSyntax    = `[\pL_][\pL\pM\p{Nd}_-]*`
 	serviceSyntax = nameSyntax + `(?: x \d+(?: over nodes| over zones)?)?`
 )
+
+// recordWarning follows the marker on the first line of a record.
+const recordWarning = "`nines import --update` uses this list to find changes. Do not edit it."
 
 // recordKinds are the values of the marker that begins a record.
 var recordKinds = map[topology.Platform]string{
@@ -76,7 +79,7 @@ func Newer(text []byte) string {
 var recordedLine = sync.OnceValue(func() *regexp.Regexp {
 	const services = serviceSyntax + `(?:, ` + serviceSyntax + `)*`
 	const calls = nameSyntax + `(?:, ` + nameSyntax + `)*`
-	return regexp.MustCompile(`^` + recordLine + `(` + services + `)(?:: (` + calls + `))?$`)
+	return regexp.MustCompile(`^` + recordLinePrefix + `(` + services + `)(?:: (` + calls + `))?$`)
 })
 
 // readRecords parses the [import-record] comments for one kind of files, each of which lists the services and calls of
@@ -96,7 +99,8 @@ func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
 		} else if current != nil {
 			if m := recordedLine().FindStringSubmatch(c.Text); m != nil {
 				current.comments = append(current.comments, c)
-				current.add(m[1], m[2])
+				services, calls := m[1], m[2]
+				current.add(services, calls)
 			}
 		}
 	}
@@ -123,7 +127,7 @@ func (r *record) matches(services map[string]string, sameTitle bool) bool {
 // Each service gets the given calls, and the number and spread of its instances. The default is one instance.
 func (r *record) add(services, calls string) {
 	for service := range strings.SplitSeq(services, ", ") {
-		name, digits, several := strings.Cut(service, " x ")
+		name, replicas, several := strings.Cut(service, " x ") // replicas is a text such as "3 over zones"
 		s := r.services[name]
 		if s == nil {
 			s = &recordedService{name: name, instances: 1}
@@ -131,7 +135,7 @@ func (r *record) add(services, calls string) {
 			r.order = append(r.order, s)
 		}
 		if several {
-			digits, over, _ := strings.Cut(digits, " ")
+			digits, over, _ := strings.Cut(replicas, " ")
 			s.instances, _ = strconv.Atoi(digits)
 			spreads := map[string]topology.Spread{"over nodes": topology.OverHosts, "over zones": topology.OverZones}
 			s.spread = spreads[over]
@@ -180,8 +184,7 @@ func (r *record) updatedServices(d *drafter) []recordedService {
 // record of the last import. Each service that makes calls has its own line, and the other services share lines.
 func (r *record) text(d *drafter) string {
 	var text strings.Builder
-	text.WriteString(recordMarker(d.topology.Platform).before(
-		"`nines import --update` uses this list to find changes. Do not edit it."))
+	text.WriteString(recordMarker(d.topology.Platform).prefixComment(recordWarning))
 	var withoutCalls []string // the services without calls
 	for _, s := range r.updatedServices(d) {
 		name := s.name
@@ -196,32 +199,38 @@ func (r *record) text(d *drafter) string {
 			continue
 		}
 		slices.Sort(s.calls)
-		fmt.Fprintf(&text, "\n%s%s: %s", recordLine, name, strings.Join(slices.Compact(s.calls), ", "))
+		fmt.Fprintf(&text, "\n%s%s: %s", recordLinePrefix, name, strings.Join(slices.Compact(s.calls), ", "))
 	}
-	// Fill lines with about 90 characters of names each.
-	for len(withoutCalls) > 0 {
-		n := 1
-		width := len(withoutCalls[0])
-		for n < len(withoutCalls) && width+len(withoutCalls[n]) < 90 {
-			width += len(withoutCalls[n]) + 2 // 2 for the ", "
-			n++
-		}
-		fmt.Fprintf(&text, "\n%s%s", recordLine, strings.Join(withoutCalls[:n], ", "))
-		withoutCalls = withoutCalls[n:]
+	for _, line := range fillLines(withoutCalls) {
+		fmt.Fprintf(&text, "\n%s%s", recordLinePrefix, line)
 	}
 	return text.String()
+}
+
+// fillLines joins names with commas into lines of about 90 characters. Each line has at least one name.
+func fillLines(names []string) []string {
+	const maxWidth = 90
+	var lines []string
+	for _, name := range names {
+		if last := len(lines) - 1; last >= 0 && len(lines[last])+len(name) < maxWidth {
+			lines[last] += ", " + name
+		} else {
+			lines = append(lines, name)
+		}
+	}
+	return lines
 }
 
 // readAllRecords reads the model's records, and sets these fields of u:
 //
 //   - record: the record of the files that t was read from
-//   - before: the services of all records, merged
+//   - recorded: the services of all records, merged
 //   - elsewhere and otherCalls: the services and calls of the other records
 func (u *update) readAllRecords(t *topology.Topology) {
 	u.record = &record{}
-	u.before = map[string]*recordedService{}
-	u.elsewhere = map[string]bool{}
-	u.otherCalls = map[[2]string]bool{}
+	u.recorded = map[string]*recordedService{}
+	u.elsewhere = map[string]otherRecord{}
+	u.otherCalls = map[callPair]bool{}
 	names := namesOf(t.Services)
 	sameTitle := t.Title != "" && t.Title == u.title()
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
@@ -238,15 +247,15 @@ func (u *update) readAllRecords(t *topology.Topology) {
 	}
 }
 
-// mergeRecord adds the services and calls of r to u.before. The record r is for files of the given kind, and imported
+// mergeRecord adds the services and calls of r to u.recorded. The record r is for files of the given kind, and imported
 // is the kind of the files that are being imported. The argument ofTheseFiles says whether r belongs to these very
 // files. If not, mergeRecord also adds its services to u.elsewhere and its calls to u.otherCalls.
 func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofTheseFiles bool) {
 	for name, s := range r.services {
-		was := u.before[name]
+		was := u.recorded[name]
 		if was == nil {
 			was = &recordedService{name: name}
-			u.before[name] = was
+			u.recorded[name] = was
 		}
 		// Other manifests may run the service with a different number of instances, so their number is ignored.
 		// Kinds of files that give no numbers, such as traces, only fill in a number that is still unset.
@@ -259,10 +268,9 @@ func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofThes
 		if ofTheseFiles {
 			continue
 		}
-		// The key is always added. Its value becomes true once a record of the imported kind lists the service.
-		u.elsewhere[name] = u.elsewhere[name] || kind == imported
+		u.elsewhere[name] = otherRecord{sameKind: u.elsewhere[name].sameKind || kind == imported}
 		for _, to := range s.calls {
-			u.otherCalls[[2]string{name, to}] = true
+			u.otherCalls[callPair{caller: name, callee: to}] = true
 		}
 	}
 }
@@ -285,6 +293,6 @@ func (u *update) insertRecord() {
 	}
 	u.replace(u.record.comments[0], text)
 	for _, c := range u.record.comments[1:] {
-		u.remove(c)
+		u.removeComment(c)
 	}
 }

@@ -41,7 +41,7 @@ func (d *drafter) zoneDomain(name string, count int) string {
 		detect = " detect " + unreachableAfter
 	}
 	return d.declareOnce(&d.domains, name, fmt.Sprintf("domain %s%s%s { fails every 3y%s repair 2h }  %s",
-		name, size, in, detect, marker{tag: tagGuess}.after("one availability zone fails")))
+		name, size, in, detect, marker{tag: tagGuess}.suffixComment("one availability zone fails")))
 }
 
 // zoneNumbers gives each zone that a service is pinned to its own number, from 1. If possible, the last character of
@@ -200,7 +200,7 @@ func (u *update) recordSchedules() {
 		case comment == nil:
 			added += now.comment(name) + "\n"
 		case now == schedule{}:
-			u.remove(comment)
+			u.removeComment(comment)
 		default:
 			u.replace(comment, now.comment(name))
 		}

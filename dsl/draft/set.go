@@ -23,31 +23,44 @@ func Set(text []byte, params []Param) (updated []byte, changes, absent []string)
 		declared[p.Name.Text] = p
 	}
 	for _, p := range params {
-		d := declared[p.Name]
-		// Without an exact match, take the first name that differs only in case.
-		for _, name := range slices.Sorted(maps.Keys(declared)) {
-			if d == nil && strings.EqualFold(name, p.Name) {
-				d = declared[name]
-				p.Name = name
-			}
-		}
+		d := findParam(declared, p.Name)
 		if d == nil {
 			absent = append(absent, p.Name)
 			continue
 		}
+		p.Name = d.Name.Text // use the model's spelling
 		u.setParam(d, &p)
-		if p.Name != "undo" {
-			continue
-		}
-		for _, other := range timesBesideUndo(file.Statements) {
-			if old := u.sourceOf(other); old != "0s" {
-				u.replace(other, "0s")
-				u.report("Changed %s to 0s on line %d, because undo now covers both detection and rollback.",
-					old, other.Extent().Pos.Line)
-			}
+		if p.Name == "undo" {
+			u.zeroTimesBesideUndo()
 		}
 	}
 	return applyEdits(file, text, u.edits), u.changes, absent
+}
+
+// findParam returns the declaration with the given name. Without an exact match, it returns the first one in sorted
+// order whose name differs only in case, or nil if there is none.
+func findParam(declared map[string]*syntax.Param, name string) *syntax.Param {
+	if d := declared[name]; d != nil {
+		return d
+	}
+	for _, other := range slices.Sorted(maps.Keys(declared)) {
+		if strings.EqualFold(other, name) {
+			return declared[other]
+		}
+	}
+	return nil
+}
+
+// zeroTimesBesideUndo changes the other time to 0s in each `deploys` clause that uses the param undo for its detection
+// or its rollback, and reports each change.
+func (u *update) zeroTimesBesideUndo() {
+	for _, other := range timesBesideUndo(u.file.Statements) {
+		if old := u.sourceOf(other); old != "0s" {
+			u.replace(other, "0s")
+			u.report("Changed %s to 0s on line %d, because undo now covers both detection and rollback.",
+				old, other.Extent().Pos.Line)
+		}
+	}
 }
 
 // setParam replaces the value and range in the declaration d with those of p, and marks its comment as measured. If the
@@ -55,9 +68,11 @@ func Set(text []byte, params []Param) (updated []byte, changes, absent []string)
 // and range.
 func (u *update) setParam(d *syntax.Param, p *Param) {
 	oldValue := u.sourceOf(d.Value)
-	if kind := kindOf(d.Value, oldValue); kind != "" && kind != kindOf(nil, p.Value) {
+	oldKind := kindOf(d.Value, oldValue)
+	newKind := kindOf(nil, p.Value) // the fitted value has no syntax node
+	if oldKind != "" && oldKind != newKind {
 		u.report("%s was not changed: it is a %s (%s), but the fitted value is a %s (%s).",
-			p.Name, kind, oldValue, kindOf(nil, p.Value), p.Value)
+			p.Name, oldKind, oldValue, newKind, p.Value)
 		return
 	}
 	from, to := d.Value.Extent().Pos.Offset, d.Value.Extent().EndPos.Offset
@@ -76,7 +91,7 @@ func (u *update) setParam(d *syntax.Param, p *Param) {
 		}
 		// The comment marks the old value as a default. Keep its text, but end it with [measured] instead.
 		if meaning, m := trailingMarker(c.Text); m.isDefault() {
-			u.replace(c, marker{tag: tagMeasured}.after(meaning))
+			u.replace(c, marker{tag: tagMeasured}.suffixComment(meaning))
 		}
 	}
 }
@@ -89,11 +104,7 @@ func timesBesideUndo(statements []syntax.Statement) []syntax.Time {
 		name, ok := t.(*syntax.Name)
 		return ok && name.Text == "undo"
 	}
-	add := func(n syntax.Node) {
-		d, ok := n.(*syntax.Deploys)
-		if !ok {
-			return
-		}
+	for _, d := range deploysIn(statements) {
 		switch {
 		case isUndo(d.Detect) && d.Rollback != nil:
 			list = append(list, d.Rollback)
@@ -101,14 +112,20 @@ func timesBesideUndo(statements []syntax.Statement) []syntax.Time {
 			list = append(list, d.Detect)
 		}
 	}
+	return list
+}
+
+// deploysIn returns the `deploys` statements and clauses among statements, including those in services and domains.
+func deploysIn(statements []syntax.Statement) []*syntax.Deploys {
+	var list []*syntax.Deploys
 	for _, s := range statements {
-		add(s)
-		if service, ok := s.(*syntax.Service); ok {
-			for _, c := range service.Clauses {
-				add(c)
-			}
-		} else if c, ok := s.(*syntax.Component); ok {
-			list = append(list, timesBesideUndo(c.Inside)...)
+		switch s := s.(type) {
+		case *syntax.Deploys:
+			list = append(list, s)
+		case *syntax.Service:
+			list = append(list, syntax.OfType[*syntax.Deploys](s.Clauses)...)
+		case *syntax.Component:
+			list = append(list, deploysIn(s.Inside)...)
 		}
 	}
 	return list

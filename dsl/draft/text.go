@@ -3,7 +3,6 @@ package draft
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -21,18 +20,20 @@ func trailingComment(parts ...string) string {
 }
 
 // seconds formats t seconds as a duration, such as "30s".
-func seconds(t float64) string { return strconv.FormatFloat(t, 'f', -1, 64) + "s" }
+func seconds(t float64) string { return plainDecimal(t) + "s" }
 
 // oneLine makes untrusted text safe for comments and titles. It shortens it and removes line breaks, invisible
 // characters and directives such as `# nines: ignore W101`.
 func oneLine(text string) string {
-	return oneLineUpTo(text, 200 /* characters */)
+	const maxCharacters = 200
+	return oneLineUpTo(text, maxCharacters)
 }
 
 // oneLineUpTo is like oneLine, but keeps at most the given number of characters.
 func oneLineUpTo(text string, most int) string {
 	unseen := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) || r == utf8.RuneError }
-	text = strings.ReplaceAll(strings.Join(strings.FieldsFunc(text, unseen), " "), "nines:", "nines")
+	text = strings.Join(strings.FieldsFunc(text, unseen), " ")
+	text = strings.ReplaceAll(text, "nines:", "nines") // without the colon, it is not a directive
 	if long := []rune(text); len(long) > most {
 		text = string(long[:most]) + "..."
 	}
@@ -59,8 +60,9 @@ func wrapComment(text string) string {
 	lines := ""
 	line := "#"
 	for _, word := range strings.Fields(oneLineUpTo(text, longest)) {
-		// Start a new line if a space and the word would reach column 80, unless the line is still only "#".
-		if len(line) > 1 && len(line)+len(word) > 78 {
+		const maxColumns = 80
+		hasWords := line != "#"
+		if hasWords && len(line)+len(" ")+len(word) >= maxColumns {
 			lines += line + "\n"
 			line = "#  "
 		}

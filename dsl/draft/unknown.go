@@ -24,7 +24,8 @@ func Unknown(file string, text []byte) []model.Diagnostic {
 	}
 	u := newUpdate(text) // only to parse and index the model; nothing is edited
 	var notes []model.Diagnostic
-	for _, note := range []*model.Diagnostic{u.unknownCallsNote(), u.notModeledNote(), u.uncalledNote(), u.assumedNote()} {
+	candidates := []*model.Diagnostic{u.unknownCallsNote(), u.notModeledNote(), u.uncalledNote(), u.assumedNote()}
+	for _, note := range candidates {
 		if note != nil {
 			note.Severity = model.Note
 			note.Code = "N232"
@@ -67,7 +68,7 @@ func (u *update) unknownCallsNote() *model.Diagnostic {
 	}
 	services := pluralize(unnamed, "service")
 	if len(names) > 0 {
-		services = listOf(names, unnamed)
+		services = listWithUnnamed(names, unnamed)
 	}
 	return &model.Diagnostic{
 		Pos:     at,
@@ -101,40 +102,47 @@ func (u *update) notModeledNote() *model.Diagnostic {
 		return nil
 	}
 
-	// Choose the singular or plural wording for each piece of the message. With one caller and one host, it reads:
-	//
-	//	Downtime may be too low: web calls pay, which is not modeled.
-	//	Add pay as a dependency of web, then delete the comment on line 7.
-	//
-	// Here subject is "web calls", verb is "is", action is "pay as a dependency", and owner is "web".
-	subject := listOf(callers, 0) + " call"
+	return &model.Diagnostic{
+		Pos:     at,
+		Summary: notModeledSummary(callers, callees),
+		Help:    notModeledHelp(callers, callees, lines),
+	}
+}
+
+// notModeledSummary returns a sentence such as "Downtime may be too low: web calls pay, which is not modeled." An empty
+// name among the callers represents a comment that was moved out of its service.
+func notModeledSummary(callers, callees []string) string {
+	var whoCalls string
+	switch {
+	case slices.Contains(callers, ""):
+		whoCalls = "the system calls"
+	case len(callers) == 1:
+		whoCalls = callers[0] + " calls"
+	default:
+		whoCalls = listOf(callers) + " call"
+	}
+	if len(callees) > 1 {
+		return fmt.Sprintf("Downtime may be too low: %s %s, which are not modeled.", whoCalls, listOf(callees))
+	}
+	return fmt.Sprintf("Downtime may be too low: %s %s, which is not modeled.", whoCalls, listOf(callees))
+}
+
+// notModeledHelp returns a sentence such as "Add pay as a dependency of web, then delete the comment on line 7." The
+// callers and callees are as for notModeledSummary, and lines holds the line numbers of the comments.
+func notModeledHelp(callers, callees, lines []string) string {
+	what := callees[0] + " as a dependency"
 	owner := "the services that call it"
 	if len(callees) > 1 {
+		what = "them as dependencies"
 		owner = "the services that call them"
 	}
-	switch {
-	case slices.Contains(callers, ""): // a comment was moved out of its service
-		subject = "the system calls"
-	case len(callers) == 1:
-		subject = callers[0] + " calls"
+	if len(callers) == 1 && callers[0] != "" {
 		owner = callers[0]
 	}
-	verb := "is"
-	action := callees[0] + " as a dependency"
-	if len(callees) > 1 {
-		verb = "are"
-		action = "them as dependencies"
-	}
-	comments := "comment on line"
 	if len(lines) > 1 {
-		comments = "comments on lines"
+		return fmt.Sprintf("Add %s of %s, then delete the comments on lines %s.", what, owner, listOf(lines))
 	}
-	return &model.Diagnostic{
-		Pos: at,
-		Summary: fmt.Sprintf("Downtime may be too low: %s %s, which %s not modeled.",
-			subject, listOf(callees, 0), verb),
-		Help: fmt.Sprintf("Add %s of %s, then delete the %s %s.", action, owner, comments, listOf(lines, 0)),
-	}
+	return fmt.Sprintf("Add %s of %s, then delete the comment on line %s.", what, owner, lines[0])
 }
 
 // serviceAround returns the name of the service among statements that contains the comment c, or "" if there is none.
@@ -156,9 +164,11 @@ func serviceAround(statements []syntax.Statement, c *syntax.Comment) string {
 	return ""
 }
 
-// listOf joins items as "a, b and c". The argument unnamed is the number of further items whose names are not known.
-// The list ends with "N more" for these, and for the items that are cut from a list longer than maxListed.
-func listOf(items []string, unnamed int) string {
+// listOf joins items as "a, b and c". A list longer than maxListed is cut, and ends with "N more".
+func listOf(items []string) string { return listWithUnnamed(items, 0) }
+
+// listWithUnnamed is like listOf, but "N more" also counts the given number of further items whose names are not known.
+func listWithUnnamed(items []string, unnamed int) string {
 	if len(items) > maxListed {
 		unnamed += len(items) - (maxListed - 1)
 		items = items[:maxListed-1]
@@ -179,21 +189,29 @@ func listOf(items []string, unnamed int) string {
 func (u *update) isConnected(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {
-			s, isService := b.statement.(*syntax.Service)
-			if !isService || !b.words[name] {
-				continue
-			}
-			// b is either the named service itself, or a service that mentions it.
-			isSelf := b.name == name
-			if syntax.Has[*syntax.Uses](s.Clauses) {
+			if b.words[name] && u.hasCallInvolving(b, name) {
 				return true
 			}
-			for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
-				for _, n := range needs.Items {
-					if !isSelf || !u.isInfrastructureOf(b, u.sourceOf(n.X)) {
-						return true
-					}
-				}
+		}
+	}
+	return false
+}
+
+// hasCallInvolving reports whether b is a service with a dependency that connects the named service. b must be that
+// service, or must mention it. If b is that service, the dependencies on its infrastructure do not count.
+func (u *update) hasCallInvolving(b *block, name string) bool {
+	s, isService := b.statement.(*syntax.Service)
+	if !isService {
+		return false
+	}
+	if syntax.Has[*syntax.Uses](s.Clauses) {
+		return true
+	}
+	for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
+		for _, n := range needs.Items {
+			isOwnInfrastructure := b.name == name && u.isInfrastructureOf(b, u.sourceOf(n.X))
+			if !isOwnInfrastructure {
+				return true
 			}
 		}
 	}

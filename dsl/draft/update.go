@@ -43,30 +43,8 @@ func Update(text []byte, t *topology.Topology) (updated []byte, changes []string
 // and a sentence for each change. If withoutChecks is set, new services get no health checks.
 func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated []byte, changes []string) {
 	u := newUpdate(text)
-	// Traces and service catalogs, which give no replica counts, often spell the names of services differently.
-	if !t.Platform.Counts() {
-		t = u.matchNames(t)
-	}
-	t, resources := u.joinCloud(t) // connects calls to the resources of a model from Terraform
-	u.readAllRecords(t)
-	t, others := u.joinOtherFiles(t) // connects calls to services that were imported from other files
-	u.drafter = newDrafter(t)
+	t = u.prepare(t)
 	u.withoutChecks = withoutChecks
-	if t.Platform == topology.Kubernetes {
-		u.cloud = u.placeInCloud()
-		u.isNew = u.cloud != nil // lets the drafter add the params for pods, which a model from Terraform lacks
-	}
-	// Treat services from other files as defined, so that calls to them become dependencies.
-	for _, name := range slices.Concat(others, resources) {
-		u.services[name] = &topology.Service{Name: name}
-	}
-	// Tell the drafter which top-level names are taken, and by what.
-	for name := range u.blocks {
-		if b := u.find(name); b != nil && b.parent == nil {
-			// An array of domains has the keyword "domains". It counts as a domain, because `in` accepts either.
-			u.declared[name] = strings.Replace(b.keyword, "domains", "domain", 1)
-		}
-	}
 	added := u.markNewServices(t)
 	for i := range t.Services {
 		if s := &t.Services[i]; !u.added[u.nameOf(s.Name)] {
@@ -77,10 +55,10 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 	if u.cloud != nil {
 		u.addPodDefaults(added)
 	}
-	if u.connected {
+	if u.addedCall {
 		u.updateUnknownCalls()
 	}
-	u.reportRemoved()
+	u.handleRemoved()
 	u.recordSchedules()
 	u.insertRecord()
 	updated = applyEdits(u.file, text, u.edits)
@@ -88,6 +66,37 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 		updated = dropUnusedAssumptions(updated)
 	}
 	return updated, u.changes
+}
+
+// prepare reads the model's records and sets up u.drafter for importing t. It returns a version of t whose services and
+// callees have the names that the model uses.
+func (u *update) prepare(t *topology.Topology) *topology.Topology {
+	// Traces and service catalogs, which give no replica counts, often spell the names of services differently.
+	if givesReplicaCounts := t.Platform.Counts(); !givesReplicaCounts {
+		t = u.matchNames(t)
+	}
+	t, resources := u.joinCloud(t) // connects calls to the resources of a model from Terraform
+	u.readAllRecords(t)
+	t, others := u.joinOtherFiles(t) // connects calls to services that were imported from other files
+	u.drafter = newDrafter(t)
+	if t.Platform == topology.Kubernetes {
+		u.cloud = u.placeInCloud()
+		u.canAddParams = u.cloud != nil // a model from Terraform lacks the params for pods
+	}
+	// Treat services from other files as defined, so that calls to them become dependencies.
+	for _, name := range slices.Concat(others, resources) {
+		u.services[name] = &topology.Service{Name: name}
+	}
+	// Tell the drafter which top-level names are taken, and by what.
+	for name := range u.blocks {
+		if b := u.find(name); b != nil && b.parent == nil {
+			u.declared[name] = b.keyword
+			if b.keyword == "domains" { // an array counts as a domain, because `in` accepts either
+				u.declared[name] = "domain"
+			}
+		}
+	}
+	return t
 }
 
 // markNewServices returns the services of t that the model does not know yet, and adds their names to u.added.
@@ -98,8 +107,8 @@ func (u *update) markNewServices(t *topology.Topology) []*topology.Service {
 	for i := range t.Services {
 		s := &t.Services[i]
 		name := u.nameOf(s.Name)
-		knownToUser := len(u.before) == 0 && u.mentioned[name]
-		if u.before[name] == nil && u.blocks[name] == nil && !knownToUser {
+		knownToUser := len(u.recorded) == 0 && u.mentioned[name]
+		if u.recorded[name] == nil && u.blocks[name] == nil && !knownToUser {
 			u.added[name] = true
 			added = append(added, s)
 		}
@@ -119,21 +128,27 @@ type update struct {
 	mentioned map[string]bool     // the words in its code and comments; see countsAsMention
 
 	// Its records. A record is a comment that lists the services and calls in one set of imported files.
-	record *record                     // the record of the files that are being imported
-	before map[string]*recordedService // the services in all records, by name
-	// The keys of elsewhere are the services in other records. A value is true if such a record is for the same kind of
-	// files as this import.
-	elsewhere  map[string]bool
-	otherCalls map[[2]string]bool // the calls in other records, as caller and callee
+	record     *record                     // the record of the files that are being imported
+	recorded   map[string]*recordedService // the services in all records, by name
+	elsewhere  map[string]otherRecord      // by name: the services in other records
+	otherCalls map[callPair]bool           // the calls in other records
 
 	// The changes so far.
-	edits          []edit
-	changes        []string        // sentences for the user
-	added          map[string]bool // the names of new services
-	removed        map[*syntax.Comment]bool
-	connected      bool // a call was added
-	removedClauses bool // clauses were removed, so some params may now be unused
+	edits           []edit
+	changes         []string        // sentences for the user
+	added           map[string]bool // the names of new services
+	removedComments map[*syntax.Comment]bool
+	addedCall       bool // a call was added
+	removedClauses  bool // clauses were removed, so some params may now be unused
 }
+
+// An otherRecord describes the records of other files that list a service.
+type otherRecord struct {
+	sameKind bool // one of them is for the same kind of files as this import
+}
+
+// A callPair identifies a call by the names of its two services in the model.
+type callPair struct{ caller, callee string }
 
 // An edit replaces the bytes text[from:to] of a model.
 type edit struct {
@@ -166,11 +181,11 @@ func applyEdits(file *syntax.File, text []byte, edits []edit) []byte {
 // declarations and words. It ignores syntax errors.
 func newUpdate(text []byte) *update {
 	u := &update{
-		text:    text,
-		code:    bytes.Clone(text),
-		blocks:  map[string][]*block{},
-		added:   map[string]bool{},
-		removed: map[*syntax.Comment]bool{},
+		text:            text,
+		code:            bytes.Clone(text),
+		blocks:          map[string][]*block{},
+		added:           map[string]bool{},
+		removedComments: map[*syntax.Comment]bool{},
 	}
 	u.file, _ = syntax.Parse("", text)
 	blank := func(from, to int) {
@@ -208,14 +223,14 @@ func (u *update) title() string {
 func (u *update) updateService(s *topology.Service) {
 	name := u.nameOf(s.Name)
 	b := u.find(name)
-	was := u.before[name]
+	was := u.recorded[name]
 	if b == nil && was == nil {
 		u.report("%s is in %s, but the model does not declare it. Add it if requests depend on it.",
 			name, u.topology.Source())
 		return
 	}
 	// Another set of files of the same kind has this service, and these files did not have it before.
-	if u.elsewhere[name] && u.record.services[name] == nil && !s.External {
+	if u.elsewhere[name].sameKind && u.record.services[name] == nil && !s.External {
 		u.report("%s was also imported from another set of files. The model treats the two as one service.", name)
 	}
 	var calls []*topology.Call // the new ones
@@ -250,7 +265,7 @@ func (u *update) hasDependency(b *block, name string) bool {
 	if u.mentions(b, name, map[*block]bool{}) {
 		return true
 	}
-	return len(u.before) == 0 && b.commentWords[name]
+	return len(u.recorded) == 0 && b.commentWords[name]
 }
 
 // addServices inserts the declarations of new services after the last service of the model. It inserts the components
@@ -258,35 +273,43 @@ func (u *update) hasDependency(b *block, name string) bool {
 func (u *update) addServices(added []*topology.Service) {
 	var declarations strings.Builder
 	for _, s := range added {
-		possible := u.writableCalls(u.nameOf(s.Name), nil, u.declaredCalls(s))
-		s := *s // a copy, so that the topology does not change
-		// Drop the calls to declared services that cannot be written. Calls to unknown hosts stay, and become comments.
-		s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(c topology.Call) bool {
-			isPossible := slices.ContainsFunc(possible, func(p *topology.Call) bool { return p.To == c.To })
-			return u.services[c.To] != nil && !isPossible
-		})
-		declarations.WriteString(u.declaration(&s))
+		declarations.WriteString(u.declaration(u.withWritableCalls(s)))
 		u.report("Added service %s.", u.nameOf(s.Name))
 	}
 	servicesAt, componentsAt, hasServices := u.insertionPoints()
 	components := string(format([]byte(u.declarations())))
 	text := string(format([]byte(declarations.String())))
-	insert := func(at int, text string) {
-		// Avoid an extra blank line where the existing text already ends the line.
-		if at == len(u.text) || u.text[at] == '\n' {
-			text = strings.TrimSuffix(text, "\n")
-		}
-		u.insert(at, "\n"+text)
-	}
 	if components != "" {
-		insert(componentsAt, components)
+		u.insertLines(componentsAt, components)
 	}
 	if !hasServices {
 		text += "\n" // separate the services from what follows
 	}
 	if len(added) > 0 {
-		insert(servicesAt, text)
+		u.insertLines(servicesAt, text)
 	}
+}
+
+// withWritableCalls returns a copy of the new, top-level service s without its calls to declared services that it
+// cannot refer to. It reports those calls. Calls to unknown hosts stay, and become comments.
+func (u *update) withWritableCalls(s *topology.Service) *topology.Service {
+	var topLevel *block // a nil domain means the top level
+	writable := u.writableCalls(u.nameOf(s.Name), topLevel, u.declaredCalls(s))
+	trimmed := *s
+	trimmed.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(c topology.Call) bool {
+		isWritable := slices.ContainsFunc(writable, func(w *topology.Call) bool { return w.To == c.To })
+		return u.services[c.To] != nil && !isWritable
+	})
+	return &trimmed
+}
+
+// insertLines adds an edit that starts a new line at a byte offset, and inserts text there.
+func (u *update) insertLines(at int, text string) {
+	// Avoid an extra blank line where the existing text already ends the line.
+	if at == len(u.text) || u.text[at] == '\n' {
+		text = strings.TrimSuffix(text, "\n")
+	}
+	u.insert(at, "\n"+text)
 }
 
 // insertionPoints returns the offsets at which to insert new services and new components.

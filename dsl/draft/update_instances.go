@@ -99,7 +99,8 @@ func (u *update) previousSchedule(b *block, current schedule) schedule {
 	// Earlier releases of nines did not record that a deploy stops all replicas. They only wrote a `fails` line for it,
 	// so look for that line. If the user has edited the line, its rate still identifies it.
 	hasEditedLine := current.recreated && strings.Contains(u.sourceOf(b.statement), "every 1 / releases")
-	if hasEditedLine || u.hasLine(b, u.deployOutage("")) {
+	const noStartDelay = ""
+	if hasEditedLine || u.hasLine(b, u.deployOutage(noStartDelay)) {
 		recorded.recreated = true
 	}
 	return recorded
@@ -125,9 +126,9 @@ func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
 	}
 	at := b.statement.Extent()
 	for from := u.lineStart(at.Pos.Offset); from < at.EndPos.Offset; {
-		to := min(u.lineEnd(from)+1, len(u.text))
+		to := u.nextLineStart(from)
 		if line := key(string(u.text[from:to])); old[line] && !now[line] {
-			u.edits = append(u.edits, edit{from: from, to: to, text: ""})
+			u.deleteBytes(from, to)
 			u.removedClauses = true
 		}
 		from = to
@@ -157,11 +158,11 @@ func dropUnusedAssumptions(text []byte) []byte {
 	u := newUpdate(text)
 	uses := u.wordCounts()
 	for from := 0; from < len(text); {
-		to := min(u.lineEnd(from)+1, len(text))
+		to := u.nextLineStart(from)
 		for _, a := range assumptions {
 			// A name that appears only once appears only in its declaration.
 			if uses[a.name] == 1 && lineKey(string(text[from:to])) == lineKey(a.text()) {
-				u.edits = append(u.edits, edit{from: from, to: to, text: ""})
+				u.deleteBytes(from, to)
 			}
 		}
 		from = to
