@@ -33,50 +33,64 @@ const (
 // fraction returns the relative position of coordinate x in the span: 0 at the low end and 1 at the high end.
 func (s span) fraction(x float64) float64 { return (x - s.low) / (s.high - s.low) }
 
-// lineMetrics returns the height of a line of text in a font, and the distance from its lower edge to its baseline.
-func lineMetrics(t Font) (height, baseline vg.Length) {
-	e := t.style().FontExtents()
-	// The baseline is about Descent above the lower edge. The small correction Size - Ascent is the one that gonum's
-	// text.Plain adds when it draws a line, so labels sit where gonum would put them.
-	return e.Ascent + e.Descent, t.Size + e.Descent - e.Ascent
+// textLine holds the vertical measurements of one line of text.
+type textLine struct {
+	height   vg.Length
+	baseline vg.Length // measured from the lower edge
+	descent  vg.Length // how far letters such as g reach below the baseline
 }
 
-// labelWidth returns the width of the widest label on the y axis.
-func (a *axes) labelWidth(t Font) vg.Length {
+// lineMetrics measures a line of text in a font.
+func lineMetrics(font Font) textLine {
+	e := font.style().FontExtents()
+	return textLine{
+		height: e.Ascent + e.Descent,
+		// The baseline is about Descent above the lower edge. The small correction Size - Ascent is the one that
+		// gonum's text.Plain adds when it draws a line, so labels sit where gonum would put them.
+		baseline: font.Size + e.Descent - e.Ascent,
+		descent:  e.Descent,
+	}
+}
+
+// yTitleWidth returns the width that the vertical title of the y axis takes up, including the gap after it.
+func yTitleWidth(line textLine) vg.Length { return line.height + line.descent + axisGap }
+
+// widestYLabel returns the width of the widest label on the y axis.
+func (a *axes) widestYLabel(font Font) vg.Length {
 	widest := vg.Length(0)
 	for _, k := range a.yTicks {
-		widest = max(widest, t.Width(k.Label))
+		widest = max(widest, font.Width(k.Label))
 	}
 	return widest
 }
 
-// inside returns the area of c that remains for the data after the axes, labels and titles have taken their space.
-func (a *axes) inside(c draw.Canvas) draw.Canvas {
-	t := Font{Size: labelSize}
-	height, _ := lineMetrics(t)
+// dataArea returns the area of c that remains for the data after the axes, labels and titles have taken their space.
+func (a *axes) dataArea(c draw.Canvas) draw.Canvas {
+	font := Font{Size: labelSize}
+	line := lineMetrics(font)
 	c.Min.X += axisGap
 	if a.yTitle != "" {
-		c.Min.X += height + t.style().FontExtents().Descent + axisGap // the title is vertical
+		c.Min.X += yTitleWidth(line)
 	}
-	if w := a.labelWidth(t); w > 0 {
-		c.Min.X += w + t.Width(" ")
+	if w := a.widestYLabel(font); w > 0 {
+		c.Min.X += w + font.Width(" ")
 	}
 	if len(a.xTicks) > 0 {
-		c.Min.Y += height + tickLength + axisWidth/2
+		c.Min.Y += line.height + tickLength + axisWidth/2
 	}
 	if a.xTitle != "" {
-		c.Min.Y += height + axisGap
+		c.Min.Y += line.height + axisGap
 	}
 
 	// Shorten the axes so that no text sticks out on the right or at the top. A title is centered on its axis.
-	right := []overhang{{fraction: 0.5, beyond: t.Width(a.xTitle) / 2}}
+	right := []overhang{{fraction: 0.5, beyond: font.Width(a.xTitle) / 2}}
 	for _, k := range a.xTicks {
-		right = append(right, overhang{fraction: a.x.fraction(k.Value), beyond: t.Width(k.Label) / 2})
+		right = append(right, overhang{fraction: a.x.fraction(k.Value), beyond: font.Width(k.Label) / 2})
 	}
-	top := []overhang{{fraction: 0.5, beyond: t.Width(a.yTitle) / 2}}
+	top := []overhang{{fraction: 0.5, beyond: font.Width(a.yTitle) / 2}}
 	for _, k := range a.yTicks {
 		if k.Label != "" {
-			top = append(top, overhang{fraction: a.y.fraction(k.Value), beyond: height / 2})
+			top = append(top, overhang{fraction: a.y.fraction(k.Value), beyond: line.height / 2})
 		}
 	}
 	c.Max.X = axisEnd(c.Min.X, c.Max.X, right)
@@ -92,7 +106,7 @@ type overhang struct {
 
 // axisEnd returns where an axis that starts at low must end so that its outermost label does not extend past high.
 func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
-	farthest := high
+	farthest := high // the outermost edge of a label so far, if the axis ended at high
 	end := high
 	for _, label := range labels {
 		onAxis := label.fraction > 0 && label.fraction <= 1
@@ -108,53 +122,66 @@ func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
 
 // draw draws both axes with their labels and titles along the bottom and left edges of c.
 func (a *axes) draw(c draw.Canvas, theme *Theme) {
-	in := a.inside(c)
-	ink := Font{Size: labelSize, Color: theme.Ink}
-	muted := Font{Size: labelSize, Color: theme.Muted}
-	height, baseline := lineMetrics(ink)
-	stroke := draw.LineStyle{Color: theme.Muted, Width: axisWidth}
+	data := a.dataArea(c)
+	a.drawXAxis(c, data, theme)
+	a.drawYAxis(c, data, theme)
+}
 
-	// The x axis, from the bottom up: title, labels, ticks, line.
+// drawXAxis draws the x axis from the bottom of c up: title, labels, ticks and line. data is the area for the data.
+func (a *axes) drawXAxis(c, data draw.Canvas, theme *Theme) {
+	titleFont := Font{Size: labelSize, Color: theme.Ink}
+	labelFont := Font{Size: labelSize, Color: theme.Muted}
+	line := lineMetrics(titleFont)
+	stroke := draw.LineStyle{Color: theme.Muted, Width: axisWidth}
+	xOf := func(k tick) vg.Length { return data.X(a.x.fraction(k.Value)) }
+
 	y := c.Min.Y
 	if a.xTitle != "" {
-		ink.Write(c, vg.Point{X: in.Center().X, Y: y + baseline}, Centered, a.xTitle)
-		y += height + axisGap
+		titleFont.Write(c, vg.Point{X: data.Center().X, Y: y + line.baseline}, Centered, a.xTitle)
+		y += line.height + axisGap
 	}
 	for _, k := range a.xTicks {
 		if k.Label != "" {
-			// in.X and in.Y convert a fraction of the data area to a position on the canvas.
-			muted.Write(c, vg.Point{X: in.X(a.x.fraction(k.Value)), Y: y + baseline}, Centered, k.Label)
+			labelFont.Write(c, vg.Point{X: xOf(k), Y: y + line.baseline}, Centered, k.Label)
 		}
 	}
-	y += height
+	y += line.height
+	axisY := y + tickLength
 	for _, k := range a.xTicks {
-		x := in.X(a.x.fraction(k.Value))
-		from := y
+		tickBottom := y
 		if k.Label == "" {
-			from += tickLength / 2
+			tickBottom += tickLength / 2
 		}
-		c.StrokeLine2(stroke, x, from, x, y+tickLength)
+		c.StrokeLine2(stroke, xOf(k), tickBottom, xOf(k), axisY)
 	}
 	if len(a.xTicks) > 0 {
-		c.StrokeLine2(stroke, in.Min.X, y+tickLength, in.Max.X, y+tickLength)
+		c.StrokeLine2(stroke, data.Min.X, axisY, data.Max.X, axisY)
 	}
+}
 
-	// The y axis, from left to right: title, labels.
+// drawYAxis draws the title of the y axis at the left edge of c, and the labels next to it. data is the area for the
+// data.
+func (a *axes) drawYAxis(c, data draw.Canvas, theme *Theme) {
+	titleFont := Font{Size: labelSize, Color: theme.Ink}
+	labelFont := Font{Size: labelSize, Color: theme.Muted}
+	line := lineMetrics(titleFont)
+
 	x := c.Min.X
 	if a.yTitle != "" {
-		descent := ink.style().FontExtents().Descent
 		c.Push()
 		c.Rotate(math.Pi / 2)
-		// After the quarter turn, X runs up the canvas and Y runs to the left.
-		ink.Write(c, vg.Point{X: in.Center().Y, Y: baseline - x - height}, Centered, a.yTitle)
+		// After the quarter turn, X runs up the canvas and Y runs to the left. The title fills the strip from x to
+		// x + height, so its lower edge is at Y = -x - height.
+		titleFont.Write(c, vg.Point{X: data.Center().Y, Y: line.baseline - x - line.height}, Centered, a.yTitle)
 		c.Pop()
-		x += height + descent + axisGap
+		x += yTitleWidth(line)
 	}
-	x += a.labelWidth(muted)
+	labelsEnd := x + a.widestYLabel(labelFont)
 	for _, k := range a.yTicks {
 		if k.Label != "" {
-			// The label lies to the left of x, and is centered vertically on its tick.
-			muted.Write(c, vg.Point{X: x, Y: in.Y(a.y.fraction(k.Value)) + baseline - height/2}, Left, k.Label)
+			tickY := data.Y(a.y.fraction(k.Value))
+			baseline := tickY + line.baseline - line.height/2 // centers the label on its tick
+			labelFont.Write(c, vg.Point{X: labelsEnd, Y: baseline}, Left, k.Label)
 		}
 	}
 }

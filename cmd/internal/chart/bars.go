@@ -2,6 +2,7 @@ package chart
 
 import (
 	"cmp"
+	"image/color"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
@@ -59,33 +60,36 @@ func (b *Bars) rowHeight() vg.Length {
 	return singleBarHeight + spacing
 }
 
+// rank returns 0 for a row with Keep set, 2 for a row with Rest set, and 1 for any other row. If a chart has no room
+// for all rows, it keeps those of the lowest rank.
+func (r Row) rank() int {
+	switch {
+	case r.Keep:
+		return 0
+	case r.Rest:
+		return 2
+	}
+	return 1
+}
+
 // limitRows returns a copy of the chart with only n rows, in their original order. Its subtitle says how many items
 // were left out. n must not exceed the number of rows.
 //
 // Rows with Keep set are chosen first, and rows with Rest set last. Among equals, longer bars are chosen first.
 func (b *Bars) limitRows(n int) *Bars {
-	// Rows of a lower rank are kept first. Within a rank, longer bars go first.
-	rank := func(r Row) int {
-		switch {
-		case r.Keep:
-			return 0
-		case r.Rest:
-			return 2
-		}
-		return 1
-	}
 	order := lists.Indexes(len(b.Rows))
 	slices.SortStableFunc(order, func(i, j int) int {
 		r, s := b.Rows[i], b.Rows[j]
-		return cmp.Or(cmp.Compare(rank(r), rank(s)), cmp.Compare(s.Longest(), r.Longest()))
+		return cmp.Or(cmp.Compare(r.rank(), s.rank()), cmp.Compare(s.Longest(), r.Longest()))
 	})
-	slices.Sort(order[:n]) // back to the original order
+	kept, dropped := order[:n], order[n:]
+	slices.Sort(kept) // back to the original order
 	out := *b
 	out.Rows = nil
-	for _, i := range order[:n] {
+	for _, i := range kept {
 		out.Rows = append(out.Rows, b.Rows[i])
 	}
-	for _, i := range order[n:] {
+	for _, i := range dropped {
 		out.Omitted += max(1, b.Rows[i].Count)
 	}
 	more := b.More
@@ -101,13 +105,13 @@ func (b *Bars) limitRows(n int) *Bars {
 // height returns the minimum height of the chart with n rows.
 func (b *Bars) height(width vg.Length, n int) vg.Length {
 	shown := b.limitRows(n)
-	// The height is the same in every theme.
-	return vg.Length(n)*b.rowHeight() + shown.FrameHeight(width, shown.legend(ThemeOf("light")))
+	return vg.Length(n)*b.rowHeight() + shown.FrameHeight(width, shown.legend(anyTheme()))
 }
 
 // defaultHeight returns the height at which all rows fit, or as many as maxRowsHeight allows.
 func (b *Bars) defaultHeight(width vg.Length) vg.Length {
-	return b.height(width, min(len(b.Rows), max(1, int(maxRowsHeight/b.rowHeight()))))
+	maxRows := max(1, int(maxRowsHeight/b.rowHeight()))
+	return b.height(width, min(len(b.Rows), maxRows))
 }
 
 // Size returns the default size. The height grows with the number of rows, up to a limit.
@@ -120,8 +124,8 @@ func (b *Bars) Narrow() (width, height vg.Length) { return phoneWidth, b.default
 // Fits reports whether there is room for all rows.
 func (b *Bars) Fits(width, height vg.Length) bool { return b.height(width, len(b.Rows)) <= height }
 
-// legend returns one entry for each group of bars if there are several groups. Otherwise it has entries only if some
-// row is in the alarm color. They give b.Alarm for that color and b.Calm for the color of the other rows.
+// legend returns one entry for each group if there are several groups. With a single group, it explains the colors of
+// the highlighted rows (b.Alarm) and of the other rows (b.Calm), but only if some row is highlighted.
 func (b *Bars) legend(t *Theme) []Key {
 	list := keysOf(b.Groups, t)
 	hasAlarmRow := slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Alarm })
@@ -143,61 +147,107 @@ func (b *Bars) legend(t *Theme) []Key {
 func (b *Bars) Draw(c draw.Canvas, t *Theme) bool {
 	size := c.Size()
 	fitting := rowsThatFit(len(b.Rows), b.rowHeight(), size.Y, func(n int) vg.Length { return b.height(size.X, n) })
-	b = b.limitRows(fitting)
-	c, _ = b.Frame(c, t, b.legend(t)) // draws the caption and the legend, and returns the area between them
+	shown := b.limitRows(fitting)
+	area, _ := shown.Frame(c, t, shown.legend(t)) // draws the caption and the legend
 	// The last row needs no spacing after it.
-	if len(b.Rows) == 0 || c.Size().Y < b.rowHeight()-spacing || c.Size().X < minPlotSide {
+	hasRoom := area.Size().Y >= shown.rowHeight()-spacing && area.Size().X >= minPlotSide
+	if len(shown.Rows) == 0 || !hasRoom {
 		return false
 	}
-	pitch := c.Size().Y / vg.Length(len(b.Rows)) // distance from row to row
-	groups := vg.Length(max(1, len(b.Groups)))
-	// The spacing between rows grows with the pitch. The bars of a row share the remaining height.
-	const maxSpacingGrowth = 2.5
-	spacingGrowth := min(pitch/b.rowHeight(), maxSpacingGrowth)
-	height := min((pitch-spacing*spacingGrowth)/groups, maxBarHeight)
-	growth := rowGrowth(pitch / groups) // factor by which the text is enlarged
-	name := Font{Size: textSize * growth, Color: t.Ink}
-	amount := Font{Size: labelSize * growth, Color: t.Ink}
-
-	// The bars get the width that the names and the amounts leave.
-	var nameWidth, textWidth vg.Length
-	longest := 0.0
-	for _, r := range b.Rows {
-		nameWidth = max(nameWidth, name.Width(r.Name))
-		longest = max(longest, r.Longest())
-		for _, bar := range r.Bars {
-			textWidth = max(textWidth, amount.Width(bar.Text))
-		}
-	}
-	nameWidth = min(nameWidth, maxNameShare*c.Size().X)
-	left := c.Min.X + nameWidth + gap
-	room := max(0, c.Size().X-nameWidth-2*gap-textWidth)
-	for i, r := range b.Rows {
-		middle := c.Max.Y - (vg.Length(i)+0.5)*pitch
-		// Left and Right name the side of the point on which the text goes.
-		name.Write(c, vg.Point{X: c.Min.X + nameWidth, Y: name.baseline(middle)}, Left, name.Fit(r.Name, nameWidth))
-		if i > 0 && len(b.Groups) > 1 { // some bars may be missing, so show where a row ends
-			c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, c.Min.X, middle+pitch/2, c.Max.X, middle+pitch/2)
-		}
-		for k, bar := range r.Bars {
-			end := left
-			if longest > 0 {
-				end += room * vg.Length(bar.Length/longest)
-			}
-			fill := t.Line(k)
-			if r.Alarm && len(b.Groups) == 1 {
-				fill = t.Alarm
-			} else if r.Rest && len(b.Groups) == 1 {
-				fill = t.Muted
-			}
-			low := middle + (groups/2-vg.Length(k+1))*height // lower edge of bar k, counted from the top
-			if bar.Length > 0 {
-				// Leave a thin gap between bars, and keep a tiny bar visible.
-				const cornerRadius = 1.5
-				Box(c, rectangle(left, low+1, max(end, left+1), low+height-1), cornerRadius, fill)
-			}
-			amount.Write(c, vg.Point{X: end + 6, Y: amount.baseline(low + height/2)}, Right, bar.Text)
-		}
+	p := shown.newBarPlot(area, t)
+	for i := range shown.Rows {
+		p.drawRow(t, i)
 	}
 	return true
+}
+
+// A barPlot is the area of a Bars chart that holds the rows. From left to right, a row has its name, its bars, and an
+// amount at the end of each bar.
+type barPlot struct {
+	draw.Canvas
+	chart                *Bars
+	nameFont, amountFont Font
+	groups               vg.Length // the number of bars in a row
+	pitch                vg.Length // distance from row to row
+	barHeight            vg.Length
+	nameWidth            vg.Length
+	longest              float64   // the largest Length of any bar
+	longestWidth         vg.Length // the width of that bar on the canvas
+}
+
+// newBarPlot chooses the fonts and sizes with which the rows fill c. There must be at least one row.
+func (b *Bars) newBarPlot(c draw.Canvas, t *Theme) *barPlot {
+	p := &barPlot{
+		Canvas: c,
+		chart:  b,
+		groups: vg.Length(max(1, len(b.Groups))),
+		pitch:  c.Size().Y / vg.Length(len(b.Rows)),
+	}
+	// The spacing between rows grows with the pitch. The bars of a row share the remaining height.
+	const maxSpacingGrowth = 2.5
+	spacingGrowth := min(p.pitch/b.rowHeight(), maxSpacingGrowth)
+	p.barHeight = min((p.pitch-spacing*spacingGrowth)/p.groups, maxBarHeight)
+	textGrowth := rowGrowth(p.pitch / p.groups)
+	p.nameFont = Font{Size: textSize * textGrowth, Color: t.Ink}
+	p.amountFont = Font{Size: labelSize * textGrowth, Color: t.Ink}
+
+	// The bars get the width that the names and the amounts leave.
+	var amountWidth vg.Length
+	for _, r := range b.Rows {
+		p.nameWidth = max(p.nameWidth, p.nameFont.Width(r.Name))
+		p.longest = max(p.longest, r.Longest())
+		for _, bar := range r.Bars {
+			amountWidth = max(amountWidth, p.amountFont.Width(bar.Text))
+		}
+	}
+	p.nameWidth = min(p.nameWidth, maxNameShare*c.Size().X)
+	p.longestWidth = max(0, c.Size().X-p.nameWidth-2*gap-amountWidth)
+	return p
+}
+
+// drawRow draws the name, the bars and the amounts of row i, counted from the top.
+func (p *barPlot) drawRow(t *Theme, i int) {
+	const amountGap = 6 // between a bar and its amount
+	r := p.chart.Rows[i]
+	middle := p.Max.Y - (vg.Length(i)+0.5)*p.pitch
+	nameEnd := vg.Point{X: p.Min.X + p.nameWidth, Y: p.nameFont.baseline(middle)}
+	p.nameFont.Write(p.Canvas, nameEnd, Left, p.nameFont.Fit(r.Name, p.nameWidth)) // the name lies left of nameEnd
+
+	// With several groups, some bars may be missing. A line then shows where a row begins.
+	if i > 0 && len(p.chart.Groups) > 1 {
+		top := middle + p.pitch/2
+		p.StrokeLine2(gridStyle(t), p.Min.X, top, p.Max.X, top)
+	}
+	left := nameEnd.X + gap
+	for group, bar := range r.Bars {
+		right := left
+		if p.longest > 0 {
+			right += p.longestWidth * vg.Length(bar.Length/p.longest)
+		}
+		// The bars are stacked from the top down, and the stack is centered on middle.
+		bottom := middle + (p.groups/2-vg.Length(group+1))*p.barHeight
+		if bar.Length > 0 {
+			drawBar(p.Canvas, rectangle(left, bottom, right, bottom+p.barHeight), p.chart.barColor(t, r, group))
+		}
+		amountStart := vg.Point{X: right + amountGap, Y: p.amountFont.baseline(bottom + p.barHeight/2)}
+		p.amountFont.Write(p.Canvas, amountStart, Right, bar.Text)
+	}
+}
+
+// barColor returns the color of the bar for a group in row r. A row's Alarm and Rest matter only with a single group.
+func (b *Bars) barColor(t *Theme, r Row, group int) color.Color {
+	switch {
+	case len(b.Groups) == 1 && r.Alarm:
+		return t.Alarm
+	case len(b.Groups) == 1 && r.Rest:
+		return t.Muted
+	}
+	return t.Line(group)
+}
+
+// drawBar fills r with a horizontal bar. It leaves out one unit at the top and at the bottom, which separates adjacent
+// bars. A tiny bar is widened to one unit, so that it stays visible.
+func drawBar(c draw.Canvas, r vg.Rectangle, fill color.Color) {
+	const cornerRadius = 1.5
+	Box(c, rectangle(r.Min.X, r.Min.Y+1, max(r.Max.X, r.Min.X+1), r.Max.Y-1), cornerRadius, fill)
 }

@@ -29,8 +29,8 @@ type pen struct {
 // A matrix is an affine transform: x' = a x + c y + e, y' = b x + d y + f.
 type matrix struct{ a, b, c, d, e, f float64 }
 
-// times returns the transform that applies n first, then m.
-func (m matrix) times(n matrix) matrix {
+// compose returns the transform that applies n first, then m.
+func (m matrix) compose(n matrix) matrix {
 	return matrix{
 		a: m.a*n.a + m.c*n.b,
 		b: m.b*n.a + m.d*n.b,
@@ -100,17 +100,17 @@ func (s *canvas) SetColor(c color.Color) {
 // Rotate rotates the drawing coordinates counterclockwise.
 func (s *canvas) Rotate(radians float64) {
 	sin, cos := math.Sincos(radians)
-	s.pen.transform = s.pen.transform.times(matrix{a: cos, b: sin, c: -sin, d: cos})
+	s.pen.transform = s.pen.transform.compose(matrix{a: cos, b: sin, c: -sin, d: cos})
 }
 
 // Translate moves the origin of the drawing coordinates to p.
 func (s *canvas) Translate(p vg.Point) {
-	s.pen.transform = s.pen.transform.times(matrix{a: 1, d: 1, e: float64(p.X), f: float64(p.Y)})
+	s.pen.transform = s.pen.transform.compose(matrix{a: 1, d: 1, e: float64(p.X), f: float64(p.Y)})
 }
 
 // Scale stretches the drawing coordinates by the factors x and y.
 func (s *canvas) Scale(x, y float64) {
-	s.pen.transform = s.pen.transform.times(matrix{a: x, d: y})
+	s.pen.transform = s.pen.transform.compose(matrix{a: x, d: y})
 }
 
 // Push saves the pen and the transform on a stack.
@@ -128,55 +128,69 @@ func (s *canvas) DrawImage(vg.Rectangle, image.Image) { panic("chart: no images"
 
 // A segment is one command of a path.
 type segment struct {
-	op byte      // as in SVG: M (move), L (line), C (cubic curve) or Z (close)
-	at []float64 // x and y of each point, in document coordinates
+	op          byte      // as in SVG: M (move), L (line), C (cubic curve) or Z (close)
+	coordinates []float64 // x and y of each point, in document coordinates
 }
 
 // segments converts a path to commands that both SVG and PDF support. Arcs become cubic curves. The path must begin
 // with a move, and its curves must be cubic.
 func (s *canvas) segments(p vg.Path) []segment {
 	var list []segment
-	add := func(op byte, points ...vg.Point) {
-		next := segment{op: op}
-		for _, p := range points {
-			x, y := s.toDocument(p)
-			next.at = append(next.at, x, y)
-		}
-		list = append(list, next)
-	}
 	for _, c := range p {
 		switch c.Type {
 		case vg.MoveComp:
-			add('M', c.Pos)
+			list = append(list, s.newSegment('M', c.Pos))
 		case vg.LineComp:
-			add('L', c.Pos)
+			list = append(list, s.newSegment('L', c.Pos))
 		case vg.CurveComp:
-			add('C', c.Control[0], c.Control[1], c.Pos)
+			list = append(list, s.newSegment('C', c.Control[0], c.Control[1], c.Pos))
 		case vg.CloseComp:
-			add('Z')
+			list = append(list, s.newSegment('Z'))
 		case vg.ArcComp:
-			// Use one curve for each quarter circle. The error is then less than 0.03 % of the radius (Goldapp,
-			// "Approximation of circular arcs by cubic polynomials", 1991).
-			const rounding = 1e-9 // keeps a rounding error from adding a curve
-			quarters := math.Abs(c.Angle) / (math.Pi / 2)
-			pieces := max(1, int(math.Ceil(quarters-rounding)))
-			step := c.Angle / float64(pieces)
-			k := vg.Length(4.0 / 3 * math.Tan(step/4)) // distance to the control points, in radii
-			onArc := func(angle float64) (point, tangent vg.Point) {
-				sin, cos := math.Sincos(angle)
-				x, y := c.Radius*vg.Length(cos), c.Radius*vg.Length(sin)
-				return vg.Point{X: c.Pos.X + x, Y: c.Pos.Y + y}, vg.Point{X: -y, Y: x}
-			}
-			for i := range pieces {
-				from, fromTangent := onArc(c.Start + float64(i)*step)
-				to, toTangent := onArc(c.Start + float64(i+1)*step)
-				if i == 0 {
-					add('L', from)
-				}
-				// The control points lie on the tangents at the two ends.
-				add('C', from.Add(fromTangent.Scale(k)), to.Sub(toTangent.Scale(k)), to)
-			}
+			list = append(list, s.arcSegments(c)...)
 		}
 	}
 	return list
+}
+
+// newSegment returns the command op for points that are given in drawing coordinates.
+func (s *canvas) newSegment(op byte, points ...vg.Point) segment {
+	result := segment{op: op}
+	for _, p := range points {
+		x, y := s.toDocument(p)
+		result.coordinates = append(result.coordinates, x, y)
+	}
+	return result
+}
+
+// arcSegments returns a line to the start of an arc, followed by cubic curves that approximate the arc.
+//
+// Each curve covers at most a quarter circle. The error is then less than 0.03 % of the radius (Goldapp,
+// "Approximation of circular arcs by cubic polynomials", 1991).
+func (s *canvas) arcSegments(arc vg.PathComp) []segment {
+	const rounding = 1e-9 // keeps a rounding error from adding a curve
+	quarters := math.Abs(arc.Angle) / (math.Pi / 2)
+	curves := max(1, int(math.Ceil(quarters-rounding)))
+	step := arc.Angle / float64(curves)
+	// The control points of a curve lie on the tangents at its ends, this many radii away from the ends.
+	reach := vg.Length(4.0 / 3 * math.Tan(step/4))
+	var list []segment
+	for i := range curves {
+		from, fromTangent := onArc(arc, arc.Start+float64(i)*step)
+		to, toTangent := onArc(arc, arc.Start+float64(i+1)*step)
+		if i == 0 {
+			list = append(list, s.newSegment('L', from))
+		}
+		control1 := from.Add(fromTangent.Scale(reach))
+		control2 := to.Sub(toTangent.Scale(reach))
+		list = append(list, s.newSegment('C', control1, control2, to))
+	}
+	return list
+}
+
+// onArc returns the point of an arc at an angle, and the counterclockwise tangent there, which is one radius long.
+func onArc(arc vg.PathComp, angle float64) (point, tangent vg.Point) {
+	sin, cos := math.Sincos(angle)
+	x, y := arc.Radius*vg.Length(cos), arc.Radius*vg.Length(sin)
+	return vg.Point{X: arc.Pos.X + x, Y: arc.Pos.Y + y}, vg.Point{X: -y, Y: x}
 }

@@ -42,17 +42,17 @@ const phoneWidth = 360
 
 // A format is an output file format and the constructor of its canvas.
 type format struct {
-	name   string
-	canvas func(width, height vg.Length, title string) vg.CanvasWriterTo
+	name      string
+	newCanvas func(width, height vg.Length, title string) vg.CanvasWriterTo
 }
 
 // formats lists the output formats. To add one, implement its canvas and add a row.
 var formats = []format{
-	{name: "svg", canvas: func(width, height vg.Length, title string) vg.CanvasWriterTo {
+	{name: "svg", newCanvas: func(width, height vg.Length, title string) vg.CanvasWriterTo {
 		return newSVG(width, height, title)
 	}},
-	{name: "png", canvas: newPNG},
-	{name: "pdf", canvas: newPDF},
+	{name: "png", newCanvas: newPNG},
+	{name: "pdf", newCanvas: newPDF},
 }
 
 // newPNG returns a PNG canvas with two pixels per unit of length. The title is not stored.
@@ -93,7 +93,8 @@ func Write(w io.Writer, p Picture, o Options) error {
 	if width > maxSide || height > maxSide {
 		return fmt.Errorf("the picture would be %.0fx%.0f, but the limit is %dx%d", width, height, maxSide, maxSide)
 	}
-	out := formats[slices.Index(Formats(), o.Format)].canvas(width, height, p.Title())
+	chosen := formats[slices.Index(Formats(), o.Format)]
+	out := chosen.newCanvas(width, height, p.Title())
 	c := draw.New(out)
 	// At a requested size, the picture is laid out on a smaller canvas and then magnified.
 	if o.Width > 0 {

@@ -45,14 +45,13 @@ func (g *Curves) Size() (width, height vg.Length) { return defaultWidth, 450 }
 
 // Fits reports whether the caption and the legend leave at least half of the height for the curves.
 func (g *Curves) Fits(width, height vg.Length) bool {
-	// The height of the frame is the same in every theme.
-	return g.FrameHeight(width, g.legend(ThemeOf("light"))) <= height/2
+	return g.FrameHeight(width, g.legend(anyTheme())) <= height/2
 }
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the plot plus that of the caption and the legend.
 func (g *Curves) Narrow() (width, height vg.Length) {
 	const plotHeight = 260
-	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(ThemeOf("light")))
+	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(anyTheme()))
 }
 
 // style returns the color and the dash pattern of line i. In an Ordered chart with three or more lines, the lines are
@@ -60,11 +59,11 @@ func (g *Curves) Narrow() (width, height vg.Length) {
 // once the colors repeat.
 func (g *Curves) style(t *Theme, i int) (color.Color, []vg.Length) {
 	if g.Ordered && len(g.Lines) > 2 {
-		return blend(t.first, t.last, float64(i)/float64(len(g.Lines)-1)), nil // the ends of the theme's gradient
+		return blend(t.gradientStart, t.gradientEnd, float64(i)/float64(len(g.Lines)-1)), nil
 	}
 	// Each time the colors run out, they are used again with the next dash pattern.
 	dashes := [][]vg.Length{nil, {6, 3}, {1.5, 2.5}, {8, 3, 1.5, 3}}
-	round := i / len(t.lines)
+	round := i / len(t.lineColors)
 	return t.Line(i), dashes[round%len(dashes)]
 }
 
@@ -95,11 +94,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	}
 	p := g.drawPlot(c, t, a)
 	if g.Y.PerYear {
-		font := Font{Size: labelSize, Color: t.Muted}
-		for _, k := range p.labeledTicks() {
-			at := vg.Point{X: p.Max.X + 8, Y: p.Y(a.y.fraction(k.Value)) - labelSize*0.35} // centered on the tick
-			font.Write(p.Canvas, at, Right, downtimePerYear(k))
-		}
+		p.drawYearlyDowntimes(t)
 	}
 	for i := range g.Lines {
 		p.drawBand(t, i)
@@ -113,9 +108,21 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	return true
 }
 
+// drawYearlyDowntimes writes the downtime per year to the right of the plot, at each label of an axis of nines.
+func (p *curvePlot) drawYearlyDowntimes(t *Theme) {
+	const textGap = 8 // between the plot and the text
+	font := Font{Size: labelSize, Color: t.Muted}
+	for _, k := range p.labeledTicks() {
+		tickY := p.Y(p.axes.y.fraction(k.Value))
+		at := vg.Point{X: p.Max.X + textGap, Y: tickY - labelSize*halfCapHeight} // centers the text on the tick
+		font.Write(p.Canvas, at, Right, downtimePerYear(k))
+	}
+}
+
 // drawMark draws a dashed horizontal line with the mark's name at its right end, if the y axis can show the value.
 func (p *curvePlot) drawMark(t *Theme, m Mark) {
-	at, ok := p.point(p.chart.Lines[0].Points[0].X, m.At) // any valid x will do, because only at.Y is used
+	validX := p.chart.Lines[0].Points[0].X // any x will do, because only at.Y is used
+	at, ok := p.point(validX, m.At)
 	if !ok {
 		return
 	}
@@ -124,7 +131,7 @@ func (p *curvePlot) drawMark(t *Theme, m Mark) {
 	name := font.Fit(m.Name, p.Max.X-p.Min.X)
 	// A patch of the background color keeps the name readable on top of a curve.
 	background := rectangle(p.Max.X-font.Width(name)-3, at.Y+2, p.Max.X, at.Y+labelSize+4)
-	Box(p.Canvas, background, 0, translucent(t.Paper, 0.8))
+	Box(p.Canvas, background, squareCorners, translucent(t.Paper, 0.8))
 	font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: at.Y + 4}, Left, name)
 }
 
@@ -140,30 +147,34 @@ func (g *Curves) spans() (x, y span) {
 	y = emptySpan()
 	for _, l := range g.Lines {
 		for _, p := range l.Points {
-			x.include(&g.X, p.X, 0, 0) // the bounds 0, 0 mean that the value has no interval
-			y.include(&g.Y, p.Y, p.Low, p.High)
+			x.include(&g.X, p.X)
+			y.include(&g.Y, p.Y)
+			y.includeInterval(&g.Y, p.Low, p.High)
 		}
 	}
 	for _, m := range g.Marks {
-		y.include(&g.Y, m.At, 0, 0)
+		y.include(&g.Y, m.At)
 	}
 	const padding = 0.06
-	y = y.padded(padding)
+	y = g.Y.withoutImpossible(y.padded(padding))
 	if x.low >= x.high { // There is at most one x value. Even without padding, padded gives the span some length.
 		x = x.padded(0)
 	}
-	// The padding must not add impossible values, such as a share above 100 %.
-	switch {
-	case g.Y.Of == Share:
-		y = span{low: max(y.low, 0), high: min(y.high, 1)}
-	case g.Y.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
-		y = span{low: max(y.low, -1), high: min(y.high, 0)}
-	case g.Y.Of == Down: // The coordinate is the number of nines, which cannot be negative.
-		y.low = max(y.low, 0)
-	case !g.Y.Log: // The coordinate is the value itself, and no measure is negative.
-		y.low = max(y.low, 0)
-	}
 	return x, y
+}
+
+// withoutImpossible cuts off the parts of s that no measure can reach, such as a share above 100 %.
+func (a *Axis) withoutImpossible(s span) span {
+	switch {
+	case a.Of == Share:
+		return span{low: max(s.low, 0), high: min(s.high, 1)}
+	case a.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
+		return span{low: max(s.low, -1), high: min(s.high, 0)}
+	case a.Log && a.Of != Down: // The coordinate is a logarithm, which can be any number.
+		return s
+	}
+	// The coordinate is the value itself or a number of nines. Neither can be negative.
+	return span{low: max(s.low, 0), high: s.high}
 }
 
 // axes chooses the ticks and titles for a plot of the given size that shows the ranges x and y.
@@ -173,19 +184,25 @@ func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	xTicks, xUnit := g.X.ticks(x, max(2, int(width/labelRoom)))
 	thinLabels(xTicks, x, width-labelRoom, labelWidth)
 	yTicks, yUnit := g.Y.ticks(y, max(2, int(height/lineRoom)))
-	thinLabels(yTicks, y, max(height-lineRoom, 1), func(string) vg.Length { return labelSize * leading })
+	labelHeight := func(string) vg.Length { return labelSize * leading }
+	thinLabels(yTicks, y, max(height-lineRoom, 1), labelHeight)
 
-	a := &axes{x: x, y: y, xTicks: xTicks, yTicks: yTicks, xTitle: Clean(g.X.Label), yTitle: yUnit}
-	if xUnit != "" && g.X.Label != "" {
-		a.xTitle += " (" + xUnit + ")"
+	a := &axes{x: x, y: y, xTicks: xTicks, yTicks: yTicks, yTitle: yUnit}
+	if g.X.Label != "" {
+		a.xTitle = titleWithUnit(Clean(g.X.Label), xUnit)
 	}
 	if g.Y.Label != "" {
-		a.yTitle = g.Y.Label
-		if yUnit != "" {
-			a.yTitle += " (" + yUnit + ")"
-		}
+		a.yTitle = titleWithUnit(g.Y.Label, yUnit)
 	}
 	return a
+}
+
+// titleWithUnit returns a title such as "time (hours)", or only the label if unit is "".
+func titleWithUnit(label, unit string) string {
+	if unit == "" {
+		return label
+	}
+	return label + " (" + unit + ")"
 }
 
 // A curvePlot is the area of a Curves chart that holds the data.
@@ -198,10 +215,10 @@ type curvePlot struct {
 // drawPlot draws the axes and a horizontal grid line at every y label, and returns the area for the data.
 func (g *Curves) drawPlot(c draw.Canvas, t *Theme, a *axes) *curvePlot {
 	a.draw(c, t)
-	p := &curvePlot{Canvas: a.inside(c), axes: a, chart: g}
+	p := &curvePlot{Canvas: a.dataArea(c), axes: a, chart: g}
 	for _, k := range p.labeledTicks() {
 		y := p.Y(a.y.fraction(k.Value))
-		p.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, p.Min.X, y, p.Max.X, y)
+		p.StrokeLine2(gridStyle(t), p.Min.X, y, p.Max.X, y)
 	}
 	return p
 }
@@ -227,26 +244,27 @@ func (p *curvePlot) point(x, y float64) (vg.Point, bool) {
 	return vg.Point{X: p.X(p.axes.x.fraction(px)), Y: p.Y(p.axes.y.fraction(py))}, true
 }
 
+// showableY returns y if the y axis can show it. Otherwise it returns the value at the nearest edge of the plot.
+func (p *curvePlot) showableY(y float64) float64 {
+	if !math.IsNaN(p.chart.Y.coordinate(y)) {
+		return y
+	}
+	if p.chart.Y.Of == Down { // an unavailability of 0 goes to the top of an axis of nines
+		return math.Pow(10, -p.axes.y.high)
+	}
+	return math.Pow(10, p.axes.y.low) // 0 goes to the bottom of a log axis
+}
+
 // drawBand shades the intervals around line i. A bound that the axis cannot show, such as 0 on a log scale, is drawn
 // at the edge of the plot.
 func (p *curvePlot) drawBand(t *Theme, i int) {
 	ink, _ := p.chart.style(t, i)
-	// showable returns y, or the value at the nearest edge of the plot if the axis cannot show y.
-	showable := func(y float64) float64 {
-		switch {
-		case !math.IsNaN(p.chart.Y.coordinate(y)):
-			return y
-		case p.chart.Y.Of == Down: // an unavailability of 0 goes to the top of an axis of nines
-			return math.Pow(10, -p.axes.y.high)
-		}
-		return math.Pow(10, p.axes.y.low) // the bottom of a log axis
-	}
 	hasInterval := func(v Point) bool { return v.Low < v.High }
-	for _, run := range runs(p.chart.Lines[i].Points, hasInterval) {
+	for _, run := range consecutiveRuns(p.chart.Lines[i].Points, hasInterval) {
 		var upper, lower []vg.Point
 		for _, v := range run {
-			if high, ok := p.point(v.X, showable(v.High)); ok {
-				low, _ := p.point(v.X, showable(v.Low))
+			if high, ok := p.point(v.X, p.showableY(v.High)); ok {
+				low, _ := p.point(v.X, p.showableY(v.Low))
 				upper = append(upper, high)
 				lower = append(lower, low)
 			}
@@ -256,8 +274,8 @@ func (p *curvePlot) drawBand(t *Theme, i int) {
 	}
 }
 
-// runs returns the maximal sequences of consecutive points for which keep returns true.
-func runs(points []Point, keep func(Point) bool) [][]Point {
+// consecutiveRuns returns the maximal sequences of consecutive points for which keep returns true.
+func consecutiveRuns(points []Point, keep func(Point) bool) [][]Point {
 	var list [][]Point
 	for i, p := range points {
 		if !keep(p) {
@@ -282,7 +300,7 @@ func (p *curvePlot) drawLine(t *Theme, i int) {
 		_, ok := p.point(v.X, v.Y)
 		return ok
 	}
-	for _, run := range runs(all, showable) {
+	for _, run := range consecutiveRuns(all, showable) {
 		var line []vg.Point
 		for _, v := range run {
 			at, _ := p.point(v.X, v.Y)

@@ -73,38 +73,51 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	below.Max.Y = split - labelSize*leading
 	Font{Size: textSize, Color: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
 
-	// Move the edges so that the two data areas line up, although their labels differ in width.
-	topArea := top.inside(above)
-	bottomArea := bottom.inside(below)
-	left := max(topArea.Min.X, bottomArea.Min.X)
-	right := min(topArea.Max.X, bottomArea.Max.X)
-	above.Min.X = above.Min.X + left - topArea.Min.X
-	below.Min.X = below.Min.X + left - bottomArea.Min.X
-	// Measure the areas again, because moving a left edge can also move the right edge of the data.
-	above.Max.X = above.Max.X + right - top.inside(above).Max.X
-	below.Max.X = below.Max.X + right - bottom.inside(below).Max.X
+	alignDataAreas(top, &above, bottom, &below)
 
 	upper := survival.drawPlot(above, t, top)
 	lower := histogram.drawPlot(below, t, bottom)
-	upper.drawBand(t, 0) // the confidence intervals of line 0, which is the only one
-	upper.drawLine(t, 0)
+	const onlyLine = 0
+	upper.drawBand(t, onlyLine)
+	upper.drawLine(t, onlyLine)
 	for _, b := range g.Bins {
 		from, _ := lower.point(b.From, 0)
 		to, _ := lower.point(b.To, b.Share)
 		bar := rectangle(from.X+0.5, from.Y, to.X-0.5, to.Y) // with a thin gap between bars
-		Box(lower.Canvas, bar, 0, translucent(t.Line(0), 0.75))
+		Box(lower.Canvas, bar, squareCorners, translucent(t.Line(0), 0.75))
 	}
 	g.drawMarks(upper, t)
 	return true
 }
 
+// alignDataAreas moves the left and right edges of two canvases inward, so that the data areas of their axes line up
+// although their labels differ in width.
+func alignDataAreas(topAxes *axes, top *draw.Canvas, bottomAxes *axes, bottom *draw.Canvas) {
+	topArea := topAxes.dataArea(*top)
+	bottomArea := bottomAxes.dataArea(*bottom)
+	left := max(topArea.Min.X, bottomArea.Min.X)
+	right := min(topArea.Max.X, bottomArea.Max.X)
+	top.Min.X = top.Min.X + left - topArea.Min.X
+	bottom.Min.X = bottom.Min.X + left - bottomArea.Min.X
+
+	// Measure the areas again, because moving a left edge can also move the right edge of the data.
+	topArea = topAxes.dataArea(*top)
+	bottomArea = bottomAxes.dataArea(*bottom)
+	top.Max.X = top.Max.X + right - topArea.Max.X
+	bottom.Max.X = bottom.Max.X + right - bottomArea.Max.X
+}
+
 // drawMarks draws the marks as labeled vertical lines. They get shorter from left to right, so that no line crosses a
 // label. Marks outside the plot are skipped.
 func (g *Distribution) drawMarks(p *curvePlot, t *Theme) {
+	const (
+		padding = 3 // on each side of a name, within its background
+		lineGap = 2 // between that background and the mark's line
+	)
 	marks := slices.Clone(g.Marks)
 	slices.SortStableFunc(marks, func(a, b Mark) int { return cmp.Compare(a.At, b.At) })
 	font := Font{Size: labelSize, Color: t.Alarm}
-	y := p.Max.Y
+	y := p.Max.Y // the baseline of the current name
 	for _, mark := range marks {
 		at, _ := p.point(mark.At, 0)
 		if at.X < p.Min.X || at.X > p.Max.X {
@@ -112,14 +125,14 @@ func (g *Distribution) drawMarks(p *curvePlot, t *Theme) {
 		}
 		y -= labelSize * leading
 		p.StrokeLine2(markStyle(t), at.X, p.Min.Y, at.X, y+labelSize)
-		name := font.Fit(mark.Name, p.Size().X-6)
-		width := font.Width(name) + 6
-		x := at.X + 2
-		if x+width > p.Max.X { // no room on the right of the line
-			x = max(x-width-4, p.Min.X)
+		name := font.Fit(mark.Name, p.Size().X-2*padding)
+		width := font.Width(name) + 2*padding
+		left := at.X + lineGap
+		if left+width > p.Max.X { // There is no room on the right of the line, so go to its left.
+			left = max(left-width-2*lineGap, p.Min.X)
 		}
 		// Clear the background, so that the name is readable on top of the curve.
-		Box(p.Canvas, rectangle(x, y-2, x+width, y+labelSize), 0, t.Paper)
-		font.Write(p.Canvas, vg.Point{X: x + 3, Y: y}, Right, name)
+		Box(p.Canvas, rectangle(left, y-2, left+width, y+labelSize), squareCorners, t.Paper)
+		font.Write(p.Canvas, vg.Point{X: left + padding, Y: y}, Right, name)
 	}
 }

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"cmp"
+	"image/color"
 	"math"
 	"slices"
 
@@ -55,10 +56,23 @@ func (r *DotRow) Worst() float64 {
 type Dot struct{ Value, Low, High float64 }
 
 const (
-	dotRow      = 19 // minimum height of a row
-	roomyDotRow = 24 // height of a row at the default size
-	axisRoom    = 20 // for the labels of an axis
+	minDotRowHeight   = 19 // minimum height of a row
+	roomyDotRowHeight = 24 // height of a row at the default size
+	axisRoom          = 20 // for the labels of an axis
+	headingGap        = 6  // between the top of the plot and the baseline of the text above it
 )
+
+// rank returns 0 for a row with Keep set, 1 for a row that misses its requirement, and 2 for any other row. If a chart
+// has no room for all rows, it keeps those of the lowest rank.
+func (r *DotRow) rank() int {
+	switch {
+	case r.Keep:
+		return 0
+	case slices.ContainsFunc(r.Dots, r.fails):
+		return 1
+	}
+	return 2
+}
 
 // limitRows returns the chart with only n rows: the rows with Keep set, then those that miss a requirement, then the
 // worst. A Sorted chart keeps its first n rows. The result is a copy whose subtitle reports the omitted rows, or g
@@ -67,20 +81,10 @@ func (g *Dots) limitRows(n int) *Dots {
 	if n >= len(g.Rows) {
 		return g
 	}
-	// Rows of a lower rank are kept first.
-	rank := func(r *DotRow) int {
-		switch {
-		case r.Keep:
-			return 0
-		case slices.ContainsFunc(r.Dots, r.fails):
-			return 1
-		}
-		return 2
-	}
 	rows := slices.Clone(g.Rows)
 	if !g.Sorted {
 		slices.SortStableFunc(rows, func(r, s DotRow) int {
-			return cmp.Or(cmp.Compare(rank(&r), rank(&s)), cmp.Compare(s.Worst(), r.Worst()))
+			return cmp.Or(cmp.Compare(r.rank(), s.rank()), cmp.Compare(s.Worst(), r.Worst()))
 		})
 	}
 	out := *g
@@ -97,16 +101,16 @@ func (g *Dots) limitRows(n int) *Dots {
 func (g *Dots) height(width vg.Length, n int, row vg.Length) vg.Length {
 	shown := g.limitRows(n)
 	plot := max(2*axisRoom+row*vg.Length(n), minPlotSide+1) // there are labels above and below the rows
-	return plot + shown.FrameHeight(width, shown.legend(ThemeOf("light")))
+	return plot + shown.FrameHeight(width, shown.legend(anyTheme()))
 }
 
 // defaultHeight returns the height at which all rows fit, or as many as maxRowsHeight allows.
 func (g *Dots) defaultHeight(width vg.Length) vg.Length {
-	const maxRows = maxRowsHeight / roomyDotRow
+	const maxRows = maxRowsHeight / roomyDotRowHeight
 	if len(g.Rows) > maxRows {
-		return g.height(width, maxRows, dotRow)
+		return g.height(width, maxRows, minDotRowHeight)
 	}
-	return g.height(width, len(g.Rows), roomyDotRow)
+	return g.height(width, len(g.Rows), roomyDotRowHeight)
 }
 
 // Size returns the default size. The height grows with the number of rows, up to a limit.
@@ -118,9 +122,9 @@ func (g *Dots) Narrow() (width, height vg.Length) { return phoneWidth, g.default
 
 // Fits reports whether there is room for all rows and all columns.
 func (g *Dots) Fits(width, height vg.Length) bool {
-	columns, _ := g.columns(Font{Size: labelSize}, width-2*Margin)
-	lacksColumns := slices.ContainsFunc(g.Rows, func(r DotRow) bool { return len(r.Texts) > len(columns) })
-	return !lacksColumns && g.height(width, len(g.Rows), dotRow) <= height
+	columns := g.columns(labelSize, width-2*Margin)
+	lacksColumns := slices.ContainsFunc(g.Rows, func(r DotRow) bool { return len(r.Texts) > len(columns.widths) })
+	return !lacksColumns && g.height(width, len(g.Rows), minDotRowHeight) <= height
 }
 
 // legend returns an entry for each group if there are several, and one for the SLO mark if a row has a requirement.
@@ -141,27 +145,42 @@ func (g *Dots) legend(t *Theme) []Key {
 	return list
 }
 
-// columns returns the widths of the text columns that have room beside the dots, and their sum. It takes columns from
-// the left until the next one would bring the sum above 40 % of width.
-func (g *Dots) columns(text Font, width vg.Length) (widths []vg.Length, all vg.Length) {
-	const maxShare = 0.4 // share of the width that the columns may take
-	// Add columns until there are no more, or the next one has no room.
+// textColumns are the columns of text to the right of the dots.
+type textColumns struct {
+	fontSize vg.Length
+	widths   []vg.Length
+	total    vg.Length // the sum of the widths
+}
+
+// columns returns the text columns that have room beside the dots at a font size. It takes columns from the left until
+// the next one would bring their total above 40 % of width.
+func (g *Dots) columns(fontSize, width vg.Length) textColumns {
+	const maxShare = 0.4
+	columns := textColumns{fontSize: fontSize}
 	for k := 0; ; k++ {
-		column := vg.Length(0)
-		for _, r := range g.Rows {
-			if k < len(r.Texts) {
-				column = max(column, text.Width(r.Texts[k])+1.4*text.Size) // with a gap to the previous column
-			}
+		next := g.columnWidth(k, Font{Size: fontSize})
+		if next == 0 || columns.total+next > maxShare*width {
+			return columns
 		}
-		if k < len(g.Columns) {
-			column = max(column, labelWidth(g.Columns[k]))
-		}
-		if column == 0 || all+column > maxShare*width {
-			return widths, all
-		}
-		widths = append(widths, column)
-		all += column
+		columns.widths = append(columns.widths, next)
+		columns.total += next
 	}
+}
+
+// columnWidth returns the width of text column k with its heading and the gap before it, or 0 if there is no such
+// column.
+func (g *Dots) columnWidth(k int, font Font) vg.Length {
+	const columnGap = 1.4 // as a multiple of the font size
+	width := vg.Length(0)
+	for _, r := range g.Rows {
+		if k < len(r.Texts) {
+			width = max(width, font.Width(r.Texts[k])+columnGap*font.Size)
+		}
+	}
+	if k < len(g.Columns) {
+		width = max(width, labelWidth(g.Columns[k]))
+	}
+	return width
 }
 
 // span returns the coordinate range of the axis. It includes all values, intervals and requirements, and is padded by
@@ -170,10 +189,11 @@ func (g *Dots) span() span {
 	s := emptySpan()
 	for _, r := range g.Rows {
 		for _, d := range r.Dots {
-			s.include(&g.X, d.Value, d.Low, d.High)
+			s.include(&g.X, d.Value)
+			s.includeInterval(&g.X, d.Low, d.High)
 		}
 		if r.Required > 0 {
-			s.include(&g.X, r.Required, 0, 0) // the bounds 0, 0 mean that the value has no interval
+			s.include(&g.X, r.Required)
 		}
 	}
 	const padding = 0.06
@@ -192,60 +212,49 @@ func (g *Dots) span() span {
 // Draw draws the chart on c, spreading the rows over the available height. It returns false if no dot was drawn.
 func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 	size := c.Size()
-	fitting := rowsThatFit(len(g.Rows), dotRow, size.Y, func(n int) vg.Length { return g.height(size.X, n, dotRow) })
+	heightWith := func(rows int) vg.Length { return g.height(size.X, rows, minDotRowHeight) }
+	fitting := rowsThatFit(len(g.Rows), minDotRowHeight, size.Y, heightWith)
 	g = g.limitRows(fitting)
 	c, ok := g.Frame(c, t, g.legend(t))
 	if !ok || len(g.Rows) == 0 {
 		return false
 	}
-	pitch := (c.Size().Y - 2*axisRoom) / vg.Length(len(g.Rows)) // distance from row to row
-	growth := rowGrowth(pitch)                                  // factor by which the text is enlarged
+	return g.drawRows(c, t)
+}
 
-	// The dots get the width that the names on the left and the text columns on the right leave.
-	text := Font{Size: labelSize * growth}
-	columns, textWidth := g.columns(text, c.Size().X)
-	normalColumns, _ := g.columns(Font{Size: labelSize}, c.Size().X)
-	if len(normalColumns) > len(columns) { // Enlarged text would leave room for fewer columns.
-		text.Size = labelSize
-		columns, textWidth = g.columns(text, c.Size().X)
+// drawRows fills c with the rows: names on the left, dots in the middle and text columns on the right. It reports
+// whether any dot was drawn.
+func (g *Dots) drawRows(c draw.Canvas, t *Theme) (drawn bool) {
+	pitch := (c.Size().Y - 2*axisRoom) / vg.Length(len(g.Rows))
+	textGrowth := rowGrowth(pitch)
+
+	// The text of the columns grows with the rows, unless that leaves room for fewer columns.
+	columns := g.columns(labelSize*textGrowth, c.Size().X)
+	if normal := g.columns(labelSize, c.Size().X); len(normal.widths) > len(columns.widths) {
+		columns = normal
 	}
-	name := Font{Size: textSize * growth, Color: t.Ink}
+	nameFont := Font{Size: textSize * textGrowth, Color: t.Ink}
 	nameWidth := vg.Length(0)
 	for _, r := range g.Rows {
-		nameWidth = max(nameWidth, name.Width(r.Name))
+		nameWidth = max(nameWidth, nameFont.Width(r.Name))
 	}
 	nameWidth = min(nameWidth, maxNameShare*c.Size().X)
+
 	// Crop adds its arguments to the left, right, bottom and top edges.
 	p := dotPlot{
-		Canvas: draw.Crop(c, nameWidth+2*gap, -2*gap-textWidth, axisRoom, -axisRoom),
+		Canvas: draw.Crop(c, nameWidth+2*gap, -2*gap-columns.total, axisRoom, -axisRoom),
 		chart:  g,
 		span:   g.span(),
+		pitch:  pitch,
 	}
 	p.radius, p.stagger = dotLayout(pitch, len(g.Groups))
-	p.drawGrid(t, c.Min.X, c.Max.X-textWidth+gap/2)
-	rowCenter := func(i int) vg.Length { return p.Max.Y - (vg.Length(i)+0.5)*pitch }
-
-	// Write the text columns, each aligned to its right edge.
-	end := p.Max.X + 2*gap
-	for k, width := range columns {
-		end += width
-		if k < len(g.Columns) {
-			Font{Size: labelSize, Color: t.Muted}.Write(c, vg.Point{X: end, Y: p.Max.Y + 6}, Left, g.Columns[k])
-		}
-		text.Color = t.Ink
-		if len(g.Groups) > 1 {
-			text.Color = t.Line(k)
-		}
-		for i, r := range g.Rows {
-			if k < len(r.Texts) {
-				text.Write(c, vg.Point{X: end, Y: text.baseline(rowCenter(i))}, Left, r.Texts[k])
-			}
-		}
-	}
+	p.drawGrid(t, c.Min.X, c.Max.X-columns.total+gap/2)
+	p.drawColumns(t, columns)
 	for i := range g.Rows {
 		r := &g.Rows[i]
-		y := rowCenter(i)
-		name.Write(c, vg.Point{X: c.Min.X + nameWidth, Y: name.baseline(y)}, Left, name.Fit(r.Name, nameWidth))
+		y := p.rowCenter(i)
+		nameEnd := vg.Point{X: c.Min.X + nameWidth, Y: nameFont.baseline(y)}
+		nameFont.Write(c, nameEnd, Left, nameFont.Fit(r.Name, nameWidth))
 		if p.drawRow(t, r, y) {
 			drawn = true
 		}
@@ -272,8 +281,33 @@ type dotPlot struct {
 	draw.Canvas
 	chart   *Dots
 	span    span
+	pitch   vg.Length // distance from row to row
 	radius  vg.Length // of a dot
 	stagger vg.Length // vertical distance between the dots of a row, so that equal values do not hide each other
+}
+
+// rowCenter returns the height of the center of row i, counted from the top.
+func (p dotPlot) rowCenter(i int) vg.Length { return p.Max.Y - (vg.Length(i)+0.5)*p.pitch }
+
+// drawColumns writes the text columns and their headings to the right of the plot, each aligned to its right edge.
+func (p dotPlot) drawColumns(t *Theme, columns textColumns) {
+	headingFont := Font{Size: labelSize, Color: t.Muted}
+	right := p.Max.X + 2*gap
+	for k, width := range columns.widths {
+		right += width
+		if k < len(p.chart.Columns) {
+			headingFont.Write(p.Canvas, vg.Point{X: right, Y: p.Max.Y + headingGap}, Left, p.chart.Columns[k])
+		}
+		font := Font{Size: columns.fontSize, Color: t.Ink}
+		if len(p.chart.Groups) > 1 { // column k belongs to group k
+			font.Color = t.Line(k)
+		}
+		for i, r := range p.chart.Rows {
+			if k < len(r.Texts) {
+				font.Write(p.Canvas, vg.Point{X: right, Y: font.baseline(p.rowCenter(i))}, Left, r.Texts[k])
+			}
+		}
+	}
 }
 
 // x returns the horizontal position of a value on the canvas. A value that the axis cannot show is at its right end.
@@ -307,17 +341,17 @@ func (p dotPlot) drawGrid(t *Theme, left, right vg.Length) {
 			continue
 		}
 		x := p.X(p.span.fraction(k.Value))
-		p.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, x, p.Min.Y, x, p.Max.Y)
+		p.StrokeLine2(gridStyle(t), x, p.Min.Y, x, p.Max.Y)
 		write(x, p.Min.Y-labelSize-3, k.Label)
 		if axis.PerYear {
-			write(x, p.Max.Y+6, downtimePerYear(k))
+			write(x, p.Max.Y+headingGap, downtimePerYear(k))
 		}
 	}
 }
 
 // drawRow draws the requirement and the dots of one row at height y. It reports whether the row has a known value.
 func (p dotPlot) drawRow(t *Theme, r *DotRow, y vg.Length) (drawn bool) {
-	p.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, p.Min.X, y, p.Max.X, y)
+	p.StrokeLine2(gridStyle(t), p.Min.X, y, p.Max.X, y)
 	if r.Required > 0 {
 		// The requirement is a vertical stroke that is somewhat taller than a dot.
 		x := p.x(r.Required)
@@ -330,22 +364,27 @@ func (p dotPlot) drawRow(t *Theme, r *DotRow, y vg.Length) (drawn bool) {
 		}
 		drawn = true
 		middle := vg.Length(len(r.Dots)-1) / 2 // the index of a dot that would lie on the row's center line
-		y := y + p.stagger*(middle-vg.Length(k))
+		dotY := y + p.stagger*(middle-vg.Length(k))
 		ink := t.Line(k)
 		if len(p.chart.Groups) < 2 && r.fails(d) {
 			ink = t.Alarm
 		}
-		if math.IsNaN(p.chart.X.coordinate(d.Value)) { // an axis of nines cannot show an unavailability of 0
-			perfect := Font{Size: labelSize, Bold: true, Color: ink}
-			// Lowering the baseline by 0.35 of the font size centers the text on y.
-			perfect.Write(p.Canvas, vg.Point{X: p.Max.X, Y: y - labelSize*0.35}, Left, "100 %")
-			continue
-		}
-		if d.Low < d.High {
-			p.StrokeLine2(draw.LineStyle{Color: ink, Width: p.radius * 0.55}, p.x(d.Low), y, p.x(d.High), y)
-		}
-		dot := draw.GlyphStyle{Color: ink, Radius: p.radius, Shape: draw.CircleGlyph{}}
-		p.DrawGlyphNoClip(dot, vg.Point{X: p.x(d.Value), Y: y})
+		p.drawDot(d, dotY, ink)
 	}
 	return drawn
+}
+
+// drawDot draws a dot with its interval at height y. An axis of nines cannot show an unavailability of 0, so such a
+// value becomes the text "100 %" at the end of the axis.
+func (p dotPlot) drawDot(d Dot, y vg.Length, ink color.Color) {
+	if math.IsNaN(p.chart.X.coordinate(d.Value)) {
+		font := Font{Size: labelSize, Bold: true, Color: ink}
+		font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: y - labelSize*halfCapHeight}, Left, "100 %")
+		return
+	}
+	if d.Low < d.High {
+		p.StrokeLine2(draw.LineStyle{Color: ink, Width: p.radius * 0.55}, p.x(d.Low), y, p.x(d.High), y)
+	}
+	dot := draw.GlyphStyle{Color: ink, Radius: p.radius, Shape: draw.CircleGlyph{}}
+	p.DrawGlyphNoClip(dot, vg.Point{X: p.x(d.Value), Y: y})
 }

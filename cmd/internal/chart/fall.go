@@ -28,7 +28,15 @@ type Drop struct {
 const (
 	fallBarHeight   = 15  // minimum height of a bar
 	fallNarrowWidth = 500 // in a narrower picture, names are written above their bars
+	fallTotalRows   = 2   // the rows for the amounts before and after all steps
 )
+
+// stepColor returns the color of the steps without which the goal cannot be reached. If no step is of that kind, all
+// steps have this color.
+func stepColor(t *Theme) color.Color { return t.Line(0) }
+
+// replaceableStepColor returns the color of the other steps, in a chart that has both kinds.
+func replaceableStepColor(t *Theme) color.Color { return t.Line(2) }
 
 // rowHeight returns the minimum height of a row in a picture of the given width. Below fallNarrowWidth, that includes
 // a line for the name above the bar.
@@ -42,7 +50,7 @@ func (f *Fall) rowHeight(width vg.Length) vg.Length {
 // height returns the minimum height of the waterfall chart with n steps. That includes the caption, the legend, and
 // two rows for the amounts before and after all steps.
 func (f *Fall) height(width vg.Length, n int) vg.Length {
-	return vg.Length(n+2)*f.rowHeight(width) + f.FrameHeight(width, f.legend(ThemeOf("light")))
+	return vg.Length(n+fallTotalRows)*f.rowHeight(width) + f.FrameHeight(width, f.legend(anyTheme()))
 }
 
 // defaultHeight returns the height at which all steps fit, or as many as maxRowsHeight allows.
@@ -72,10 +80,10 @@ func (f *Fall) hasMixedSteps() bool {
 func (f *Fall) legend(t *Theme) []Key {
 	list := []Key{{Name: f.Goal.Text, Color: t.Alarm, Upright: true}}
 	if slices.ContainsFunc(f.Steps, func(d Drop) bool { return d.Needed }) {
-		list = append(list, Key{Name: "required change", Color: t.Line(0), Block: true})
+		list = append(list, Key{Name: "required change", Color: stepColor(t), Block: true})
 	}
 	if f.hasMixedSteps() {
-		list = append(list, Key{Name: "has alternatives", Color: t.Line(2), Block: true})
+		list = append(list, Key{Name: "has alternatives", Color: replaceableStepColor(t), Block: true})
 	}
 	return list
 }
@@ -87,19 +95,30 @@ func (f *Fall) Draw(c draw.Canvas, t *Theme) bool {
 	rowHeight := f.rowHeight(size.X)
 	n := rowsThatFit(len(f.Steps), rowHeight, size.Y, func(n int) vg.Length { return f.height(size.X, n) })
 	c, _ = f.Frame(c, t, f.legend(t))
-	// There are rows for n steps, From and To. The last row needs no spacing.
-	if vg.Length(n+2)*rowHeight > c.Size().Y+spacing {
+	if vg.Length(n+fallTotalRows)*rowHeight > c.Size().Y+spacing { // the last row needs no spacing after it
 		return false
 	}
+	rows := f.rows(t, n)
+	namesAbove := size.X < fallNarrowWidth
+	p := f.newFallPlot(c, t, rows, namesAbove)
+	for i, r := range rows {
+		p.drawRow(t, i, r)
+	}
+	return true
+}
+
+// rows returns a row for the initial amount, n rows for the steps, and a row for the final amount. If there are more
+// than n steps, the last of their rows combines all the remaining ones.
+func (f *Fall) rows(t *Theme, n int) []fallRow {
 	rows := []fallRow{{name: "current", text: f.From.Text, to: f.From.Length, fill: t.Muted}}
 	before := f.From.Length
 	for i, d := range f.Steps[:n] {
-		fill := t.Line(0) // the same colors as in the legend
+		fill := stepColor(t)
 		if f.hasMixedSteps() && !d.Needed {
-			fill = t.Line(2)
+			fill = replaceableStepColor(t)
 		}
-		if i == n-1 && n < len(f.Steps) { // the last row also represents the steps that do not fit
-			d = Drop{Name: fmt.Sprintf("%d more changes", len(f.Steps)-i), To: f.Steps[len(f.Steps)-1].To}
+		if remaining := f.Steps[i:]; i == n-1 && len(remaining) > 1 {
+			d = Drop{Name: fmt.Sprintf("%d more changes", len(remaining)), To: remaining[len(remaining)-1].To}
 			fill = t.Muted
 		}
 		rows = append(rows, fallRow{
@@ -111,9 +130,7 @@ func (f *Fall) Draw(c draw.Canvas, t *Theme) bool {
 		})
 		before = d.To
 	}
-	rows = append(rows, fallRow{name: "with all changes", text: f.To.Text, to: f.To.Length, fill: t.Muted})
-	f.drawRows(c, t, rows, size.X < fallNarrowWidth)
-	return true
+	return append(rows, fallRow{name: "with all changes", text: f.To.Text, to: f.To.Length, fill: t.Muted})
 }
 
 // A fallRow is one bar of a Fall, between two amounts.
@@ -123,69 +140,102 @@ type fallRow struct {
 	fill       color.Color
 }
 
-// drawRows spreads the rows over c and draws the goal line across them. It writes the names above the bars if above is
-// true, and otherwise to their left.
-func (f *Fall) drawRows(c draw.Canvas, t *Theme, rows []fallRow, above bool) {
-	pitch := c.Size().Y / vg.Length(len(rows)) // distance from row to row
-	name := Font{Size: textSize, Color: t.Ink}
-	amount := Font{Size: labelSize, Color: t.Ink}
-	left := c.Min.X // where the bars start
-	var nameWidth, nameHeight vg.Length
-	if above {
-		nameWidth = c.Size().X
-		nameHeight = textSize * leading
+// A fallPlot is the area of a Fall that holds the rows.
+type fallPlot struct {
+	draw.Canvas
+	nameFont, amountFont Font
+	namesAbove           bool      // the names are above the bars instead of to their left
+	nameWidth            vg.Length // the most that a name may take up
+	nameHeight           vg.Length // the room for a name above its bar, or 0
+	pitch                vg.Length // distance from row to row
+	barHeight            vg.Length
+	left                 vg.Length // the position of the amount 0
+	largest              float64   // the amount at the right edge
+	goal                 float64   // the amount to reach
+}
+
+// newFallPlot chooses the fonts and sizes with which the rows fill c.
+func (f *Fall) newFallPlot(c draw.Canvas, t *Theme, rows []fallRow, namesAbove bool) *fallPlot {
+	p := &fallPlot{
+		Canvas:     c,
+		nameFont:   Font{Size: textSize, Color: t.Ink},
+		amountFont: Font{Size: labelSize, Color: t.Ink},
+		namesAbove: namesAbove,
+		pitch:      c.Size().Y / vg.Length(len(rows)),
+		left:       c.Min.X,
+		largest:    max(f.From.Length, f.Goal.Length),
+		goal:       f.Goal.Length,
+	}
+	if namesAbove {
+		p.nameWidth = c.Size().X
+		p.nameHeight = textSize * leading
 	} else {
-		amount.Size *= rowGrowth(pitch)
+		p.amountFont.Size *= rowGrowth(p.pitch)
+		var widest vg.Length
 		for _, r := range rows {
-			nameWidth = max(nameWidth, name.Width(r.name))
+			widest = max(widest, p.nameFont.Width(r.name))
 		}
 		// Enlarge the names with the rows, but only as far as they stay within their share of the width.
-		growth := max(1, min(rowGrowth(pitch), maxNameShare*c.Size().X/nameWidth))
-		name.Size *= growth
-		// Names that are too long even at the normal size may take another tenth of the width. The added 1 keeps a
-		// rounding error from shortening the longest name.
-		nameWidth = min(nameWidth*growth+1, (maxNameShare+0.1)*c.Size().X)
-		left += nameWidth + gap
+		growth := max(1, min(rowGrowth(p.pitch), maxNameShare*c.Size().X/widest))
+		p.nameFont.Size *= growth
+		const (
+			slack         = 1                  // keeps a rounding error from shortening the longest name
+			longNameShare = maxNameShare + 0.1 // of the width, for names that are too long even at the normal size
+		)
+		p.nameWidth = min(widest*growth+slack, longNameShare*c.Size().X)
+		p.left += p.nameWidth + gap
 	}
 	// A bar and its spacing grow in proportion to fill the row.
-	height := min((pitch-nameHeight)*fallBarHeight/(fallBarHeight+spacing), maxBarHeight)
-	longest := max(f.From.Length, f.Goal.Length)
-	// x returns the horizontal position of an amount.
-	x := func(length float64) vg.Length { return left + (c.Max.X-left)*vg.Length(length/longest) }
-	goal := x(f.Goal.Length)
-	for i, r := range rows {
-		middle := c.Max.Y - (vg.Length(i)+0.5)*pitch - nameHeight/2
-		reach := pitch / 2 // how far the goal line extends above and below the middle of the row
-		if above {
-			name.Write(c, vg.Point{X: left, Y: middle + height/2 + 4}, Right, name.Fit(r.name, nameWidth))
-			reach = height/2 + 1
-		} else {
-			name.Write(c, vg.Point{X: left - gap, Y: name.baseline(middle)}, Left, name.Fit(r.name, nameWidth))
-		}
-		from, to := x(r.from), x(r.to)
-		// Leave a thin gap between bars, and keep a tiny bar visible.
-		const cornerRadius = 1.5
-		Box(c, rectangle(from, middle-height/2+1, max(to, from+1), middle+height/2-1), cornerRadius, r.fill)
-		c.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.5}, goal, middle+reach, goal, middle-reach)
+	p.barHeight = min((p.pitch-p.nameHeight)*fallBarHeight/(fallBarHeight+spacing), maxBarHeight)
+	return p
+}
 
-		// Write the text after the bar if there is room, else before it, else on it. Avoid the goal line.
-		const clearance = 6 // between the text and the bar or the goal line
-		at := vg.Point{X: to + clearance, Y: amount.baseline(middle)}
-		textWidth := amount.Width(r.text) + clearance
-		if goal > to && goal < at.X+textWidth { // The goal line would cross the text.
-			at.X = goal + clearance
-		}
-		fitsAfter := at.X+textWidth <= c.Max.X+clearance
-		start := from - textWidth // of a text before the bar
-		fitsBefore := start > left && (goal < start || goal > from)
-		switch {
-		case fitsAfter:
-			amount.Write(c, at, Right, r.text)
-		case fitsBefore:
-			amount.Write(c, vg.Point{X: from - clearance, Y: at.Y}, Left, r.text)
-		default:
-			inverted := Font{Size: amount.Size, Bold: true, Color: t.Paper}
-			inverted.Write(c, vg.Point{X: to - clearance, Y: at.Y}, Left, r.text)
-		}
+// x returns the horizontal position of an amount.
+func (p *fallPlot) x(amount float64) vg.Length {
+	return p.left + (p.Max.X-p.left)*vg.Length(amount/p.largest)
+}
+
+// drawRow draws r as row i from the top: its name, its bar, its piece of the goal line and its text.
+func (p *fallPlot) drawRow(t *Theme, i int, r fallRow) {
+	middle := p.Max.Y - (vg.Length(i)+0.5)*p.pitch - p.nameHeight/2
+	bar := rectangle(p.x(r.from), middle-p.barHeight/2, p.x(r.to), middle+p.barHeight/2)
+	name := p.nameFont.Fit(r.name, p.nameWidth)
+	goalReach := p.pitch / 2 // how far the goal line extends above and below middle
+	if p.namesAbove {
+		p.nameFont.Write(p.Canvas, vg.Point{X: p.left, Y: bar.Max.Y + 4}, Right, name)
+		goalReach = p.barHeight/2 + 1 // so that the line does not cross the names
+	} else {
+		p.nameFont.Write(p.Canvas, vg.Point{X: p.left - gap, Y: p.nameFont.baseline(middle)}, Left, name)
 	}
+	drawBar(p.Canvas, bar, r.fill)
+	goalX := p.x(p.goal)
+	p.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.5}, goalX, middle+goalReach, goalX, middle-goalReach)
+	p.writeText(t, r.text, bar, p.amountFont.baseline(middle))
+}
+
+// writeText writes text after a bar if there is room, or else before it, or else on it. Text beside the bar stays clear
+// of the goal line.
+func (p *fallPlot) writeText(t *Theme, text string, bar vg.Rectangle, baseline vg.Length) {
+	const clearance = 6 // between the text and the bar or the goal line
+	width := p.amountFont.Width(text) + clearance
+	goalX := p.x(p.goal)
+
+	start := bar.Max.X + clearance
+	if bar.Max.X < goalX && goalX < start+width { // The goal line would cross the text.
+		start = goalX + clearance
+	}
+	if start+width <= p.Max.X+clearance {
+		p.amountFont.Write(p.Canvas, vg.Point{X: start, Y: baseline}, Right, text)
+		return
+	}
+
+	start = bar.Min.X - width
+	clearOfGoal := goalX < start || goalX > bar.Min.X
+	if start > p.left && clearOfGoal {
+		p.amountFont.Write(p.Canvas, vg.Point{X: bar.Min.X - clearance, Y: baseline}, Left, text)
+		return
+	}
+
+	inverted := Font{Size: p.amountFont.Size, Bold: true, Color: t.Paper}
+	inverted.Write(p.Canvas, vg.Point{X: bar.Max.X - clearance, Y: baseline}, Left, text)
 }

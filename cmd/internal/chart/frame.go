@@ -42,39 +42,53 @@ type Key struct {
 // between them, and whether that area is large enough for a plot.
 func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas, ok bool) {
 	c = draw.Crop(c, Margin, -Margin, Margin, -Margin)
-	width := c.Max.X - c.Min.X
-	y := c.Max.Y
-	// paragraph writes wrapped text below y, and moves y down past it. With Right, each line starts at the given point.
-	paragraph := func(font Font, s string) {
-		for _, line := range font.Wrap(s, width) {
-			y -= font.Size * leading
-			font.Write(c, vg.Point{X: c.Min.X, Y: y + font.Size*(leading-1)}, Right, line)
-		}
-	}
-	paragraph(Font{Size: headSize, Bold: true, Color: t.Ink}, k.Head)
+	y := writeParagraph(c, Font{Size: headSize, Bold: true, Color: t.Ink}, k.Head, c.Max.Y)
 	if k.Below != "" {
-		y -= 2
-		paragraph(Font{Size: textSize, Color: t.Muted}, k.Below)
+		const subtitleGap = 2
+		y = writeParagraph(c, Font{Size: textSize, Color: t.Muted}, k.Below, y-subtitleGap)
 	}
 	if len(legend) > 0 {
 		y = drawLegend(c, t, legend, y-gap/2)
 	}
-	note := Font{Size: noteSize, Color: t.Muted}
-	lines := note.Wrap(k.Source, width)
-	bottom := c.Min.Y + vg.Length(len(lines))*noteSize*leading // where the plot area ends and the source begins
-	for i, line := range lines {
-		note.Write(c, vg.Point{X: c.Min.X, Y: bottom - vg.Length(i+1)*noteSize*leading + 2}, Right, line)
-	}
-	c.Min.Y = bottom + gap
-	c.Max.Y = y - gap - 4
+	sourceTop := writeSource(c, t, k.Source)
+
+	const descent = 4 // how far the letters of the last line may reach below y
+	c.Min.Y = sourceTop + gap
+	c.Max.Y = y - gap - descent
 	return c, c.Size().X >= minPlotSide && c.Size().Y >= minPlotSide
+}
+
+// writeParagraph writes text below the height y, starting at the left edge of c and wrapped to its width. It returns
+// the lower edge of the last line.
+func writeParagraph(c draw.Canvas, font Font, text string, y vg.Length) vg.Length {
+	for _, line := range font.Wrap(text, c.Size().X) {
+		y -= font.Size * leading
+		baseline := y + font.Size*(leading-1) // one font size below the top of the line
+		font.Write(c, vg.Point{X: c.Min.X, Y: baseline}, Right, line)
+	}
+	return y
+}
+
+// writeSource writes the source of a chart along the bottom of c, wrapped to its width. It returns the upper edge of
+// the first line.
+func writeSource(c draw.Canvas, t *Theme, source string) (top vg.Length) {
+	const descent = 2 // from the lower edge of a line to its baseline
+	font := Font{Size: noteSize, Color: t.Muted}
+	lines := font.Wrap(source, c.Size().X)
+	top = c.Min.Y + vg.Length(len(lines))*noteSize*leading
+	for i, line := range lines {
+		lowerEdge := top - vg.Length(i+1)*noteSize*leading
+		font.Write(c, vg.Point{X: c.Min.X, Y: lowerEdge + descent}, Right, line)
+	}
+	return top
 }
 
 // FrameHeight returns the height that the caption, legend and margins take up in a picture of the given width.
 func (k Caption) FrameHeight(width vg.Length, legend []Key) vg.Length {
 	// Measure the frame by drawing it on a scratch canvas.
 	const tall = 10 * maxSide // far more than any frame needs
-	inner, _ := k.Frame(draw.New(newSVG(width, tall, "")), ThemeOf("light"), legend)
+	scratch := draw.New(newSVG(width, tall, ""))
+	inner, _ := k.Frame(scratch, anyTheme(), legend)
 	return tall - (inner.Max.Y - inner.Min.Y)
 }
 
@@ -90,45 +104,66 @@ func keysOf(names []string, t *Theme) []Key {
 	return list
 }
 
+// The sizes in a legend. Each entry has a symbol, which is a line or a square, followed by a name.
+const (
+	keyLineLength = 22
+	keySquareSide = 10
+	keyNameGap    = 6 // between the symbol and the name
+)
+
 // drawLegend draws the legend below height y, wrapping it into rows. It returns the baseline of the last row.
 func drawLegend(c draw.Canvas, t *Theme, legend []Key, y vg.Length) vg.Length {
-	const (
-		sample  = 22 // length of the line before a name
-		swatch  = 10 // side of the square before a name
-		nameGap = 6  // between that line or square and the name
-	)
 	font := Font{Size: labelSize, Color: t.Ink}
 	x := c.Min.X
 	y -= labelSize * leading
 	for _, k := range legend {
-		mark := vg.Length(sample)
-		if k.Block || k.Ring || k.Upright {
-			mark = swatch
-		}
-		name := font.Fit(k.Name, c.Max.X-c.Min.X-mark-2*gap)
-		width := mark + nameGap + font.Width(name)
-		if x > c.Min.X && x+width > c.Max.X {
+		symbolWidth := k.symbolWidth()
+		name := font.Fit(k.Name, c.Size().X-symbolWidth-2*gap)
+		width := symbolWidth + keyNameGap + font.Width(name)
+		if x > c.Min.X && x+width > c.Max.X { // start a new row
 			x = c.Min.X
 			y -= labelSize * leading
 		}
-		square := rectangle(x, y-1, x+swatch, y-1+swatch)
-		middle := y + labelSize*0.34 // half way up the letters
-		switch {
-		case k.Block:
-			Box(c, square, 2, k.Color)
-		case k.Ring:
-			c.SetLineStyle(draw.LineStyle{Color: k.Color, Width: 2})
-			c.Stroke(Outline(square, 2))
-		case k.Upright:
-			c.StrokeLine2(draw.LineStyle{Color: k.Color, Width: 2}, x+swatch/2, y-2, x+swatch/2, y+swatch)
-		default:
-			c.StrokeLine2(draw.LineStyle{Color: k.Color, Width: 2.25, Dashes: k.Dashes}, x, middle, x+sample, middle)
-		}
-		font.Write(c, vg.Point{X: x + mark + nameGap, Y: y}, Right, name)
+		k.drawSymbol(c, x, y)
+		font.Write(c, vg.Point{X: x + symbolWidth + keyNameGap, Y: y}, Right, name)
 		x += width + 2*gap
 	}
 	return y
 }
+
+// symbolWidth returns the width of the line or square before the name of k.
+func (k Key) symbolWidth() vg.Length {
+	if k.Block || k.Ring || k.Upright {
+		return keySquareSide
+	}
+	return keyLineLength
+}
+
+// drawSymbol draws the line or square of k, starting at x. baseline is the baseline of the name that follows.
+func (k Key) drawSymbol(c draw.Canvas, x, baseline vg.Length) {
+	const cornerRadius = 2
+	square := rectangle(x, baseline-1, x+keySquareSide, baseline-1+keySquareSide)
+	stroke := draw.LineStyle{Color: k.Color, Width: 2}
+	switch {
+	case k.Block:
+		Box(c, square, cornerRadius, k.Color)
+	case k.Ring:
+		c.SetLineStyle(stroke)
+		c.Stroke(Outline(square, cornerRadius))
+	case k.Upright:
+		center := x + keySquareSide/2
+		c.StrokeLine2(stroke, center, baseline-2, center, baseline+keySquareSide)
+	default:
+		middle := baseline + labelSize*0.34 // half way up the letters
+		c.StrokeLine2(draw.LineStyle{Color: k.Color, Width: 2.25, Dashes: k.Dashes}, x, middle, x+keyLineLength, middle)
+	}
+}
+
+// gridStyle returns the style of a grid line.
+func gridStyle(t *Theme) draw.LineStyle { return draw.LineStyle{Color: t.Faint, Width: 0.8} }
+
+// squareCorners is the radius for a Box whose corners are not rounded.
+const squareCorners = 0
 
 // rectangle returns the rectangle with the given edges.
 func rectangle(left, bottom, right, top vg.Length) vg.Rectangle {
@@ -141,35 +176,37 @@ func Box(c draw.Canvas, r vg.Rectangle, radius vg.Length, fill color.Color) {
 	c.Fill(Outline(r, radius))
 }
 
+// A corner is a point at which a path around a rectangle turns. The unit vectors before and after point from the corner
+// along the edge on which the path arrives, and along the edge on which it leaves.
+type corner struct{ at, before, after vg.Point }
+
 // Outline returns the path around a rectangle whose corners are rounded with the given radius.
 func Outline(r vg.Rectangle, radius vg.Length) vg.Path {
 	if radius == 0 {
 		return r.Path()
 	}
 	radius = min(radius, (r.Max.X-r.Min.X)/2, (r.Max.Y-r.Min.Y)/2)
+	left, right, down, up := vg.Point{X: -1}, vg.Point{X: 1}, vg.Point{Y: -1}, vg.Point{Y: 1}
+	// Go counterclockwise from the lower right corner.
+	corners := []corner{
+		{at: vg.Point{X: r.Max.X, Y: r.Min.Y}, before: left, after: up},
+		{at: r.Max, before: down, after: left},
+		{at: vg.Point{X: r.Min.X, Y: r.Max.Y}, before: right, after: down},
+		{at: r.Min, before: up, after: right},
+	}
 	// A cubic curve approximates a quarter circle if its control points are k radii from the corner.
 	const k = 0.44771525 // 1 - 4/3 (sqrt 2 - 1)
 	var p vg.Path
-	// corner adds the curve around one corner. The unit vectors in and out point from the corner along the edge on
-	// which the path arrives, and the edge on which it leaves.
-	corner := func(at, in, out vg.Point) {
-		from := vg.Point{X: at.X + in.X*radius, Y: at.Y + in.Y*radius}
-		to := vg.Point{X: at.X + out.X*radius, Y: at.Y + out.Y*radius}
-		if len(p) == 0 {
-			p.Move(from)
+	for i, c := range corners {
+		start := c.at.Add(c.before.Scale(radius))
+		end := c.at.Add(c.after.Scale(radius))
+		if i == 0 {
+			p.Move(start)
 		} else {
-			p.Line(from)
+			p.Line(start)
 		}
-		control1 := vg.Point{X: at.X + k*in.X*radius, Y: at.Y + k*in.Y*radius}
-		control2 := vg.Point{X: at.X + k*out.X*radius, Y: at.Y + k*out.Y*radius}
-		p.CubeTo(control1, control2, to)
+		p.CubeTo(c.at.Add(c.before.Scale(k*radius)), c.at.Add(c.after.Scale(k*radius)), end)
 	}
-	left, right, down, up := vg.Point{X: -1}, vg.Point{X: 1}, vg.Point{Y: -1}, vg.Point{Y: 1}
-	// Go counterclockwise from the lower right corner.
-	corner(vg.Point{X: r.Max.X, Y: r.Min.Y}, left, up)
-	corner(r.Max, down, left)
-	corner(vg.Point{X: r.Min.X, Y: r.Max.Y}, right, down)
-	corner(r.Min, up, right)
 	p.Close()
 	return p
 }

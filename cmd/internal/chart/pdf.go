@@ -61,8 +61,8 @@ func (d *pdf) Fill(p vg.Path) {
 // path makes p the document's current path, without painting it.
 func (d *pdf) path(p vg.Path) {
 	for _, s := range d.segments(p) {
-		at := s.at    // x and y of each point
-		switch s.op { // as in SVG: move, line, cubic curve or close
+		at := s.coordinates // x and y of each point
+		switch s.op {       // as in SVG: move, line, cubic curve or close
 		case 'M':
 			d.doc.MoveTo(at[0], at[1])
 		case 'L':

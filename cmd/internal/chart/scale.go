@@ -60,18 +60,19 @@ type span struct{ low, high float64 }
 // emptySpan returns a span that includes nothing.
 func emptySpan() span { return span{low: math.Inf(1), high: math.Inf(-1)} }
 
-// include widens the span to cover the value x on axis a, and also low and high if low < high. It skips values that
-// the axis cannot show.
-func (s *span) include(a *Axis, x, low, high float64) {
-	values := []float64{x}
-	if low < high {
-		values = append(values, low, high)
+// include widens the span to cover a value on axis a, unless the axis cannot show that value.
+func (s *span) include(a *Axis, value float64) {
+	if c := a.coordinate(value); !math.IsNaN(c) {
+		s.low = min(s.low, c)
+		s.high = max(s.high, c)
 	}
-	for _, value := range values {
-		if c := a.coordinate(value); !math.IsNaN(c) {
-			s.low = min(s.low, c)
-			s.high = max(s.high, c)
-		}
+}
+
+// includeInterval is like include for both bounds of an interval. It does nothing unless low < high.
+func (s *span) includeInterval(a *Axis, low, high float64) {
+	if low < high {
+		s.include(a, low)
+		s.include(a, high)
 	}
 }
 
@@ -90,39 +91,46 @@ func (s span) padded(share float64) span {
 // ticks returns ticks at round values within s, in ascending order. About wanted of them have a label. The unit is for
 // the axis title. Only a linear time axis has one, such as "hours", and otherwise it is "".
 func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
-	// A log axis that covers less than half a decade gets equal steps.
-	narrowLog := a.Log && s.high-s.low < 0.5
 	switch {
 	case a.Of == Down:
 		list = a.ninesTicks(s, wanted)
-	case narrowLog:
-		label := formatShort
-		if a.Of == Time {
-			label = formatDuration
-		}
-		list = a.linearTicks(span{low: math.Pow(10, s.low), high: math.Pow(10, s.high)}, wanted, label)
-	case a.Log && a.Of == Time:
-		list = logTimeTicks(s, wanted)
 	case a.Log:
-		list = decadeTicks(s, wanted)
+		list = a.logTicks(s, wanted)
 	case a.Of == Time:
 		u := unitForAxis(s.high) // a unit of time, such as hours
-		list = stepTicks(s, wanted, u.seconds, u.steps, "")
+		list = stepTicks(s, wanted, tickUnit{size: u.seconds, preferredSteps: u.steps})
 		unit = u.plural
 	case a.Of == Share:
-		list = stepTicks(s, wanted, 0.01, nil, " %") // in units of one percent
+		list = stepTicks(s, wanted, tickUnit{size: 0.01, suffix: " %"})
 	case a.Of == Complement:
 		// The coordinates are the negated values.
 		list = a.linearTicks(span{low: -s.high, high: -s.low}, wanted, formatComplement)
 	case a.Whole:
 		// Ask for so few ticks that they are at least 1 apart.
 		wholeSteps := max(1, int(s.high-s.low))
-		list = stepTicks(s, min(wanted, wholeSteps), 1, nil, "")
+		list = stepTicks(s, min(wanted, wholeSteps), tickUnit{size: 1})
 	default:
-		list = stepTicks(s, wanted, 1, nil, "")
+		list = stepTicks(s, wanted, tickUnit{size: 1})
 	}
 	slices.SortFunc(list, func(s, t tick) int { return cmp.Compare(s.Value, t.Value) })
 	return list, unit
+}
+
+// logTicks returns the ticks within s for a logarithmic axis. An axis that covers less than half a decade gets equal
+// steps, because it would have too few round values otherwise.
+func (a *Axis) logTicks(s span, wanted int) []tick {
+	if s.high-s.low < 0.5 {
+		label := formatShort
+		if a.Of == Time {
+			label = formatDuration
+		}
+		values := span{low: math.Pow(10, s.low), high: math.Pow(10, s.high)}
+		return a.linearTicks(values, wanted, label)
+	}
+	if a.Of == Time {
+		return logTimeTicks(s, wanted)
+	}
+	return decadeTicks(s, wanted)
 }
 
 // thinLabels erases the labels that would overlap when s is drawn with the given length. It prefers to keep short
@@ -185,13 +193,19 @@ func multiples(s span, step float64) []float64 {
 	return list
 }
 
-// stepTicks returns equally spaced ticks for a linear axis. Each label gives the value divided by unit, followed by
-// suffix. preferred lists steps in that unit, and may be nil. The first of them that gives at most wanted intervals is
-// used. If there is none, the step comes from niceStep.
-func stepTicks(s span, wanted int, unit float64, preferred []float64, suffix string) []tick {
-	s = span{low: s.low / unit, high: s.high / unit}
+// A tickUnit is the unit in which the ticks of a linear axis are labeled, such as hours or percent.
+type tickUnit struct {
+	size           float64   // the value of one unit, such as 3600 seconds for hours
+	suffix         string    // follows the number in each label
+	preferredSteps []float64 // whole numbers of units, in ascending order; may be nil
+}
+
+// stepTicks returns equally spaced ticks for a linear axis. It uses the first preferred step of the unit that gives at
+// most wanted intervals. If there is none, the step comes from niceStep.
+func stepTicks(s span, wanted int, unit tickUnit) []tick {
+	s = span{low: s.low / unit.size, high: s.high / unit.size}
 	step, decimals := niceStep(s.high-s.low, wanted)
-	for _, candidate := range preferred {
+	for _, candidate := range unit.preferredSteps {
 		if (s.high-s.low)/candidate <= float64(wanted) {
 			step = candidate
 			decimals = 0
@@ -200,7 +214,7 @@ func stepTicks(s span, wanted int, unit float64, preferred []float64, suffix str
 	}
 	var list []tick
 	for _, x := range multiples(s, step) {
-		list = append(list, tick{Value: x * unit, Label: fixedPoint(x, decimals) + suffix})
+		list = append(list, tick{Value: x * unit.size, Label: fixedPoint(x, decimals) + unit.suffix})
 	}
 	return list
 }
@@ -221,13 +235,13 @@ func (a *Axis) linearTicks(values span, wanted int, label func(float64) string) 
 // decadeTicks returns ticks for a log axis at 1 to 9 times each power of ten. It labels the powers of ten, skipping
 // some if there are more than wanted. On a short axis, it also labels 2 and 5 times each power.
 func decadeTicks(s span, wanted int) []tick {
-	every := int(math.Ceil((s.high - s.low) / float64(wanted))) // decades from one label to the next
+	decadesPerLabel := int(math.Ceil((s.high - s.low) / float64(wanted)))
 	fewDecades := s.high-s.low < 2.5
 	var list []tick
 	for exponent := int(math.Floor(s.low)); exponent <= int(math.Ceil(s.high)); exponent++ {
 		for digit := 1.0; digit <= 9; digit++ {
 			t := tick{Value: float64(exponent) + math.Log10(digit)}
-			majorLabel := digit == 1 && exponent%every == 0
+			majorLabel := digit == 1 && exponent%decadesPerLabel == 0
 			minorLabel := fewDecades && (digit == 2 || digit == 5)
 			if majorLabel || minorLabel {
 				t.Label = formatShort(digit * math.Pow10(exponent))
@@ -242,27 +256,31 @@ func decadeTicks(s span, wanted int) []tick {
 // it tries ever finer round unavailabilities until it has about wanted ticks, and finally uses equal steps.
 func (a *Axis) ninesTicks(s span, wanted int) []tick {
 	const minTicks = 3
-	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1     // the number of integers in s
-	every := max(1, int(math.Ceil(wholeNines/float64(wanted)))) // nines from one tick to the next
-	// The three rounds give ticks such as 99 %, then also 98 % and 95 %, and then every whole percent from 91 % to 99 %.
-	for _, mantissas := range [][]float64{{1}, {1, 2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9}} {
-		list := roundNinesTicks(s, mantissas, every)
-		goodCount := minTicks <= len(list) && len(list) <= wanted+2
-		if wholeNines >= minTicks || goodCount {
+	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1 // the number of integers in s
+	ninesPerTick := max(1, int(math.Ceil(wholeNines/float64(wanted))))
+	candidates := [][]tick{
+		roundNinesTicks(s, []float64{1}, ninesPerTick),              // such as 90 % and 99 %
+		roundNinesTicks(s, []float64{1, 2, 5}, 1),                   // also 95 % and 98 %
+		roundNinesTicks(s, []float64{1, 2, 3, 4, 5, 6, 7, 8, 9}, 1), // also 91 %, 92 % and so on
+	}
+	if wholeNines >= minTicks {
+		return candidates[0]
+	}
+	for _, list := range candidates {
+		if minTicks <= len(list) && len(list) <= wanted+2 {
 			return list
 		}
 	}
-	// Convert the nines back to unavailabilities.
-	values := span{low: math.Pow(10, -s.high), high: min(math.Pow(10, -s.low), 1)}
-	return a.linearTicks(values, wanted, formatComplement)
+	unavailabilities := span{low: math.Pow(10, -s.high), high: min(math.Pow(10, -s.low), 1)}
+	return a.linearTicks(unavailabilities, wanted, formatComplement)
 }
 
-// roundNinesTicks returns the ticks within s at the unavailabilities m * 10^-n, for each mantissa m and whole number n.
-// If there is only one mantissa, n must also be a multiple of every.
-func roundNinesTicks(s span, mantissas []float64, every int) []tick {
+// roundNinesTicks returns the ticks within s at the unavailabilities m * 10^-n, for each mantissa m and each multiple n
+// of exponentStep.
+func roundNinesTicks(s span, mantissas []float64, exponentStep int) []tick {
 	var list []tick
 	for n := int(math.Floor(s.low)); n <= int(math.Ceil(s.high)); n++ {
-		if len(mantissas) == 1 && n%every != 0 {
+		if n%exponentStep != 0 {
 			continue
 		}
 		for _, m := range mantissas {
@@ -292,7 +310,8 @@ func formatComplement(u float64) string {
 		return "1 - " + formatShort(u)
 	}
 	const scale = 1e12 // rounding to 12 decimals removes floating-point noise
-	return strconv.FormatFloat(math.Round(max(100-100*u, 0)*scale)/scale, 'f', -1, 64) + " %"
+	percent := math.Round(max(100-100*u, 0)*scale) / scale
+	return strconv.FormatFloat(percent, 'f', -1, 64) + " %"
 }
 
 // downtimePerYear formats the yearly downtime at a tick on an axis of nines, such as "53 min/y".

@@ -20,9 +20,9 @@ const fontStack = "'Liberation Sans', Arimo, Helvetica, Arial, sans-serif"
 // svg is a canvas that writes SVG 1.1. It keeps text as text, so that it can be searched and read aloud.
 type svg struct {
 	canvas
-	title string
-	body  strings.Builder
-	inks  []string // the color of each element so far, as "#rrggbb"
+	title  string
+	body   strings.Builder
+	colors []string // the color of each element so far, as "#rrggbb"
 }
 
 // newSVG returns an empty SVG canvas. The title is for screen readers and tooltips.
@@ -36,12 +36,12 @@ func (s *svg) Stroke(p vg.Path) {
 		return
 	}
 	fmt.Fprintf(&s.body, `<path d="%s" fill="none" %s stroke-width="%s"`,
-		s.path(p), s.colorAttribute("stroke"), decimals(s.scaled(s.pen.width)))
+		s.path(p), s.colorAttribute("stroke"), formatNumbers(s.scaled(s.pen.width)))
 	if len(s.pen.dashes) > 0 {
-		fmt.Fprintf(&s.body, ` stroke-dasharray="%s"`, decimals(s.scaledDashes()...))
+		fmt.Fprintf(&s.body, ` stroke-dasharray="%s"`, formatNumbers(s.scaledDashes()...))
 	}
 	if s.pen.offset != 0 {
-		fmt.Fprintf(&s.body, ` stroke-dashoffset="%s"`, decimals(s.scaled(s.pen.offset)))
+		fmt.Fprintf(&s.body, ` stroke-dashoffset="%s"`, formatNumbers(s.scaled(s.pen.offset)))
 	}
 	s.body.WriteString("/>\n")
 }
@@ -55,7 +55,7 @@ func (s *svg) Fill(p vg.Path) {
 func (s *svg) path(p vg.Path) string {
 	text := ""
 	for _, segment := range s.segments(p) {
-		text += string(segment.op) + decimals(segment.at...)
+		text += string(segment.op) + formatNumbers(segment.coordinates...)
 	}
 	return text
 }
@@ -68,15 +68,15 @@ func (s *svg) FillString(f font.Face, at vg.Point, text string) {
 	}
 	x, y := s.toDocument(at)
 	fmt.Fprintf(&s.body, `<text x="%s" y="%s" font-size="%s"`,
-		decimals(x), decimals(y), decimals(s.scaled(f.Font.Size)))
+		formatNumbers(x), formatNumbers(y), formatNumbers(s.scaled(f.Font.Size)))
 	if width := s.scaled(f.Width(text)); width > 0 {
-		fmt.Fprintf(&s.body, ` textLength="%s" lengthAdjust="spacingAndGlyphs"`, decimals(width))
+		fmt.Fprintf(&s.body, ` textLength="%s" lengthAdjust="spacingAndGlyphs"`, formatNumbers(width))
 	}
 	if isBold(f.Font) {
 		s.body.WriteString(` font-weight="bold"`)
 	}
 	if angle := s.pen.transform.angle(); angle != 0 {
-		fmt.Fprintf(&s.body, ` transform="rotate(%s)"`, decimals(angle, x, y))
+		fmt.Fprintf(&s.body, ` transform="rotate(%s)"`, formatNumbers(angle, x, y))
 	}
 	fmt.Fprintf(&s.body, " %s>%s</text>\n", s.colorAttribute("fill"), escapeXML(text))
 }
@@ -89,27 +89,27 @@ func (s *svg) WriteTo(w io.Writer) (int64, error) {
 `
 	width, height := float64(s.width), float64(s.height)
 	size := fmt.Sprintf(`width="%s" height="%s" viewBox="%s"`,
-		decimals(width), decimals(height), decimals(0, 0, width, height))
+		formatNumbers(width), formatNumbers(height), formatNumbers(0, 0, width, height))
 	n, err := fmt.Fprintf(w, document, size, fontStack, escapeXML(s.title), s.body.String())
 	return int64(n), err
 }
 
 // colorAttribute formats the pen's color as a "fill" or "stroke" attribute, with an opacity if it is translucent.
-// It also records the color in s.inks.
+// It also records the color in s.colors.
 func (s *svg) colorAttribute(attribute string) string {
 	c := s.pen.color
 	ink := fmt.Sprintf("#%02x%02x%02x", c.R, c.G, c.B)
-	s.inks = append(s.inks, ink)
+	s.colors = append(s.colors, ink)
 	text := fmt.Sprintf(`%s="%s"`, attribute, ink)
 	if c.A < 255 {
-		text += fmt.Sprintf(` %s-opacity="%s"`, attribute, decimals(float64(c.A)/255))
+		text += fmt.Sprintf(` %s-opacity="%s"`, attribute, formatNumbers(float64(c.A)/255))
 	}
 	return text
 }
 
-// decimals formats numbers with at most two decimals, separated by spaces. The rounding hides floating-point
+// formatNumbers formats numbers with at most two decimals, separated by spaces. The rounding hides floating-point
 // differences between processors.
-func decimals(list ...float64) string {
+func formatNumbers(list ...float64) string {
 	var b []byte
 	for i, x := range list {
 		if i > 0 {
@@ -139,11 +139,11 @@ func Inline(p Picture, width, height vg.Length) (element string, shades []Shade)
 	dark := newSVG(width, height, p.Title())
 	paint(draw.New(light), p, ThemeOf("light"))
 	paint(draw.New(dark), p, ThemeOf("dark"))
-	if len(light.inks) != len(dark.inks) {
+	if len(light.colors) != len(dark.colors) {
 		panic("chart: the theme changes the shape of a picture")
 	}
-	for i, ink := range light.inks {
-		shades = append(shades, Shade{Light: ink, Dark: dark.inks[i]})
+	for i, ink := range light.colors {
+		shades = append(shades, Shade{Light: ink, Dark: dark.colors[i]})
 	}
 	var b strings.Builder
 	light.WriteTo(&b) // writing to a Builder cannot fail

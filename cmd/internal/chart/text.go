@@ -61,8 +61,12 @@ func (t Font) style() text.Style {
 // Width returns the width of s in this font.
 func (t Font) Width(s string) vg.Length { return t.style().Width(Clean(s)) }
 
+// halfCapHeight is half the height of a capital letter or digit, as a multiple of the font size. A line of text looks
+// vertically centered on a point if its baseline is this far below the point.
+const halfCapHeight = 0.35
+
 // baseline returns the baseline at which a line of text looks vertically centered on middle.
-func (t Font) baseline(middle vg.Length) vg.Length { return middle - t.Size*0.35 }
+func (t Font) baseline(middle vg.Length) vg.Length { return middle - t.Size*halfCapHeight }
 
 // These constants tell Write on which side of its point a text goes. They are the opposite of gonum's alignments,
 // because left-aligned text lies to the right of its point.
@@ -81,8 +85,9 @@ func (t Font) Write(c draw.Canvas, p vg.Point, side text.XAlignment, s string) {
 		p.X -= t.Width(s)
 	}
 	style := t.style()
+	face := style.Handler.Cache().Lookup(style.Font, t.Size)
 	c.SetColor(t.Color)
-	c.FillString(style.Handler.Cache().Lookup(style.Font, t.Size), p, Clean(s))
+	c.FillString(face, p, Clean(s))
 }
 
 // Fit returns s, shortened with an ellipsis if it is wider than width.

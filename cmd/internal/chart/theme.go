@@ -7,22 +7,22 @@ import (
 
 // A Theme is the color scheme of a picture.
 type Theme struct {
-	name        string
-	Paper       color.Color // background
-	Panel       color.Color // background of boxes
-	Ink         color.Color // main text and lines
-	Muted       color.Color // axes and notes
-	Faint       color.Color // grid
-	Alarm       color.Color // failures and missed requirements
-	lines       []color.Color
-	cool, hot   color.NRGBA // ends of the gradient of Heat
-	first, last color.NRGBA // ends of the gradient for ordered curves
+	name                       string
+	Paper                      color.Color // background
+	Panel                      color.Color // background of boxes
+	Ink                        color.Color // main text and lines
+	Muted                      color.Color // axes and notes
+	Faint                      color.Color // grid
+	Alarm                      color.Color // failures and missed requirements
+	lineColors                 []color.Color
+	cool, hot                  color.NRGBA // ends of the gradient of Heat
+	gradientStart, gradientEnd color.NRGBA // ends of the gradient for ordered curves
 }
 
 // Line returns the color of data series i. The colors repeat when the palette runs out. The palette suits color-blind
 // readers. It comes from Okabe and Ito, "Color universal design", 2008, without yellow, and is lighter in the dark
 // theme.
-func (t *Theme) Line(i int) color.Color { return t.lines[i%len(t.lines)] }
+func (t *Theme) Line(i int) color.Color { return t.lineColors[i%len(t.lineColors)] }
 
 // Heat returns the heat-map color for a share from 0 to 1.
 func (t *Theme) Heat(share float64) color.Color { return blend(t.cool, t.hot, share) }
@@ -31,8 +31,11 @@ func (t *Theme) Heat(share float64) color.Color { return blend(t.cool, t.hot, sh
 // result is opaque.
 func blend(a, b color.NRGBA, share float64) color.Color {
 	share = min(max(share, 0), 1)
-	// The inner float64 conversion prevents a fused multiply-add, so all processors agree. Adding 0.5 rounds.
-	mix := func(a, b uint8) uint8 { return uint8(float64(a) + float64(share*(float64(b)-float64(a))) + 0.5) }
+	mix := func(from, to uint8) uint8 {
+		// The conversion of the product prevents a fused multiply-add, so all processors get the same result.
+		change := float64(share * (float64(to) - float64(from)))
+		return uint8(float64(from) + change + 0.5) // adding 0.5 rounds to nearest
+	}
 	return color.NRGBA{R: mix(a.R, b.R), G: mix(a.G, b.G), B: mix(a.B, b.B), A: 255}
 }
 
@@ -44,11 +47,13 @@ var themes = []Theme{{
 	Muted: hex(0x5b6675),
 	Faint: hex(0xdfe3e8),
 	Alarm: hex(0xc4380d),
-	lines: []color.Color{hex(0x0072b2), hex(0xd55e00), hex(0x009e73), hex(0xb85c93), hex(0xb07a00), hex(0x56606e)},
-	cool:  hex(0xf5f6f8),
-	hot:   hex(0xf5a56b),
-	first: hex(0x8cc4e8),
-	last:  hex(0x08306b),
+	lineColors: []color.Color{
+		hex(0x0072b2), hex(0xd55e00), hex(0x009e73), hex(0xb85c93), hex(0xb07a00), hex(0x56606e),
+	},
+	cool:          hex(0xf5f6f8),
+	hot:           hex(0xf5a56b),
+	gradientStart: hex(0x8cc4e8),
+	gradientEnd:   hex(0x08306b),
 }, {
 	name:  "dark",
 	Paper: hex(0x14181f),
@@ -57,11 +62,13 @@ var themes = []Theme{{
 	Muted: hex(0xa3abb8),
 	Faint: hex(0x323a47),
 	Alarm: hex(0xff7a4d),
-	lines: []color.Color{hex(0x56b4e9), hex(0xe69f00), hex(0x2bc295), hex(0xe08fbd), hex(0xff7a4d), hex(0xa9b4c4)},
-	cool:  hex(0x1f2630),
-	hot:   hex(0x9c4a1c),
-	first: hex(0x3d6ea5),
-	last:  hex(0xd6ecff),
+	lineColors: []color.Color{
+		hex(0x56b4e9), hex(0xe69f00), hex(0x2bc295), hex(0xe08fbd), hex(0xff7a4d), hex(0xa9b4c4),
+	},
+	cool:          hex(0x1f2630),
+	hot:           hex(0x9c4a1c),
+	gradientStart: hex(0x3d6ea5),
+	gradientEnd:   hex(0xd6ecff),
 }}
 
 // Themes returns the names of the themes.
@@ -75,6 +82,9 @@ func Themes() []string {
 
 // ThemeOf returns the theme with the given name, which must be one of Themes.
 func ThemeOf(name string) *Theme { return &themes[slices.Index(Themes(), name)] }
+
+// anyTheme returns a theme for measuring a picture. Themes differ only in their colors, so any of them will do.
+func anyTheme() *Theme { return ThemeOf("light") }
 
 // hex returns the opaque color 0xRRGGBB.
 func hex(rgb uint32) color.NRGBA {

@@ -51,7 +51,7 @@ const (
 
 // Size returns the default size of the chart.
 func (l *Timeline) Size() (width, height vg.Length) {
-	frame := l.FrameHeight(defaultWidth, l.legend(ThemeOf("light")))
+	frame := l.FrameHeight(defaultWidth, l.legend(anyTheme()))
 	return defaultWidth, frame + l.rowsHeight() + l.fixedHeight()
 }
 
@@ -63,8 +63,7 @@ func (l *Timeline) rowsHeight() vg.Length {
 // fixedHeight returns the height of the gaps and the time axis, which does not grow with the picture.
 func (l *Timeline) fixedHeight() vg.Length { return vg.Length(len(l.Panels)*panelGap + timeAxisHeight) }
 
-// shadeColor returns the translucent color of a timeline's i-th kind of shaded interval (Timeline.Shades). It is the
-// theme's line color i+1.
+// shadeColor returns the translucent color of Timeline.Shades[i]. The first line color is taken by the panels' bars.
 func shadeColor(t *Theme, i int) color.Color {
 	const opacity = 0.35
 	return translucent(t.Line(1+i), opacity)
@@ -84,7 +83,7 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 	c, ok := l.Frame(c, t, l.legend(t))
 	// scale stretches or shrinks the rows from their default heights, so that they fill the canvas.
 	scale := (c.Size().Y - l.fixedHeight()) / l.rowsHeight()
-	if !ok || scale*laneHeight < noteSize {
+	if !ok || scale*laneHeight < noteSize { // a lane must have room for its name in the smallest font
 		return false
 	}
 	names := Font{Size: min(labelSize, scale*laneHeight), Color: t.Ink}
@@ -145,7 +144,7 @@ func (l *Timeline) drawIntervals(c draw.Canvas, intervals []Interval, minWidth v
 		}
 	}
 	for _, box := range boxes {
-		Box(c, box, 0, fill)
+		Box(c, box, squareCorners, fill)
 	}
 }
 
@@ -181,7 +180,8 @@ func (p *Panel) draw(c draw.Canvas, t *Theme, ticks []tick) {
 	n := float64(len(p.Shares))
 	for i, share := range p.Shares {
 		if share > 0 {
-			Box(c, rectangle(c.X(float64(i)/n), c.Min.Y, c.X(float64(i+1)/n), c.Y(share/top)), 0, t.Line(0))
+			left, right := c.X(float64(i)/n), c.X(float64(i+1)/n)
+			Box(c, rectangle(left, c.Min.Y, right, c.Y(share/top)), squareCorners, t.Line(0))
 		}
 	}
 }
@@ -197,12 +197,15 @@ func (l *Timeline) drawTimeAxis(c draw.Canvas, t *Theme) {
 	}
 }
 
-// dateSteps lists the distances between the ticks of an axis with dates, in ascending order.
-var dateSteps = []struct {
-	layout  string
-	months  bool  // the lengths are months, and not seconds
-	lengths []int // each divides a day or a year, or is a whole number of them
-}{
+// dateSteps are distances between the ticks of an axis with dates, which share one layout for their labels.
+type dateSteps struct {
+	layout  string // as for time.Time.Format
+	months  bool   // the lengths are months, and not seconds
+	lengths []int  // each divides a day or a year, or is a whole number of them
+}
+
+// allDateSteps lists the distances between the ticks of an axis with dates, in ascending order.
+var allDateSteps = []dateSteps{
 	{layout: "15:04:05", lengths: []int{1, 2, 5, 10, 15, 30}},
 	{layout: "15:04", lengths: []int{60, 120, 300, 600, 900, 1800, 3600}},
 	{layout: "Jan 2 15:04", lengths: []int{2 * 3600, 3 * 3600, 6 * 3600, 12 * 3600}},
@@ -212,47 +215,53 @@ var dateSteps = []struct {
 }
 
 // timeTicks returns about wanted ticks at round times. Their values are seconds since l.Start. For dates, it uses the
-// shortest of dateSteps that is long enough, and returns nil if there is none.
+// shortest of allDateSteps that is long enough, and returns nil if there is none.
 func (l *Timeline) timeTicks(wanted int) []tick {
 	if !l.Dated {
 		origin := l.Start.Sub(time.Unix(0, 0)).Seconds()
-		// The ticks are at round numbers of seconds since 1970. The unit is 1 second, and no step is preferred.
-		ticks := stepTicks(span{low: origin, high: origin + l.Length}, wanted, 1, nil, " s")
+		// The ticks are at round numbers of seconds since 1970.
+		ticks := stepTicks(span{low: origin, high: origin + l.Length}, wanted, tickUnit{size: 1, suffix: " s"})
 		for i := range ticks {
 			ticks[i].Value -= origin
 		}
 		return ticks
 	}
-	for _, step := range dateSteps {
-		for _, length := range step.lengths {
+	for _, steps := range allDateSteps {
+		for _, length := range steps.lengths {
 			seconds := float64(length)
-			if step.months {
+			if steps.months {
 				seconds *= model.Year / 12
 			}
 			if l.Length <= float64(wanted)*seconds {
-				return l.dateTicks(step.layout, step.months, length)
+				return l.dateTicks(steps, length)
 			}
 		}
 	}
 	return nil
 }
 
-// dateTicks returns the ticks within the timeline, labeled with the given time layout. They are length seconds apart,
-// counted from the midnight before l.Start. If months is true, they are length months apart, counted from January 1.
-func (l *Timeline) dateTicks(layout string, months bool, length int) []tick {
+// dateTicks returns the ticks within the timeline that are length apart, which is one of steps.lengths.
+func (l *Timeline) dateTicks(steps dateSteps, length int) []tick {
 	var ticks []tick
-	year, month, day := l.Start.Date()
-	for i := 0; ; i += length {
-		at := time.Date(year, month, day, 0, 0, i, 0, l.Start.Location())
-		if months {
-			at = time.Date(year, time.Month(1+i), 1, 0, 0, 0, 0, l.Start.Location())
-		}
+	for offset := 0; ; offset += length {
+		at := steps.dateAt(l.Start, offset)
 		seconds := at.Sub(l.Start).Seconds()
 		if seconds > l.Length {
 			return ticks
 		}
 		if seconds >= 0 {
-			ticks = append(ticks, tick{Value: seconds, Label: at.Format(layout)})
+			ticks = append(ticks, tick{Value: seconds, Label: at.Format(steps.layout)})
 		}
 	}
+}
+
+// dateAt returns the time that is offset seconds after the midnight before start. For steps in months, it returns the
+// time that is offset months after the January 1 before start.
+func (s dateSteps) dateAt(start time.Time, offset int) time.Time {
+	year, month, day := start.Date()
+	// time.Date carries excess months and seconds over into the larger units.
+	if s.months {
+		return time.Date(year, time.January+time.Month(offset), 1, 0, 0, 0, 0, start.Location())
+	}
+	return time.Date(year, month, day, 0, 0, offset, 0, start.Location())
 }

@@ -62,25 +62,33 @@ func roundTimes(multiples []float64) []tick {
 		if u.name == "mo" {
 			continue // its multiples are too close to those of days
 		}
-		// Only years continue in thousands. Any other unit stops shortly before the next longer unit.
-		factors := []float64{1}
-		if u.name == "y" {
-			factors = []float64{1, 1e3, 1e6, 1e9, 1e12, 1e15}
-		}
-		for _, factor := range factors {
-			for _, m := range multiples {
-				x := m * factor * u.seconds
-				if x >= 0.9*longerUnit { // too close to the first tick of the longer unit
-					break
-				}
-				label := fixedPoint(m*factor, 0)
-				if m*factor >= 1e9 {
-					label = formatShort(m * factor)
-				}
-				list = append(list, tick{Value: math.Log10(x), Label: label + " " + u.name})
-			}
-		}
+		list = append(list, u.roundTicks(multiples, longerUnit)...)
 		longerUnit = u.seconds
+	}
+	return list
+}
+
+// roundTicks returns log-axis ticks at the given ascending multiples of u. It stops shortly before longerUnit, which is
+// the length of the next longer unit in seconds. Years repeat the multiples in thousands, millions and so on.
+func (u timeUnit) roundTicks(multiples []float64, longerUnit float64) []tick {
+	factors := []float64{1}
+	if u.name == "y" {
+		factors = []float64{1, 1e3, 1e6, 1e9, 1e12, 1e15}
+	}
+	var list []tick
+	for _, factor := range factors {
+		for _, m := range multiples {
+			count := m * factor
+			seconds := count * u.seconds
+			if seconds >= 0.9*longerUnit { // too close to the first tick of the longer unit
+				break
+			}
+			label := fixedPoint(count, 0)
+			if count >= 1e9 { // too many digits, so use an exponent
+				label = formatShort(count)
+			}
+			list = append(list, tick{Value: math.Log10(seconds), Label: label + " " + u.name})
+		}
 	}
 	return list
 }
@@ -124,8 +132,11 @@ func formatShort(x float64) string {
 	if a := math.Abs(x); a != 0 && (a < 1e-3 || a >= 1e6) {
 		mantissa, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', 2, 64), "e")
 		power, _ := strconv.Atoi(exponent) // turns "-07" into -7
-		return strings.TrimSuffix(strings.TrimRight(mantissa, "0"), ".") + "e" + strconv.Itoa(power)
+		return trimZeros(mantissa) + "e" + strconv.Itoa(power)
 	}
-	text := strconv.FormatFloat(x, 'f', 6, 64)
-	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	return trimZeros(strconv.FormatFloat(x, 'f', 6, 64))
 }
+
+// trimZeros removes the trailing zeros from a number with a decimal point: "2.50" becomes "2.5", and "2.00" becomes
+// "2".
+func trimZeros(number string) string { return strings.TrimSuffix(strings.TrimRight(number, "0"), ".") }

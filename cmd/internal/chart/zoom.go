@@ -9,11 +9,10 @@ import (
 )
 
 // A picture of a requested size is laid out on a smaller canvas and then magnified, so that its text grows with it.
-// These are the heights of that canvas for a 16:9 picture. On a slide of 1280 x 720, labels are about 20 pixels high
-// at roomyHeight and 15 pixels at crowdedHeight, which is about the least that an audience can read.
+// Two constants limit the height of that canvas for a 16:9 picture. The pixel sizes are for a slide of 1280 x 720.
 const (
-	roomyHeight   = 400
-	crowdedHeight = 520
+	roomyHeight   = 400 // labels are about 20 pixels high
+	crowdedHeight = 520 // labels are about 15 pixels high, the least that an audience can read
 	slideAspect   = 16.0 / 9
 )
 
@@ -32,13 +31,14 @@ type Arranger interface {
 // crowdedHeight, which give ever smaller magnifications. It takes the first at which the whole picture fits, or else
 // the last. The result is at least 1, so text is never smaller than at the default size.
 func zoomFor(p Picture, width, height vg.Length) vg.Length {
-	const step = 10                         // between the canvas heights that are tried
-	slide := min(height, width/slideAspect) // the height of the largest 16:9 area within the picture
-	fitter, canTell := p.(Fitter)
+	const step = 10 // between the canvas heights that are tried
+
+	slideHeight := min(height, width/slideAspect) // of the largest 16:9 area within the picture
+	fitter, isFitter := p.(Fitter)
 	zoom := vg.Length(1)
-	for inner := vg.Length(roomyHeight); inner <= crowdedHeight; inner += step {
-		zoom = max(1, slide/inner)
-		if !canTell || fitter.Fits(width/zoom, height/zoom) {
+	for canvasHeight := vg.Length(roomyHeight); canvasHeight <= crowdedHeight; canvasHeight += step {
+		zoom = max(1, slideHeight/canvasHeight)
+		if !isFitter || fitter.Fits(width/zoom, height/zoom) {
 			break
 		}
 	}

@@ -30,16 +30,16 @@ func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &drawing{Caption: caption.WithNote(g.Note), Graph: g, layout: layout, inside: g.Inside()}, nil
+	return &drawing{Caption: caption.WithNote(g.Note), Graph: g, layout: layout, children: g.Inside()}, nil
 }
 
 // A drawing is a graph with its layout and caption. It implements chart.Picture.
 type drawing struct {
 	chart.Caption
 	*graph.Graph
-	layout *graph.Layout
-	inside [][]int // for each node, the nodes that are drawn inside it
-	fills  bool    // the graph is magnified to fill a requested size
+	layout       *graph.Layout
+	children     [][]int // for each node, the nodes that are drawn inside it
+	fillsPicture bool    // the graph is magnified to fill a requested size
 }
 
 // Size returns the size of the layout with its caption. A very large layout is scaled down, so that image viewers can
@@ -52,6 +52,12 @@ func (d *drawing) Size() (width, height vg.Length) {
 	scale := vg.Length(min(1, maxSide/d.layout.Width, maxSide/d.layout.Height))
 	width = max(minWidth, scale*vg.Length(d.layout.Width)+2*chart.Margin)
 	return width, scale*vg.Length(d.layout.Height) + d.FrameHeight(width, d.legend(chart.ThemeOf("light")))
+	return width, scale*vg.Length(d.layout.Height) + d.frameHeight(width)
+}
+
+// frameHeight returns the height that the caption, the legend and the margins take up in a picture of the given width.
+func (d *drawing) frameHeight(width vg.Length) vg.Length {
+	return d.FrameHeight(width, d.legend(chart.ThemeOf("light"))) // the height is the same in every theme
 }
 
 // legend returns an entry for each color, outline and line style that the graph uses.
@@ -59,9 +65,9 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	var keys []chart.Key
 	if d.Heat { // the color of a node shows its share of the downtime
 		keys = append(keys,
-			chart.Key{Name: "causes 5 % of " + d.Caused(), Color: heat(t, 0.05), Block: true},
-			chart.Key{Name: "30 %", Color: heat(t, 0.3), Block: true},
-			chart.Key{Name: "100 %", Color: heat(t, 1), Block: true})
+			chart.Key{Name: "causes 5 % of " + d.Caused(), Color: heatColor(t, 0.05), Block: true},
+			chart.Key{Name: "30 %", Color: heatColor(t, 0.3), Block: true},
+			chart.Key{Name: "100 %", Color: heatColor(t, 1), Block: true})
 	}
 	// Single points of failure are marked only if the graph shows no failed components.
 	if !d.Failed && slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Single }) {
@@ -73,7 +79,7 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Degraded }) {
 		keys = append(keys, chart.Key{Name: "up but degraded", Color: t.Alarm, Ring: true})
 	}
-	for i, style := range relations {
+	for i, style := range edgeStyles {
 		relation := graph.Relation(i)
 		// Of the line styles of a block diagram (Sideways), only the fallback needs explaining.
 		needsKey := style.legend != "" && (!d.Sideways || relation == graph.Fallback)
@@ -84,8 +90,8 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	return keys
 }
 
-// relations holds the edge style for each graph.Relation.
-var relations = [...]struct {
+// edgeStyles holds the edge style for each graph.Relation.
+var edgeStyles = [...]struct {
 	legend       string // "" if the edge's label explains it
 	dashes       []vg.Length
 	dot, mermaid string // the line style in DOT, and the arrow in Mermaid
@@ -100,11 +106,8 @@ var relations = [...]struct {
 // Draw draws the caption and the graph on c, scaling the graph to fit. It returns false if the graph is empty or there
 // is no room for it.
 func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
-	// Use the layout for phones if the canvas has the phone size (see Narrow), unless the user requested that size.
-	if c.Max.X-c.Min.X == phoneWidth && !d.fills {
-		if _, height := d.Narrow(); c.Max.Y-c.Min.Y >= height {
-			d = d.forPhone()
-		}
+	if d.isPhoneCanvas(c) {
+		d = d.forPhone()
 	}
 	c, _ = d.Frame(c, t, d.legend(t))
 	if c.Max.X <= c.Min.X || c.Max.Y <= c.Min.Y || d.layout.Width == 0 {
@@ -113,14 +116,30 @@ func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
 	width, height := float64(c.Size().X), float64(c.Size().Y)
 	scale := min(d.layout.Scale(width, height), 1)
 	top := c.Max.Y
-	if d.fills {
+	if d.fillsPicture {
 		scale = min(d.layout.Scale(width, height), maxScale)
 		top -= vg.Length(height-scale*d.layout.Height) / 2 // centers the graph vertically
 	}
+	left := c.Min.X + vg.Length(width-scale*d.layout.Width)/2 // centers the graph horizontally
 	c.Push()
-	// The origin of the layout is its top left corner. Center the graph horizontally.
-	c.Translate(vg.Point{X: c.Min.X + vg.Length(width-scale*d.layout.Width)/2, Y: top})
-	c = chart.Zoom(c, vg.Length(scale))
+	c.Translate(vg.Point{X: left, Y: top})
+	d.drawGraph(chart.Zoom(c, vg.Length(scale)), t)
+	c.Pop()
+	return true
+}
+
+// isPhoneCanvas reports whether c has the size that Narrow returns, or is taller. A size that the user requested never
+// counts as a phone.
+func (d *drawing) isPhoneCanvas(c draw.Canvas) bool {
+	if d.fillsPicture || c.Size().X != phoneWidth {
+		return false
+	}
+	_, height := d.Narrow()
+	return c.Size().Y >= height
+}
+
+// drawGraph draws the edges, their labels and the nodes. The top left corner of the layout is at the origin of c.
+func (d *drawing) drawGraph(c draw.Canvas, t *chart.Theme) {
 	for i := range d.Edges {
 		d.drawEdge(c, t, i)
 	}
@@ -129,17 +148,19 @@ func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
 		taken = append(taken, rectangle(box))
 	}
 	for i := range d.Edges {
-		taken = d.drawLabel(c, t, i, taken)
+		if d.showsLabel(i) {
+			area := d.drawLabel(c, t, i, taken)
+			taken = append(taken, area)
+		}
 	}
 	for i := range d.Nodes {
 		d.drawNode(c, t, i)
 	}
-	c.Pop()
-	return true
 }
 
-// heat returns the color for a share of the downtime. It uses a square-root scale, so that small shares are visible.
-func heat(t *chart.Theme, share float64) color.Color { return t.Heat(math.Sqrt(share)) }
+// heatColor returns the color for a share of the downtime. It uses a square-root scale, so that small shares are
+// visible.
+func heatColor(t *chart.Theme, share float64) color.Color { return t.Heat(math.Sqrt(share)) }
 
 // cornerRadius holds the corner radius of the box for each kind of node.
 var cornerRadius = [...]vg.Length{
@@ -164,8 +185,8 @@ func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Co
 	}
 	fill = t.Panel
 	if d.Heat && n.Share > 0 {
-		fill = heat(t, n.Share)
-	} else if d.inside[i] != nil && n.Share == 0 { // a container that causes no downtime
+		fill = heatColor(t, n.Share)
+	} else if d.children[i] != nil && n.Share == 0 { // a container that causes no downtime
 		fill = t.Paper
 	}
 	border = t.Muted
@@ -181,7 +202,7 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 	n := &d.Nodes[i]
 	radius := cornerRadius[n.Kind]
 	r := rectangle(d.layout.Nodes[i])
-	if n.Kind == graph.Junction && n.Name == "" { // a dot where branches split or join
+	if isDot(n) {
 		chart.Box(c, r, radius, t.Muted)
 		return
 	}
@@ -201,20 +222,29 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 		c.SetLineStyle(draw.LineStyle{Color: border, Width: 0.8})
 		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
 	}
+	writeNodeText(c, n, r, text)
+}
 
-	// Write the name, and the details below it. y is a baseline. The name reaches about 0.85 of its font size above its
-	// baseline, and 0.25 below it.
-	middle := (r.Min.X + r.Max.X) / 2
-	room := r.Max.X - r.Min.X - graph.PadX
-	y := r.Max.Y - graph.PadY - graph.NameSize*0.85
-	name := chart.Font{Size: graph.NameSize, Bold: true, Color: text}
-	name.Write(c, vg.Point{X: middle, Y: y}, chart.Centered, name.Fit(chart.Clean(n.Name), room))
-	y -= graph.NameSize * 0.25
-	detail := detailFont(text)
-	for _, l := range n.Lines {
-		y -= graph.LineSize * graph.Lead
-		at := vg.Point{X: middle, Y: y + graph.LineSize*0.1}
-		detail.Write(c, at, chart.Centered, detail.Fit(chart.Clean(l), room))
+// isDot reports whether n is an unnamed junction, which is only a dot where branches split or join.
+func isDot(n *graph.Node) bool { return n.Kind == graph.Junction && n.Name == "" }
+
+// writeNodeText writes the name of n at the top of its box and the details below it, all centered horizontally.
+func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink color.Color) {
+	// The extent of a line of text above and below its baseline, as multiples of its font size.
+	const nameAscent, nameDescent, detailDescent = 0.85, 0.25, 0.1
+
+	center := (box.Min.X + box.Max.X) / 2
+	room := box.Max.X - box.Min.X - graph.PadX
+	nameFont := chart.Font{Size: graph.NameSize, Bold: true, Color: ink}
+	nameBaseline := box.Max.Y - graph.PadY - graph.NameSize*nameAscent
+	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(chart.Clean(n.Name), room))
+
+	font := detailFont(ink)
+	lineBottom := nameBaseline - graph.NameSize*nameDescent
+	for _, line := range n.Lines {
+		lineBottom -= graph.LineSize * graph.Lead
+		at := vg.Point{X: center, Y: lineBottom + graph.LineSize*detailDescent}
+		font.Write(c, at, chart.Centered, font.Fit(chart.Clean(line), room))
 	}
 }
 
@@ -241,11 +271,20 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 	if d.Nodes[e.To].State == graph.Down {
 		ink = t.Alarm
 	}
+	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: edgeStyles[e.Relation].dashes})
+	c.Stroke(d.curveThrough(path))
+	if !d.Sideways { // not a block diagram
+		c.FillPolygon(ink, d.arrowhead(i))
+	}
+}
+
+// curveThrough returns a line on the canvas through the points of path. Points that are neither level nor straight
+// above each other are joined by an S-curve, which starts and ends in the direction of the layout.
+func (d *drawing) curveThrough(path []graph.Point) vg.Path {
 	var line vg.Path
 	line.Move(onCanvas(path[0]))
 	for i := range len(path) - 1 {
 		a, b := onCanvas(path[i]), onCanvas(path[i+1])
-		// Points that are not in line are joined by an S-curve, which starts and ends in the direction of the layout.
 		switch {
 		case a.X == b.X || a.Y == b.Y:
 			line.Line(b)
@@ -257,71 +296,78 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 			line.CubeTo(vg.Point{X: a.X, Y: middle}, vg.Point{X: b.X, Y: middle}, b)
 		}
 	}
-	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: relations[e.Relation].dashes})
-	c.Stroke(line)
-	if d.Sideways { // a block diagram
-		return
-	}
-	tip := onCanvas(path[len(path)-1])
-	const length, halfWidth = 7, 3.5 // of the arrowhead
-	back := vg.Length(length)        // from the tip to the base
-	if d.layout.Reversed[i] {        // the edge closes a cycle, and its path starts at the dependency
-		tip = onCanvas(path[0])
-		back = -back
-	}
-	// The arrowhead is a triangle. It points down, or to the right if the layout runs across.
-	head := []vg.Point{tip, {X: tip.X - halfWidth, Y: tip.Y + back}, {X: tip.X + halfWidth, Y: tip.Y + back}}
-	if d.layout.Across {
-		head = []vg.Point{tip, {X: tip.X - back, Y: tip.Y - halfWidth}, {X: tip.X - back, Y: tip.Y + halfWidth}}
-	}
-	c.FillPolygon(ink, head)
+	return line
 }
 
-// drawLabel writes the label of edge i on the edge, avoiding the areas in taken. It returns taken with the label's area
-// appended. It writes nothing and returns taken unchanged if the edge has no label, is not drawn, or is a start
-// dependency.
-func (d *drawing) drawLabel(c draw.Canvas, t *chart.Theme, i int, taken []vg.Rectangle) []vg.Rectangle {
-	text := d.Edges[i].Label
+// arrowhead returns the triangle at which edge i meets its dependency. It points down, or to the right if the layout
+// runs across. It points the other way if the edge closes a cycle, because the path then starts at the dependency.
+func (d *drawing) arrowhead(i int) []vg.Point {
+	const length, halfWidth = 7, 3.5
 	path := d.layout.Edges[i]
-	if text == "" || len(path) < 4 { // an edge that is drawn has two points at each of its nodes
-		return taken
+	tip := onCanvas(path[len(path)-1])
+	toBase := vg.Length(length)
+	if d.layout.Reversed[i] {
+		tip = onCanvas(path[0])
+		toBase = -toBase
 	}
-	// The legend explains start dependencies. They often form cycles, whose labels would overlap.
-	if d.Edges[i].Relation == graph.Starts {
-		return taken
+	if d.layout.Across {
+		baseX := tip.X - toBase
+		return []vg.Point{tip, {X: baseX, Y: tip.Y - halfWidth}, {X: baseX, Y: tip.Y + halfWidth}}
 	}
-	font := detailFont(t.Ink)
-	r := d.labelArea(path, font.Width(text)+6, taken)
-	chart.Box(c, r, 2, t.Paper)
-	font.Write(c, vg.Point{X: (r.Min.X + r.Max.X) / 2, Y: r.Min.Y + graph.LineSize*0.35}, chart.Centered, text)
-	return append(taken, r)
+	baseY := tip.Y + toBase
+	return []vg.Point{tip, {X: tip.X - halfWidth, Y: baseY}, {X: tip.X + halfWidth, Y: baseY}}
 }
 
-// labelArea finds a free place for a label on a path, as near to its end as possible. If there is none, it returns the
-// middle of the last curve.
-func (d *drawing) labelArea(path []graph.Point, width vg.Length, taken []vg.Rectangle) vg.Rectangle {
-	// at returns the label's area at some share of the way from path[end-1] to path[end].
-	at := func(end int, share float64) vg.Rectangle {
-		a, b := path[end-1], path[end]
-		bend := share * share * (3 - 2*share) // the smoothstep function, which approximates the S-curve of the edge
-		middle := onCanvas(graph.Point{X: a.X + bend*(b.X-a.X), Y: a.Y + share*(b.Y-a.Y)})
-		if d.layout.Across {
-			middle = onCanvas(graph.Point{X: a.X + share*(b.X-a.X), Y: a.Y + bend*(b.Y-a.Y)})
-		}
-		half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
-		return vg.Rectangle{Min: middle.Sub(half), Max: middle.Add(half)}
-	}
-	// The first and last segments only lead into the nodes, so skip them. On each other one, try the middle first.
-	for end := len(path) - 2; end > 1; end-- {
-		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} {
-			r := at(end, share)
-			overlaps := func(o vg.Rectangle) bool {
-				return r.Min.X < o.Max.X && o.Min.X < r.Max.X && r.Min.Y < o.Max.Y && o.Min.Y < r.Max.Y
+// showsLabel reports whether edge i is drawn with a label. Start dependencies get none. They often form cycles, whose
+// labels would overlap, and the legend explains them.
+func (d *drawing) showsLabel(i int) bool {
+	const minPoints = 4 // an edge that is drawn has two points at each of its nodes
+	e := d.Edges[i]
+	return e.Label != "" && e.Relation != graph.Starts && len(d.layout.Edges[i]) >= minPoints
+}
+
+// drawLabel writes the label of edge i on the edge, avoiding the areas in taken. It returns the label's area.
+func (d *drawing) drawLabel(c draw.Canvas, t *chart.Theme, i int, taken []vg.Rectangle) vg.Rectangle {
+	const padding, radius = 3, 2 // of the background behind the text
+	text := d.Edges[i].Label
+	font := detailFont(t.Ink)
+	area := d.findLabelArea(d.layout.Edges[i], font.Width(text)+2*padding, taken)
+	chart.Box(c, area, radius, t.Paper)
+	at := vg.Point{X: (area.Min.X + area.Max.X) / 2, Y: area.Min.Y + graph.LineSize*0.35}
+	font.Write(c, at, chart.Centered, text)
+	return area
+}
+
+// findLabelArea finds a free place for a label on a path, as near to its end as possible. If there is none, it returns
+// the middle of the last curve.
+func (d *drawing) findLabelArea(path []graph.Point, width vg.Length, taken []vg.Rectangle) vg.Rectangle {
+	// Segment k runs from path[k] to path[k+1]. The first and the last one only lead into the nodes, so skip them.
+	lastCurve := len(path) - 3
+	for k := lastCurve; k >= 1; k-- {
+		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} { // from the middle outward
+			area := d.labelAreaBetween(path[k], path[k+1], share, width)
+			if !slices.ContainsFunc(taken, func(other vg.Rectangle) bool { return overlap(area, other) }) {
+				return area
 			}
-			if !slices.ContainsFunc(taken, overlaps) {
-				return r
-			}
 		}
 	}
-	return at(len(path)-2, 0.5)
+	return d.labelAreaBetween(path[lastCurve], path[lastCurve+1], 0.5, width)
+}
+
+// labelAreaBetween returns the area of a label that is centered on the S-curve from a to b, at a share of the way.
+func (d *drawing) labelAreaBetween(a, b graph.Point, share float64, width vg.Length) vg.Rectangle {
+	// In the direction of the layout, the curve advances evenly. Sideways, it roughly follows the smoothstep function.
+	smoothstep := share * share * (3 - 2*share)
+	shareX, shareY := smoothstep, share
+	if d.layout.Across {
+		shareX, shareY = share, smoothstep
+	}
+	center := onCanvas(graph.Point{X: a.X + shareX*(b.X-a.X), Y: a.Y + shareY*(b.Y-a.Y)})
+	half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
+	return vg.Rectangle{Min: center.Sub(half), Max: center.Add(half)}
+}
+
+// overlap reports whether two rectangles share more than a border.
+func overlap(a, b vg.Rectangle) bool {
+	return a.Min.X < b.Max.X && b.Min.X < a.Max.X && a.Min.Y < b.Max.Y && b.Min.Y < a.Max.Y
 }

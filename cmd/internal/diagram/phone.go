@@ -4,6 +4,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"nines/cmd/internal/chart"
+	"nines/cmd/internal/graph"
 )
 
 // phoneWidth is the width of a drawing for a phone.
@@ -12,10 +13,9 @@ const phoneWidth = 360
 // Narrow returns the size of the drawing on a phone. The width is phoneWidth. The height is that of the caption plus
 // the layout from forPhone, scaled down if it is still too wide.
 func (d *drawing) Narrow() (width, height vg.Length) {
-	n := d.forPhone()
-	scale := min(1, (phoneWidth-2*chart.Margin)/n.layout.Width)
-	frame := n.FrameHeight(phoneWidth, n.legend(chart.ThemeOf("light")))
-	return phoneWidth, vg.Length(scale*n.layout.Height) + frame
+	phone := d.forPhone()
+	scale := min(1, (phoneWidth-2*chart.Margin)/phone.layout.Width)
+	return phoneWidth, vg.Length(scale*phone.layout.Height) + phone.frameHeight(phoneWidth)
 }
 
 // forPhone returns the drawing with a layout that fits a phone. It returns d itself if d already fits or is a block
@@ -26,9 +26,10 @@ func (d *drawing) forPhone() *drawing {
 		return d
 	}
 	wrap := func(text string, width float64) []string {
-		return detailFont(nil).Wrap(chart.Clean(text), vg.Length(width))
+		font := chart.Font{Size: graph.LineSize}
+		return font.Wrap(chart.Clean(text), vg.Length(width))
 	}
 	// Column rearranges the boxes to fit the width, and turns the edges into lines of text.
 	g, layout := d.Column(d.layout, measure, wrap, room)
-	return &drawing{Caption: d.Caption, Graph: g, layout: layout, inside: g.Inside()}
+	return &drawing{Caption: d.Caption, Graph: g, layout: layout, children: g.Inside()}
 }

@@ -18,15 +18,14 @@ const (
 	maxReadableZoom = 2.1
 )
 
-// area returns the size that the caption and the legend leave for the graph.
-func (d *drawing) area(width, height vg.Length) (float64, float64) {
-	frame := d.FrameHeight(width, d.legend(chart.ThemeOf("light")))
-	return float64(width - 2*chart.Margin), float64(height - frame)
+// graphArea returns the size that the caption and the legend leave for the graph.
+func (d *drawing) graphArea(width, height vg.Length) (graphWidth, graphHeight float64) {
+	return float64(width - 2*chart.Margin), float64(height - d.frameHeight(width))
 }
 
 // Fits reports whether the graph has room at a scale of at least 1, at which its text matches that of the caption.
 func (d *drawing) Fits(width, height vg.Length) bool {
-	return d.layout.Scale(d.area(width, height)) >= 1
+	return d.layout.Scale(d.graphArea(width, height)) >= 1
 }
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first drops the
@@ -34,26 +33,28 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 // block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
 // will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
+	// Beyond maxReadableZoom, the graph may shrink as much as the zoom grows, so its text keeps its size in pixels.
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom)) // the smallest acceptable scale
 	s := layoutSearch{full: d, width: width, height: height, best: d}
 	if s.try(d.Graph, readable) {
 		return s.best
 	}
-	if s.try(d.Brief(1), readable) { // one line of details for each node
+	const oneLine, noLines = 1, 0 // of details for each node
+	if s.try(d.Brief(oneLine), readable) {
 		return s.best
 	}
 	// Without details, the names may shrink to the size that the details would have had.
-	const namesOnly = graph.LineSize / graph.NameSize
-	if s.try(d.Brief(0), readable*namesOnly) {
+	const nameShrink = graph.LineSize / graph.NameSize
+	if s.try(d.Brief(noLines), readable*nameShrink) {
 		return s.best
 	}
 	if d.Sideways { // a block diagram
 		return s.best
 	}
 	const maxKept, minKept = 200, 4
-	// Keep only the n most important nodes, with one line of details each. Each round drops an eighth of them.
+	// Keep only the n most important nodes. Each round drops an eighth of them.
 	for n := min(len(d.Nodes)-1, maxKept); n >= minKept; n = n * 7 / 8 {
-		if s.try(d.Worst(n).Brief(1), readable) {
+		if s.try(d.Worst(n).Brief(oneLine), readable) {
 			break
 		}
 	}
@@ -70,11 +71,11 @@ type layoutSearch struct {
 // try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
 // if the drawing fits at a scale of at least minScale, or if there is no room or no node to draw.
 func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
-	next := &drawing{Caption: s.full.Caption, Graph: g, inside: g.Inside(), fills: true}
+	next := &drawing{Caption: s.full.Caption, Graph: g, children: g.Inside(), fillsPicture: true}
 	if len(g.Nodes) < len(s.full.Nodes) {
 		next.Caption = s.full.WithNote(s.full.omissionNote(len(g.Nodes)))
 	}
-	w, h := next.area(s.width, s.height)
+	w, h := next.graphArea(s.width, s.height)
 	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
 		return true // Draw reports that there is nothing to show
 	}

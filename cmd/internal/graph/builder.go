@@ -13,24 +13,24 @@ import (
 // A builder turns a Subject, which is a model with its results, into a Graph. All kinds of diagram (views) share it.
 //
 // Its methods deal with two kinds of node. A model node is an index into System.Nodes, and a graph node is an index
-// into g.Nodes. A part is a component, a failure domain or anything else that can fail, as an index into System.Parts.
-// An array is a set of parts whose names differ only in their index, such as web[1] and web[2].
+// into graph.Nodes. A part is a component, a failure domain or anything else that can fail, as an index into
+// System.Parts. An array is a set of parts whose names differ only in their index, such as web[1] and web[2].
 type builder struct {
 	*Subject
-	g     *Graph
-	index map[string]int // graph nodes by ID
-	edges map[Edge]bool  // the edges of g
+	graph    *Graph
+	nodeByID map[string]int // graph nodes by ID
+	edges    map[Edge]bool  // the edges of the graph
 
-	before     *model.Evaluation // with nothing down
-	after      *model.Evaluation // with the failed parts down, once detection, promotions and elections are over
-	conditions []model.Condition // of each part, including the effects of failed domains
+	allUp        *model.Evaluation // with nothing down
+	withFailures *model.Evaluation // with the failed parts down, once detection, promotions and elections are over
+	conditions   []model.Condition // of each part, including the effects of failed domains
 
-	results map[int][]int       // by model node, indexes into Results
-	arrays  map[arrayKey][]int  // the parts in each array
-	alike   [][]int             // for each part, the members of its array that have the same dependents
-	crews   map[int]*model.Crew // by part, its first repair crew
-	shares  map[event][]float64 // each cause's share of the downtime, by index into Explanations
-	singles map[event]bool      // single points of failure
+	results      map[int][]int       // by model node, indexes into Results
+	arrays       map[arrayKey][]int  // the parts in each array
+	alike        [][]int             // for each part, the members of its array that have the same dependents
+	crews        map[int]*model.Crew // by part, its first repair crew
+	shares       map[event][]float64 // each cause's share of the downtime, by index into Explanations
+	singlePoints map[event]bool      // single points of failure
 }
 
 // An arrayKey identifies an array of parts.
@@ -42,52 +42,85 @@ type arrayKey struct {
 // An event identifies a cause of downtime by what failed, such as "pg", and the kind of cause, such as "component".
 type event struct{ name, cause string }
 
+// eventOf converts an event of the model to a cause of downtime.
+func eventOf(e model.Event) event { return event{name: e.Name, cause: e.Cause} }
+
+// isAboutMission reports whether x explains the failures by the end of a mission, instead of the steady-state downtime.
+func isAboutMission(x model.Explanation) bool { return x.At > 0 }
+
 // newBuilder returns a builder for the architecture graph of the model in s. The graph starts empty. It evaluates
 // s.System twice: with everything up, and with the parts in s.Down failed. It returns an error if those failures leave
 // a dependency cycle without a stable state.
 func newBuilder(s *Subject) (*builder, error) {
-	b := &builder{Subject: s, g: &Graph{Failed: len(s.Down) > 0}, index: map[string]int{}, edges: map[Edge]bool{}}
-	b.buildIndexes()
-	// The Budget of an explanation lists the causes of downtime. Its At is the end of the mission, or 0.
-	hasCauses := slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return len(x.Budget) > 0 })
-	b.g.Heat = hasCauses && !b.g.Failed
-	b.g.AtMissionEnd = slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return x.At > 0 })
-
-	ownConditions := make([]model.Condition, len(s.System.Parts)) // without the effects of failed domains
-	for _, p := range s.Down {
-		ownConditions[p] = model.Down
+	b := &builder{
+		Subject:  s,
+		graph:    &Graph{Failed: len(s.Down) > 0},
+		nodeByID: map[string]int{},
+		edges:    map[Edge]bool{},
 	}
-	b.conditions = s.System.Effective(ownConditions, nil)
-	structure := model.NewStructure(s.System.Settled()) // as it is once detection, failovers and elections are over
-	live := make([]int, len(s.System.Deploys))          // all 0, because no bad deploy is live
-	b.before = structure.Evaluate(model.Snapshot{Conditions: make([]model.Condition, len(ownConditions)), Live: live})
-	b.after = structure.Evaluate(model.Snapshot{Conditions: ownConditions, Live: live})
-	// Shares fails for a dependency cycle that has no stable state. Find that out now, so that no view has to.
-	for i := range s.System.Nodes {
-		if _, err := b.after.Shares(i); err != nil {
-			return nil, err
-		}
+	b.buildIndexes()
+	hasCauses := slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return len(x.Budget) > 0 })
+	b.graph.Heat = hasCauses && !b.graph.Failed
+	b.graph.AtMissionEnd = slices.ContainsFunc(s.Explanations, isAboutMission)
+	if err := b.evaluateFailures(); err != nil {
+		return nil, err
 	}
 	return b, nil
 }
 
-// buildIndexes fills the builder's lookup tables, from results to singles. Without them, building a graph would take
-// quadratic time.
+// evaluateFailures sets b.allUp, b.withFailures and b.conditions. It returns an error if the failures in b.Down
+// leave a dependency cycle without a stable state.
+func (b *builder) evaluateFailures() error {
+	noFailures := make([]model.Condition, len(b.System.Parts))
+	failures := make([]model.Condition, len(b.System.Parts)) // without the effects of failed domains
+	for _, p := range b.Down {
+		failures[p] = model.Down
+	}
+	b.conditions = b.System.Effective(failures, nil)
+	structure := model.NewStructure(b.System.Settled()) // as it is once detection, failovers and elections are over
+	noBadDeploys := make([]int, len(b.System.Deploys))
+	b.allUp = structure.Evaluate(model.Snapshot{Conditions: noFailures, Live: noBadDeploys})
+	b.withFailures = structure.Evaluate(model.Snapshot{Conditions: failures, Live: noBadDeploys})
+	// Shares fails for a dependency cycle that has no stable state. Find that out now, so that no view has to.
+	for i := range b.System.Nodes {
+		if _, err := b.withFailures.Shares(i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// buildIndexes fills the builder's lookup tables. Without them, building a graph would take quadratic time.
 func (b *builder) buildIndexes() {
+	b.indexResults()
+	b.indexArrays()
+	b.findAlike()
+	b.indexCrews()
+	b.indexCauses()
+}
+
+// indexResults fills b.results.
+func (b *builder) indexResults() {
 	b.results = map[int][]int{}
 	for k := range b.Results {
-		node := b.System.Original(b.Results[k].Target.Node) // not one of its copies for each priority of requests
+		// A model node has a copy for each priority of requests. The results of all copies belong to the original.
+		node := b.System.Original(b.Results[k].Target.Node)
 		b.results[node] = append(b.results[node], k)
 	}
+}
 
+// indexArrays fills b.arrays.
+func (b *builder) indexArrays() {
 	b.arrays = map[arrayKey][]int{}
 	for i := range b.System.Parts {
 		p := &b.System.Parts[i]
 		key := arrayKey{name: model.Array(p.Name), kind: p.Kind}
 		b.arrays[key] = append(b.arrays[key], i)
 	}
-	b.findAlike()
+}
 
+// indexCrews fills b.crews.
+func (b *builder) indexCrews() {
 	b.crews = map[int]*model.Crew{}
 	for k := range b.System.Crews {
 		for _, part := range b.System.Crews[k].Parts {
@@ -96,11 +129,14 @@ func (b *builder) buildIndexes() {
 			}
 		}
 	}
+}
 
+// indexCauses fills b.shares and b.singles.
+func (b *builder) indexCauses() {
 	b.shares = map[event][]float64{}
-	b.singles = map[event]bool{}
+	b.singlePoints = map[event]bool{}
 	for i := range b.Explanations {
-		for _, c := range b.Explanations[i].Budget {
+		for _, c := range b.Explanations[i].Budget { // the causes of downtime
 			e := event{name: c.Name, cause: c.Cause}
 			if b.shares[e] == nil {
 				b.shares[e] = make([]float64, len(b.Explanations))
@@ -108,19 +144,20 @@ func (b *builder) buildIndexes() {
 			b.shares[e][i] += c.Share
 		}
 		for _, s := range b.Explanations[i].Singles {
-			b.singles[event{name: s.Name, cause: s.Cause}] = true
+			b.singlePoints[event{name: s.Name, cause: s.Cause}] = true
 		}
 	}
 }
 
-// node returns the index of the graph node with the given ID, and whether it had to be created.
-func (b *builder) node(id string, kind Kind) (index int, created bool) {
-	if i, ok := b.index[id]; ok {
+// findOrAddNode returns the index of the graph node with the given ID. If there is none, it adds one of the given kind
+// that is named after the ID, and sets created.
+func (b *builder) findOrAddNode(id string, kind Kind) (index int, created bool) {
+	if i, ok := b.nodeByID[id]; ok {
 		return i, false
 	}
-	i := len(b.g.Nodes)
-	b.index[id] = i
-	b.g.Nodes = append(b.g.Nodes, Node{ID: id, Name: id, Kind: kind, Parent: -1})
+	i := len(b.graph.Nodes)
+	b.nodeByID[id] = i
+	b.graph.Nodes = append(b.graph.Nodes, Node{ID: id, Name: id, Kind: kind, Parent: noParent})
 	return i, true
 }
 
@@ -154,8 +191,7 @@ func (b *builder) countUp(parts []int) int {
 	return up
 }
 
-// stateOf returns Down if up is false, Degraded if only full is false, and otherwise Up. full says whether a node is
-// at full strength.
+// stateOf returns the state of a node, given whether it works at all (up) and whether it is at full strength (full).
 func stateOf(up, full bool) State {
 	switch {
 	case !up:
@@ -166,60 +202,69 @@ func stateOf(up, full bool) State {
 	return Up
 }
 
-// describeResult sets the state of graph node i from a model node. Given the failed parts, it is down if no request
-// succeeds, and degraded if fewer succeed than usual or it is not at full strength.
-//
-// If the model node is a service or system with results, describeResult also adds lines with its availability and
-// yearly downtime. For a system without repair, it gives the availability at the end of the mission.
+// describeResult sets the state of graph node i from a model node. If the model node is a service or system with
+// results, describeResult also adds lines with its availability and yearly downtime.
 func (b *builder) describeResult(i, node int) {
-	g := &b.g.Nodes[i]
+	box := &b.graph.Nodes[i]
 	for _, k := range b.results[node] {
-		r := &b.Results[k]
-		// An explanation with At > 0 is about a mission. Its Down is the probability of being down at the end.
-		mission := slices.IndexFunc(b.Explanations, func(x model.Explanation) bool {
-			return x.At > 0 && x.Target.Name == r.Target.Name
-		})
-		if mission >= 0 {
-			g.Lines = append(g.Lines, availabilityText(b.Explanations[mission].Down))
-		} else if u, ok := r.Find(model.Unavailability); ok {
-			g.down = u.Value
-			availability := availabilityText(u.Value)
-			downtime := quantity.ProseDuration(u.Value*r.Target.Year()) + " downtime per year"
-			if u.Method != model.Exact {
-				availability = quantity.Approx(availability)
-				downtime = quantity.Approx(downtime)
-			}
-			g.Lines = append(g.Lines, availability, downtime)
-		}
+		b.addResultLines(box, &b.Results[k])
 	}
-	// OK is the share of requests that succeed. Full means that no fallback is in use and nothing is degraded.
-	shares, _ := b.after.Shares(node)  // newBuilder has checked for errors
-	normal, _ := b.before.Shares(node) // below 100 % if some requests always fail
-	full, _ := b.after.Full(node)
-	asUsual := full && shares.OK >= normal.OK
-	g.State = stateOf(shares.OK > 0, asUsual)
+	box.State = b.stateAfterFailures(node)
 }
 
-// describeParts fills node g with the availability, state and share of the downtime of the identical parts that it
-// represents. The node is down if no part is up, and degraded if only some are. The availability is that of the first
+// addResultLines adds lines with the availability and yearly downtime in r to box, and sets box.unavailability. For a
+// system without repair, it only adds a line with the availability at the end of the mission.
+func (b *builder) addResultLines(box *Node, r *model.Result) {
+	for _, x := range b.Explanations {
+		if isAboutMission(x) && x.Target.Name == r.Target.Name {
+			box.Lines = append(box.Lines, availabilityText(x.Down)) // the probability of being down at the end
+			return
+		}
+	}
+	u, known := r.Find(model.Unavailability)
+	if !known {
+		return
+	}
+	box.unavailability = u.Value
+	availability := availabilityText(u.Value)
+	downtime := quantity.ProseDuration(u.Value*r.Target.Year()) + " downtime per year"
+	if u.Method != model.Exact {
+		availability = quantity.Approx(availability)
+		downtime = quantity.Approx(downtime)
+	}
+	box.Lines = append(box.Lines, availability, downtime)
+}
+
+// stateAfterFailures returns the state of a model node when the parts in b.Down have failed. It is down if no request
+// succeeds. It is degraded if fewer succeed than usual, or if it is not at full strength, as with a fallback in use.
+func (b *builder) stateAfterFailures(node int) State {
+	// newBuilder has checked for errors. OK is the share of requests that succeed.
+	now, _ := b.withFailures.Shares(node)
+	usual, _ := b.allUp.Shares(node) // below 100 % if some requests always fail
+	fullStrength, _ := b.withFailures.Full(node)
+	return stateOf(now.OK > 0, fullStrength && now.OK >= usual.OK)
+}
+
+// describeParts fills a box with the availability, state and share of the downtime of the identical parts that it
+// represents. The box is down if no part is up, and degraded if only some are. The availability is that of the first
 // part by itself. It is left out if it is unknown or varies over the week, and for a failure domain that never fails.
-func (b *builder) describeParts(g *Node, parts []int) {
+func (b *builder) describeParts(box *Node, parts []int) {
 	first := &b.System.Parts[parts[0]]
 	// A part fails either by its failure modes or with a fixed probability (Static).
 	neverFails := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil
 	// Own is the unavailability from the failures of the part alone. Weekly means that its repair depends on the time
 	// of the week.
 	if down, known := b.Own(parts[0]); known && !neverFails && !first.Weekly() {
-		g.Lines = append(g.Lines, availabilityText(down))
+		box.Lines = append(box.Lines, availabilityText(down))
 	}
 	up := b.countUp(parts)
-	g.State = stateOf(up > 0, up == len(parts))
+	box.State = stateOf(up > 0, up == len(parts))
 	var events []event
 	for _, part := range parts {
 		p := &b.System.Parts[part]
 		events = append(events, withDetection(p.Name, p.Kind.Cause())...)
 	}
-	b.attribute(g, events...)
+	b.assignCauses(box, events...)
 }
 
 // describeMembers returns a text such as "vm × 3" if the parts all have the same declared name (Template).
@@ -230,7 +275,7 @@ func (b *builder) describeMembers(parts []int) string {
 		templates[b.System.Parts[p].Template] = true
 	}
 	if len(templates) == 1 {
-		return membersText(b.System.Parts[parts[0]].Template, 0, len(parts)) // 0 omits how many are needed
+		return membersText(b.System.Parts[parts[0]].Template, len(parts))
 	}
 	return strings.Join(b.partNames(parts), ", ")
 }
@@ -268,10 +313,8 @@ func availabilityText(u float64) string {
 	return text
 }
 
-// membersText describes n identical components of which k are needed, such as "vm × 3, 2 needed".
-func membersText(name string, k, n int) string {
-	return fmt.Sprintf("%s × %d", name, n) + neededText(k, n)
-}
+// membersText describes n identical components, such as "vm × 3".
+func membersText(name string, n int) string { return fmt.Sprintf("%s × %d", name, n) }
 
 // neededText returns a suffix such as ", 2 needed" for k out of n members. It is empty if k is 0 or all are needed.
 func neededText(k, n int) string {

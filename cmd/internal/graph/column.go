@@ -20,35 +20,16 @@ func (g *Graph) Column(
 	if g.Nested {
 		return g, g.nest(measure, width)
 	}
-	order := lists.Indexes(len(g.Nodes))
-	slices.SortStableFunc(order, func(i, j int) int {
-		return cmp.Or(cmp.Compare(usual.Nodes[i].Y, usual.Nodes[j].Y), cmp.Compare(usual.Nodes[i].X, usual.Nodes[j].X))
-	})
-	needs := make([]map[Relation][]string, len(g.Nodes)) // the names of each node's dependencies
-	for i := range needs {
-		needs[i] = map[Relation][]string{}
-	}
-	for _, e := range g.Edges {
-		name := g.Nodes[e.To].Name
-		if e.Label != "" {
-			name += " (" + e.Label + ")"
-		}
-		if e.Relation == SomeOf { // alternatives are listed with the hard dependencies
-			e.Relation = Needs
-		}
-		needs[e.From][e.Relation] = append(needs[e.From][e.Relation], name)
-	}
-
-	verbs := [...]string{Needs: "depends on ", Fallback: "falls back to ", Uses: "soft dependency on ", Starts: "needs "}
+	dependencies := g.dependencyNames()
 	column := *g
 	column.Nodes = nil
 	column.Edges = nil
 	out := &Layout{Width: width}
-	for _, i := range order {
+	for _, i := range usual.readingOrder() {
 		n := g.Nodes[i]
 		n.Lines = slices.Clone(n.Lines)
-		for relation, verb := range verbs {
-			if names := needs[i][Relation(relation)]; names != nil {
+		for relation, verb := range relationVerbs {
+			if names := dependencies[i][Relation(relation)]; names != nil {
 				n.Lines = append(n.Lines, wrap(verb+strings.Join(names, ", "), width-2*PadX)...)
 			}
 		}
@@ -58,4 +39,43 @@ func (g *Graph) Column(
 		column.Nodes = append(column.Nodes, n)
 	}
 	return &column, out
+}
+
+// relationVerbs holds the words that introduce the dependencies of each Relation, as in "depends on db, cache".
+var relationVerbs = [...]string{
+	Needs:    "depends on ",
+	Fallback: "falls back to ",
+	Uses:     "soft dependency on ",
+	Starts:   "needs ",
+}
+
+// readingOrder returns the indexes of the nodes from top to bottom, and from left to right at the same height.
+func (l *Layout) readingOrder() []int {
+	order := lists.Indexes(len(l.Nodes))
+	slices.SortStableFunc(order, func(i, j int) int {
+		a, b := l.Nodes[i], l.Nodes[j]
+		return cmp.Or(cmp.Compare(a.Y, b.Y), cmp.Compare(a.X, b.X))
+	})
+	return order
+}
+
+// dependencyNames returns the names of each node's dependencies by relation, each with the label of its edge, as in
+// "db (2 of 3)". Alternatives (SomeOf) are listed with the hard dependencies.
+func (g *Graph) dependencyNames() []map[Relation][]string {
+	names := make([]map[Relation][]string, len(g.Nodes))
+	for i := range names {
+		names[i] = map[Relation][]string{}
+	}
+	for _, e := range g.Edges {
+		name := g.Nodes[e.To].Name
+		if e.Label != "" {
+			name += " (" + e.Label + ")"
+		}
+		relation := e.Relation
+		if relation == SomeOf {
+			relation = Needs
+		}
+		names[e.From][relation] = append(names[e.From][relation], name)
+	}
+	return names
 }

@@ -41,7 +41,7 @@ type sides struct{ above, below bool }
 // of each width, plus a gap. The gap is edgeGap if both are only points on links, and otherwise nodeGap.
 func minDistance(a, b *vertex) float64 {
 	gap := nodeGap
-	if !a.node && !b.node { // both are points on links that pass through the rank
+	if !a.isNode && !b.isNode {
 		gap = edgeGap
 	}
 	return (a.width+b.width)/2 + gap
@@ -50,32 +50,12 @@ func minDistance(a, b *vertex) float64 {
 // align moves the vertices of a rank horizontally toward their neighbors on the given sides. It keeps their order and
 // minimum distances.
 func (s *layering) align(rank []int, toward sides) {
-	const inertia = 1e-3 // weight of a vertex's current position, which keeps a vertex without neighbors in place
-	// For each vertex, find the weighted mean position of its neighbors, their total pull, and the least distance
-	// to the vertex on its left.
 	targets := make([]float64, len(rank))
 	weights := make([]float64, len(rank))
-	gaps := make([]float64, len(rank))
+	gaps := make([]float64, len(rank)) // the least distance to the vertex on the left
 	for k, i := range rank {
 		v := &s.vertices[i]
-		sum := inertia * v.x
-		total := inertia
-		pull := func(neighbors []int) {
-			for _, n := range neighbors {
-				neighbor := &s.vertices[n]
-				weight := linkWeight(v, neighbor)
-				sum += weight * neighbor.x
-				total += weight
-			}
-		}
-		if toward.above {
-			pull(v.up)
-		}
-		if toward.below {
-			pull(v.down)
-		}
-		targets[k] = sum / total
-		weights[k] = total
+		targets[k], weights[k] = s.preferredX(v, toward)
 		if k > 0 {
 			gaps[k] = minDistance(&s.vertices[rank[k-1]], v)
 		}
@@ -85,13 +65,39 @@ func (s *layering) align(rank []int, toward sides) {
 	}
 }
 
+// preferredX returns the weighted mean position of the neighbors of v on the given sides, and their total weight.
+func (s *layering) preferredX(v *vertex, toward sides) (x, weight float64) {
+	const inertia = 1e-3 // weight of the current position, which keeps a vertex without neighbors in place
+	mean := weightedMean{sum: inertia * v.x, weight: inertia}
+	if toward.above {
+		s.addPull(&mean, v, v.above)
+	}
+	if toward.below {
+		s.addPull(&mean, v, v.below)
+	}
+	return mean.sum / mean.weight, mean.weight
+}
+
+// A weightedMean accumulates the mean sum/weight.
+type weightedMean struct{ sum, weight float64 }
+
+// addPull adds the x coordinates of some neighbors of v to mean, each weighted by its link to v.
+func (s *layering) addPull(mean *weightedMean, v *vertex, neighbors []int) {
+	for _, n := range neighbors {
+		neighbor := &s.vertices[n]
+		weight := linkWeight(v, neighbor)
+		mean.sum += weight * neighbor.x
+		mean.weight += weight
+	}
+}
+
 // linkWeight returns how strongly two linked vertices pull on each other. Dummy vertices, which are points on a link
 // rather than nodes, pull harder, so that long links stay straight.
 func linkWeight(a, b *vertex) float64 {
 	switch {
-	case a.node && b.node:
+	case a.isNode && b.isNode:
 		return 1
-	case a.node || b.node:
+	case a.isNode || b.isNode:
 		return 2
 	}
 	return 8
@@ -103,11 +109,6 @@ func linkWeight(a, b *vertex) float64 {
 // After the gaps are subtracted, this is isotonic regression. It is solved by pooling adjacent violators (Barlow,
 // Bartholomew, Bremner and Brunk 1972).
 func isotonic(targets, weights, gaps []float64) []float64 {
-	// A pool is a run of adjacent items that are pressed together and move as one.
-	type pool struct {
-		mean, weight float64
-		count        int
-	}
 	var pools []pool
 	offset := make([]float64, len(targets)) // the sum of the gaps up to each item
 	for k := range targets {
@@ -117,18 +118,29 @@ func isotonic(targets, weights, gaps []float64) []float64 {
 		p := pool{mean: targets[k] - offset[k], weight: weights[k], count: 1}
 		// While the previous pool wants to be to the right of this one, merge the two.
 		for len(pools) > 0 && pools[len(pools)-1].mean > p.mean {
-			last := pools[len(pools)-1]
+			p = pools[len(pools)-1].mergedWith(p)
 			pools = pools[:len(pools)-1]
-			total := last.weight + p.weight
-			p = pool{mean: (last.mean*last.weight + p.mean*p.weight) / total, weight: total, count: last.count + p.count}
 		}
 		pools = append(pools, p)
 	}
 	x := make([]float64, 0, len(targets))
 	for _, p := range pools {
 		for range p.count {
-			x = append(x, p.mean+offset[len(x)]) // len(x) is the index of this item
+			k := len(x)
+			x = append(x, p.mean+offset[k])
 		}
 	}
 	return x
+}
+
+// A pool is a run of adjacent items that are pressed together and move as one.
+type pool struct {
+	mean, weight float64 // the weighted mean of the items' targets without their offsets, and their total weight
+	count        int
+}
+
+// mergedWith returns the pool that holds the items of both p and q.
+func (p pool) mergedWith(q pool) pool {
+	weight := p.weight + q.weight
+	return pool{mean: (p.mean*p.weight + q.mean*q.weight) / weight, weight: weight, count: p.count + q.count}
 }

@@ -11,12 +11,13 @@ import (
 // minFolded is the minimum number of identical copies that are drawn as one node. Two regions are clearer side by side.
 const minFolded = 4
 
-// fold replaces each set of at least minFolded identical copies with one node, such as twenty shards with the same
-// results and the same edges. Their indexes must have no gaps, so that the node can be named like shard[1..20]. It gets
-// the copies' total share of the downtime. The graph stays as it is if no name has an index, or if finding the
+// foldCopies replaces each set of at least minFolded identical copies with one node, such as twenty shards with the
+// same results and the same edges. Their indexes must have no gaps, so that the node can be named like shard[1..20]. It
+// gets the copies' total share of the downtime. The graph stays as it is if no name has an index, or if finding the
 // identical copies takes too long.
-func (g *Graph) fold() {
-	if !slices.ContainsFunc(g.Nodes, func(n Node) bool { return model.Unindexed(n.Name) != n.Name }) {
+func (g *Graph) foldCopies() {
+	hasIndex := func(n Node) bool { return model.Unindexed(n.Name) != n.Name }
+	if !slices.ContainsFunc(g.Nodes, hasIndex) {
 		return
 	}
 	class, ok := g.equivalenceClasses()
@@ -52,27 +53,13 @@ func (g *Graph) fold() {
 func (g *Graph) equivalenceClasses() (class []int, ok bool) {
 	const maxRounds = 30
 	keys := make([]string, len(g.Nodes))
-	for i, n := range g.Nodes {
-		// Nodes look the same if they differ only in the indexes of their names and in rounding errors of their
-		// shares.
-		keys[i] = fmt.Sprintf("%s %q %v %.6f %v %v", model.Unindexed(n.Name), n.Lines, n.Kind, n.Share, n.Single, n.State)
+	for i := range g.Nodes {
+		keys[i] = g.Nodes[i].appearance()
 	}
 	class, count := numberKeys(keys)
 	for range maxRounds + 1 {
-		neighbors := make([][]string, len(g.Nodes))
-		for _, e := range g.Edges {
-			neighbors[e.From] = append(neighbors[e.From], fmt.Sprint("to ", class[e.To], e.Relation, e.Label))
-			neighbors[e.To] = append(neighbors[e.To], fmt.Sprint("from ", class[e.From], e.Relation, e.Label))
-		}
-		for i, n := range g.Nodes {
-			if n.Parent >= 0 {
-				neighbors[i] = append(neighbors[i], fmt.Sprint("in ", class[n.Parent]))
-				neighbors[n.Parent] = append(neighbors[n.Parent], fmt.Sprint("holds ", class[i]))
-			}
-		}
-		for i := range keys {
-			slices.Sort(neighbors[i])
-			keys[i] = fmt.Sprint(class[i], neighbors[i])
+		for i, neighbors := range g.describeNeighbors(class) {
+			keys[i] = fmt.Sprint(class[i], neighbors)
 		}
 		previous := count
 		class, count = numberKeys(keys)
@@ -81,6 +68,32 @@ func (g *Graph) equivalenceClasses() (class []int, ok bool) {
 		}
 	}
 	return nil, false
+}
+
+// appearance returns a text that is the same for nodes that look the same. Those may differ in the indexes of their
+// names and in rounding errors of their shares.
+func (n *Node) appearance() string {
+	return fmt.Sprintf("%s %q %v %.6f %v %v", model.Unindexed(n.Name), n.Lines, n.Kind, n.Share, n.Single, n.State)
+}
+
+// describeNeighbors returns a sorted list for each node, with one text for each of its edges, for its parent and for
+// each node inside it. The texts identify those neighbors only by their class.
+func (g *Graph) describeNeighbors(class []int) [][]string {
+	neighbors := make([][]string, len(g.Nodes))
+	for _, e := range g.Edges {
+		neighbors[e.From] = append(neighbors[e.From], fmt.Sprint("to ", class[e.To], e.Relation, e.Label))
+		neighbors[e.To] = append(neighbors[e.To], fmt.Sprint("from ", class[e.From], e.Relation, e.Label))
+	}
+	for i, n := range g.Nodes {
+		if n.Parent != noParent {
+			neighbors[i] = append(neighbors[i], fmt.Sprint("in ", class[n.Parent]))
+			neighbors[n.Parent] = append(neighbors[n.Parent], fmt.Sprint("holds ", class[i]))
+		}
+	}
+	for _, list := range neighbors {
+		slices.Sort(list)
+	}
+	return neighbors
 }
 
 // numberKeys numbers the distinct keys from 0 in order of first appearance. It returns the number of each key, and how
@@ -113,7 +126,7 @@ func (g *Graph) merge(representative []int) {
 		}
 	}
 	for i := range nodes {
-		if nodes[i].Parent >= 0 {
+		if nodes[i].Parent != noParent {
 			nodes[i].Parent = newIndex[representative[nodes[i].Parent]]
 		}
 	}
@@ -126,7 +139,8 @@ func (g *Graph) merge(representative []int) {
 		}
 		// The label of a weighted edge is a share of the requests. If the edge leads from one node to a folded one,
 		// that share goes to each copy, not to all together.
-		if folded[e.To] && !folded[representative[e.From]] && e.Weighted {
+		fansOut := folded[e.To] && !folded[representative[e.From]]
+		if e.Weighted && fansOut {
 			e.Label += " each"
 		}
 		e.From = newIndex[representative[e.From]]
@@ -157,8 +171,9 @@ func (b *builder) findAlike() {
 		}
 	}
 	b.alike = make([][]int, len(b.System.Parts))
+	byDependents := func(part int) string { return fmt.Sprint(dependents[part]) }
 	for _, parts := range b.arrays {
-		for _, list := range lists.Group(parts, func(part int) string { return fmt.Sprint(dependents[part]) }) {
+		for _, list := range lists.Group(parts, byDependents) {
 			for _, part := range list {
 				b.alike[part] = list
 			}

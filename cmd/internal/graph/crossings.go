@@ -6,7 +6,7 @@ import (
 )
 
 // A layered layout puts its vertices in rows, called ranks. Links (edges) join only vertices in adjacent ranks. The
-// fields up and down of a vertex list its neighbors in the ranks above and below.
+// fields above and below of a vertex list its neighbors in those ranks.
 
 // reduceCrossings reorders the vertices within each rank (row) so that few links cross. It alternates downward and
 // upward sweeps of the barycenter heuristic, swaps adjacent vertices where that helps, and keeps the best order.
@@ -19,7 +19,7 @@ func (s *layering) reduceCrossings() {
 	)
 	links := 0
 	for _, i := range slices.Concat(s.ranks...) {
-		links += len(s.vertices[i].down)
+		links += len(s.vertices[i].below)
 	}
 	sweeps := min(max(minSweeps, workLimit/max(1, links)), maxSweeps)
 
@@ -27,8 +27,12 @@ func (s *layering) reduceCrossings() {
 	best := cloneRanks(s.ranks)
 	fewest := s.crossings()
 	for sweep := 0; sweep < sweeps && fewest > 0; sweep++ {
-		s.sortByBarycenter(sweep%2 == 0) // even sweeps go down
-		s.transpose()
+		if sweep%2 == 0 {
+			s.sweepDown()
+		} else {
+			s.sweepUp()
+		}
+		s.swapAdjacent()
 		if n := s.crossings(); n < fewest {
 			best = cloneRanks(s.ranks)
 			fewest = n
@@ -50,43 +54,50 @@ func cloneRanks(ranks [][]int) [][]int {
 // updatePositions records in each vertex its index within its rank.
 func (s *layering) updatePositions() {
 	for _, rank := range s.ranks {
-		for position, i := range rank {
-			s.vertices[i].position = position
-		}
+		s.recordPositions(rank)
 	}
 }
 
-// sortByBarycenter sorts each rank by the mean position of each vertex's neighbors. If down is set, it goes from the
-// top down and uses the neighbors above. Otherwise it goes from the bottom up and uses the neighbors below.
-func (s *layering) sortByBarycenter(down bool) {
-	for k := range s.ranks {
-		r := k
-		if !down {
-			r = len(s.ranks) - 1 - k
-		}
-		mean := map[int]float64{}
-		for position, i := range s.ranks[r] {
-			neighbors := s.vertices[i].up
-			if !down {
-				neighbors = s.vertices[i].down
-			}
-			mean[i] = float64(position) // a vertex without neighbors keeps its place
-			if len(neighbors) > 0 {
-				mean[i] = 0
-				for _, n := range neighbors {
-					mean[i] += float64(s.vertices[n].position) / float64(len(neighbors))
-				}
-			}
-		}
-		slices.SortStableFunc(s.ranks[r], func(a, b int) int { return cmp.Compare(mean[a], mean[b]) })
-		for position, i := range s.ranks[r] {
-			s.vertices[i].position = position
-		}
+// recordPositions records in each vertex of one rank its index within that rank.
+func (s *layering) recordPositions(rank []int) {
+	for position, i := range rank {
+		s.vertices[i].position = position
 	}
 }
 
-// transpose swaps adjacent vertices in a rank as long as that reduces the number of crossings, for up to 8 rounds.
-func (s *layering) transpose() {
+// sweepDown sorts each rank, from the top down, by the positions of the neighbors above.
+func (s *layering) sweepDown() {
+	for _, rank := range s.ranks {
+		s.sortByBarycenter(rank, func(v *vertex) []int { return v.above })
+	}
+}
+
+// sweepUp sorts each rank, from the bottom up, by the positions of the neighbors below.
+func (s *layering) sweepUp() {
+	for _, rank := range slices.Backward(s.ranks) {
+		s.sortByBarycenter(rank, func(v *vertex) []int { return v.below })
+	}
+}
+
+// sortByBarycenter sorts a rank in place by the barycenter of each vertex, which is the mean position of its neighbors.
+func (s *layering) sortByBarycenter(rank []int, neighborsOf func(*vertex) []int) {
+	barycenter := map[int]float64{}
+	for position, i := range rank {
+		neighbors := neighborsOf(&s.vertices[i])
+		if len(neighbors) == 0 {
+			barycenter[i] = float64(position) // the vertex keeps its place
+			continue
+		}
+		for _, n := range neighbors {
+			barycenter[i] += float64(s.vertices[n].position) / float64(len(neighbors))
+		}
+	}
+	slices.SortStableFunc(rank, func(a, b int) int { return cmp.Compare(barycenter[a], barycenter[b]) })
+	s.recordPositions(rank)
+}
+
+// swapAdjacent swaps adjacent vertices in a rank as long as that reduces the number of crossings, for up to 8 rounds.
+func (s *layering) swapAdjacent() {
 	const rounds = 8
 	better := true
 	for round := 0; round < rounds && better; round++ {
@@ -94,8 +105,8 @@ func (s *layering) transpose() {
 		for _, rank := range s.ranks {
 			for k := range len(rank) - 1 {
 				a, b := &s.vertices[rank[k]], &s.vertices[rank[k+1]]
-				current := s.crossingsBetween(a.up, b.up) + s.crossingsBetween(a.down, b.down)
-				swapped := s.crossingsBetween(b.up, a.up) + s.crossingsBetween(b.down, a.down)
+				current := s.crossingsBetween(a.above, b.above) + s.crossingsBetween(a.below, b.below)
+				swapped := s.crossingsBetween(b.above, a.above) + s.crossingsBetween(b.below, a.below)
 				if swapped < current {
 					rank[k], rank[k+1] = rank[k+1], rank[k]
 					a.position, b.position = b.position, a.position
@@ -129,7 +140,7 @@ func (s *layering) crossings() int {
 		links := 0
 		for _, i := range s.ranks[r] {
 			var ends []int
-			for _, below := range s.vertices[i].down {
+			for _, below := range s.vertices[i].below {
 				ends = append(ends, s.vertices[below].position)
 			}
 			slices.Sort(ends)
@@ -147,8 +158,7 @@ func (s *layering) crossings() int {
 // Element k holds the total count of the positions from k-b to k-1, where b = k & -k is the lowest set bit of k.
 type positionCounter []int
 
-// newPositionCounter returns an empty counter for the positions from 0 to n-1. It tells how many of the added
-// positions are at most a given one.
+// newPositionCounter returns an empty counter for the positions from 0 to n-1.
 func newPositionCounter(n int) positionCounter { return make(positionCounter, n+1) }
 
 // add counts position once more.

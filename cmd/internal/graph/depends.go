@@ -1,7 +1,6 @@
 package graph
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,8 +9,8 @@ import (
 )
 
 // This file deals with two kinds of node. A model node is an index into System.Nodes, and is usually called node. A
-// graph node is a box of the diagram, as an index into g.Nodes, and is usually called i. A leaf is a model node that
-// refers to a part, which is a component, a failure domain or anything else that can fail.
+// graph node is a box of the diagram, as an index into graph.Nodes, and is usually called i. A leaf is a model node
+// that refers to a part, which is a component, a failure domain or anything else that can fail.
 
 // Depends returns the dependency graph of the services and systems in s.Targets. The replicas of a service appear as a
 // line of text in its node. The members of an array, such as lb[1] and lb[2], become one node. It returns an error if
@@ -22,18 +21,18 @@ func Depends(s *Subject) (*Graph, error) {
 		return nil, err
 	}
 	for _, t := range s.Targets {
-		b.visit(t.Node)
+		b.addModelNode(t.Node)
 	}
-	b.attributeRecoveries() // adds the time that callers need to recover to the share of each dependency
-	b.noteHidden(b.g)       // names the causes of downtime that have no node
-	b.g.fold()              // merges large sets of identical nodes
-	b.addShareLines(b.g)    // writes each node's share of the downtime into it
-	return b.g, nil
+	b.assignRecoveries() // adds the time that callers need to recover to the share of each dependency
+	b.noteUndrawnCauses(b.graph)
+	b.graph.foldCopies()
+	b.addShareLines(b.graph)
+	return b.graph, nil
 }
 
-// visit returns the index of the graph node for a model node, adding it and all its dependencies if necessary. The
-// model node must not be inline, which means an unnamed operator such as "and" or "else".
-func (b *builder) visit(node int) int {
+// addModelNode returns the index of the graph node for a model node, adding it and all its dependencies if necessary.
+// The model node must not be inline, which means an unnamed operator such as "and" or "else".
+func (b *builder) addModelNode(node int) int {
 	node = b.System.Original(node) // a node has a copy for each priority of requests, but is drawn only once
 	n := &b.System.Nodes[node]
 	switch {
@@ -48,10 +47,10 @@ func (b *builder) visit(node int) int {
 	case isGroup(n):
 		return b.addGroup(node)
 	}
-	i, created := b.node(n.Name, System)
+	i, created := b.findOrAddNode(n.Name, System)
 	if created {
 		b.describeResult(i, node)
-		b.linkChildren(i, n, Edge{})
+		b.linkChildren(i, n, Edge{Relation: Needs})
 	}
 	return i
 }
@@ -66,7 +65,7 @@ func (b *builder) linkTo(from, node int, e Edge) {
 		return
 	}
 	e.From = from
-	e.To = b.visit(node)
+	e.To = b.addModelNode(node)
 	b.addEdge(e)
 }
 
@@ -89,7 +88,7 @@ func (b *builder) linkChildren(from int, n *model.Node, e Edge) {
 func (b *builder) addEdge(e Edge) {
 	if !b.edges[e] && e.From != e.To {
 		b.edges[e] = true
-		b.g.Edges = append(b.g.Edges, e)
+		b.graph.Edges = append(b.graph.Edges, e)
 	}
 }
 
@@ -102,35 +101,25 @@ func (b *builder) viaNetwork(n *model.Node, child int) bool {
 // service's share of the downtime covers its own failures, its deploys and its replicas.
 func (b *builder) addService(node int) int {
 	n := &b.System.Nodes[node]
-	i, created := b.node(n.Name, Service)
+	i, created := b.findOrAddNode(n.Name, Service)
 	if !created {
 		return i
 	}
 	b.describeResult(i, node)
-	var replicas []int // other parts that the service owns get their own nodes
-	var ownParts []int // the replicas, and the part for the service's own failures
+	var itself []int   // the part for the service's own failures, which gets no node
+	var replicas []int // they get a line of text instead of a node
 	for _, c := range n.Children {
 		child := &b.System.Nodes[b.System.Original(c)]
-		// An unnamed group of components that this service owns is its replicas. They get a line of text, not a node.
-		if isGroup(child) && child.Name == "" {
-			first := &b.System.Parts[b.System.Nodes[child.Children[0]].Part]
-			if first.Owner == node {
-				// K is the number of replicas that are needed.
-				line := membersText(first.Template, child.K, len(child.Children)) + b.downText(child.Children)
-				b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, line)
-				replicas = append(replicas, b.partsOf(child.Children)...)
-				continue
-			}
-		}
-		// The leaf for the service's own failures gets no node either.
-		isItself := child.Kind == model.Leaf && b.System.Parts[child.Part].Kind == model.ServiceItself
-		if isItself {
-			ownParts = append(ownParts, child.Part)
-		} else {
-			b.linkTo(i, c, Edge{})
+		switch {
+		case b.isReplicaGroup(child, node):
+			b.graph.Nodes[i].Lines = append(b.graph.Nodes[i].Lines, b.replicasText(child))
+			replicas = append(replicas, b.partsOf(child.Children)...)
+		case child.Kind == model.Leaf && b.System.Parts[child.Part].Kind == model.ServiceItself:
+			itself = append(itself, child.Part)
+		default:
+			b.linkTo(i, c, Edge{Relation: Needs})
 		}
 	}
-	ownParts = append(ownParts, replicas...)
 	for _, c := range n.Uses { // the soft dependencies
 		b.linkTo(i, c, Edge{Relation: Uses})
 	}
@@ -138,25 +127,43 @@ func (b *builder) addService(node int) int {
 	events := b.failureEvents(replicas)
 	events = append(events, event{name: n.Name, cause: "deploys"})
 	events = append(events, withDetection(n.Name, "itself")...)
-	b.attribute(&b.g.Nodes[i], events...)
-	b.linkStartNeeds(i, ownParts) // adds edges to what these parts need in order to start
+	b.assignCauses(&b.graph.Nodes[i], events...)
+	b.linkStartNeeds(i, slices.Concat(itself, replicas)) // adds edges to what these parts need in order to start
 	return i
+}
+
+// isReplicaGroup reports whether n holds the replicas of a service, which is given as a model node. That is so if n is
+// an unnamed group of components that the service owns.
+func (b *builder) isReplicaGroup(n *model.Node, service int) bool {
+	return isGroup(n) && n.Name == "" && b.firstMember(n).Owner == service
+}
+
+// firstMember returns the first component of a redundant group.
+func (b *builder) firstMember(group *model.Node) *model.Part {
+	leaf := &b.System.Nodes[group.Children[0]]
+	return &b.System.Parts[leaf.Part]
+}
+
+// replicasText describes a group of replicas, as in "vm × 3, 2 needed, 1 down".
+func (b *builder) replicasText(group *model.Node) string {
+	count := len(group.Children)
+	return membersText(b.firstMember(group).Template, count) + neededText(group.K, count) + b.downText(group.Children)
 }
 
 // addServiceStandby returns the index of the graph node for a standby group whose members are whole services or
 // systems. If necessary, it adds the node with an edge to each member.
 func (b *builder) addServiceStandby(node int) int {
 	n := &b.System.Nodes[node]
-	i, created := b.node(n.Name, Group)
+	i, created := b.findOrAddNode(n.Name, Group)
 	if !created {
 		return i
 	}
 	b.describeResult(i, node)
-	// K is the number of active members, and 0 means 1.
-	line := fmt.Sprintf("standby, %d of %d active", max(n.K, 1), len(n.Children))
-	b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, line)
-	b.attribute(&b.g.Nodes[i], failoverEvents(n.Name)...)
-	b.linkChildren(i, n, Edge{})
+	active := max(n.K, 1) // a K of 0 means one active member
+	line := fmt.Sprintf("standby, %d of %d active", active, len(n.Children))
+	b.graph.Nodes[i].Lines = append(b.graph.Nodes[i].Lines, line)
+	b.assignCauses(&b.graph.Nodes[i], failoverEvents(n.Name)...)
+	b.linkChildren(i, n, Edge{Relation: Needs})
 	b.linkFailoverNeeds(i, n)
 	return i
 }
@@ -166,31 +173,33 @@ func (b *builder) addServiceStandby(node int) int {
 func (b *builder) addGroup(node int) int {
 	n := &b.System.Nodes[node]
 	parts := b.partsOf(n.Children)
-	text := groupNames[n.Kind]
+	members := b.describeMembers(parts)
 	id, name := n.Name, n.Name
-	if name == "" {
-		name = b.describeMembers(parts)
-		id = fmt.Sprintf("%s, %d", name, node) // two unnamed groups can have the same description
+	details := groupNames[n.Kind] // grows into a line such as "pool, vm × 3, 2 needed, 1 down"
+	if n.Name == "" {
+		name = members
+		id = fmt.Sprintf("%s, %d", members, node) // two unnamed groups can have the same members
 	} else {
-		text += ", " + b.describeMembers(parts)
+		details += ", " + members
 	}
-	text += neededText(n.K, len(parts)) + healthText(n.Health) + b.downText(n.Children)
-	i, created := b.node(id, Group)
+	details += neededText(n.K, len(parts)) + healthText(n.Health) + b.downText(n.Children)
+	i, created := b.findOrAddNode(id, Group)
 	if !created {
 		return i
 	}
-	b.g.Nodes[i].Name = name
 	b.describeResult(i, node)
-	lines := append(b.g.Nodes[i].Lines, text)
-	b.g.Nodes[i].Lines = append(lines, b.maintenanceLines(parts[0])...)
+	box := &b.graph.Nodes[i]
+	box.Name = name
+	box.Lines = append(box.Lines, details)
+	box.Lines = append(box.Lines, b.maintenanceLines(parts[0])...)
 	if n.Over != nil { // the members communicate over a network
 		b.addEdge(Edge{From: i, To: b.addNetwork(n.Over.Network)})
+		box = &b.graph.Nodes[i] // addNetwork may have reallocated the nodes
 	}
-	g := &b.g.Nodes[i]
-	if g.State == Up && b.countUp(parts) < len(parts) {
-		g.State = Degraded
+	if box.State == Up && b.countUp(parts) < len(parts) {
+		box.State = Degraded
 	}
-	b.attribute(g, append(b.failureEvents(parts), failoverEvents(n.Name)...)...)
+	b.assignCauses(box, slices.Concat(b.failureEvents(parts), failoverEvents(n.Name))...)
 	b.linkStartNeeds(i, parts)
 	b.linkFailoverNeeds(i, n)
 	return i
@@ -215,30 +224,42 @@ func (b *builder) addPart(part int) int {
 	}
 	alike := b.alike[part]       // the parts that share this node
 	array := model.Array(p.Name) // the name without its last index
-	wholeArray := b.arrays[arrayKey{name: array, kind: p.Kind}]
+	isWholeArray := len(alike) == len(b.arrays[arrayKey{name: array, kind: p.Kind}])
 	id := array
-	name := ""
-	if len(alike) < len(wholeArray) { // The name must say which members the node represents.
-		const maxListed = 3
+	if !isWholeArray {
 		id = b.System.Parts[alike[0]].Name
-		name = model.JointName(b.partNames(alike)) // such as lb[1..3], or "" if the indexes have gaps
-		if name == "" && len(alike) <= maxListed {
-			name = strings.Join(b.partNames(alike), ", ")
-		}
 	}
-	i, created := b.node(id, kind)
+	i, created := b.findOrAddNode(id, kind)
 	if !created {
 		return i
 	}
-	g := &b.g.Nodes[i]
-	b.describeParts(g, alike)
-	g.Lines = append(g.Lines, b.maintenanceLines(part)...)
+	box := &b.graph.Nodes[i]
+	b.describeParts(box, alike)
+	box.Lines = append(box.Lines, b.maintenanceLines(part)...)
 	if n := len(alike); n > 1 {
-		g.Name = cmp.Or(name, membersText(array, 0, n)) // such as "lb × 3"; 0 omits how many are needed
-		if g.State != Up {
-			g.Lines = append(g.Lines, fmt.Sprintf("%d of %d down", n-b.countUp(alike), n))
+		if isWholeArray {
+			box.Name = membersText(array, n) // such as "lb × 3"
+		} else {
+			box.Name = b.subsetName(array, alike)
+		}
+		if box.State != Up {
+			box.Lines = append(box.Lines, fmt.Sprintf("%d of %d down", n-b.countUp(alike), n))
 		}
 	}
 	b.linkStartNeeds(i, alike)
 	return i
+}
+
+// subsetName names some members of an array. It writes consecutive members as "lb[1..3]", up to three others as
+// "lb[1], lb[3]", and any other set as "lb × 4".
+func (b *builder) subsetName(array string, members []int) string {
+	const maxListed = 3
+	names := b.partNames(members)
+	if joint := model.JointName(names); joint != "" {
+		return joint
+	}
+	if len(members) <= maxListed {
+		return strings.Join(names, ", ")
+	}
+	return membersText(array, len(members))
 }

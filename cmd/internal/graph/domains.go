@@ -14,7 +14,7 @@ func Domains(s *Subject) (*Graph, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.g.Nested = true
+	b.graph.Nested = true
 	for i := range s.System.Parts { // A part is anything that can fail, including a failure domain.
 		if s.System.Parts[i].Kind == model.Domain {
 			b.addDomain(i)
@@ -22,16 +22,16 @@ func Domains(s *Subject) (*Graph, error) {
 	}
 	b.addComponentsToDomains()
 	for i := range s.System.Networks {
-		parent := b.addDomain(model.None) // the box for everything outside all domains
-		node, _ := b.node("network "+s.System.Networks[i].Name, Part)
-		b.describeNetwork(&b.g.Nodes[node], i)
-		b.g.Nodes[node].Parent = parent
+		parent := b.addOutsideBox()
+		node, _ := b.findOrAddNode("network "+s.System.Networks[i].Name, Part)
+		b.describeNetwork(&b.graph.Nodes[node], i)
+		b.graph.Nodes[node].Parent = parent
 	}
 	b.addOtherCauses()
-	b.noteHidden(b.g)    // names the causes of downtime that still have no node
-	b.g.fold()           // merges large sets of identical nodes
-	b.addShareLines(b.g) // writes each node's share of the downtime into it
-	return b.g, nil
+	b.noteUndrawnCauses(b.graph)
+	b.graph.foldCopies()
+	b.addShareLines(b.graph)
+	return b.graph, nil
 }
 
 // addComponentsToDomains adds every component inside its failure domain, with one node for the members of each array.
@@ -43,25 +43,24 @@ func (b *builder) addComponentsToDomains() {
 			continue
 		}
 		parent := b.addDomain(p.Place) // Place is the innermost failure domain of a part
-		node, created := b.node(fmt.Sprintf("%s in %s", model.Array(p.Name), b.g.Nodes[parent].ID), Part)
+		node, created := b.findOrAddNode(fmt.Sprintf("%s in %s", model.Array(p.Name), b.graph.Nodes[parent].ID), Part)
 		if created {
-			b.g.Nodes[node].Parent = parent
+			b.graph.Nodes[node].Parent = parent
 		}
 		partsOf[node] = append(partsOf[node], i)
 	}
 	for node, parts := range partsOf {
-		g := &b.g.Nodes[node]
+		box := &b.graph.Nodes[node]
 		first := &b.System.Parts[parts[0]]
-		b.describeParts(g, parts)
+		b.describeParts(box, parts)
 		switch {
 		case first.Group != "": // the group or service that created the components gives the name
-			g.Name = first.Group
-			// The text reads "vm × 3". The 0 leaves out how many are needed.
-			g.Lines = []string{membersText(first.Template, 0, len(parts))}
+			box.Name = first.Group
+			box.Lines = []string{membersText(first.Template, len(parts))} // such as "vm × 3"
 		case len(parts) > 1:
-			g.Name = membersText(model.Array(first.Name), 0, len(parts))
+			box.Name = membersText(model.Array(first.Name), len(parts))
 		default:
-			g.Name = first.Name
+			box.Name = first.Name
 		}
 	}
 }
@@ -70,34 +69,40 @@ func (b *builder) addComponentsToDomains() {
 // as deploys. It adds at most eight, and none whose share is below minShare.
 func (b *builder) addOtherCauses() {
 	const maxCauses = 8
-	causes, _ := b.hiddenCauses(b.g) // the largest first
+	causes, _ := b.undrawnCauses(b.graph) // the largest first
 	for k, c := range causes {
 		if k == maxCauses || c.Share < minShare {
 			break
 		}
-		parent := b.addDomain(model.None)
-		node, _ := b.node(model.Event{Name: c.Name, Cause: c.Cause}.String(), Part)
-		b.g.Nodes[node].Name = causeName(c.Name, c.Cause)
-		b.g.Nodes[node].Parent = parent
-		b.attribute(&b.g.Nodes[node], event{name: c.Name, cause: c.Cause})
+		parent := b.addOutsideBox()
+		node, _ := b.findOrAddNode(model.Event{Name: c.Name, Cause: c.Cause}.String(), Part)
+		b.graph.Nodes[node].Name = causeName(c.Name, c.Cause)
+		b.graph.Nodes[node].Parent = parent
+		b.assignCauses(&b.graph.Nodes[node], event{name: c.Name, cause: c.Cause})
 	}
 }
 
+// addOutsideBox returns the index of the graph node that holds everything outside all failure domains, adding it if
+// necessary.
+func (b *builder) addOutsideBox() int {
+	i, _ := b.findOrAddNode("in no domain", Domain)
+	b.graph.Nodes[i].Name = "not in any failure domain"
+	return i
+}
+
 // addDomain returns the index of the graph node for a failure domain, adding it and the domains around it if necessary.
-// For model.None, it returns the box that holds everything outside all domains.
+// For model.None, it returns the result of addOutsideBox.
 func (b *builder) addDomain(part int) int {
 	if part == model.None {
-		i, _ := b.node("in no domain", Domain)
-		b.g.Nodes[i].Name = "not in any failure domain"
-		return i
+		return b.addOutsideBox()
 	}
 	p := &b.System.Parts[part]
-	i, created := b.node(p.Name, Domain)
+	i, created := b.findOrAddNode(p.Name, Domain)
 	if created {
-		b.describeParts(&b.g.Nodes[i], []int{part})
+		b.describeParts(&b.graph.Nodes[i], []int{part})
 		if p.Place != model.None {
 			parent := b.addDomain(p.Place)
-			b.g.Nodes[i].Parent = parent
+			b.graph.Nodes[i].Parent = parent
 		}
 	}
 	return i

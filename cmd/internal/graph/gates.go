@@ -28,32 +28,27 @@ func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf 
 // n uses the child, such as "fallback" or "2 of 3". Its relation, which sets the line style, becomes Fallback for a
 // fallback and SomeOf for one of several alternatives. Where n has nothing to add, e keeps its label and relation.
 func edgeToChild(n *model.Node, i int, e Edge) Edge {
+	const cacheChild, fallbackChild = 0, 1 // the cache of a Cached node, and the second choice of an Else node
 	label := ""
 	switch {
-	case n.Kind == model.Else && i == 1: // child 0 is the first choice
+	case n.Kind == model.Else && i == fallbackChild:
 		e.Relation = Fallback
 		label = "fallback"
-		if n.Covers.Q > 0 { // Q is the share of requests that the fallback does not cover
+		if uncovered := n.Covers.Q; uncovered > 0 {
 			label = "fallback for " + quantity.ShortShare(n.Covers)
 		}
-	case n.Kind == model.Cached && i == 0: // child 0 is the cache
+	case n.Kind == model.Cached && i == cacheChild:
 		e.Relation = SomeOf
 		label = quantity.ShortShare(n.Hit) + " hit rate"
 	case n.HasTail(): // n stays down for a while after its child is back
 		label = "recovers in " + quantity.ProseDuration(n.Recovers)
 	case n.Kind == model.Tolerant:
 		label = "tolerates " + quantity.ProseDuration(n.Tolerates)
-		if e.recovers { // Keep the label "recovers in ..." that e has already.
+		if e.labelIsRecovery { // Keep the label "recovers in ..." that e has already.
 			label += ", " + e.Label
 		}
-	case n.Kind == model.Called && n.Call.Errors.P > 0 && n.Call.Retry == 0: // P is the probability of an error
-		label = quantity.ShortShare(n.Call.Errors) + " errors"
-	case n.Kind == model.Called && n.Call.Retry == 1:
-		label = "calls, 1 retry"
-	case n.Kind == model.Called && n.Call.Retry > 1:
-		label = fmt.Sprintf("calls, %d retries", n.Call.Retry)
 	case n.Kind == model.Called:
-		label = "calls"
+		label = callLabel(n)
 	case n.Kind == model.Mix: // each child gets a share of the requests
 		e.Relation = SomeOf
 		label = quantity.ShortShare(n.Shares[i])
@@ -66,9 +61,22 @@ func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	if label != "" {
 		e.Label = label
 		e.Weighted = n.Kind == model.Mix
-		e.recovers = n.HasTail()
+		e.labelIsRecovery = n.HasTail()
 	}
 	return e
+}
+
+// callLabel returns the label for a node of the kind Called: its number of retries, or else its share of errors.
+func callLabel(n *model.Node) string {
+	switch retries := n.Call.Retry; {
+	case retries == 1:
+		return "calls, 1 retry"
+	case retries > 1:
+		return fmt.Sprintf("calls, %d retries", retries)
+	case retries == 0 && n.Call.Errors.P > 0:
+		return quantity.ShortShare(n.Call.Errors) + " errors"
+	}
+	return "calls"
 }
 
 // expand adds the children of System.Nodes[node] to a reliability block diagram, in series or in parallel according to
@@ -85,18 +93,12 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 	}
 	switch n.Kind {
 	case model.Leaf:
-		return d.collapsed(node, ends)
+		return d.singleBlock(node, ends)
 	case model.Series, model.Service:
 		for _, c := range n.Children {
 			ends = d.attach(c, ends)
 		}
-		// Bad deploys can take a service down too, so they get a block in series.
-		if slices.ContainsFunc(d.System.Deploys, func(deploy model.Deploys) bool { return deploy.Service == node }) {
-			deploys := Node{ID: "deploys of " + n.Name, Name: causeName(n.Name, "deploys"), Kind: Part, Parent: -1}
-			d.attribute(&deploys, event{name: n.Name, cause: "deploys"})
-			ends = d.block(deploys, ends)
-		}
-		return ends
+		return d.attachDeploys(node, ends)
 	case model.Called, model.Tolerant: // these have one child, and appear only as a label on the edges to it
 		for i := range ends {
 			ends[i] = edgeToChild(n, 0, ends[i])
@@ -111,7 +113,7 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 		}
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Standby:
 		if len(n.Children) > maxMembers {
-			ends = d.collapsed(node, ends)
+			ends = d.singleBlock(node, ends)
 		} else {
 			ends = d.parallel(n, ends)
 		}
@@ -122,9 +124,21 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 	}
 	if n.Over != nil { // the children communicate over a network, which is a block in series
 		network := d.addNetwork(n.Over.Network)
-		return d.block(d.g.Nodes[network], ends)
+		return d.block(d.graph.Nodes[network], ends)
 	}
 	return ends
+}
+
+// attachDeploys adds a block in series for the bad deploys of a service, and returns the new loose ends. It returns
+// ends unchanged if System.Nodes[node] has no deploys.
+func (d *blockDiagram) attachDeploys(node int, ends []Edge) []Edge {
+	if !slices.ContainsFunc(d.System.Deploys, func(deploy model.Deploys) bool { return deploy.Service == node }) {
+		return ends
+	}
+	service := d.System.Nodes[node].Name
+	box := Node{ID: "deploys of " + service, Name: causeName(service, "deploys"), Kind: Part, Parent: noParent}
+	d.assignCauses(&box, event{name: service, cause: "deploys"})
+	return d.block(box, ends)
 }
 
 // parallel attaches the children of n as parallel branches between two junctions, and returns the loose end of the
@@ -132,17 +146,18 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 func (d *blockDiagram) parallel(n *model.Node, ends []Edge) []Edge {
 	// Start with a junction, unless the only loose end already comes from one.
 	if len(ends) > 1 || d.out.Nodes[ends[0].From].Kind != Junction {
-		ends = d.junction("", ends)
+		ends = d.junction(noLabel, ends)
 	}
+	split := ends[0].From
 	var branchEnds []Edge
 	for i, c := range n.Children {
-		branch := Edge{From: ends[0].From}
-		if n.Kind != model.AtLeast { // its label goes on the second junction
+		branch := Edge{From: split}
+		if n.Kind != model.AtLeast { // An AtLeast node has its label, such as "2 of 3", on the second junction.
 			branch = edgeToChild(n, i, branch)
 		}
 		branchEnds = append(branchEnds, d.attach(c, []Edge{branch})...)
 	}
-	label := ""
+	label := noLabel
 	if n.K > 1 {
 		label = fmt.Sprintf("%d of %d", n.K, len(n.Children))
 	}

@@ -54,10 +54,14 @@ type Node struct {
 	Share  float64 // share of the downtime that the node causes, from 0 to 1; the largest over all explained targets
 	Single bool    // the node is a single point of failure of an explained target
 	State  State
-	Parent int     // index of the enclosing node, or -1
-	down   float64 // unavailability of a service or system, or 0
-	events []event // the causes of downtime that Share covers
+	Parent int // index of the enclosing node, or -1
+
+	unavailability float64 // unavailability of a service or system, or 0
+	events         []event // the causes of downtime that Share covers
 }
+
+// noParent is the Parent of a top-level node.
+const noParent = -1
 
 // A Relation is the kind of dependency that an Edge represents.
 type Relation uint8
@@ -77,7 +81,7 @@ type Edge struct {
 	Label    string
 	Weighted bool // the label is a share of the requests
 
-	recovers bool // the label says how long the caller needs to recover after an outage of the dependency
+	labelIsRecovery bool // the label says how long the caller needs to recover after an outage of the dependency
 }
 
 // A Graph is the content of a diagram, without positions.
@@ -109,7 +113,7 @@ func (g *Graph) Inside() [][]int {
 	children := make([][]int, len(g.Nodes)+1)
 	for i, n := range g.Nodes {
 		parent := n.Parent
-		if parent < 0 {
+		if parent == noParent {
 			parent = len(g.Nodes)
 		}
 		children[parent] = append(children[parent], i)

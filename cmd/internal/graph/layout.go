@@ -22,8 +22,8 @@ type size struct{ width, height float64 }
 
 // A link is an edge as the layout sees it. Node from is placed above node to.
 type link struct {
-	from, to int
-	label    float64 // length that the link needs for its label
+	from, to    int
+	labelLength float64 // length that the link needs for its label
 }
 
 const (
@@ -38,17 +38,18 @@ const (
 // A vertex is a node, or a dummy at the point where a link passes through a rank.
 type vertex struct {
 	size
-	node                bool    // false for a dummy
+	isNode              bool    // false for a dummy
 	x                   float64 // center
 	rankTop, rankHeight float64 // the rank may be taller than the vertex
-	label               float64 // longest label of an incoming link
+	labelLength         float64 // longest label of an incoming link
 	position            int     // index within the rank
-	up, down            []int   // linked vertices in the ranks above and below
+	above, below        []int   // linked vertices in the ranks above and below
 }
 
 // A layering holds the state of a layered layout while it is being computed.
 type layering struct {
 	vertices []vertex // the nodes, followed by the dummies
+	rankOf   []int    // the rank of each vertex
 	ranks    [][]int  // the vertices of the current connected component, by rank from the top
 }
 
@@ -62,42 +63,47 @@ func layered(nodes []size, links []link, shape proportion) *Layout {
 		return nil
 	}
 	links, reversed, rank := assignRanks(len(nodes), links)
-	s := &layering{}
+	s := &layering{rankOf: rank}
 	for _, n := range nodes {
-		s.vertices = append(s.vertices, vertex{size: n, node: true})
+		s.vertices = append(s.vertices, vertex{size: n, isNode: true})
 	}
-
-	// Turn each link into a chain of vertices with one vertex in each rank.
 	chains := make([][]int, len(links))
-	for i, k := range links {
-		if k.from == k.to {
+	for i, l := range links {
+		if l.from == l.to {
 			continue
 		}
-		if len(s.vertices)+rank[k.to]-rank[k.from] > maxVertices { // its dummies would exceed the limit
+		if len(s.vertices)+s.rankOf[l.to]-s.rankOf[l.from] > maxVertices { // its dummies would exceed the limit
 			return nil
 		}
-		chains[i] = []int{k.from}
-		for r := rank[k.from] + 1; r < rank[k.to]; r++ {
-			chains[i] = append(chains[i], len(s.vertices))
-			s.vertices = append(s.vertices, vertex{})
-			rank = append(rank, r)
-		}
-		chains[i] = append(chains[i], k.to)
-		for j := 1; j < len(chains[i]); j++ {
-			above, below := chains[i][j-1], chains[i][j]
-			s.vertices[above].down = append(s.vertices[above].down, below)
-			s.vertices[below].up = append(s.vertices[below].up, above)
-		}
-		s.vertices[k.to].label = max(s.vertices[k.to].label, k.label)
+		chains[i] = s.addChain(l)
 	}
 
-	whole := s.placeComponents(s.components(len(nodes), rank), shape)
+	whole := s.placeComponents(s.components(len(nodes)), shape)
 	l := &Layout{Width: whole.width, Height: whole.height, Edges: s.paths(chains), Reversed: reversed}
 	for _, v := range s.vertices[:len(nodes)] {
 		top := v.rankTop + (v.rankHeight-v.height)/2
 		l.Nodes = append(l.Nodes, Box{X: v.x - v.width/2, Y: top, Width: v.width, Height: v.height})
 	}
 	return l
+}
+
+// addChain adds a dummy for each rank that l passes through, and links each vertex along l to the next. It returns the
+// chain of these vertices, from l.from to l.to.
+func (s *layering) addChain(l link) []int {
+	chain := []int{l.from}
+	for r := s.rankOf[l.from] + 1; r < s.rankOf[l.to]; r++ {
+		chain = append(chain, len(s.vertices))
+		s.vertices = append(s.vertices, vertex{})
+		s.rankOf = append(s.rankOf, r)
+	}
+	chain = append(chain, l.to)
+	for j := 1; j < len(chain); j++ {
+		above, below := chain[j-1], chain[j]
+		s.vertices[above].below = append(s.vertices[above].below, below)
+		s.vertices[below].above = append(s.vertices[below].above, above)
+	}
+	s.vertices[l.to].labelLength = max(s.vertices[l.to].labelLength, l.labelLength)
+	return chain
 }
 
 // placeComponents lays out each connected component and packs the components into rows, aiming for the aspect ratio in
@@ -114,7 +120,8 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 		// components are 2*nodeGap apart within a row, and the rows are nodeGap+boxGap apart.
 		frames[i] = size{width: frame.width + 2*nodeGap - boxGap, height: frame.height + nodeGap}
 	}
-	corners, whole := packRows(frames, 0, math.Inf(1), shape)
+	const minRowWidth = 0
+	corners, whole := packRows(frames, minRowWidth, math.Inf(1), shape)
 	for i, ranks := range components {
 		for _, v := range slices.Concat(ranks...) {
 			s.vertices[v].x += corners[i].X
@@ -130,10 +137,17 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 // last.
 func (s *layering) paths(chains [][]int) [][]Point {
 	// The links of a node leave it and enter it at different points, which are called ports.
-	fromStart := func(chain []int, k int) int { return chain[k] }
-	fromEnd := func(chain []int, k int) int { return chain[len(chain)-1-k] }
-	startX := s.ports(chains, fromStart)
-	endX := s.ports(chains, fromEnd)
+	starts := make([]chainEnd, 0, len(chains))
+	ends := make([]chainEnd, 0, len(chains))
+	for i, chain := range chains {
+		if chain != nil {
+			last := len(chain) - 1
+			starts = append(starts, chainEnd{chain: i, node: chain[0], next: chain[1]})
+			ends = append(ends, chainEnd{chain: i, node: chain[last], next: chain[last-1]})
+		}
+	}
+	startX := s.ports(starts, len(chains))
+	endX := s.ports(ends, len(chains))
 	var paths [][]Point
 	for i, chain := range chains {
 		var path []Point
@@ -174,32 +188,38 @@ func assignRanks(nodes int, links []link) (acyclic []link, reversed []bool, rank
 	for node := range nodes {
 		d.visit(node)
 	}
-	below := make([][]int, nodes)
-	hasIncoming := make([]bool, nodes)
-	for _, l := range d.links {
+	return d.links, d.reversed, longestPathRanks(d.links, d.postorder)
+}
+
+// longestPathRanks returns the rank of each node, as assignRanks describes it. The links must have no cycles, apart
+// from links from a node to itself. postorder lists every node after all its successors.
+func longestPathRanks(links []link, postorder []int) []int {
+	below := make([][]int, len(postorder))
+	hasIncoming := make([]bool, len(postorder))
+	for _, l := range links {
 		if l.from != l.to {
 			below[l.from] = append(below[l.from], l.to)
 			hasIncoming[l.to] = true
 		}
 	}
-	ranks = make([]int, nodes)
+	ranks := make([]int, len(postorder))
 	// Reverse postorder is a topological order, so a node's rank is final before its successors are ranked.
-	for _, node := range slices.Backward(d.postorder) {
+	for _, node := range slices.Backward(postorder) {
 		for _, b := range below[node] {
 			ranks[b] = max(ranks[b], ranks[node]+1)
 		}
 	}
 	// Move each node without incoming links down, to one rank above the topmost node that it links to.
-	for node, list := range below {
-		if !hasIncoming[node] && len(list) > 0 {
-			nearest := math.MaxInt
-			for _, b := range list {
-				nearest = min(nearest, ranks[b])
+	for node, successors := range below {
+		if !hasIncoming[node] && len(successors) > 0 {
+			topmost := math.MaxInt
+			for _, b := range successors {
+				topmost = min(topmost, ranks[b])
 			}
-			ranks[node] = nearest - 1
+			ranks[node] = topmost - 1
 		}
 	}
-	return d.links, d.reversed, ranks
+	return ranks
 }
 
 // A cycleBreaker is a depth-first search that reverses the links that close a cycle.
@@ -233,15 +253,16 @@ func (d *cycleBreaker) visit(node int) {
 }
 
 // components returns the vertices grouped by connected component and then by rank. The components are ordered by their
-// first node. Within a rank, the vertices are in depth-first order from the top.
-func (s *layering) components(nodes int, rank []int) [][][]int {
+// first node. Within a rank, the vertices are in depth-first order from the top. nodes is the number of vertices that
+// are not dummies.
+func (s *layering) components(nodes int) [][][]int {
 	component, count := s.numberComponents(nodes)
 	list := make([][][]int, count)
 
 	// Fill the ranks, searching down from each node that has no incoming link.
 	seen := make([]bool, len(s.vertices))
 	for root := range nodes {
-		if len(s.vertices[root].up) > 0 {
+		if len(s.vertices[root].above) > 0 {
 			continue
 		}
 		for stack := []int{root}; len(stack) > 0; {
@@ -251,19 +272,23 @@ func (s *layering) components(nodes int, rank []int) [][][]int {
 				continue
 			}
 			seen[v] = true
-			ranks := list[component[v]]
-			for len(ranks) <= rank[v] {
-				ranks = append(ranks, nil)
-			}
-			ranks[rank[v]] = append(ranks[rank[v]], v)
-			list[component[v]] = ranks
+			list[component[v]] = appendToRank(list[component[v]], s.rankOf[v], v)
 			// Push in reverse, so that the first successor is visited first.
-			for _, below := range slices.Backward(s.vertices[v].down) {
+			for _, below := range slices.Backward(s.vertices[v].below) {
 				stack = append(stack, below)
 			}
 		}
 	}
 	return list
+}
+
+// appendToRank appends vertex v to ranks[r], and returns ranks. It first adds empty ranks if there are too few.
+func appendToRank(ranks [][]int, r, v int) [][]int {
+	for len(ranks) <= r {
+		ranks = append(ranks, nil)
+	}
+	ranks[r] = append(ranks[r], v)
+	return ranks
 }
 
 // numberComponents numbers the connected components from 0, in the order of their first node. It returns the number of
@@ -280,7 +305,7 @@ func (s *layering) numberComponents(nodes int) (component []int, count int) {
 			i := stack[len(stack)-1]
 			stack = stack[:len(stack)-1]
 			component[i] = count
-			for _, neighbor := range slices.Concat(s.vertices[i].up, s.vertices[i].down) {
+			for _, neighbor := range slices.Concat(s.vertices[i].above, s.vertices[i].below) {
 				if !reached[neighbor] {
 					reached[neighbor] = true
 					stack = append(stack, neighbor)
@@ -309,8 +334,8 @@ func (s *layering) assignHeights(tight bool) size {
 			left = min(left, v.x-v.width/2)
 			right = max(right, v.x+v.width/2)
 			height = max(height, v.height)
-			label = max(label, v.label)
-			for _, d := range v.down {
+			label = max(label, v.labelLength)
+			for _, d := range v.below {
 				widestLink = max(widestLink, math.Abs(s.vertices[d].x-v.x))
 			}
 		}
@@ -331,30 +356,33 @@ func (s *layering) assignHeights(tight bool) size {
 	return size{width: right - left, height: bottom}
 }
 
-// ports returns, for each chain, the x coordinate at which one of its ends meets its node. The links of a node are
-// spread along its border, ordered so that they do not cross. The vertex function selects the end: it returns the k-th
-// vertex of a chain, counted from that end.
-func (s *layering) ports(chains [][]int, vertex func(chain []int, k int) int) []float64 {
-	chainsAt := map[int][]int{} // by node
-	for i, chain := range chains {
-		if chain != nil {
-			node := vertex(chain, 0)
-			chainsAt[node] = append(chainsAt[node], i)
-		}
+// A chainEnd is the first or the last vertex of a chain.
+type chainEnd struct {
+	chain int // the index of the chain
+	node  int // the vertex at this end
+	next  int // the vertex next to it in the chain
+}
+
+// ports returns the x coordinates at which the given ends meet their nodes, in a slice with one element for each of the
+// chains. The ends at one node are spread along its border, centered on the node and ordered so that they do not cross.
+func (s *layering) ports(ends []chainEnd, chains int) []float64 {
+	const (
+		maxStep       = 18  // between adjacent ports
+		maxWidthShare = 0.7 // of the node's width, for all ports together
+	)
+	endsAt := map[int][]chainEnd{} // by node
+	for _, end := range ends {
+		endsAt[end.node] = append(endsAt[end.node], end)
 	}
-	nextX := func(i int) float64 { return s.vertices[vertex(chains[i], 1)].x }
-	ports := make([]float64, len(chains))
-	for node, list := range chainsAt {
-		slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(nextX(a), nextX(b)) })
+	byNextX := func(a, b chainEnd) int { return cmp.Compare(s.vertices[a.next].x, s.vertices[b.next].x) }
+	ports := make([]float64, chains)
+	for node, list := range endsAt {
+		slices.SortStableFunc(list, byNextX)
 		v := &s.vertices[node]
-		// The ports are centered on the node.
-		const (
-			maxStep       = 18  // between adjacent ports
-			maxWidthShare = 0.7 // of the node's width, for all ports together
-		)
 		step := min(maxStep, maxWidthShare*v.width/float64(max(1, len(list)-1)))
-		for k, i := range list {
-			ports[i] = v.x + step*(float64(k)-float64(len(list)-1)/2)
+		middle := float64(len(list)-1) / 2 // the index of a port that would lie at the center of the node
+		for k, end := range list {
+			ports[end.chain] = v.x + step*(float64(k)-middle)
 		}
 	}
 	return ports

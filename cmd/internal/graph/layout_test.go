@@ -127,8 +127,8 @@ func TestCrossings(t *testing.T) {
 				s.ranks[r] = append(s.ranks[r], i)
 				for above := range s.vertices {
 					if r > 0 && slices.Contains(s.ranks[r-1], above) && rng.IntN(3) == 0 {
-						s.vertices[i].up = append(s.vertices[i].up, above)
-						s.vertices[above].down = append(s.vertices[above].down, i)
+						s.vertices[i].above = append(s.vertices[i].above, above)
+						s.vertices[above].below = append(s.vertices[above].below, i)
 					}
 				}
 			}
@@ -151,7 +151,7 @@ func countCrossingPairs(s *layering) int {
 	var all []ends
 	for rank, list := range s.ranks {
 		for _, i := range list {
-			for _, d := range s.vertices[i].down {
+			for _, d := range s.vertices[i].below {
 				all = append(all, ends{rank: rank, top: s.vertices[i].position, bottom: s.vertices[d].position})
 			}
 		}

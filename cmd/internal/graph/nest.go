@@ -22,6 +22,9 @@ type packer struct {
 	*Graph
 	measure      Measure
 	outer, inner proportion // of the whole graph, and of the contents of a node
+
+	children [][]int // the result of Graph.Inside
+	boxes    []Box   // the result so far, by node
 }
 
 // nest returns the layout of a graph whose nodes are drawn inside their parents. It packs the boxes into rows no wider
@@ -31,66 +34,77 @@ func (g *Graph) nest(measure Measure, maxRow float64) *Layout {
 }
 
 // layout packs the children of each node into it, and the top-level nodes into rows no wider than maxRow.
-func (g packer) layout(maxRow float64) *Layout {
-	boxes := make([]Box, len(g.Nodes))
-	inside := g.Inside()
-	root := len(g.Nodes) // an imaginary parent of the top-level nodes
-	whole := g.pack(boxes, inside, root, maxRow)
-	for _, i := range inside[root] {
-		makeAbsolute(boxes, inside, i, Box{})
+func (p packer) layout(maxRow float64) *Layout {
+	p.boxes = make([]Box, len(p.Nodes))
+	p.children = p.Inside()
+	root := len(p.Nodes) // an imaginary parent of the top-level nodes
+	whole := p.pack(root, maxRow)
+	for _, i := range p.children[root] {
+		p.makeAbsolute(i, Box{})
 	}
-	return &Layout{Width: whole.width, Height: whole.height, Nodes: boxes}
+	return &Layout{Width: whole.width, Height: whole.height, Nodes: p.boxes}
 }
 
-// pack recursively arranges the children of parent in rows below its text, and returns the size of parent, which should
-// not exceed the width maxRow. inside lists the children of each node. pack stores their positions in nodes, relative
-// to their parent.
-func (g packer) pack(nodes []Box, inside [][]int, parent int, maxRow float64) size {
+// pack recursively arranges the children of parent in rows below its text, and stores their boxes with positions
+// relative to parent. It returns the size of parent, and tries to keep it within the width maxRow.
+func (p packer) pack(parent int, maxRow float64) size {
 	var text size
 	padding := 0.0
-	shape := g.outer
-	if parent < len(g.Nodes) { // a real node, not the imaginary root
-		text = g.Nodes[parent].extent(g.measure)
+	shape := p.outer
+	if parent < len(p.Nodes) { // a real node, not the imaginary root
+		text = p.Nodes[parent].extent(p.measure)
 		padding = inset
-		shape = g.inner
+		shape = p.inner
 	}
-	if inside[parent] == nil {
+	children := p.children[parent]
+	if children == nil {
 		return text
 	}
-	widest := 0.0
-	for _, i := range inside[parent] {
-		child := g.pack(nodes, inside, i, maxRow-2*padding)
-		nodes[i].Width, nodes[i].Height = child.width, child.height
-		widest = max(widest, child.width)
+	minInside := text.width - 2*padding
+	maxInside := maxRow - 2*padding
+	for _, i := range children {
+		child := p.pack(i, maxInside)
+		p.boxes[i].Width, p.boxes[i].Height = child.width, child.height
 	}
+	p.equalizeWidths(children)
 
-	// Equal widths look tidier. Widen all plain boxes, and those containers that need little stretching.
-	const maxStretch = 1.3
-	var boxes []size
-	for _, i := range inside[parent] {
-		if inside[i] == nil || nodes[i].Width*maxStretch >= widest {
-			nodes[i].Width = widest
-		}
-		boxes = append(boxes, size{width: nodes[i].Width, height: nodes[i].Height})
+	var sizes []size
+	for _, i := range children {
+		sizes = append(sizes, size{width: p.boxes[i].Width, height: p.boxes[i].Height})
 	}
-	corners, contents := packRows(boxes, text.width-2*padding, maxRow-2*padding, shape)
-	for k, i := range inside[parent] {
-		nodes[i].X = padding + corners[k].X
-		nodes[i].Y = text.height + corners[k].Y
+	corners, contents := packRows(sizes, minInside, maxInside, shape)
+	for k, i := range children {
+		p.boxes[i].X = padding + corners[k].X
+		p.boxes[i].Y = text.height + corners[k].Y
 	}
 	return size{
-		width:  max(contents.width, text.width-2*padding) + 2*padding,
+		width:  max(contents.width, minInside) + 2*padding,
 		height: text.height + contents.height + padding,
+	}
+}
+
+// equalizeWidths stretches the boxes of some siblings to the widest among them, because equal widths look tidier. A box
+// that contains others is stretched by at most 30 %, or else not at all.
+func (p packer) equalizeWidths(siblings []int) {
+	const maxStretch = 1.3
+	widest := 0.0
+	for _, i := range siblings {
+		widest = max(widest, p.boxes[i].Width)
+	}
+	for _, i := range siblings {
+		if p.children[i] == nil || p.boxes[i].Width*maxStretch >= widest {
+			p.boxes[i].Width = widest
+		}
 	}
 }
 
 // makeAbsolute converts the positions of a node and its descendants from relative to absolute. The position of parent
 // must already be absolute.
-func makeAbsolute(nodes []Box, inside [][]int, node int, parent Box) {
-	nodes[node].X += parent.X
-	nodes[node].Y += parent.Y
-	for _, i := range inside[node] {
-		makeAbsolute(nodes, inside, i, nodes[node])
+func (p packer) makeAbsolute(node int, parent Box) {
+	p.boxes[node].X += parent.X
+	p.boxes[node].Y += parent.Y
+	for _, i := range p.children[node] {
+		p.makeAbsolute(i, p.boxes[node])
 	}
 }
 
@@ -101,34 +115,40 @@ func packRows(boxes []size, minRow, maxRow float64, shape proportion) (corners [
 	corners = make([]Point, len(boxes))
 	bestWidth := 0.0
 	bestCost := math.Inf(1)
-	width := 0.0
+	firstRow := 0.0 // the width of the first row if it ends after b
 	for _, b := range boxes {
-		width += b.width
+		firstRow += b.width
 		hasBest := !math.IsInf(bestCost, 1)
-		if width > maxRow && hasBest { // the first width is tried even if it is too large
+		if firstRow > maxRow && hasBest { // the first width is tried even if it is too large
 			break
 		}
-		all := fillRows(boxes, max(width, minRow), corners)
+		rowWidth := max(firstRow, minRow)
+		all := fillRows(boxes, rowWidth, corners)
 		all.width = max(all.width, minRow)
-		// The cost is the area, plus a penalty that is the same for a shape twice too wide or twice too tall.
-		distortion := math.Abs(math.Log(all.width / all.height / shape.aspect))
-		cost := all.width * all.height * (1 + shape.weight*distortion)
-		if cost < bestCost {
-			bestWidth = max(width, minRow)
+		if cost := shape.cost(all); cost < bestCost {
+			bestWidth = rowWidth
 			bestCost = cost
 		}
-		width += boxGap
+		firstRow += boxGap
 	}
 	return corners, fillRows(boxes, bestWidth, corners)
+}
+
+// cost rates an arrangement of size s, where lower is better. It is the area, plus a penalty for missing the aspect
+// ratio. The penalty is the same for a shape that is twice too wide and for one that is twice too tall.
+func (shape proportion) cost(s size) float64 {
+	distortion := math.Abs(math.Log(s.width / s.height / shape.aspect))
+	return s.width * s.height * (1 + shape.weight*distortion)
 }
 
 // fillRows places boxes from left to right, starting a new row when one would exceed rowWidth. It stores their top left
 // corners in corners and returns the overall size.
 func fillRows(boxes []size, rowWidth float64, corners []Point) size {
+	const slack = 1e-9 // for rounding errors
 	var x, y, rowHeight float64
 	var whole size
 	for i, b := range boxes {
-		if x > 0 && x+b.width > rowWidth+1e-9 {
+		if x > 0 && x+b.width > rowWidth+slack {
 			x = 0
 			y = y + rowHeight + boxGap
 			rowHeight = 0

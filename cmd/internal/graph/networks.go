@@ -11,54 +11,57 @@ import (
 // edge to each component that the network connects. The links between those components appear only as a count.
 func (b *builder) addNetwork(index int) int {
 	net := &b.System.Networks[index]
-	i, created := b.node("network "+net.Name, Group)
+	i, created := b.findOrAddNode("network "+net.Name, Group)
 	if created {
-		b.describeNetwork(&b.g.Nodes[i], index)
+		b.describeNetwork(&b.graph.Nodes[i], index)
 		for _, leaf := range net.Nodes {
-			b.linkTo(i, leaf, Edge{})
+			b.linkTo(i, leaf, Edge{Relation: Needs})
 		}
 	}
 	return i
 }
 
-// describeNetwork fills g with the name, link count, state and share of the downtime of System.Networks[index]. The
-// network is degraded if any link is down.
-//
-// Its causes of downtime are link failures and partitions. Each service or system that uses the network loses some
-// share of its downtime to them, and g gets the largest such share. g is marked as a single point of failure if one of
-// these causes is.
-func (b *builder) describeNetwork(g *Node, index int) {
+// describeNetwork fills box with the name, link count, state and share of the downtime of System.Networks[index]. The
+// network is degraded if any link is down, but never down itself.
+func (b *builder) describeNetwork(box *Node, index int) {
 	net := &b.System.Networks[index]
 	var links []int
 	for _, l := range net.Links {
 		links = append(links, l.Leaf) // the model node for the link's failures
 	}
-	g.Name = net.Name
+	box.Name = net.Name
 	text := fmt.Sprintf("network, %d links", len(links))
 	if len(links) == 1 {
 		text = "network, 1 link"
 	}
-	g.Lines = []string{text + b.downText(links)}
-	g.State = stateOf(true, b.countUp(b.partsOf(links)) == len(links)) // true: the network itself always counts as up
+	box.Lines = []string{text + b.downText(links)}
+	box.State = Up
+	if b.countUp(b.partsOf(links)) < len(links) {
+		box.State = Degraded
+	}
 
 	// Links in different networks can have the same name, so count only the targets that use this network.
 	for i := range b.Explanations {
-		x := &b.Explanations[i]
-		if !b.usesNetwork(x.Target.Node, index) {
-			continue
+		if x := &b.Explanations[i]; b.usesNetwork(x.Target.Node, index) {
+			assignNetworkCauses(box, x)
 		}
-		share := 0.0
-		for _, c := range x.Budget { // the causes of downtime
-			if isNetworkCause(c.Cause) {
-				g.events = append(g.events, event{name: c.Name, cause: c.Cause})
-				share += c.Share
-			}
+	}
+}
+
+// assignNetworkCauses assigns the link failures and partitions in x to the box of a network. The box gets their
+// share of the downtime, unless it already has a larger share from another explanation. It is marked as a single point
+// of failure if one of these causes is.
+func assignNetworkCauses(box *Node, x *model.Explanation) {
+	share := 0.0
+	for _, c := range x.Budget { // the causes of downtime
+		if isNetworkCause(c.Cause) {
+			box.events = append(box.events, event{name: c.Name, cause: c.Cause})
+			share += c.Share
 		}
-		g.Share = max(g.Share, share)
-		// Singles are the single points of failure.
-		if slices.ContainsFunc(x.Singles, func(s model.Single) bool { return isNetworkCause(s.Cause) }) {
-			g.Single = true
-		}
+	}
+	box.Share = max(box.Share, share)
+	if slices.ContainsFunc(x.Singles, func(s model.Single) bool { return isNetworkCause(s.Cause) }) {
+		box.Single = true
 	}
 }
 

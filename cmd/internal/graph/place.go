@@ -19,6 +19,12 @@ const (
 // A Measure returns the width of a text in the given font size and weight.
 type Measure func(text string, size float64, bold bool) float64
 
+// nameWidth returns the width of a node's name, which is bold.
+func (m Measure) nameWidth(name string) float64 { return m(name, NameSize, true) }
+
+// detailWidth returns the width of a line of details or of an edge's label, which are not bold.
+func (m Measure) detailWidth(text string) float64 { return m(text, LineSize, false) }
+
 // A Point is a position in a layout. Y increases downward.
 type Point struct {
 	X float64 `json:"x"`
@@ -54,15 +60,16 @@ func (n *Node) extent(measure Measure) size {
 	if n.Kind == Junction && n.Name == "" {
 		return size{width: 6, height: 6}
 	}
-	width := measure(n.Name, NameSize, true) // the name is bold, and the details are not
+	width := measure.nameWidth(n.Name)
 	for _, l := range n.Lines {
-		width = max(width, measure(l, LineSize, false))
+		width = max(width, measure.detailWidth(l))
 	}
 	width += 2 * PadX
 	if n.Kind != Junction {
 		width = max(width, minWidth)
 	}
-	height := 2*PadY + NameSize*1.1 + float64(len(n.Lines))*LineSize*Lead // the name's line is 1.1 times its font size
+	const nameHeight = NameSize * 1.1
+	height := 2*PadY + nameHeight + float64(len(n.Lines))*LineSize*Lead
 	return size{width: min(width, maxWidth), height: height}
 }
 
@@ -92,7 +99,7 @@ func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*La
 		l := link{from: e.From, to: e.To}
 		// Only a horizontal link must be as long as its label is wide.
 		if e.Label != "" && across {
-			l.label = measure(e.Label, LineSize, false)
+			l.labelLength = measure.detailWidth(e.Label)
 		}
 		links = append(links, l)
 	}
@@ -100,17 +107,22 @@ func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*La
 	if l == nil {
 		return nil, ErrLarge
 	}
-	l.Across = across
 	if across {
-		l.Width, l.Height = l.Height, l.Width
-		for i, b := range l.Nodes {
-			l.Nodes[i] = Box{X: b.Y, Y: b.X, Width: b.Height, Height: b.Width}
-		}
-		for _, path := range l.Edges {
-			for i, p := range path {
-				path[i] = Point{X: p.Y, Y: p.X}
-			}
-		}
+		l.transpose()
 	}
 	return l, nil
+}
+
+// transpose swaps x and y throughout l, so that ranks that ran from top to bottom run from left to right.
+func (l *Layout) transpose() {
+	l.Across = true
+	l.Width, l.Height = l.Height, l.Width
+	for i, b := range l.Nodes {
+		l.Nodes[i] = Box{X: b.Y, Y: b.X, Width: b.Height, Height: b.Width}
+	}
+	for _, path := range l.Edges {
+		for i, p := range path {
+			path[i] = Point{X: p.Y, Y: p.X}
+		}
+	}
 }

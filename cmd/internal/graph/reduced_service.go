@@ -15,18 +15,18 @@ import (
 // the index of the model's series node that combines the group with that share.
 func (b *builder) addReducedStandby(node int) int {
 	n := &b.System.Nodes[node]
-	if i, exists := b.index[n.Name]; exists {
+	if i, exists := b.nodeByID[n.Name]; exists {
 		return i
 	}
-	i := b.visit(n.Children[0]) // adds the box of the standby itself
-	g := &b.g.Nodes[i]
+	i := b.addModelNode(n.Children[0]) // adds the box of the standby itself
+	box := &b.graph.Nodes[i]
 	// Put the lines with the availability first, before the lines about the members.
-	members := g.Lines
-	g.Lines = nil
-	b.describeResult(i, node)
-	g.Lines = append(g.Lines, members...)
-	g.Lines = append(g.Lines, servedText(b.System.ReducedShare(node)))
-	b.reattribute(g, append(g.events, b.reducedServiceEvent(node))) // adds this cause to its share of the downtime
+	memberLines := box.Lines
+	box.Lines = nil
+	b.describeResult(i, node) // adds the lines with the availability
+	box.Lines = append(box.Lines, memberLines...)
+	box.Lines = append(box.Lines, servedText(b.System.ReducedShare(node)))
+	b.replaceCauses(box, append(box.events, b.reducedServiceEvent(node)))
 	return i
 }
 
@@ -36,19 +36,18 @@ func (b *builder) addReducedStandby(node int) int {
 func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	ends = d.expand(d.System.Nodes[node].Children[0], ends)
 	e := d.reducedServiceEvent(node)
-	block := Node{ID: e.name, Name: e.name, Kind: Part, Parent: -1}
+	block := Node{ID: e.name, Name: e.name, Kind: Part, Parent: noParent}
 	block.Lines = []string{servedText(d.System.ReducedShare(node))}
-	d.attribute(&block, e)
+	d.assignCauses(&block, e)
 	return d.block(block, ends)
 }
 
 // reducedServiceEvent returns the cause of downtime for a standby group's reduced service, in which it serves only a
 // share of the requests after a failover. node is the model's series node that combines the group with that share.
 func (b *builder) reducedServiceEvent(node int) event {
-	// The first child of the ReducedShare node is the leaf of the timer.
-	timer := b.System.Nodes[b.System.ReducedShare(node).Children[0]].Part
-	e := b.System.PartEvent(timer)
-	return event{name: e.Name, cause: e.Cause}
+	timerLeaf := b.System.ReducedShare(node).Children[0]
+	timer := b.System.Nodes[timerLeaf].Part
+	return eventOf(b.System.PartEvent(timer))
 }
 
 // servedText returns a label such as "serves 60% after a failover" for a result of model.System.ReducedShare.

@@ -19,38 +19,63 @@ func (l *Layout) Scale(width, height float64) float64 {
 func (g *Graph) PlaceIn(measure Measure, width, height float64) (*Layout, error) {
 	// The high weight makes matching the area's aspect ratio more important than a compact layout.
 	shape := proportion{aspect: width / height, weight: 3, tight: true}
-	if g.Nested {
-		best := g.nest(measure, math.Inf(1))
-		// Try shapes from tall to wide for the contents of the boxes.
-		for _, aspect := range []float64{0.3, 0.6, 1, 1.5, 2.5, 4, 8} {
-			inner := proportion{aspect: aspect, weight: shape.weight}
-			l := packer{Graph: g, measure: measure, outer: shape, inner: inner}.layout(math.Inf(1))
-			if l.Scale(width, height) > best.Scale(width, height) {
-				best = l
-			}
-		}
-		return best, nil
+	switch {
+	case g.Nested:
+		return g.nestIn(measure, shape, width, height), nil
+	case g.Sideways:
+		return g.wrapIn(measure, shape, width, height)
 	}
+	return g.layerIn(measure, shape, width, height)
+}
 
-	// The graph's usual layout is the most familiar, so another layout has to be larger by a factor of minGain.
-	const minGain = 1.1
-	usual, err := g.placeLayers(measure, g.Sideways, shape)
+// minGain is the factor by which another layout must be larger than the usual one, which is the most familiar.
+const minGain = 1.1
+
+// The directions in which the ranks of a layout can run, as values of the argument across of placeLayers.
+const (
+	topToBottom = false
+	leftToRight = true
+)
+
+// nestIn implements PlaceIn for a nested graph. It tries shapes from tall to wide for the contents of the boxes.
+func (g *Graph) nestIn(measure Measure, shape proportion, width, height float64) *Layout {
+	anyWidth := math.Inf(1)
+	best := g.nest(measure, anyWidth)
+	for _, aspect := range []float64{0.3, 0.6, 1, 1.5, 2.5, 4, 8} {
+		inner := proportion{aspect: aspect, weight: shape.weight}
+		l := packer{Graph: g, measure: measure, outer: shape, inner: inner}.layout(anyWidth)
+		if l.Scale(width, height) > best.Scale(width, height) {
+			best = l
+		}
+	}
+	return best
+}
+
+// wrapIn implements PlaceIn for a block diagram. It tries breaking the diagram into bands, one below the other.
+func (g *Graph) wrapIn(measure Measure, shape proportion, width, height float64) (*Layout, error) {
+	const maxBands = 8
+	unbroken, err := g.placeLayers(measure, leftToRight, shape)
 	if err != nil {
 		return nil, err
 	}
-	best := usual
-	if g.Sideways {
-		// Try breaking a block diagram into several bands, one below the other.
-		const maxBands = 8
-		for bands := 2; bands <= maxBands; bands++ {
-			if l := g.wrap(usual, bands); l.Scale(width, height) > minGain*best.Scale(width, height) {
-				best = l
-			}
+	best := unbroken
+	for bands := 2; bands <= maxBands; bands++ {
+		if l := g.wrap(unbroken, bands); l.Scale(width, height) > minGain*best.Scale(width, height) {
+			best = l
 		}
-		return best, nil
 	}
-	shape.aspect = height / width                      // the layout is turned afterwards
-	across, err := g.placeLayers(measure, true, shape) // from left to right
+	return best, nil
+}
+
+// layerIn implements PlaceIn for any other graph. It tries both directions, and spreads the better layout over the
+// area.
+func (g *Graph) layerIn(measure Measure, shape proportion, width, height float64) (*Layout, error) {
+	best, err := g.placeLayers(measure, topToBottom, shape)
+	if err != nil {
+		return nil, err
+	}
+	shape.aspect = height / width // placeLayers applies the shape before it turns the layout
+	across, err := g.placeLayers(measure, leftToRight, shape)
 	if err == nil && across.Scale(width, height) > minGain*best.Scale(width, height) {
 		best = across
 	}
@@ -108,20 +133,23 @@ func (g *Graph) seams(l *Layout) []float64 {
 			continue
 		}
 		x := path[1].X // where the edge leaves the rank (column) of its first node
-		isSeam := true
-		for k, other := range l.Edges {
-			crosses := other != nil && other[0].X <= x && x < other[len(other)-1].X
-			if crosses && g.Edges[k].From != g.Edges[i].From {
-				isSeam = false
-				break
-			}
-		}
-		if isSeam {
+		if g.onlyEdgesFrom(g.Edges[i].From, l, x) {
 			list = append(list, x)
 		}
 	}
 	slices.Sort(list)
 	return list
+}
+
+// onlyEdgesFrom reports whether all edges that cross the vertical line at x in layout l come from the given node.
+func (g *Graph) onlyEdgesFrom(node int, l *Layout, x float64) bool {
+	for i, path := range l.Edges {
+		crosses := path != nil && path[0].X <= x && x < path[len(path)-1].X
+		if crosses && g.Edges[i].From != node {
+			return false
+		}
+	}
+	return true
 }
 
 // bandStarts divides a left-to-right layout at its seams into at most n bands of similar width, and returns the x
@@ -142,70 +170,95 @@ func (g *Graph) bandStarts(l *Layout, n int) []float64 {
 	return slices.Compact(starts) // two bands may have picked the same seam
 }
 
-// wrap breaks a left-to-right layout into at most n bands below each other, like the lines of a paragraph.
-func (g *Graph) wrap(l *Layout, n int) *Layout {
-	const (
-		bandGap = 36.0
-		turn    = 14.0 // how far an edge continues to the right before it turns back
-	)
-	starts := g.bandStarts(l, n)
-	bandOf := func(x float64) int {
-		i, _ := slices.BinarySearch(starts, x) // a point on a seam belongs to the band before it
-		return max(i-1, 0)
-	}
+const (
+	bandGap    = 36.0 // between the bands of a wrapped layout
+	turnLength = 14.0 // how far an edge continues to the right before it turns back to the next band
+)
 
-	// Measure the vertical extent of each band, and stack the bands.
-	tops := slices.Repeat([]float64{math.Inf(1)}, len(starts))
-	bottoms := make([]float64, len(starts))
-	include := func(x, top, bottom float64) {
-		band := bandOf(x)
-		tops[band] = min(tops[band], top)
-		bottoms[band] = max(bottoms[band], bottom)
-	}
-	for _, b := range l.Nodes {
-		include(b.X, b.Y, b.Y+b.Height)
+// A band is a vertical slice of a left-to-right layout. Wrapping moves each band below the one before it.
+type band struct {
+	top, bottom float64 // the extent of its nodes and edges before the move
+	shift       Point   // the move
+}
+
+// A wrapping is the division of a left-to-right layout into bands.
+type wrapping struct {
+	starts []float64 // the x coordinate at which each band starts
+	bands  []band
+}
+
+// bandAt returns the band that contains the coordinate x. A point on a seam belongs to the band before it.
+func (w *wrapping) bandAt(x float64) *band {
+	i, _ := slices.BinarySearch(w.starts, x)
+	return &w.bands[max(i-1, 0)]
+}
+
+// include extends the band vertically to cover the range from top to bottom.
+func (b *band) include(top, bottom float64) {
+	b.top = min(b.top, top)
+	b.bottom = max(b.bottom, bottom)
+}
+
+// newWrapping measures the bands of l that begin at starts, and stacks them. It also returns their total height.
+func newWrapping(l *Layout, starts []float64) (w *wrapping, height float64) {
+	w = &wrapping{starts: starts, bands: slices.Repeat([]band{{top: math.Inf(1)}}, len(starts))}
+	for _, box := range l.Nodes {
+		w.bandAt(box.X).include(box.Y, box.Y+box.Height)
 	}
 	for _, path := range l.Edges {
 		for _, p := range path {
-			include(p.X, p.Y, p.Y)
+			w.bandAt(p.X).include(p.Y, p.Y)
 		}
 	}
-	out := &Layout{Reversed: l.Reversed, Across: true, Height: -bandGap} // so that the first band starts at 0
-	shifts := make([]Point, len(starts))
-	for band, start := range starts {
-		shifts[band] = Point{X: -start, Y: out.Height + bandGap - tops[band]}
-		out.Height = bottoms[band] + shifts[band].Y
+	nextTop := 0.0
+	for i, start := range starts {
+		b := &w.bands[i]
+		b.shift = Point{X: -start, Y: nextTop - b.top}
+		height = b.bottom + b.shift.Y
+		nextTop = height + bandGap
 	}
+	return w, height
+}
 
-	// Move the nodes and edges with their bands.
-	for _, b := range l.Nodes {
-		by := shifts[bandOf(b.X)]
-		out.Nodes = append(out.Nodes, Box{X: b.X + by.X, Y: b.Y + by.Y, Width: b.Width, Height: b.Height})
-		out.Width = max(out.Width, b.X+by.X+b.Width+turn)
+// wrap breaks a left-to-right layout into at most n bands below each other, like the lines of a paragraph.
+func (g *Graph) wrap(l *Layout, n int) *Layout {
+	w, height := newWrapping(l, g.bandStarts(l, n))
+	out := &Layout{Reversed: l.Reversed, Across: true, Height: height}
+	for _, box := range l.Nodes {
+		shift := w.bandAt(box.X).shift
+		box.X += shift.X
+		box.Y += shift.Y
+		out.Nodes = append(out.Nodes, box)
+		out.Width = max(out.Width, box.X+box.Width+turnLength)
 	}
 	for i, path := range l.Edges {
-		var moved []Point
-		for k, p := range path {
-			band := bandOf(p.X)
-			at := p.add(shifts[band])
-			if k > 0 && band != bandOf(path[k-1].X) { // The edge crosses a seam into another band.
-				// The edges through a seam all come from one node. Draw them as one line, from the middle of that node.
-				from := out.Nodes[g.Edges[i].From]
-				for j := range moved {
-					moved[j].Y = from.Y + from.Height/2
-				}
-				last := moved[k-1]
-				between := tops[band] + shifts[band].Y - bandGap/2 // the middle of the gap above the new band
-				// Go right, down into the gap, back to the left edge, and down into the new band.
-				moved = append(moved,
-					Point{X: last.X + turn, Y: last.Y},
-					Point{X: last.X + turn, Y: between},
-					Point{X: 0, Y: between},
-					Point{X: 0, Y: at.Y})
-			}
-			moved = append(moved, at)
-		}
-		out.Edges = append(out.Edges, moved)
+		out.Edges = append(out.Edges, w.movePath(path, out.Nodes[g.Edges[i].From]))
 	}
 	return out
+}
+
+// movePath moves each point of an edge's path with its band, and adds a detour where the path enters another band. from
+// is the moved box at which the edge starts.
+func (w *wrapping) movePath(path []Point, from Box) []Point {
+	var moved []Point
+	for k, p := range path {
+		b := w.bandAt(p.X)
+		at := p.add(b.shift)
+		if k > 0 && b != w.bandAt(path[k-1].X) {
+			// The edges through a seam all come from one node. Draw them as one line, from the middle of that node.
+			for j := range moved {
+				moved[j].Y = from.Y + from.Height/2
+			}
+			last := moved[k-1]
+			gapY := b.top + b.shift.Y - bandGap/2 // the middle of the gap above the new band
+			// Go right, down into the gap, back to the left edge, and down into the new band.
+			moved = append(moved,
+				Point{X: last.X + turnLength, Y: last.Y},
+				Point{X: last.X + turnLength, Y: gapY},
+				Point{X: 0, Y: gapY},
+				Point{X: 0, Y: at.Y})
+		}
+		moved = append(moved, at)
+	}
+	return moved
 }

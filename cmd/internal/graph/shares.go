@@ -9,10 +9,10 @@ import (
 	"nines/model"
 )
 
-// attribute assigns causes of downtime, which are called events, to node g. b.Explanations has one element for each
-// target, which is a service or system. The events make up some share of each target's downtime, and g gets the largest
-// of these shares. attribute also marks g if one of the events is a single point of failure.
-func (b *builder) attribute(g *Node, events ...event) {
+// assignCauses assigns causes of downtime, which are called events, to a box. b.Explanations has one element for each
+// target, which is a service or system. The events make up some share of each target's downtime, and the box gets the
+// largest of these shares. It also marks the box if one of the events is a single point of failure.
+func (b *builder) assignCauses(box *Node, events ...event) {
 	for i := range b.Explanations {
 		share := 0.0
 		for _, e := range events {
@@ -20,23 +20,23 @@ func (b *builder) attribute(g *Node, events ...event) {
 				share += shares[i]
 			}
 		}
-		g.Share = max(g.Share, share)
+		box.Share = max(box.Share, share)
 	}
-	g.Single = g.Single || slices.ContainsFunc(events, func(e event) bool { return b.singles[e] })
-	g.events = append(g.events, events...)
+	box.Single = box.Single || slices.ContainsFunc(events, func(e event) bool { return b.singlePoints[e] })
+	box.events = append(box.events, events...)
 }
 
-// reattribute replaces the causes of downtime of node g with events, which must include the earlier ones. Use it to add
-// causes to a node. A second call of attribute would keep the larger of the two shares instead of their sum.
-func (b *builder) reattribute(g *Node, events []event) {
-	g.events = nil
-	b.attribute(g, events...)
+// replaceCauses replaces the causes of downtime of a box with events, which must include the earlier ones. Use it to
+// add causes to a box. A second call of assignCauses would keep the larger of the two shares instead of their sum.
+func (b *builder) replaceCauses(box *Node, events []event) {
+	box.events = nil
+	b.assignCauses(box, events...)
 }
 
-// noteHidden adds a note to g on the causes of downtime that no node represents, if their total share is at least
-// minShare. The note gives that share, names the two largest causes, and counts the others.
-func (b *builder) noteHidden(g *Graph) {
-	causes, share := b.hiddenCauses(g)
+// noteUndrawnCauses adds a note to g on the causes of downtime that no node represents, if their total share is at
+// least minShare. The note gives that share, names the two largest causes, and counts the others.
+func (b *builder) noteUndrawnCauses(g *Graph) {
+	causes, share := b.undrawnCauses(g)
 	if share < minShare {
 		return
 	}
@@ -62,10 +62,10 @@ func causeName(name, cause string) string { return model.Event{Name: name, Cause
 // minShare is the smallest share of the downtime that is worth mentioning.
 const minShare = 0.001
 
-// hiddenCauses returns the causes of downtime that no node of g represents, largest first, and their total share. With
+// undrawnCauses returns the causes of downtime that no node of g represents, largest first, and their total share. With
 // several targets, it returns the largest total. It returns nothing unless the colors of the graph show the shares.
-func (b *builder) hiddenCauses(g *Graph) (list []model.Cost, share float64) {
-	if !b.g.Heat { // The graph is not a heat map of the shares.
+func (b *builder) undrawnCauses(g *Graph) (list []model.Cost, share float64) {
+	if !b.graph.Heat { // The graph is not a heat map of the shares.
 		return nil, 0
 	}
 	shown := map[event]bool{}
@@ -99,12 +99,12 @@ func (b *builder) hiddenCauses(g *Graph) (list []model.Cost, share float64) {
 // addShareLines adds a line such as "causes 12 % of downtime" to each node of g that causes at least 1 %. It does
 // nothing unless the colors show the shares and exactly one target is explained.
 func (b *builder) addShareLines(g *Graph) {
-	if !b.g.Heat || len(b.Explanations) != 1 {
+	if !b.graph.Heat || len(b.Explanations) != 1 {
 		return
 	}
 	for i := range g.Nodes {
 		if n := &g.Nodes[i]; n.Share >= 0.01 {
-			n.Lines = append(n.Lines, "causes "+percent(n.Share)+" of "+b.g.Caused())
+			n.Lines = append(n.Lines, "causes "+percent(n.Share)+" of "+b.graph.Caused())
 		}
 	}
 }

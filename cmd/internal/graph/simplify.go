@@ -28,7 +28,7 @@ func (g *Graph) Worst(n int) *Graph {
 		if g.Failed && a.State != b.State {
 			return cmp.Compare(b.State, a.State) // Down first, then Degraded, then Up
 		}
-		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(b.down, a.down))
+		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(b.unavailability, a.unavailability))
 	})
 	kept := map[int]bool{}
 	for _, i := range order {
@@ -36,15 +36,20 @@ func (g *Graph) Worst(n int) *Graph {
 			break
 		}
 		// Keep the node and its ancestors.
-		for ; i >= 0 && !kept[i]; i = parents[i] {
-			kept[i] = true
+		for node := i; node != noParent && !kept[node]; node = parents[node] {
+			kept[node] = true
 		}
 	}
+	return g.subgraph(kept)
+}
 
+// subgraph returns a copy of the graph with only the kept nodes and the edges between them. The parent of a kept node
+// must be kept too.
+func (g *Graph) subgraph(kept map[int]bool) *Graph {
 	out := *g
 	out.Nodes = nil
 	out.Edges = nil
-	index := map[int]int{-1: -1} // from old to new node indexes; -1 means no parent
+	index := map[int]int{noParent: noParent} // from old to new node indexes
 	for i, node := range g.Nodes {
 		if kept[i] {
 			index[i] = len(out.Nodes)
@@ -63,8 +68,8 @@ func (g *Graph) Worst(n int) *Graph {
 	return &out
 }
 
-// breadthFirst visits the nodes from the top down. It returns the node from which each one was reached, or -1, and the
-// order of the visits. In a nested graph, it returns the enclosing nodes and the original order.
+// breadthFirst visits the nodes from the top down. It returns the node from which each one was reached, or noParent,
+// and the order of the visits. In a nested graph, it returns the enclosing nodes and the original order.
 func (g *Graph) breadthFirst() (parents, order []int) {
 	if g.Nested {
 		for _, n := range g.Nodes {
@@ -75,13 +80,14 @@ func (g *Graph) breadthFirst() (parents, order []int) {
 	s := breadthSearch{
 		below:   make([][]int, len(g.Nodes)),
 		seen:    make([]bool, len(g.Nodes)),
-		parents: slices.Repeat([]int{-1}, len(g.Nodes)),
+		parents: slices.Repeat([]int{noParent}, len(g.Nodes)),
 	}
 	needed := make([]bool, len(g.Nodes))
 	for _, e := range g.Edges {
 		s.below[e.From] = append(s.below[e.From], e.To)
 		needed[e.To] = true
 	}
+	// Start at the systems that nothing depends on, and continue at the other nodes that nothing depends on.
 	s.searchFrom(func(i int) bool { return !needed[i] && g.Nodes[i].Kind == System })
 	s.searchFrom(func(i int) bool { return !needed[i] })
 	s.searchFrom(func(int) bool { return true }) // what is left is in or below a dependency cycle
@@ -92,7 +98,7 @@ func (g *Graph) breadthFirst() (parents, order []int) {
 type breadthSearch struct {
 	below   [][]int // the dependencies of each node
 	seen    []bool
-	parents []int // the node from which each node was reached, or -1
+	parents []int // the node from which each node was reached, or noParent
 	order   []int // the nodes seen so far
 }
 
@@ -101,7 +107,7 @@ func (s *breadthSearch) searchFrom(isRoot func(node int) bool) {
 	head := len(s.order) // s.order[head:] is the queue
 	for node := range s.below {
 		if isRoot(node) {
-			s.visit(node, -1)
+			s.visit(node, noParent)
 		}
 	}
 	for ; head < len(s.order); head++ {

@@ -1,35 +1,28 @@
 package graph
 
-import "nines/model"
+import "nines/cmd/internal/lists"
 
 // linkStartNeeds adds an edge from box i of the diagram to everything that the given components (parts) need in order
 // to start. It also adds two kinds of event, or cause of downtime, to the share of the downtime that the box shows: the
 // time that the components wait for those dependencies, and their cold starts.
 func (b *builder) linkStartNeeds(i int, parts []int) {
 	var events []event
-	linked := map[int]bool{} // by node
-	listed := map[event]bool{}
-	add := func(e model.Event) {
-		if key := (event{name: e.Name, cause: e.Cause}); !listed[key] {
-			listed[key] = true
-			events = append(events, key)
-		}
-	}
+	linked := map[int]bool{} // by model node
 	for _, part := range parts {
 		p := &b.System.Parts[part]
 		for _, node := range p.StartNeeds {
-			add(b.System.WaitingEvent(part, node))
+			events = append(events, eventOf(b.System.WaitingEvent(part, node)))
 			if !linked[node] {
 				linked[node] = true
 				b.linkTo(i, node, Edge{Relation: Starts, Label: "to start"})
 			}
 		}
 		for _, timer := range p.ColdStarts { // The model represents each cold start by a part that acts as a timer.
-			add(b.System.PartEvent(timer))
+			events = append(events, eventOf(b.System.PartEvent(timer)))
 		}
 	}
 	if events != nil {
-		g := &b.g.Nodes[i]
-		b.reattribute(g, append(events, g.events...))
+		box := &b.graph.Nodes[i]
+		b.replaceCauses(box, append(lists.Unique(events), box.events...))
 	}
 }

@@ -40,8 +40,8 @@ func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool)
 	if err != nil || len(explained) == 0 {
 		return []Fix{}, true
 	}
-	fixes = e.bestFixes(&explained[0])
 	x := &explained[0]
+	fixes = e.bestFixes(x)
 	hasUnratedFixes := x.Open != nil                            // the solver could not calculate their effect
 	hasRoomForSkipped := x.Untried > 0 && len(fixes) < maxFixes // Untried is what the skipped fixes might save
 	return fixes, hasUnratedFixes || hasRoomForSkipped
@@ -97,7 +97,7 @@ func (e *evaluation) bestFixes(x *model.Explanation) []Fix {
 func (e *evaluation) appendHelpful(list []Fix, x *model.Explanation, candidates []model.Improvement, limit int) []Fix {
 	downtime, _ := e.shown.Find(model.Downtime)
 	for _, fix := range candidates {
-		// Saved is in seconds per year, and x.Down is the unavailability.
+		// Both sides are in seconds per year. x.Down is the unavailability.
 		helps := fix.Saved > leastSaving*x.Down*model.Year && !fix.WithinNoise()
 		isReal := fix.Change != model.Perfect // Perfect only shows what a component that never fails would save
 		if isReal && helps && len(list) < limit {
@@ -138,7 +138,7 @@ func editsIn(file string, edits []model.Edit) []Edit {
 		if e.At.File != file {
 			return []Edit{}
 		}
-		list = append(list, Edit{Place: place(file, e.At), Text: e.Text})
+		list = append(list, Edit{Place: placeOf(file, e.At), Text: e.Text})
 	}
 	return list
 }

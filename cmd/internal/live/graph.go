@@ -89,7 +89,13 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 	if err != nil {
 		return nil
 	}
-	out := &Graph{Of: e.shown.Target.Name, Width: layout.Width, Height: layout.Height}
+	return newGraph(e.shown.Target.Name, g, layout)
+}
+
+// newGraph converts a graph and its layout for the page. Its colors show the causes of downtime of the given service.
+// Edges without a path are left out.
+func newGraph(service string, g *graph.Graph, layout *graph.Layout) *Graph {
+	out := &Graph{Of: service, Width: layout.Width, Height: layout.Height}
 	for i, n := range g.Nodes {
 		out.Nodes = append(out.Nodes, Node{
 			Box:    layout.Nodes[i],

@@ -73,32 +73,32 @@ type Service struct {
 
 // Limits that keep the page responsive. The commands allow more.
 const (
-	maxNodes  = 1_000_000   // nodes of a decision diagram
-	maxStates = 20_000      // states of a Markov chain
-	work      = 500_000_000 // steps of the solver
-	events    = 500_000     // events to simulate where the solver has no result
+	maxNodes      = 1_000_000   // nodes of a decision diagram
+	maxStates     = 20_000      // states of a Markov chain
+	maxSolverWork = 500_000_000 // steps of the solver
+	maxEvents     = 500_000     // maxEvents to simulate where the solver has no result
 )
 
 // An evaluation is the work on one Request.
 type evaluation struct {
 	Request
-	sys     *model.System
-	options analytic.Options
-	results []model.Result
-	shown   *model.Result      // the element of results that the summary is about
-	notes   []model.Diagnostic // from loading and solving the model
-	values  []summary.Shown    // the values that appear beside the requirements
+	sys               *model.System
+	options           analytic.Options
+	results           []model.Result
+	shown             *model.Result      // the element of results that the summary is about
+	notes             []model.Diagnostic // from loading and solving the model
+	requirementValues []summary.Shown    // the values that appear beside the requirements
 }
 
 // Of evaluates a model quickly enough to follow each keystroke. If more work may give a better summary, such as a time
 // to failure that must be simulated, the summary is marked as pending and Complete finishes it.
 func Of(ctx context.Context, request Request) Answer {
 	return respond(ctx, request, func(e *evaluation, a *Answer) {
-		final := e.solveTimeToFailure(ctx)
+		timesAreFinal := e.solveTimeToFailure(ctx)
 		downtime, _ := e.shown.Find(model.Downtime)
-		var moreFixes bool
-		a.Fixes, moreFixes = e.quickFixes(ctx)
-		pending := !final || downtime.Method != model.Exact || moreFixes
+		var mayFindMoreFixes bool
+		a.Fixes, mayFindMoreFixes = e.quickFixes(ctx)
+		pending := !timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		a.Summary = e.summarize(pending)
 		a.Graph = e.layOut(ctx)
@@ -113,7 +113,8 @@ func Complete(ctx context.Context, request Request) Answer {
 		e.solveFully(ctx)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		e.simulateTimeToFailure(ctx)
-		a.Summary = e.summarize(false) // nothing is pending any more
+		const nothingPending = false
+		a.Summary = e.summarize(nothingPending)
 		a.Fixes = e.allFixes(ctx)
 	})
 }
@@ -128,12 +129,13 @@ func respond(ctx context.Context, request Request, fill func(*evaluation, *Answe
 		Services:     []Service{},
 		Requirements: []Requirement{},
 		Fixes:        []Fix{},
-		Params:       params(source, request.Text),
+		Params:       findParams(source, request.Text),
 	}
 	var fault error
 	defer func() {
 		if fault != nil {
-			a.addError("nines hit an internal error: "+fault.Error()+".", "Please report this as a bug in nines, with the model.")
+			a.addError("nines hit an internal error: "+fault.Error()+".",
+				"Please report this as a bug in nines, with the model.")
 		}
 	}()
 	defer model.Catch(&fault) // stores a panic in fault, before the function above runs
@@ -173,12 +175,12 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source) ([]model.
 	e.options = analytic.Options{
 		MaxNodes:  maxNodes,
 		MaxStates: maxStates,
-		Work:      work,
+		Work:      maxSolverWork,
 		Cache:     new(analytic.Cache),
 		LongRun:   true, // only the steady-state measures
 		Budget:    true, // also the causes of downtime
 	}
-	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: e.options, Events: events})
+	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: e.options, Events: maxEvents})
 	if err != nil {
 		return diagnostics, err
 	}
@@ -223,7 +225,7 @@ func (a *Answer) addError(text, help string) {
 // newDiagnostic converts a diagnostic for the page. If it is about another file, its text starts with its position.
 func newDiagnostic(file string, d model.Diagnostic) Diagnostic {
 	shown := Diagnostic{
-		Place:    place(file, d.Pos),
+		Place:    placeOf(file, d.Pos),
 		Severity: d.Severity.String(),
 		Code:     d.Code,
 		Text:     d.Summary,
@@ -232,14 +234,14 @@ func newDiagnostic(file string, d model.Diagnostic) Diagnostic {
 	if d.Pos.File != "" && d.Pos.File != file {
 		shown.Text = d.Pos.String() + ": " + d.Summary
 	}
-	if at := place(file, d.Edit.At); at.Line > 0 { // d suggests an edit in this file
+	if at := placeOf(file, d.Edit.At); at.Line > 0 { // d suggests an edit in this file
 		shown.Edit = &Edit{Place: at, Text: d.Edit.Text}
 	}
 	return shown
 }
 
-// place converts a position for the page. It returns the zero Place if the position is not in file.
-func place(file string, p model.Pos) Place {
+// placeOf converts a position for the page. It returns the zero Place if the position is not in file.
+func placeOf(file string, p model.Pos) Place {
 	if p.File != file {
 		return Place{}
 	}

@@ -299,7 +299,7 @@ require s.availability >= 99%`
 		{Place: Place{5, 18, 5, 19}, Name: "s: runs", Value: "1", Keyword: "runs"},
 		{Place: Place{5, 28, 5, 29}, Name: "s: number of db", Value: "2", Keyword: "x"},
 	}
-	got := params(dsl.Parse("", []byte(text)), []byte(text))
+	got := findParams(dsl.Parse("", []byte(text)), []byte(text))
 	if len(got) < len(want) {
 		t.Fatalf("got %d params, want %d", len(got), len(want))
 	}

@@ -27,34 +27,42 @@ type Param struct {
 // maxParams is the largest number of sliders.
 const maxParams = 60
 
+// Pieces of regular expressions for the text of a model.
+const (
+	commentPattern  = `#.*`
+	stringPattern   = `"[^"]*"?` // the closing quote may be missing
+	namePattern     = `[\pL_][\pL\pN_-]*`
+	unitPattern     = `[a-z%]*(?:/\d*[a-z]+)?` // an optional unit (m or %), and an optional period (/w or /30d)
+	quantityPattern = `[\d.]+` + unitPattern   // such as 30m, 5% or 2/w
+
+	// numberPattern also allows an exponent (e-3). A number that follows "[" is an index. Its match includes the
+	// bracket, so that it can be told from other numbers.
+	numberPattern = `\[?\d[\d.]*(?:e-?\d+)?` + unitPattern
+)
+
 var (
-	// tokens matches one of four things:
-	//
-	//   - a comment, from # to the end of the line
-	//   - a string, whose closing quote may be missing
-	//   - a name
-	//   - a number, which may be followed by an exponent (e-3), a unit (m or %) and the period of a rate (/w or /30d)
-	//
-	// A number that follows "[" is an index. Its match includes the bracket, so that it can be told from other numbers.
-	tokens = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`#.*|"[^"]*"?|[\pL_][\pL\pN_-]*|\[?\d[\d.]*(?:e-?\d+)?[a-z%]*(?:/\d*[a-z]+)?`)
+	// tokenRegexp matches a comment, a string, a name or a number.
+	tokenRegexp = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(commentPattern + `|` + stringPattern + `|` + namePattern + `|` + numberPattern)
 	})
-	// literal matches the rest of a param statement, such as `= 30m (10m to 90m)`. That is an equals sign, a number
-	// with its unit, an optional range in parentheses, and an optional comment. It captures the number and range.
-	literal = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
+	// paramValueRegexp matches the rest of a param statement, such as `= 30m (10m to 90m)`.
+	paramValueRegexp = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^\s*=\s*` +
+			`(` + quantityPattern + `)\s*` + // group 1: the value
+			`(?:\((.*)\))?\s*` + // group 2: the optional range, without its parentheses
+			`(?:` + commentPattern + `)?$`)
 	})
-	// simple matches a single number with its unit, such as 30m, 5% or 2/w.
-	simple = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
+	// quantityRegexp matches a text that is just one number with its unit, and has no exponent.
+	quantityRegexp = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^` + quantityPattern + `$`) })
 )
 
 // unadjustable lists the kinds of statements whose numbers get no sliders.
 var unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"}
 
-// params lists up to maxParams numbers in a model, with their positions. It starts with the `param` statements whose
-// value is a plain number. The numbers in other statements follow, each named after the word before it. It skips
+// findParams lists up to maxParams numbers in a model, with their positions. It starts with the `param` statements
+// whose value is a plain number. The numbers in other statements follow, each named after the word before it. It skips
 // comments, strings, indexes and the statements in unadjustable, such as `require` and `scenario`.
-func params(source *dsl.Source, text []byte) []Param {
+func findParams(source *dsl.Source, text []byte) []Param {
 	lines := strings.Split(string(text), "\n")
 	declared, others := []Param{}, []Param{}
 	for _, d := range source.Declarations() {
@@ -76,23 +84,25 @@ func params(source *dsl.Source, text []byte) []Param {
 
 // A statementLine is the part of one line of a model that belongs to a statement.
 type statementLine struct {
-	statement model.Pos
-	number    int // the line number
-	column    int // where text starts in the line
-	text      string
+	statement  model.Pos
+	lineNumber int // the line number
+	column     int // where text starts in the line
+	text       string
 }
 
 // newStatementLine cuts the line with the given number and text down to the part that lies within statement.
 func newStatementLine(statement model.Pos, number int, text string) statementLine {
+	// Columns count characters from 1, and EndColumn is the first column after the statement.
 	column := 1
 	if number == statement.EndLine {
-		text = string([]rune(text)[:min(statement.EndColumn-1, utf8.RuneCountInString(text))])
+		characters := []rune(text)
+		text = string(characters[:min(statement.EndColumn-1, len(characters))])
 	}
 	if number == statement.Line {
 		column = statement.Column
 		text = string([]rune(text)[column-1:])
 	}
-	return statementLine{statement: statement, number: number, column: column, text: text}
+	return statementLine{statement: statement, lineNumber: number, column: column, text: text}
 }
 
 // locate returns p with its position set. offset is the byte offset of its value in l.text.
@@ -100,7 +110,7 @@ func (l statementLine) locate(p Param, offset int) Param {
 	start := l.column + utf8.RuneCountInString(l.text[:offset])
 	end := start + utf8.RuneCountInString(p.Value)
 	p.statement = l.statement
-	p.Place = Place{Line: l.number, Column: start, EndLine: l.number, EndColumn: end}
+	p.Place = Place{Line: l.lineNumber, Column: start, EndLine: l.lineNumber, EndColumn: end}
 	return p
 }
 
@@ -112,14 +122,14 @@ func (l statementLine) paramValue(name string) (Param, bool) {
 		return Param{}, false
 	}
 	rest := l.text[equals:]
-	match := literal().FindStringSubmatchIndex(rest)
+	match := paramValueRegexp().FindStringSubmatchIndex(rest)
 	if match == nil {
 		return Param{}, false
 	}
 	valueStart, valueEnd := match[2], match[3]
 	rangeStart, rangeEnd := match[4], match[5]
 	p := Param{Name: name, Value: rest[valueStart:valueEnd], Declared: true}
-	if rangeStart >= 0 {
+	if hasRange := rangeStart >= 0; hasRange {
 		p.Range = rest[rangeStart:rangeEnd]
 	}
 	return l.locate(p, equals+valueStart), true
@@ -133,18 +143,19 @@ func (l statementLine) inputs(statementName string) []Param {
 	// the keyword is "fails". For `pod x 3`, they are "number of pod" and "x".
 	label := ""   // what the user reads beside the slider
 	keyword := "" // a single word of the model, for Param.Keyword
-	for _, at := range tokens().FindAllStringIndex(l.text, -1) {
-		token := l.text[at[0]:at[1]]
+	for _, at := range tokenRegexp().FindAllStringIndex(l.text, -1) {
+		start, end := at[0], at[1]
+		token := l.text[start:end]
 		if strings.ContainsAny(token[:1], `#"[`) { // a comment, a string or an index
 			continue
 		}
 		switch {
-		case simple().MatchString(token):
+		case quantityRegexp().MatchString(token):
 			name := label
 			if statementName != "" {
 				name = statementName + ": " + label
 			}
-			found = append(found, l.locate(Param{Name: name, Value: token, Keyword: keyword}, at[0]))
+			found = append(found, l.locate(Param{Name: name, Value: token, Keyword: keyword}, start))
 		case token == "x": // a replica count, as in `pod x 3`
 			label = "number of " + label
 			keyword = token

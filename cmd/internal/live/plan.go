@@ -53,14 +53,22 @@ func PlanOf(ctx context.Context, request Request) (shown Plan) {
 	if err != nil || len(p.Steps) == 0 {
 		return shown
 	}
-	// p.Allowed is the highest unavailability that meets the goal. The title shows its complement, the availability.
-	shown.Title = "Plan to reach " + quantity.ShortShare(model.ProbOf(p.Allowed).Not())
-	shown.Outcome = planOutcome(p)
-	shown.Allowed = p.Allowed / p.Before.Value // Before is the unavailability without any changes
-	shown.Edits = editsIn(request.File, p.Edits())
+	return newPlan(request.File, p)
+}
+
+// newPlan converts a plan for the page. file is the name of the model that is being edited.
+func newPlan(file string, p *model.Plan) Plan {
+	// p.Allowed is the highest unavailability that meets the goal, and p.Before is the current unavailability.
+	goal := model.ProbOf(p.Allowed).Not()
+	shown := Plan{
+		Title:   "Plan to reach " + quantity.ShortShare(goal),
+		Outcome: planOutcome(p),
+		Allowed: p.Allowed / p.Before.Value,
+		Edits:   editsIn(file, p.Edits()),
+	}
 	for _, s := range p.Steps {
 		step := Step{
-			Fix:      newFix(request.File, s.Improvement, p.Before),
+			Fix:      newFix(file, s.Improvement, p.Before),
 			Required: s.Needed,
 			Leaves:   s.Unavailability / p.Before.Value,
 		}
@@ -76,7 +84,7 @@ func PlanOf(ctx context.Context, request Request) (shown Plan) {
 func priceText(p *model.Plan, s model.Step) string {
 	switch {
 	case !math.IsNaN(s.Cost): // NaN means that the change has no price
-		return monthly(p, s.Cost)
+		return monthlyCostText(p, s.Cost)
 	case s.Change.Adds(): // it adds components, which would cost something
 		return "price unknown"
 	}
@@ -94,9 +102,9 @@ func planOutcome(p *model.Plan) string {
 	downtime := derivedTime(p.After.Value*year, p.After) // marked as approximate if p.After is
 	errorBudget := quantity.ProseDuration(p.Allowed * year)
 	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
-		changes, unbroken(downtime), unbroken(errorBudget))
+		changes, withNoBreakSpaces(downtime), withNoBreakSpaces(errorBudget))
 	if p.Priced && p.Cost != 0 {
-		text += " The system then costs " + monthly(p, p.Cost) + " to run."
+		text += " The system then costs " + monthlyCostText(p, p.Cost) + " to run."
 	}
 	switch {
 	case p.Breaks != nil: // the requirements that are met now, but not after the plan
@@ -107,11 +115,11 @@ func planOutcome(p *model.Plan) string {
 	return text
 }
 
-// unbroken keeps a value such as "45 m 21 s" on one line.
-func unbroken(value string) string { return strings.ReplaceAll(value, " ", "\u00a0") }
+// withNoBreakSpaces keeps a value such as "45 m 21 s" on one line.
+func withNoBreakSpaces(value string) string { return strings.ReplaceAll(value, " ", "\u00a0") }
 
-// monthly writes a change in cost, as in "420 EUR more per month".
-func monthly(p *model.Plan, cost float64) string {
+// monthlyCostText writes a change in cost, as in "420 EUR more per month".
+func monthlyCostText(p *model.Plan, cost float64) string {
 	amount := quantity.Money(math.Abs(cost))
 	if currency := p.Target.Money.Currency; currency != "" {
 		amount += " " + currency

@@ -27,7 +27,7 @@ func (e *evaluation) requirements(ctx context.Context) (list []Requirement, coun
 	for _, v := range verdicts {
 		q := v.Requirement
 		list = append(list, Requirement{
-			Place:   place(e.File, q.Pos),
+			Place:   placeOf(e.File, q.Pos),
 			Text:    strings.TrimPrefix(q.Text, "require "),
 			Status:  v.Status,
 			Outcome: e.outcome(q, v),
@@ -59,8 +59,8 @@ func (e *evaluation) decide(ctx context.Context) []model.Verdict {
 }
 
 // outcome says in a few words how a requirement came out, such as "stays up" or "uses 53 % of the error budget".
-// If a finite value decided the requirement, outcome also adds it to e.values. The page's legend explains the signs
-// that mark those values as approximate or simulated.
+// If a finite value decided the requirement, outcome also adds it to e.requirementValues. The page's legend explains
+// the signs that mark those values as approximate or simulated.
 func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
 	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
@@ -68,7 +68,7 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	case v.Status == model.Undecided:
 		return "undecided: " + v.Reason
 	case q.Survives != nil: // a `survives` requirement, which has no numeric value
-		return survival(v)
+		return survivalOutcome(v)
 	case v.Value == nil || !quantity.Finite(v.Value.Value): // such as an infinite time to failure
 		return "never goes down"
 	}
@@ -78,7 +78,7 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 		// Deciding the requirement may have marked the bounds as a mere error estimate. Show the value as simulated.
 		value.Estimated = false
 	}
-	e.values = append(e.values, summary.Shown{Service: target.Name, Value: value})
+	e.requirementValues = append(e.requirementValues, summary.Shown{Service: target.Name, Value: value})
 	if budget := e.errorBudget(q); budget != "" {
 		return budget
 	}
@@ -111,9 +111,9 @@ func (e *evaluation) errorBudget(q *model.Requirement) string {
 	return summary.ErrorBudget(downtime, allowed)
 }
 
-// survival describes the verdict on a `survives` requirement: "stays up" if it is met, and otherwise "goes down", with
-// the first set of components whose loss takes the service down, if one is known.
-func survival(v model.Verdict) string {
+// survivalOutcome describes the verdict on a `survives` requirement: "stays up" if it is met, and otherwise
+// "goes down", with the first set of components whose loss takes the service down, if one is known.
+func survivalOutcome(v model.Verdict) string {
 	switch {
 	case v.Status == model.Pass:
 		return "stays up"

@@ -70,10 +70,10 @@ func (e *evaluation) summarize(pending bool) *Summary {
 		missing = append(missing, v.Measure)
 	}
 	if text.Measure == model.Availability { // the measure in the headline
-		s.Causes = causes(e.shown)
+		s.Causes = causeRows(e.shown)
 	}
 
-	values := slices.Concat(text.Shown, e.values)
+	values := slices.Concat(text.Shown, e.requirementValues)
 	s.Legend = legend(values)
 	notes := e.notesAbout(values, missing)
 	for _, note := range notes {
@@ -101,9 +101,9 @@ func timeToFailureLine(s summary.Summary) int {
 	return 0
 }
 
-// causes returns the main causes of a service's downtime, followed by a row for all others if there are any. The list
-// is empty if the downtime is zero or unknown.
-func causes(r *model.Result) []Cause {
+// causeRows returns the main causes of a service's downtime, followed by a row for all others if there are any. The
+// list is empty if the downtime is zero or unknown.
+func causeRows(r *model.Result) []Cause {
 	list := []Cause{}
 	total, _ := r.Find(model.Downtime)
 	if !(total.Value > 0) { // unlike <= 0, this also holds for NaN
@@ -126,48 +126,65 @@ func causes(r *model.Result) []Cause {
 // legend says how exact some values are. It begins with "Exact for these inputs" if any value is exact, and then
 // explains the marks for approximate, simulated and bounded values, each only if it appears.
 func legend(values []summary.Shown) string {
-	var exact bool
-	var approximate, simulated, bounded string
+	var hasExact, hasApproximate, hasBound, hasSimulated bool
+	var confidence float64 // of the simulated values
 	for _, v := range values {
 		switch form := quantity.FormOf(v.Value); {
 		case form == quantity.Plain:
-			exact = true
+			hasExact = true
 		case form.IsApproximate():
-			approximate = " " + quantity.ApproxSign + " marks an approximate value."
+			hasApproximate = true
 		case form.IsBound():
-			bounded = " < and > mark a value of which only one bound is known."
+			hasBound = true
 		case form == quantity.Simulated:
-			simulated = fmt.Sprintf(" %s is a %.0f %% confidence interval (simulated).", quantity.SimulatedSign, 100*v.Confidence)
+			hasSimulated = true
+			confidence = v.Confidence
 		}
 	}
-	marks := approximate + simulated + bounded
-	switch {
-	case !exact:
-		return strings.TrimSpace(marks)
-	case marks == "":
-		return "Exact for these inputs."
+
+	var sentences []string
+	if hasExact && (hasApproximate || hasSimulated || hasBound) {
+		sentences = append(sentences, "Exact for these inputs, except where marked.")
+	} else if hasExact {
+		sentences = append(sentences, "Exact for these inputs.")
 	}
-	return "Exact for these inputs, except where marked." + marks
+	if hasApproximate {
+		sentences = append(sentences, quantity.ApproxSign+" marks an approximate value.")
+	}
+	if hasSimulated {
+		sentences = append(sentences,
+			fmt.Sprintf("%s is a %.0f %% confidence interval (simulated).", quantity.SimulatedSign, 100*confidence))
+	}
+	if hasBound {
+		sentences = append(sentences, "< and > mark a value of which only one bound is known.")
+	}
+	return strings.Join(sentences, " ")
 }
 
-// notesAbout returns the notes for the summary, the most important first. They come from loading and solving the model,
-// and from e.MoreNotes. Further notes explain the values that are shown and the measures that are missing. If the model
-// has uncertain params, one more says that the page ignores their ranges.
-func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
+// generalNotes returns those notes from loading and solving the model that apply to a summary with the given values.
+func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 	var notes []model.Diagnostic
-	simulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
+	showsSimulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
 	for _, note := range e.notes {
 		if model.IsAbsenceCode(note.Code) {
-			continue // It covers the missing values of all services. AbsenceNotes below covers only the shown one.
+			continue // It covers the missing values of all services. notesAbout adds one for the shown service alone.
 		}
 		if note.Code == summary.SimulatedCode {
-			if !simulated {
+			if !showsSimulated {
 				continue
 			}
 			note.Help = "For narrower intervals, run `nines eval` in a terminal."
 		}
 		notes = append(notes, note)
 	}
+	return notes
+}
+
+// notesAbout returns the notes for the summary, the most important first. They come from loading and solving the model,
+// and from e.MoreNotes. Further notes explain the values that are shown and the measures that are missing. If the model
+// has uncertain params, one more says that the page ignores their ranges.
+func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
+	notes := e.generalNotes(values)
 	shown := []model.Result{*e.shown}
 	if e.MoreNotes != nil {
 		notes = append(notes, e.MoreNotes(e.sys, shown)...)
@@ -176,8 +193,9 @@ func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure)
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note,
 			Code:     "N224",
-			Summary:  "The likely range of the result is not shown: some params have ranges, and this page does not sample them.",
-			Help:     "Run `nines eval --ranges` to calculate it.",
+			Summary: "The likely range of the result is not shown: " +
+				"some params have ranges, and this page does not sample them.",
+			Help: "Run `nines eval --ranges` to calculate it.",
 		})
 	}
 	isMissing := func(_ string, m model.Measure) bool { return slices.Contains(missing, m) }

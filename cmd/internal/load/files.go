@@ -44,7 +44,7 @@ type Files struct {
 
 	stdin          io.Reader
 	parsed         map[string]*dsl.Source
-	importNotes    map[string][]model.Diagnostic // for each parsed file, notes on what `nines import` could not find out
+	importNotes    map[string][]model.Diagnostic // by parsed file, notes on what `nines import` could not find out
 	revisions      map[string]string             // the git revision of each file that is named REVISION:FILE
 	allowedFolders map[string]string             // for each included model, the folder that it may include from
 }
@@ -107,11 +107,11 @@ func (f *Files) Stream(file string) (opened topology.File, closeFile func(), err
 		return opened, closeFile, Unreadable(file, err)
 	}
 	opened.Name = file
-	// Skip a byte order mark and white space. JSON then starts with a bracket or a brace.
-	start := bytes.TrimLeft(bytes.TrimPrefix(head, []byte("\ufeff")), " \t\r\n")
-	isJSON := bytes.IndexAny(start, "[{") == 0
+	// Skip a byte order mark and white space.
+	content := bytes.TrimLeft(bytes.TrimPrefix(head, []byte("\ufeff")), " \t\r\n")
+	isJSON := bytes.HasPrefix(content, []byte("[")) || bytes.HasPrefix(content, []byte("{"))
 	if len(head) > longFile && isJSON {
-		opened.Stream = io.MultiReader(bytes.NewReader(start), in)
+		opened.Stream = io.MultiReader(bytes.NewReader(content), in)
 		return opened, closeFile, nil
 	}
 	data, err := readLimited(file, io.MultiReader(bytes.NewReader(head), in))
@@ -128,7 +128,7 @@ const gzipMagic = "\x1f\x8b\x08"
 func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err error) {
 	in = f.stdin
 	closeFile = func() {}
-	if file != Stdin || f.stdin == nil {
+	if isStdin := file == Stdin && f.stdin != nil; !isStdin {
 		opened, err := os.Open(file)
 		if err != nil {
 			return nil, closeFile, err
@@ -183,17 +183,23 @@ func Unreadable(file string, err error) error {
 	err = failure.WithoutPath(err)
 	hint := ""
 	if errors.Is(err, fs.ErrNotExist) {
-		var neighbors []string
-		for _, extension := range Extensions() {
-			found, _ := filepath.Glob(filepath.Join(filepath.Dir(file), "*"+extension))
-			neighbors = append(neighbors, found...)
-		}
 		if ExtensionOf(file) == Extension {
 			hint = fmt.Sprintf("Check the path, or create the model with `nines init %s`.", file)
 		}
-		hint = failure.NearestOr(hint, filepath.Clean(file), neighbors)
+		// If a model has a similar name, the suggestion of that name replaces the hint.
+		hint = failure.NearestOr(hint, filepath.Clean(file), modelsIn(filepath.Dir(file)))
 	}
 	return failure.Invalid(hint, "Cannot read %s: %w.", file, err)
+}
+
+// modelsIn returns the paths of the files in a folder that Open can read, judging by their extensions.
+func modelsIn(folder string) []string {
+	var files []string
+	for _, extension := range Extensions() {
+		found, _ := filepath.Glob(filepath.Join(folder, "*"+extension))
+		files = append(files, found...)
+	}
+	return files
 }
 
 // Find expands glob patterns and folders into a list of files without duplicates. From a folder and its subfolders it
@@ -207,7 +213,7 @@ func Find(patterns []string, extensions ...string) ([]string, error) {
 			continue
 		}
 		roots, _ := filepath.Glob(pattern)
-		if roots == nil {
+		if roots == nil { // Treat the pattern as a plain name. If no such file exists, filesBelow reports that.
 			roots = []string{pattern}
 		}
 		for _, root := range roots {

@@ -120,9 +120,9 @@ var Foreign = []*Format{
 		Name:    "traces",
 		About:   "OpenTelemetry, Jaeger or Zipkin traces or service graphs,\nor Istio metrics",
 		Streams: true,
-		// A JSON key of a trace or service graph, the metric of a service graph, or a metric or label of Istio.
-		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"|traces_service_graph_request_total|` +
-			`(?:istio_requests_total|destination_workload)\b`),
+		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"` + // a JSON key of a trace or graph
+			`|traces_service_graph_request_total` + // the metric of a service graph
+			`|(?:istio_requests_total|destination_workload)\b`), // a metric or label of Istio
 		Topology: func(_ *Files, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return traces.Decode(files...)
 		},
@@ -182,7 +182,8 @@ func (f *Format) ImportHint(file string) string {
 	return fmt.Sprintf("Convert it with `nines import %s %s -o %s`.", f.Name, file, converted)
 }
 
-// RequireParams returns an error if a file is in a format without params. feature is the command or flag that needs them.
+// RequireParams returns an error if a file is in a format without params. feature is the command or flag that needs
+// them.
 func (f *Files) RequireParams(feature, file string) error {
 	if format := f.FormatOf(file); format != Native {
 		return failure.Invalid(format.ImportHint(file),

@@ -28,7 +28,7 @@ type projectFiles struct {
 func (f *Files) projectOf(inputs []topology.File) projectFiles {
 	p := projectFiles{files: f}
 	for _, input := range inputs {
-		folder, err := filepath.Abs(f.repository(input.Name))
+		folder, err := filepath.Abs(f.includeRoot(input.Name))
 		if err == nil && !slices.Contains(p.folders, folder) {
 			p.folders = append(p.folders, folder)
 		}
@@ -44,9 +44,9 @@ func locate(from, name string) string {
 	return filepath.Join(filepath.Dir(from), name)
 }
 
-// confine returns the folder of p.folders that contains file, and the path of the file within it. Only those folders
-// may be read. It returns an error if the file is outside all of them, or is in a folder named .git.
-func (p projectFiles) confine(file string) (folder, name string, err error) {
+// findAllowedFolder returns the folder of p.folders that contains file, and the path of the file within it. Only those
+// folders may be read. It returns an error if the file is outside all of them, or is in a folder named .git.
+func (p projectFiles) findAllowedFolder(file string) (folder, name string, err error) {
 	absolute, err := filepath.Abs(file)
 	if err != nil {
 		return "", "", err
@@ -80,7 +80,7 @@ func (p projectFiles) Open(from, name string) (topology.File, error) {
 	if text, known := p.files.Texts[file]; known {
 		return topology.File{Name: file, Data: text}, nil
 	}
-	folder, _, err := p.confine(file)
+	folder, _, err := p.findAllowedFolder(file)
 	if err != nil {
 		return topology.File{}, err
 	}
@@ -96,7 +96,7 @@ func (p projectFiles) Open(from, name string) (topology.File, error) {
 // folder, their paths are relative to the file from. It returns nil if the folder cannot or must not be read.
 func (p projectFiles) List(from, folder string) []string {
 	const most = 100
-	outer, name, err := p.confine(locate(from, folder))
+	outer, name, err := p.findAllowedFolder(locate(from, folder))
 	if err != nil {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (p projectFiles) List(from, folder string) []string {
 		return nil
 	}
 	var names []string
-	for _, pattern := range []string{"*", "*/*"} {
+	for _, pattern := range []string{"*", "*/*"} { // the folder itself, and then its direct subfolders
 		found, _ := fs.Glob(inside, pattern)
 		for _, name := range found[:min(len(found), most)] {
 			if info, err := fs.Stat(inside, name); err == nil && info.Mode().IsRegular() {

@@ -35,20 +35,14 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	var err error
 	if fromGit {
 		data, err = gitShow(revision, location)
-		if err != nil {
-			return dsl.File{}, err
-		}
-		f.revisions[file] = revision
 	} else {
-		folder := filepath.Dir(from) // the folder that the file must be inside
-		if ExtensionOf(name) == Extension {
-			folder = f.repository(from)
-			f.allowedFolders[file] = folder // the same limit applies to the models that this one uses
-		}
-		data, err = readInside(folder, file)
-		if err != nil {
-			return dsl.File{}, failure.WithoutPath(err)
-		}
+		data, err = f.readUsed(from, name, file)
+	}
+	if err != nil {
+		return dsl.File{}, err
+	}
+	if fromGit {
+		f.revisions[file] = revision // the files that this one uses come from git too
 	}
 	text, err := f.Add(file, data)
 	if err != nil {
@@ -57,9 +51,24 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	return dsl.File{Name: file, Text: text}, nil
 }
 
-// repository returns the folder that must contain every model that file includes with `use`. That is the nearest
+// readUsed reads file from the disk. referrer is the file that refers to it, by the path name. A model must be in the
+// referrer's repository, and any other file in the referrer's folder or below it.
+func (f *Files) readUsed(referrer, name, file string) ([]byte, error) {
+	folder := filepath.Dir(referrer)
+	if ExtensionOf(name) == Extension {
+		folder = f.includeRoot(referrer)
+		f.allowedFolders[file] = folder // the same limit applies to the models that this one uses
+	}
+	data, err := readInside(folder, file)
+	if err != nil {
+		return nil, failure.WithoutPath(err)
+	}
+	return data, nil
+}
+
+// includeRoot returns the folder that must contain every model that file includes with `use`. That is the nearest
 // enclosing folder with .git. Outside a git repository, it is the folder of the outermost including file.
-func (f *Files) repository(file string) string {
+func (f *Files) includeRoot(file string) string {
 	if folder, known := f.allowedFolders[file]; known {
 		return folder
 	}
@@ -128,13 +137,7 @@ func Redact(files []string, diagnostics []model.Diagnostic) []model.Diagnostic {
 		return diagnostics
 	}
 	for _, file := range files {
-		absolute, _ := filepath.Abs(file)
-		folder, folderErr := filepath.EvalSymlinks(filepath.Dir(absolute))
-		target, targetErr := filepath.EvalSymlinks(absolute)
-		if folderErr != nil || targetErr != nil || strings.HasPrefix(absolute, "/dev/") {
-			continue
-		}
-		if relative, err := filepath.Rel(folder, target); err != nil || !filepath.IsLocal(relative) {
+		if target, escapes := linkOutOfFolder(file); escapes {
 			return []model.Diagnostic{{
 				Summary: fmt.Sprintf("%s is not a valid model. The errors are hidden because it links to a file "+
 					"outside its folder, which might be private.", file),
@@ -143,4 +146,17 @@ func Redact(files []string, diagnostics []model.Diagnostic) []model.Diagnostic {
 		}
 	}
 	return diagnostics
+}
+
+// linkOutOfFolder reports whether file is a symbolic link that leads out of its folder, and returns where it leads. It
+// reports false for a file below /dev, and for a path that cannot be resolved.
+func linkOutOfFolder(file string) (target string, escapes bool) {
+	absolute, _ := filepath.Abs(file)
+	folder, folderErr := filepath.EvalSymlinks(filepath.Dir(absolute))
+	target, targetErr := filepath.EvalSymlinks(absolute)
+	if folderErr != nil || targetErr != nil || strings.HasPrefix(absolute, "/dev/") {
+		return "", false
+	}
+	relative, err := filepath.Rel(folder, target)
+	return target, err != nil || !filepath.IsLocal(relative)
 }

@@ -58,9 +58,6 @@ func newSide(v *analyze.Version) *report.Side {
 // removed. Each has its differing lines. Statements are paired by statementKey, so moving one is not a change.
 func changedStatements(before, after []dsl.Declaration) []report.Change {
 	var changes []report.Change
-	record := func(d dsl.Declaration, how, oldText, newText string) {
-		changes = append(changes, report.Change{Kind: d.Kind, Name: d.Name, How: how, Lines: changedLines(oldText, newText)})
-	}
 	unmatched := map[string][]dsl.Declaration{} // the old statements that no new one has been paired with
 	for _, d := range before {
 		key := statementKey(d)
@@ -69,22 +66,30 @@ func changedStatements(before, after []dsl.Declaration) []report.Change {
 	for _, d := range after {
 		key := statementKey(d)
 		if len(unmatched[key]) == 0 {
-			record(d, "added", "", d.Text)
+			changes = append(changes, newChange(d, "added", changedLines(noText, d.Text)))
 			continue
 		}
 		old := unmatched[key][0]
 		unmatched[key] = unmatched[key][1:]
 		if old.Text != d.Text {
-			record(d, "changed", old.Text, d.Text)
+			changes = append(changes, newChange(d, "changed", changedLines(old.Text, d.Text)))
 		}
 	}
 	for _, d := range before {
 		if key := statementKey(d); len(unmatched[key]) > 0 {
 			unmatched[key] = unmatched[key][1:]
-			record(d, "removed", d.Text, "")
+			changes = append(changes, newChange(d, "removed", changedLines(d.Text, noText)))
 		}
 	}
 	return changes
+}
+
+// noText is the text of a statement in a version that does not have it.
+const noText = ""
+
+// newChange describes a change to statement d. how is "added", "changed" or "removed".
+func newChange(d dsl.Declaration, how string, lines []string) report.Change {
+	return report.Change{Kind: d.Kind, Name: d.Name, How: how, Lines: lines}
 }
 
 // statementKey identifies a statement across versions: by its kind and name, or by its text if it has no name. The
@@ -96,20 +101,22 @@ func statementKey(d dsl.Declaration) string {
 	return d.Text
 }
 
-// changedLines lists the lines that differ between two texts, with + or - in front.
+// changedLines lists the lines that differ between two texts, with "+ " or "- " in front.
 func changedLines(before, after string) []string {
 	asFile := func(text string) []byte {
-		if text == "" {
+		if text == noText {
 			return nil
 		}
 		return []byte(text + "\n")
 	}
 	const headerLines = 3 // "diff old new", "--- old" and "+++ new"
-	lines := strings.Split(string(diff.Diff("old", asFile(before), "new", asFile(after))), "\n")
+	unified := diff.Diff("old", asFile(before), "new", asFile(after))
+	lines := strings.Split(string(unified), "\n")
 	var changed []string
 	for _, line := range lines[min(headerLines, len(lines)):] {
 		if strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-") {
-			changed = append(changed, line[:1]+" "+line[1:])
+			sign, text := line[:1], line[1:]
+			changed = append(changed, sign+" "+text)
 		}
 	}
 	return slices.Clip(changed)

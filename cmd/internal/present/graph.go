@@ -75,18 +75,18 @@ func withTargets(a *analyze.Analyzer, targets []string) *analyze.Analyzer {
 
 // graphSubject calculates what a graph shows: the causes of downtime of the headline services, and the availability of
 // the other services. If the causes are too expensive to find, omission is a sentence that says so.
-func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (s *graph.Subject, omission string, err error) {
+func graphSubject(
+	ctx context.Context, a *analyze.Analyzer, opts GraphOptions,
+) (s *graph.Subject, omission string, err error) {
 	sys := a.System
 	s = &graph.Subject{System: sys}
 	s.Down, err = namedParts(sys, opts.Down)
 	if err != nil {
 		return nil, "", err
 	}
-	var roots []int
 	for _, t := range sys.Targets {
 		if a.Targets == nil || slices.Contains(a.Targets, t.Name) {
 			s.Targets = append(s.Targets, t)
-			roots = append(roots, t.Node)
 		}
 	}
 
@@ -100,7 +100,7 @@ func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (
 		// Order limits the cut sets to single points of failure.
 		s.Explanations, _, _, err = answer.Explain(ctx, sys, analytic.ExplainOptions{Options: solver, Order: 1})
 	}
-	if answer.IsLimit(err) && ctx.Err() == nil {
+	if hitSolverLimit(ctx, err) {
 		omission = "The causes of downtime could not be calculated: " + err.Error() + "."
 	} else if err != nil {
 		return nil, "", err
@@ -113,31 +113,58 @@ func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (
 		return s, omission, nil
 	}
 
-	// Evaluate the remaining services that appear in the graph, unless their results are known.
-	knownResults := map[string]model.Result{}
-	for _, r := range opts.results {
-		knownResults[r.Target.Name] = r
+	others, err := resultsFor(ctx, sys, otherDrawnTargets(s, headline), solver, opts.results)
+	if err != nil {
+		return nil, "", err
 	}
-	shown := sys.Below(roots...) // by node: it is a root or one of their dependencies
-	solver.Targets = nil
-	for _, t := range sys.Targets {
-		if !shown[t.Node] || slices.Contains(headline, t.Name) {
-			continue
-		}
-		if known, ok := knownResults[t.Name]; ok {
-			s.Results = append(s.Results, known)
-		} else {
-			solver.Targets = append(solver.Targets, t.Name)
-		}
-	}
-	if solver.Targets != nil {
-		others, err := answer.Evaluate(ctx, sys, answer.Options{Options: solver})
-		if err != nil {
-			return nil, "", err
-		}
-		s.Results = append(s.Results, others.Results...)
-	}
+	s.Results = append(s.Results, others...)
 	return s, omission, nil
+}
+
+// otherDrawnTargets returns the names of the services and systems that appear in a graph of s, except for those in
+// headline. A graph shows s.Targets and all their dependencies.
+func otherDrawnTargets(s *graph.Subject, headline []string) []string {
+	var roots []int
+	for _, t := range s.Targets {
+		roots = append(roots, t.Node)
+	}
+	drawn := s.System.Below(roots...) // by node: it is a root or one of their dependencies
+	var names []string
+	for _, t := range s.System.Targets {
+		if drawn[t.Node] && !slices.Contains(headline, t.Name) {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}
+
+// resultsFor returns the results of the named targets. Those that are in known come first. It evaluates the others with
+// the given solver options.
+func resultsFor(
+	ctx context.Context, sys *model.System, names []string, solver analytic.Options, known []model.Result,
+) ([]model.Result, error) {
+	knownByName := map[string]model.Result{}
+	for _, r := range known {
+		knownByName[r.Target.Name] = r
+	}
+	var results []model.Result
+	var unknown []string
+	for _, name := range names {
+		if r, ok := knownByName[name]; ok {
+			results = append(results, r)
+		} else {
+			unknown = append(unknown, name)
+		}
+	}
+	if unknown == nil {
+		return results, nil
+	}
+	solver.Targets = unknown
+	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: solver})
+	if err != nil {
+		return nil, err
+	}
+	return append(results, found.Results...), nil
 }
 
 // namedParts returns the indexes of the named components and failure domains. The name of an array means all members.

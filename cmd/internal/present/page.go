@@ -63,8 +63,9 @@ func Page(ctx context.Context, a *analyze.Analyzer, opts PageOptions) (*report.P
 	for i, step := range steps {
 		a.Progress().Begin(fmt.Sprintf("step %d of %d, %s", i+1, len(steps), step.activity))
 		err := step.do(ctx)
-		// addCauses sets Explained. From then on, the page has enough content to be shown after an interrupt.
-		if errors.Is(err, context.Canceled) && b.page.Explained != nil {
+		// The page is worth showing after an interrupt only if addCauses has begun.
+		hasContent := b.page.Explained != nil
+		if errors.Is(err, context.Canceled) && hasContent {
 			b.noteOmission("This report is incomplete, because nines was interrupted while %s.", step.activity)
 			interrupted = err
 			break
@@ -75,6 +76,7 @@ func Page(ctx context.Context, a *analyze.Analyzer, opts PageOptions) (*report.P
 	}
 	b.page.Answer.Diagnostics = slices.Concat(a.Diagnostics, b.page.Answer.Diagnostics)
 	b.addSource()
+	b.addDeclarations()
 	return b.page, interrupted
 }
 
@@ -114,14 +116,14 @@ const (
 	dependencyService        // it is explained only on request
 )
 
-// byInterest returns the rank of each service and system by its name. The lowest rank is for the summary's main
+// interestRanks returns the rank of each service and system by its name. The lowest rank is for the summary's main
 // service. Then come the other headline services, those with a requirement, the other systems and top-level services,
 // and last the services that are only dependencies.
-func (b *pageBuilder) byInterest() map[string]int {
+func (b *pageBuilder) interestRanks() map[string]int {
+	// Each assignment below overrides the less interesting ranks before it.
 	ranks := map[string]int{}
 	needed := b.System.Needed() // by node: something depends on it
 	for _, t := range b.System.Targets {
-		// Each of these assignments overrides the less interesting ranks before it.
 		ranks[t.Name] = otherService
 		if t.Kind == "service" && needed[t.Node] {
 			ranks[t.Name] = dependencyService
@@ -146,8 +148,10 @@ func (b *pageBuilder) addResults(ctx context.Context) error {
 		return err
 	}
 	b.results = e.Results
-	ranks := b.byInterest()
-	slices.SortStableFunc(b.results, func(x, y model.Result) int { return ranks[x.Target.Name] - ranks[y.Target.Name] })
+	ranks := b.interestRanks()
+	slices.SortStableFunc(b.results, func(x, y model.Result) int {
+		return cmp.Compare(ranks[x.Target.Name], ranks[y.Target.Name])
+	})
 	r := b.newReport()
 	b.page.Answer = &r
 	r.SetResults(b.results)
@@ -183,7 +187,7 @@ func (b *pageBuilder) addVerdicts(ctx context.Context) error {
 // the uncertain params. It skips services that are only dependencies. The page gets a note if some services are left
 // out, or if the causes cannot be calculated within the limits.
 func (b *pageBuilder) addCauses(ctx context.Context) error {
-	ranks := b.byInterest()
+	ranks := b.interestRanks()
 	var names []string
 	for _, r := range b.results {
 		if ranks[r.Target.Name] != dependencyService && len(names) < maxExplained {
@@ -191,7 +195,8 @@ func (b *pageBuilder) addCauses(ctx context.Context) error {
 		}
 	}
 	if len(names) < len(b.results) {
-		b.noteOmission("The causes are listed for %d of the %d services. To see those of another one, add `--system NAME`.",
+		b.noteOmission("The causes are listed for %d of the %d services. "+
+			"To see those of another one, add `--system NAME`.",
 			len(names), len(b.results))
 	}
 	r := &report.Explained{Report: b.newReport(), Rows: analyze.DefaultCuts} // Rows limits the list of cut sets
@@ -203,7 +208,7 @@ func (b *pageBuilder) addCauses(ctx context.Context) error {
 		return b.omitIfUnknown(err, "The causes of downtime are missing")
 	}
 	slices.SortStableFunc(e.Explanations, func(x, y model.Explanation) int {
-		return ranks[x.Target.Name] - ranks[y.Target.Name]
+		return cmp.Compare(ranks[x.Target.Name], ranks[y.Target.Name])
 	})
 	b.page.Answer.Diagnostics = append(b.page.Answer.Diagnostics, b.AddUncertainty(ctx, e)...)
 	setExplanations(r, e)
@@ -236,7 +241,8 @@ func (b *pageBuilder) addFixes(ctx context.Context) error {
 	fixes := &b.page.Fixes
 	fixes.List = improve.Best(x, report.MaxFixes)
 	var err error
-	fixes.Together, err = improve.Together(ctx, x, fixes.List, analyze.SolverText(b.Editable(ctx)), b.Solver(nil))
+	editable := analyze.SolverText(b.Editable(ctx)) // the model's text, to which the solver applies the fixes
+	fixes.Together, err = improve.Together(ctx, x, fixes.List, editable, b.Solver(nil))
 	return err
 }
 
@@ -263,7 +269,9 @@ func (b *pageBuilder) addPlans(ctx context.Context) error {
 		case errors.Is(err, improve.ErrLong) || answer.IsLimit(err):
 			b.noteOmission("There is no plan for %s, because the search would take too long. "+
 				"Run `nines improve` to get one.", name)
-		case !errors.Is(err, improve.ErrUnknown): // a service whose downtime is unknown silently gets no plan
+		case errors.Is(err, improve.ErrUnknown):
+			// A service whose downtime is unknown gets neither a plan nor a note.
+		default:
 			return err
 		}
 	}
@@ -297,16 +305,23 @@ func (b *pageBuilder) addSimulation(ctx context.Context) error {
 	return nil
 }
 
-// addSource adds the text and the statements of the model. It leaves out a text that is too large or in several files,
-// and the statements of a fault tree.
+// addSource adds the text of the model, unless it is in several files. If the text is too large, the page gets a note
+// instead.
 func (b *pageBuilder) addSource() {
-	if len(b.Paths) <= 1 {
-		if text := b.Text(); len(text) > maxSourceShown {
-			b.noteOmission("The model source is not included, because it is too large (%d KiB).", len(text)>>10)
-		} else {
-			b.page.Source = text
-		}
+	if len(b.Paths) > 1 {
+		return
 	}
+	text := b.Text()
+	if len(text) > maxSourceShown {
+		b.noteOmission("The model source is not included, because it is too large (%d KiB).", len(text)/1024)
+		return
+	}
+	b.page.Source = text
+}
+
+// addDeclarations adds the statements of the model, with the availability of each component and failure domain by
+// itself. It does nothing for a fault tree.
+func (b *pageBuilder) addDeclarations() {
 	if b.page.Answer.FaultTree {
 		return
 	}
@@ -322,7 +337,8 @@ func (b *pageBuilder) addSource() {
 		p := firstReplica[d.Name]
 		isPart := (d.Kind == "component" || d.Kind == "domain") && p != nil
 		if isPart && hasOwnAvailability(p) {
-			declared.Alone = quantity.Share(model.ProbOf(analytic.Down(p)).Not()) // 1 minus its unavailability
+			unavailability := model.ProbOf(analytic.Down(p))
+			declared.Alone = quantity.Share(unavailability.Not())
 		}
 		b.page.Declared = append(b.page.Declared, declared)
 	}
@@ -383,7 +399,7 @@ func (b *pageBuilder) addGraph(ctx context.Context, opts GraphOptions) error {
 func (b *pageBuilder) newPlot(targets []string, variants ...report.Variant) *plot {
 	opts := PlotOptions{Options: b.Options, Runs: DefaultRuns, steps: coarseSteps}
 	opts.Targets = targets
-	return &plot{PlotOptions: opts, variants: variants, first: b.Model}
+	return &plot{PlotOptions: opts, variants: variants, firstModel: b.Model}
 }
 
 // addOverview charts the availability of all services. Unless a scenario is applied, it compares all scenarios. There
@@ -397,32 +413,43 @@ func (b *pageBuilder) addOverview(ctx context.Context) error {
 	// A variant is one version of the model in the chart. The first is the model as loaded, whose results are known.
 	variants := []report.Variant{newVariant(cmp.Or(b.Variant.Scenario, "as written"), b.newReport())}
 	variants[0].Results = results
-	var scenarios []string
 	if b.Variant.Scenario == "" {
-		scenarios = b.Scenarios()
-	}
-	for _, name := range scenarios {
-		variant := b.Variant
-		variant.Scenario = name
-		m, err := b.Files.Open(ctx, b.Paths, variant)
+		scenarios, err := b.scenarioVariants(ctx)
 		if err != nil {
 			return err
 		}
-		if m.System == nil {
-			b.noteOmission("The chart of all services leaves out the scenario %q, because the model has errors in it.", name)
-			continue
-		}
-		variants = append(variants, newVariant(name, newReport("report", m)))
+		variants = append(variants, scenarios...)
 	}
 	if len(variants) == 1 && len(results) < 2 {
 		return nil
 	}
-	picture, err := b.newPlot(b.Targets, variants...).nines(ctx) // the chart of availabilities
+	picture, err := b.newPlot(b.Targets, variants...).drawNines(ctx)
 	if err != nil {
 		return b.omitIfUnknown(err, "The chart of all services is missing")
 	}
 	b.page.Overview = append(b.page.Overview, picture)
 	return nil
+}
+
+// scenarioVariants compiles each scenario of the model, and returns them as variants without results. A scenario in
+// which the model has errors is left out, and the page gets a note on it.
+func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]report.Variant, error) {
+	var variants []report.Variant
+	for _, name := range b.Scenarios() {
+		settings := b.Variant // keeps the params that the user has set
+		settings.Scenario = name
+		m, err := b.Files.Open(ctx, b.Paths, settings)
+		if err != nil {
+			return nil, err
+		}
+		if m.System == nil {
+			b.noteOmission("The chart of all services leaves out the scenario %q, "+
+				"because the model has errors in it.", name)
+			continue
+		}
+		variants = append(variants, newVariant(name, newReport("report", m)))
+	}
+	return variants, nil
 }
 
 // addTimeCharts adds a chart of the reliability and one of the point availability over time. Each point of a curve
@@ -440,7 +467,8 @@ func (b *pageBuilder) addTimeCharts(ctx context.Context) error {
 		if targets == nil {
 			continue
 		}
-		picture, err := b.newPlot(targets, newVariant("", b.newReport())).overTime(ctx, m)
+		unnamed := newVariant("", b.newReport()) // the only variant needs no name in the legend
+		picture, err := b.newPlot(targets, unnamed).drawOverTime(ctx, m)
 		if err == nil {
 			b.page.TimeCharts = append(b.page.TimeCharts, picture)
 			continue

@@ -34,16 +34,16 @@ type PlotKind struct {
 
 // PlotKinds lists the kinds of charts. The first is the default.
 var PlotKinds = []PlotKind{
-	{"nines", "availability of every system and service (the default)", (*plot).nines},
-	{"reliability", "probability of no outage, over time", (*plot).reliability},
-	{"availability", "availability over time, starting with everything up", (*plot).availability},
-	{firstOutageKind, "distribution of the time to failure", (*plot).timeToFailure},
-	{"budget", "causes of downtime", (*plot).causes},
-	{importanceKind, "components ranked by an importance measure", (*plot).causes},
-	{"ranges", "effect of uncertain inputs (params with a range)", (*plot).ranges},
-	{"cost", "monthly cost of each scenario, including downtime", (*plot).cost},
-	{downtimeKind, "downtime per --window, against the error budget (simulated)", (*plot).distribution},
-	{outagesKind, "how long outages last (simulated)", (*plot).distribution},
+	{"nines", "availability of every system and service (the default)", (*plot).drawNines},
+	{"reliability", "probability of no outage, over time", (*plot).drawReliability},
+	{"availability", "availability over time, starting with everything up", (*plot).drawAvailability},
+	{firstOutageKind, "distribution of the time to failure", (*plot).drawTimeToFailure},
+	{"budget", "causes of downtime", (*plot).drawCauses},
+	{importanceKind, "components ranked by an importance measure", (*plot).drawCauses},
+	{"ranges", "effect of uncertain inputs (params with a range)", (*plot).drawRanges},
+	{"cost", "monthly cost of each scenario, including downtime", (*plot).drawCost},
+	{downtimeKind, "downtime per --window, against the error budget (simulated)", (*plot).drawDistribution},
+	{outagesKind, "how long outages last (simulated)", (*plot).drawDistribution},
 }
 
 // DefaultRuns is a number of simulated runs that gives a smooth picture.
@@ -68,14 +68,14 @@ type PlotOptions struct {
 // A plot is a chart in the making.
 type plot struct {
 	PlotOptions
-	variants []report.Variant // the models or scenarios that it compares
-	first    *load.Model      // the model of variants[0]
+	variants   []report.Variant // the models or scenarios that it compares
+	firstModel *load.Model      // the model of variants[0]
 }
 
 // Plot draws a chart that shows one model or compares several. names has the label of each model. opts.Kind selects the
 // chart, and must be the name of one of PlotKinds.
 func Plot(ctx context.Context, models []*load.Model, names []string, opts PlotOptions) (chart.Picture, error) {
-	p := &plot{PlotOptions: opts, first: models[0]}
+	p := &plot{PlotOptions: opts, firstModel: models[0]}
 	for i, m := range models {
 		r := newReport("plot", m)
 		r.Diagnostics = m.Diagnostics
@@ -102,8 +102,9 @@ func (p *plot) cannotCompare(hint string) error {
 	return failure.Invalid(hint, "`--kind %s` cannot compare files or scenarios, but got %d.", p.Kind, len(p.variants))
 }
 
-// nines draws the availability of every target (system or service). It returns an error if no availability is known.
-func (p *plot) nines(ctx context.Context) (chart.Picture, error) {
+// drawNines draws the availability of every target (system or service). It returns an error if no availability is
+// known.
+func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 	err := p.evaluateVariants(ctx, func(report.Variant) ([]string, error) { return p.Targets, nil })
 	if err != nil {
 		return nil, err
@@ -116,9 +117,9 @@ func (p *plot) nines(ctx context.Context) (chart.Picture, error) {
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")
 }
 
-// cost draws what every variant costs, including the downtime of one target. It returns an error if a variant has no
-// prices.
-func (p *plot) cost(ctx context.Context) (chart.Picture, error) {
+// drawCost draws what every variant costs, including the downtime of one target. It returns an error if a variant has
+// no prices.
+func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 	err := p.evaluateVariants(ctx, func(v report.Variant) ([]string, error) {
 		target, err := p.onlyTarget(v.System)
 		if err != nil {
@@ -143,8 +144,11 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(report.Varia
 	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
 		v := p.variants[i]
 		targets, err := targetsOf(v)
-		if err != nil || len(v.Results) > 0 {
+		if err != nil {
 			return err
+		}
+		if len(v.Results) > 0 {
+			return nil
 		}
 		solver := p.Solver(targets)
 		solver.LongRun = true // only the steady-state measures
@@ -157,28 +161,11 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(report.Varia
 	})
 }
 
-// causes draws the causes of downtime, or the importance of the components, for one target in every variant. It returns
-// an error if they are unknown for any variant.
-func (p *plot) causes(ctx context.Context) (chart.Picture, error) {
+// drawCauses draws the causes of downtime, or the importance of the components, for one target in every variant. It
+// returns an error if they are unknown for any variant.
+func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 	err := p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
-		v := p.variants[i]
-		target, err := p.onlyTarget(v.System)
-		if err != nil {
-			return err
-		}
-		opts := analytic.ExplainOptions{Options: p.Solver([]string{target})}
-		opts.LongRun = true                   // only the steady-state measures
-		opts.Work = 2 * answer.Work(v.System) // twice the solver's usual limit
-		if p.Kind == importanceKind {         // Only the solver has importance measures.
-			v.Explanations, _, err = analytic.Explain(ctx, v.System, opts)
-		} else {
-			v.Explanations, _, _, err = answer.Explain(ctx, v.System, opts)
-		}
-		if err != nil {
-			return err
-		}
-		v.SetResults([]model.Result{v.Explanations[0].Result})
-		return nil
+		return p.explainVariant(ctx, p.variants[i])
 	})
 	if err != nil {
 		return nil, err
@@ -201,10 +188,32 @@ func (p *plot) causes(ctx context.Context) (chart.Picture, error) {
 	return report.BudgetChart(p.variants), nil
 }
 
-// ranges draws how the ranges of the params affect the downtime of one target. It returns an error if there are several
-// variants, or if no param has a range.
-func (p *plot) ranges(ctx context.Context) (chart.Picture, error) {
-	a := &analyze.Analyzer{Model: p.first, Options: p.Options}
+// explainVariant stores in v the explanation and the result of its only target.
+func (p *plot) explainVariant(ctx context.Context, v report.Variant) error {
+	target, err := p.onlyTarget(v.System)
+	if err != nil {
+		return err
+	}
+	opts := analytic.ExplainOptions{Options: p.Solver([]string{target})}
+	opts.LongRun = true                   // only the steady-state measures
+	opts.Work = 2 * answer.Work(v.System) // twice the solver's usual limit
+	// v embeds a pointer to its report, so the caller sees the assignments below.
+	if p.Kind == importanceKind { // Only the solver has importance measures, so a simulation cannot step in.
+		v.Explanations, _, err = analytic.Explain(ctx, v.System, opts)
+	} else {
+		v.Explanations, _, _, err = answer.Explain(ctx, v.System, opts)
+	}
+	if err != nil {
+		return err
+	}
+	v.SetResults([]model.Result{v.Explanations[0].Result})
+	return nil
+}
+
+// drawRanges draws how the ranges of the params affect the downtime of one target. It returns an error if there are
+// several variants, or if no param has a range.
+func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
+	a := &analyze.Analyzer{Model: p.firstModel, Options: p.Options}
 	target, err := p.onlyTarget(a.System)
 	switch {
 	case err != nil:
@@ -222,25 +231,14 @@ func (p *plot) ranges(ctx context.Context) (chart.Picture, error) {
 	return report.RangesChart(&p.variants[0], result), nil
 }
 
-// distribution simulates one target of every variant, and draws the distribution that the kind of chart names: of the
-// downtime per window, the length of outages, or the time to failure. Several variants become curves in one chart. It
-// returns an error if too few outages occur.
-func (p *plot) distribution(ctx context.Context) (chart.Picture, error) {
+// drawDistribution simulates one target of every variant, and draws the distribution that the kind of chart names: of
+// the downtime per window, the length of outages, or the time to failure. Several variants become curves in one chart.
+// It returns an error if too few outages occur.
+func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	moreRuns := fmt.Sprintf("If the service can fail, simulate longer with `--runs %d`.", 10*p.Runs)
 	var charts []*chart.Distribution
 	for _, v := range p.variants {
-		target, err := p.onlyTarget(v.System)
-		if err != nil {
-			return nil, err
-		}
-		found, err := montecarlo.Simulate(ctx, v.System, montecarlo.Options{
-			Runs:       p.Runs,
-			Seed:       p.Seed,
-			Confidence: plotConfidence,
-			Windows:    []float64{p.Window},
-			Targets:    []string{target},
-			Progress:   p.Progress().BeginSimulation(0, 0), // no precision to reach, and no time limit
-		})
+		found, err := p.simulateOnlyTarget(ctx, v.System)
 		if err != nil {
 			return nil, err
 		}
@@ -267,7 +265,25 @@ func (p *plot) distribution(ctx context.Context) (chart.Picture, error) {
 		return report.SpreadCurves(p.variants, charts), nil
 	}
 	if len(charts[0].Above) < 2 { // Above holds the points of the curve, which needs at least two.
-		return nil, failure.NoResult(moreRuns, "There is nothing to draw, because the simulation saw almost no downtime.")
+		return nil, failure.NoResult(moreRuns,
+			"There is nothing to draw, because the simulation saw almost no downtime.")
 	}
 	return charts[0], nil
+}
+
+// simulateOnlyTarget simulates the main service of sys. It returns an error unless there is exactly one.
+func (p *plot) simulateOnlyTarget(ctx context.Context, sys *model.System) (*montecarlo.Report, error) {
+	target, err := p.onlyTarget(sys)
+	if err != nil {
+		return nil, err
+	}
+	const noPrecisionGoal, noTimeLimit = 0, 0
+	return montecarlo.Simulate(ctx, sys, montecarlo.Options{
+		Runs:       p.Runs,
+		Seed:       p.Seed,
+		Confidence: plotConfidence,
+		Windows:    []float64{p.Window},
+		Targets:    []string{target},
+		Progress:   p.Progress().BeginSimulation(noPrecisionGoal, noTimeLimit),
+	})
 }

@@ -28,37 +28,37 @@ const (
 const maxCurveEvents = 300_000
 
 // A curve ends when it has almost settled, which is when only tailShare of its total change is still to come.
-// A curve of the time to failure ends at about maxMeanMultiple times the MTTF at the latest.
+// A curve of the time to failure ends at about maxMTTFMultiple times the MTTF at the latest.
 const (
 	tailShare       = 0.02
-	maxMeanMultiple = 32
+	maxMTTFMultiple = 32
 )
 
-// reliability draws the probability of no outage, over time.
-func (p *plot) reliability(ctx context.Context) (chart.Picture, error) {
-	return p.overTime(ctx, model.Reliability)
+// drawReliability draws the probability of no outage, over time.
+func (p *plot) drawReliability(ctx context.Context) (chart.Picture, error) {
+	return p.drawOverTime(ctx, model.Reliability)
 }
 
-// availability draws the point availability over time, starting with everything up.
-func (p *plot) availability(ctx context.Context) (chart.Picture, error) {
-	return p.overTime(ctx, model.PointAvailability)
+// drawAvailability draws the point availability over time, starting with everything up.
+func (p *plot) drawAvailability(ctx context.Context) (chart.Picture, error) {
+	return p.drawOverTime(ctx, model.PointAvailability)
 }
 
-// overTime draws a measure over time for the main services of each variant (a model or scenario). If there are too
+// drawOverTime draws a measure over time for the main services of each variant (a model or scenario). If there are too
 // many services, it draws the least available ones.
-func (p *plot) overTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
-	most := report.MaxLines // curves for each variant
-	if p.Targets == nil {   // unless the user named the services, the variants share that limit
-		most = max(1, most/len(p.variants))
+func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
+	maxCurves := report.MaxLines // for each variant
+	if p.Targets == nil {        // unless the user named the services, the variants share that limit
+		maxCurves = max(1, maxCurves/len(p.variants))
 	}
 	var curves []report.Course // A Course is the curve of one target, which is a service or system.
 	omitted := 0
 	for i, v := range p.variants {
 		names := summary.Choose(v.System, p.Targets)
-		if len(names) > most {
-			omitted = max(omitted, len(names)-most)
+		if len(names) > maxCurves {
+			omitted = max(omitted, len(names)-maxCurves)
 			var err error
-			names, err = leastAvailable(ctx, v.System, p.Solver(names), most)
+			names, err = leastAvailable(ctx, v.System, p.Solver(names), maxCurves)
 			if err != nil {
 				return nil, err
 			}
@@ -74,7 +74,8 @@ func (p *plot) overTime(ctx context.Context, m model.Measure) (chart.Picture, er
 	}
 	picture := report.CourseChart(p.variants, m, curves)
 	if omitted > 0 {
-		picture.Caption = picture.WithNote(fmt.Sprintf("Only the least available services are shown (%d omitted).", omitted))
+		note := fmt.Sprintf("Only the least available services are shown (%d omitted).", omitted)
+		picture.Caption = picture.WithNote(note)
 	}
 	return picture, nil
 }
@@ -82,33 +83,46 @@ func (p *plot) overTime(ctx context.Context, m model.Measure) (chart.Picture, er
 // curvesOf returns a measure over time for some targets of a variant. The curves cover the mission, which is the period
 // that the user asked about. Without one, they end where they have settled. curvesOf simulates if the options ask for
 // that, or if the solver has no precise answer. It records any simulation in v.
-func (p *plot) curvesOf(ctx context.Context, v report.Variant, targets []string, m model.Measure) ([]report.Course, error) {
+func (p *plot) curvesOf(
+	ctx context.Context, v report.Variant, targets []string, m model.Measure,
+) ([]report.Course, error) {
 	opts := p.Solver(targets)
 	opts.At = v.System.Mission // the end of the curve
 	opts.Measures = []model.Measure{m}
 	opts.Work = answer.Work(v.System)
 
-	simulate := p.Simulate
 	if p.Mission == 0 { // the user gave no end, so stop where the curve has settled
 		end, err := settlingTime(ctx, v.System, opts, m)
-		if err != nil && !hitSolverLimit(ctx, err) {
+		if hitSolverLimit(ctx, err) {
+			return p.simulateCurves(ctx, v, opts, m)
+		}
+		if err != nil {
 			return nil, err
 		}
-		simulate = simulate || err != nil // the solver hit a limit
 		opts.At = cmp.Or(end, opts.At)
 	}
-	if !simulate {
-		times := withMaintenanceDates(v.System, sampleTimes(opts.At, cmp.Or(p.steps, curveSteps), m))
-		curves, err := p.evaluateOverTime(ctx, opts, m, times, solverOf(v.System))
-		if !simulationMayHelp(ctx, err) {
-			return curves, err
-		}
+	if p.Simulate {
+		return p.simulateCurves(ctx, v, opts, m)
 	}
+	times := sampleTimes(opts.At, cmp.Or(p.steps, curveSteps), m)
+	curves, err := p.evaluateOverTime(ctx, opts, m, withMaintenanceDates(v.System, times), solverOf(v.System))
+	if simulationMayHelp(ctx, err) {
+		return p.simulateCurves(ctx, v, opts, m)
+	}
+	return curves, err
+}
+
+// simulateCurves simulates the curves of measure m for opts.Targets, up to the time opts.At. It records the simulation
+// in v.
+func (p *plot) simulateCurves(
+	ctx context.Context, v report.Variant, opts analytic.Options, m model.Measure,
+) ([]report.Course, error) {
 	curves, err := p.evaluateOverTime(ctx, opts, m, sampleTimes(opts.At, coarseSteps, m), p.simulatorOf(v.System))
 	if err != nil {
 		return nil, err
 	}
-	last := curves[0].Values[coarseSteps] // index 0 is time 0
+	values := curves[0].Values
+	last := values[len(values)-1]
 	v.SetSimulation(&report.Simulation{Seed: p.Seed, Runs: last.Runs, Confidence: plotConfidence})
 	return curves, nil
 }
@@ -123,15 +137,17 @@ func simulationMayHelp(ctx context.Context, err error) bool {
 	return hitSolverLimit(ctx, err) || failure.IsNoResult(err)
 }
 
-// leastAvailable returns the n least available of opts.Targets, the worst first. It compares their steady state. Targets
-// that are never repaired come first, and are compared by their reliability over the mission.
+// leastAvailable returns the n least available of opts.Targets, the worst first. It compares their steady state.
+// Targets that are never repaired come first, and are compared by their reliability over the mission.
 func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Options, n int) ([]string, error) {
 	opts.LongRun = true // only the steady-state measures
 	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: opts})
 	if err != nil {
 		return nil, err
 	}
-	risk := map[string]float64{} // the sort key: the unavailability, plus the chance of failure if unrepaired
+	// risk is the sort key. It is the unavailability, which is 1 for a target that is never repaired. Such a target
+	// also gets its chance of failing during the mission added, to break the tie.
+	risk := map[string]float64{}
 	var unrepaired []string
 	for _, r := range found.Results {
 		u, _ := r.Find(model.Unavailability)
@@ -221,13 +237,15 @@ func withMaintenanceDates(sys *model.System, times []float64) []float64 {
 	if !ok || len(calendar.Dues) == 0 { // Dues holds the starts of maintenance within one Period of the calendar.
 		return times
 	}
-	if starts := end / calendar.Period * float64(len(calendar.Dues)); starts > maxMaintenanceDates {
+	periods := end / calendar.Period
+	if periods*float64(len(calendar.Dues)) > maxMaintenanceDates {
 		return times
 	}
 	for begin := 0.0; begin < end; begin += calendar.Period {
 		for _, due := range calendar.Dues {
-			// The second point is a thousandth of the axis later, so that the curve shows the jump.
-			for _, at := range [...]float64{begin + due.At, begin + due.At + end/1000} {
+			start := begin + due.At
+			justAfter := start + end/1000 // a thousandth of the axis later, so that the curve shows the jump
+			for _, at := range [...]float64{start, justAfter} {
 				if at < end {
 					times = append(times, at)
 				}
@@ -254,14 +272,15 @@ func (p *plot) evaluateOverTime(
 		return nil, err
 	}
 	var curves []report.Course
-	for t, first := range results[0] {
-		start := model.Value{Measure: m, Value: 1, Method: model.Exact}
-		curve := report.Course{Target: first.Target, Values: []model.Value{start}}
+	for t := range results[0] {
+		target := results[0][t].Target
+		atStart := model.Value{Measure: m, Value: 1, Method: model.Exact}
+		curve := report.Course{Target: target, Values: []model.Value{atStart}}
 		for i := range times {
 			value, known := results[i][t].Find(m)
 			if !known {
 				return nil, failure.NoValues("There is no curve to draw, because `%s` could not be calculated for %s.",
-					m, first.Target.Name)
+					m, target.Name)
 			}
 			curve.Values = append(curve.Values, value)
 		}
@@ -270,9 +289,9 @@ func (p *plot) evaluateOverTime(
 	return curves, nil
 }
 
-// timeToFailure draws the distribution of the time to the first outage of one target. It simulates if the solver has no
-// precise reliability for that target. It returns an error if there are several variants.
-func (p *plot) timeToFailure(ctx context.Context) (chart.Picture, error) {
+// drawTimeToFailure draws the distribution of the time to the first outage of one target. It simulates if the solver
+// has no precise reliability for that target. It returns an error if there are several variants.
+func (p *plot) drawTimeToFailure(ctx context.Context) (chart.Picture, error) {
 	if len(p.variants) != 1 {
 		return nil, p.cannotCompare("Use `--kind reliability` to compare them.")
 	}
@@ -283,7 +302,7 @@ func (p *plot) timeToFailure(ctx context.Context) (chart.Picture, error) {
 	}
 	picture, err := p.solveTimeToFailure(ctx, v, target)
 	if simulationMayHelp(ctx, err) {
-		return p.distribution(ctx)
+		return p.drawDistribution(ctx)
 	}
 	return picture, err
 }
@@ -299,12 +318,15 @@ func (p *plot) solveTimeToFailure(ctx context.Context, v report.Variant, target 
 		return nil, err
 	}
 	mttf, hasMTTF := results[0].Find(model.MTTF)
-	if opts.At == 0 && hasMTTF { // At is the end of the chart, and 0 if the user gave none
+	// From here on, opts.At is the end of the chart.
+	switch {
+	case p.Mission != 0: // the user has chosen the end
+	case hasMTTF:
 		opts.At, err = timeThatFewOutlast(ctx, v.System, opts, mttf.Value)
 		if err != nil {
 			return nil, err
 		}
-	} else if opts.At == 0 {
+	default:
 		opts.At = v.System.Mission
 	}
 	if _, solved := results[0].Find(model.Reliability); !solved {
@@ -319,9 +341,10 @@ func (p *plot) solveTimeToFailure(ctx context.Context, v report.Variant, target 
 }
 
 // timeThatFewOutlast returns a time at which the reliability of the only target of opts is below 2 % (tailShare). It
-// searches upward from the MTTF, to about maxMeanMultiple times as much.
+// searches upward from the MTTF, to about maxMTTFMultiple times as much.
 func timeThatFewOutlast(ctx context.Context, sys *model.System, opts analytic.Options, mttf float64) (float64, error) {
-	for opts.At = mttf; opts.At < maxMeanMultiple*mttf; opts.At *= 1.25 {
+	const growth = 1.25 // from one time that is tried to the next
+	for opts.At = mttf; opts.At < maxMTTFMultiple*mttf; opts.At *= growth {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
 		if err != nil {
 			return 0, err
@@ -349,16 +372,26 @@ func settlingTime(ctx context.Context, sys *model.System, opts analytic.Options,
 		if err != nil {
 			return 0, err
 		}
-		for i := range atHalf {
-			final, finalKnown := atEnd[i].Find(m)
-			earlier, earlierKnown := atHalf[i].Find(m)
-			// The measure starts at 1, so its complement is how far it has fallen.
-			remaining := final.Complement.Value - earlier.Complement.Value
-			if !finalKnown || !earlierKnown || remaining >= tailShare*final.Complement.Value {
-				return opts.At, nil
-			}
+		if !hasSettled(atHalf, atEnd, m) {
+			break
 		}
 		opts = half
 	}
 	return opts.At, nil
+}
+
+// hasSettled reports whether measure m has less than tailShare of its total change left at an earlier time, for every
+// target. Both lists have one result for each target. It returns false if a value is missing.
+func hasSettled(earlier, atEnd []model.Result, m model.Measure) bool {
+	for i := range earlier {
+		final, finalKnown := atEnd[i].Find(m)
+		before, beforeKnown := earlier[i].Find(m)
+		// The measure starts at 1, so its complement is how far it has fallen.
+		totalFall := final.Complement.Value
+		remaining := totalFall - before.Complement.Value
+		if !finalKnown || !beforeKnown || remaining >= tailShare*totalFall {
+			return false
+		}
+	}
+	return true
 }

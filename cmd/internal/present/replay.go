@@ -51,7 +51,7 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Dia
 	for _, d := range r.Diagnoses {
 		result.Diagnoses = append(result.Diagnoses, report.ReplayDiagnosis{
 			Kind:       d.Kind,
-			Components: append([]string{}, d.Components...),
+			Components: append([]string{}, d.Components...), // never null in JSON
 			Count:      d.Count,
 			Expected:   d.Expected,
 			Text:       d.Text,
@@ -91,12 +91,12 @@ func replayOutages(outages []replay.Outage) []report.ReplayOutage {
 // ReplayTimeline returns the chart of a replay: the faults of each component, above the predicted and the observed
 // share of failed requests.
 func ReplayTimeline(a *analyze.Analyzer, r *replay.Result) *chart.Timeline {
+	barLength := r.Length / float64(len(r.Predicted.Profile)) // in seconds
 	t := &chart.Timeline{
 		Caption: chart.Caption{
 			Head: "Faults and outages of " + r.Target.Name,
-			Below: fmt.Sprintf("The rows show the faults of each component. "+
-				"Each bar is the mean share of failed requests over %s.",
-				quantity.RoughDuration(r.Length/float64(len(r.Predicted.Profile)))),
+			Below: "The rows show the faults of each component. " +
+				"Each bar is the mean share of failed requests over " + quantity.RoughDuration(barLength) + ".",
 			Source: fmt.Sprintf("%s · replay of %d faults · mean of %d runs", a.Name(), len(r.Faults), r.Runs),
 		},
 		Start:  r.From,
@@ -131,19 +131,26 @@ func faultLanes(r *replay.Result) []chart.Lane {
 		}
 		lanes = append(lanes, lane)
 	}
-	var others []chart.Lane
-	if len(lanes) > mostLanes {
-		slices.SortStableFunc(lanes, func(a, b chart.Lane) int { return cmp.Compare(len(b.Intervals), len(a.Intervals)) })
-		const kept = mostLanes - 1 // leaves one lane for all others
-		rest := chart.Lane{Name: fmt.Sprintf("%d others", len(lanes)-kept)}
-		for _, lane := range lanes[kept:] {
-			rest.Intervals = append(rest.Intervals, lane.Intervals...)
-		}
-		lanes = lanes[:kept]
-		others = append(others, rest)
+	if len(lanes) <= mostLanes {
+		sortLanesByName(lanes)
+		return lanes
 	}
-	slices.SortFunc(lanes, func(a, b chart.Lane) int { return strings.Compare(sortingName(a.Name), sortingName(b.Name)) })
-	return append(lanes, others...)
+	mostFaultsFirst := func(a, b chart.Lane) int { return cmp.Compare(len(b.Intervals), len(a.Intervals)) }
+	slices.SortStableFunc(lanes, mostFaultsFirst)
+	kept, others := lanes[:mostLanes-1], lanes[mostLanes-1:]
+	shared := chart.Lane{Name: fmt.Sprintf("%d others", len(others))}
+	for _, lane := range others {
+		shared.Intervals = append(shared.Intervals, lane.Intervals...)
+	}
+	sortLanesByName(kept)
+	return append(kept, shared)
+}
+
+// sortLanesByName sorts lanes by their names, with the numbers in those names in numerical order.
+func sortLanesByName(lanes []chart.Lane) {
+	slices.SortFunc(lanes, func(a, b chart.Lane) int {
+		return strings.Compare(sortingName(a.Name), sortingName(b.Name))
+	})
 }
 
 // digitRuns matches each number in a name.

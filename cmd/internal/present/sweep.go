@@ -31,20 +31,31 @@ type SweptParam struct {
 // which is called a point. NewSweep returns an error if the model does not declare one of the params.
 func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
 	r := newReport("sweep", m)
-	s := &report.Sweep{Header: r.Header, Input: r.Input, Diagnostics: m.Diagnostics, System: m.System, Measures: measures}
+	s := &report.Sweep{
+		Header:      r.Header,
+		Input:       r.Input,
+		Diagnostics: m.Diagnostics,
+		System:      m.System,
+		Measures:    measures,
+	}
 	var declared []string
 	for _, p := range m.System.Params {
 		declared = append(declared, p.Name)
 	}
 	for _, p := range params {
 		if declared == nil {
-			return nil, failure.Invalid(fmt.Sprintf("Declare one, such as `param %s = 4`, and use it in the model.", p.Name),
-				"There is nothing to vary, because the model has no params.")
+			hint := fmt.Sprintf("Declare one, such as `param %s = 4`, and use it in the model.", p.Name)
+			return nil, failure.Invalid(hint, "There is nothing to vary, because the model has no params.")
 		}
 		if !slices.Contains(declared, p.Name) {
-			return nil, failure.Invalid(failure.DidYouMean(p.Name, declared), "The model has no param named `%s`.", p.Name)
+			hint := failure.DidYouMean(p.Name, declared)
+			return nil, failure.Invalid(hint, "The model has no param named `%s`.", p.Name)
 		}
-		s.Varied = append(s.Varied, report.Varied{Name: p.Name, Written: p.Values, Values: make([]float64, len(p.Values))})
+		s.Varied = append(s.Varied, report.Varied{
+			Name:    p.Name,
+			Written: p.Values,
+			Values:  make([]float64, len(p.Values)),
+		})
 	}
 	return s, nil
 }
@@ -148,16 +159,19 @@ func setAxis(v *report.Varied, log bool) {
 		return
 	}
 	v.Places = numbers
-	v.Axis.Whole = !slices.ContainsFunc(numbers, func(x float64) bool { return x != math.Trunc(x) }) // all integers
+	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
+	v.Axis.Whole = !slices.ContainsFunc(numbers, hasFraction)
 	unit = strings.TrimSpace(unit)
 	if unit != "" {
 		v.Axis.Label += " (" + unit + ")"
 	}
 }
 
-// NumberAndUnit matches a number with an optional unit. The first group is the number, which may have an exponent. The
-// second is the rest of the text, including any space before the unit.
-var NumberAndUnit = regexp.MustCompile(`^([0-9.]+(?:[eE][+-]?[0-9]+)?)(\s*[^0-9.].*)?$`)
+// NumberAndUnit matches a number with an optional unit, such as "1.5e3 ms". The first group is the number. The second
+// is the rest of the text, including any space before the unit.
+var NumberAndUnit = regexp.MustCompile(`^` +
+	`([0-9.]+(?:[eE][+-]?[0-9]+)?)` + // digits and an optional exponent
+	`(\s*[^0-9.].*)?$`) // anything that does not continue the number
 
 // ParseSameUnit returns the numbers in texts and their unit. It returns nil unless all are numbers with the same unit.
 func ParseSameUnit(texts ...string) (numbers []float64, unit string) {

@@ -22,8 +22,8 @@ import (
 // minDigits is the fewest significant digits that are written. Rounding to them changes a value by at most 5 %.
 const minDigits = 2
 
-// wholeBelow is the size up to which numbers are written without an exponent.
-const wholeBelow = 1e5
+// exponentThreshold is the size up to which numbers are written without an exponent.
+const exponentThreshold = 1e5
 
 // A direction says which way a bound is rounded. Negating it gives the other way.
 type direction float64
@@ -41,10 +41,10 @@ type scale struct {
 }
 
 var (
-	plain      = scale{maxDigits: 3, write: Significant}                       // any number
-	failure    = scale{maxDigits: failureDigits, write: Significant}           // an unavailability
-	share      = scale{maxDigits: 3, write: writeShare}                        // a probability
-	complement = scale{maxDigits: 3, decreasing: true, write: writeComplement} // the probability 1 - x, given x
+	plainScale          = scale{maxDigits: 3, write: Significant}                       // any number
+	unavailabilityScale = scale{maxDigits: unavailabilityDigits, write: Significant}    // an unavailability
+	shareScale          = scale{maxDigits: 3, write: writeShare}                        // a probability
+	complementScale     = scale{maxDigits: 3, decreasing: true, write: writeComplement} // the probability 1 - x
 )
 
 // writeShare formats probability p with the given significant digits, as a percentage unless it is very small.
@@ -62,7 +62,8 @@ func writeComplement(q float64, digits int) string {
 		return "1 - " + Significant(q, digits)
 	}
 	// Subtract with extra precision, so that no digits of q are lost.
-	p := new(big.Float).SetPrec(200).Sub(big.NewFloat(100), big.NewFloat(100*q))
+	const precision = 200 // bits
+	p := new(big.Float).SetPrec(precision).Sub(big.NewFloat(100), big.NewFloat(100*q))
 	return p.Text('f', Decimals(100*q, digits)) + " %"
 }
 
@@ -76,7 +77,7 @@ func FormBetween(v model.Value, extraDigits int) Form { return between(v, extraD
 
 // between implements Between. It picks the format that suits the measure of v. n says whether times are written for a
 // table or for a sentence.
-func between(v model.Value, extraDigits int, n notation) written {
+func between(v model.Value, extraDigits int, n notation) formatted {
 	switch m := v.Measure; {
 	case m.NearOne():
 		// A probability such as an availability. Its lower bound goes with the upper bound of its complement.
@@ -84,77 +85,92 @@ func between(v model.Value, extraDigits int, n notation) written {
 		high := model.Prob{P: v.High, Q: v.Complement.Low}
 		return betweenShares(low, high, extraDigits)
 	case m == model.Unavailability:
-		return failure.between(v.Low, v.High, extraDigits)
+		return unavailabilityScale.formatBetween(v.Low, v.High, extraDigits)
 	case m == model.Nines:
 		return betweenNines(v.Low, v.High, 2+extraDigits) // nines usually have two decimal places
-	case m.Unit() == "money/mo":
-		return span(Money(v.Low), Money(v.High))
-	case m.Unit() == "1": // a probability that is usually close to 0
+	case m.Unit() == moneyUnit:
+		return approximateRange(Money(v.Low), Money(v.High))
+	case m.Unit() == probabilityUnit: // a probability that is usually close to 0
 		return betweenShares(model.ProbOf(v.Low), model.ProbOf(v.High), extraDigits)
-	case m.Unit() == "s" || m.Unit() == "s/y":
+	case isTime(m):
 		return n.betweenTimes(v.Low, v.High, extraDigits)
 	}
-	return plain.between(v.Low, v.High, extraDigits)
+	return plainScale.formatBetween(v.Low, v.High, extraDigits)
 }
 
-// between formats a number that lies between low and high. It writes the digits on which the bounds agree, up to
+// formatBetween formats a number that lies between low and high. It writes the digits on which the bounds agree, up to
 // extraDigits beyond the usual number. If too few agree, it writes a range. If one bound is 0 or infinite, it writes
 // only the other.
-func (s scale) between(low, high float64, extraDigits int) written {
-	// The text for a number below high starts with "<". On a scale that shows 1 - x, it starts with ">" instead.
-	below, above := upperBound, lowerBound
-	if s.decreasing {
-		below, above = above, below
-	}
+func (s scale) formatBetween(low, high float64, extraDigits int) formatted {
 	switch {
 	case low <= 0:
-		return below(s.bound(high, minDigits, roundUp))
+		return s.formatBelow(high)
 	case math.IsInf(high, 1):
-		return above(s.bound(low, minDigits, roundDown))
+		return s.formatAbove(low)
 	}
 
-	// Look for the most decimal places at which both bounds round to the same number. finest shows all allowed digits
-	// of high, and coarsest shows minDigits of low.
+	// Look for the most decimal places at which both bounds round to the same number. For 12.31 and 12.34, that is one
+	// place. finest shows all allowed digits of high, and coarsest shows minDigits of low.
 	finest := placesFor(high, s.maxDigits+extraDigits)
 	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low)))
-	if high < wholeBelow { // without an exponent all digits before the point appear, so never round to tens
+	if high < exponentThreshold { // without an exponent all digits before the point appear, so never round to tens
 		finest = max(finest, 0)
 		coarsest = max(coarsest, 0)
 	}
 	for places := finest; places >= coarsest; places-- {
 		if x := roundTo(high, places); x == roundTo(low, places) {
-			return agreed(s.write(x, digitsAt(x, places)), places == finest)
+			return agreedDigits(s.write(x, digitsAt(x, places)), places == finest)
 		}
 	}
 
 	// Write a range, with enough places to show how far apart the bounds are.
 	places := min(placesFor(high-low, minDigits), finest)
-	from := s.bound(low, digitsAt(low, places), roundDown)
-	to := s.bound(high, digitsAt(high, places), roundUp)
+	from := s.formatBound(low, digitsAt(low, places), roundDown)
+	to := s.formatBound(high, digitsAt(high, places), roundUp)
 	if s.decreasing {
 		from, to = to, from
 	}
-	return span(from, to)
+	return approximateRange(from, to)
 }
 
-// agreed returns text, which holds the digits on which two bounds agree. It is marked as approximate unless allDigits
-// says that those are all the digits that are usually shown.
-func agreed(text string, allDigits bool) written {
-	if allDigits {
-		return written{text: text, form: Plain}
+// formatBelow formats a number that is known only to be less than high. The text starts with "<", or with ">" on a
+// scale that shows 1 - x.
+func (s scale) formatBelow(high float64) formatted {
+	text := s.formatBound(high, minDigits, roundUp)
+	if s.decreasing {
+		return lowerBound(text)
 	}
-	return written{text: Approx(text), form: Rounded}
+	return upperBound(text)
+}
+
+// formatAbove formats a number that is known only to be greater than low. The text starts with ">", or with "<" on a
+// scale that shows 1 - x.
+func (s scale) formatAbove(low float64) formatted {
+	text := s.formatBound(low, minDigits, roundDown)
+	if s.decreasing {
+		return upperBound(text)
+	}
+	return lowerBound(text)
+}
+
+// agreedDigits returns text, which holds the digits on which two bounds agree. It is marked as approximate unless
+// allDigits says that those are all the digits that are usually shown.
+func agreedDigits(text string, allDigits bool) formatted {
+	if allDigits {
+		return formatted{text: text, form: Plain}
+	}
+	return formatted{text: Approx(text), form: Rounded}
 }
 
 // upperBound returns "< text".
-func upperBound(text string) written { return written{text: "< " + text, form: UpperBound} }
+func upperBound(text string) formatted { return formatted{text: "< " + text, form: UpperBound} }
 
 // lowerBound returns "> text".
-func lowerBound(text string) written { return written{text: "> " + text, form: LowerBound} }
+func lowerBound(text string) formatted { return formatted{text: "> " + text, form: LowerBound} }
 
-// bound formats x with the given significant digits, but at least minDigits. It rounds in direction dir, so that the
-// text is still a valid bound.
-func (s scale) bound(x float64, digits int, dir direction) string {
+// formatBound formats x with the given significant digits, but at least minDigits. It rounds in direction dir, so that
+// the text is still a valid bound.
+func (s scale) formatBound(x float64, digits int, dir direction) string {
 	digits = max(digits, minDigits)
 	places := placesFor(x, digits)
 	// placesFor rounds to nearest, so for 0.0999 it gives the 2 places of 0.10. Rounding down to 0.099 needs one more.
@@ -165,17 +181,21 @@ func (s scale) bound(x float64, digits int, dir direction) string {
 	return s.write(x, digitsAt(x, places))
 }
 
-// span returns the range between two formatted bounds, marked as approximate: "≈ 35.1 – 35.6 m".
-func span(low, high string) written { return written{text: Approx(joinBounds(low, high)), form: Range} }
+// approximateRange returns the range between two formatted bounds, marked as approximate: "≈ 35.1 – 35.6 m".
+func approximateRange(low, high string) formatted {
+	return formatted{text: Approx(joinBounds(low, high)), form: Range}
+}
 
 // joinBounds joins two formatted bounds with a dash. If they have the same unit, it is written once.
 func joinBounds(low, high string) string {
-	unit := func(text string) string { return text[strings.LastIndexAny(text, "0123456789")+1:] } // after the digits
-	if unit(low) == unit(high) {
-		low = strings.TrimSuffix(low, unit(low))
+	if unit := afterDigits(low); unit == afterDigits(high) {
+		low = strings.TrimSuffix(low, unit)
 	}
 	return low + " – " + high
 }
+
+// afterDigits returns the text after the last digit, such as " h" for "3.5 h".
+func afterDigits(text string) string { return text[strings.LastIndexAny(text, "0123456789")+1:] }
 
 // placesFor returns the number of decimal places that show x with the given significant digits. A negative result
 // means rounding to tens, hundreds and so on. The result is at most 308, the largest power of ten in a float64.
@@ -202,7 +222,9 @@ func roundOutward(x float64, places int, dir direction) float64 {
 	sign := float64(dir)
 	y := roundTo(x, places)
 	// If rounding to nearest went against dir by more than floating-point error, move by one unit in the last place.
-	if (y-x)*sign < -1e-12*x {
+	// For example, 1.24 rounds to 1.2, so rounding it up must add 0.1.
+	movedInDir := (y - x) * sign
+	if movedInDir < -1e-12*x {
 		y = roundTo(y+sign*math.Pow10(-places), places)
 	}
 	return y
@@ -210,26 +232,28 @@ func roundOutward(x float64, places int, dir direction) float64 {
 
 // betweenShares formats a probability that lies between low and high, with up to extraDigits beyond the usual number.
 // For a bound near 1, it counts the digits of the complement.
-func betweenShares(low, high model.Prob, extraDigits int) written {
+func betweenShares(low, high model.Prob, extraDigits int) formatted {
 	switch {
 	case low.P <= 0 && high.Q <= 0:
-		return span("0 %", "100 %") // nothing is known
+		return approximateRange("0 %", "100 %") // nothing is known
 	case low.Q <= 0.5: // both bounds are at least 50 %
-		return complement.between(high.Q, low.Q, extraDigits)
+		return complementScale.formatBetween(high.Q, low.Q, extraDigits)
 	case high.Q > 0.1: // both bounds are below 90 %
-		return share.between(low.P, high.P, extraDigits)
+		return shareScale.formatBetween(low.P, high.P, extraDigits)
 	case low.P <= 0: // only the upper bound says anything; rounding its complement down rounds it up
-		return upperBound(complement.bound(high.Q, minDigits, roundDown))
+		return upperBound(complementScale.formatBound(high.Q, minDigits, roundDown))
 	case high.Q <= 0: // the upper bound is 100 %, so only the lower bound says anything
-		return lowerBound(share.bound(low.P, minDigits, roundDown))
+		return lowerBound(shareScale.formatBound(low.P, minDigits, roundDown))
 	}
 	// The bounds are far apart, and only the upper bound is near 1.
-	return span(share.bound(low.P, minDigits, roundDown), complement.bound(high.Q, minDigits, roundDown))
+	from := shareScale.formatBound(low.P, minDigits, roundDown)
+	to := complementScale.formatBound(high.Q, minDigits, roundDown) // rounding 1 - p down rounds p up
+	return approximateRange(from, to)
 }
 
 // betweenNines formats a number of nines that lies between low and high, with at most maxPlaces decimal places. It
 // counts places rather than significant digits, because nines are already a logarithm.
-func betweenNines(low, high float64, maxPlaces int) written {
+func betweenNines(low, high float64, maxPlaces int) formatted {
 	write := func(x float64, dir direction) string {
 		return strconv.FormatFloat(roundOutward(x, maxPlaces, dir), 'f', maxPlaces, 64)
 	}
@@ -241,33 +265,35 @@ func betweenNines(low, high float64, maxPlaces int) written {
 	}
 	for places := maxPlaces; places > 0; places-- {
 		if x := roundTo(high, places); x == roundTo(low, places) {
-			return agreed(strconv.FormatFloat(x, 'f', places, 64), places == maxPlaces)
+			return agreedDigits(strconv.FormatFloat(x, 'f', places, 64), places == maxPlaces)
 		}
 	}
-	return span(write(low, roundDown), write(high, roundUp))
+	return approximateRange(write(low, roundDown), write(high, roundUp))
 }
 
 // betweenTimes formats a time that lies between low and high seconds, with up to extraDigits beyond the usual number.
 // If extraDigits is 0 and both bounds give the same text, such as "5 h 02 m", it returns that. Otherwise it writes
 // plain numbers with a unit.
-func (n notation) betweenTimes(low, high float64, extraDigits int) written {
+func (n notation) betweenTimes(low, high float64, extraDigits int) formatted {
 	if text := n.duration(high); extraDigits == 0 && low > 0 && text == n.duration(low) {
-		return written{text: text, form: Plain}
+		return formatted{text: text, form: Plain}
 	}
-	withUnit := func(name string) scale {
-		write := func(x float64, digits int) string { return Significant(x, digits) + " " + name }
-		return scale{maxDigits: 3, write: write}
-	}
-	lowName, lowUnit := n.timeUnit(low)
-	highName, highUnit := n.timeUnit(high)
+	lowName, lowSeconds := n.timeUnit(low)
+	highName, highSeconds := n.timeUnit(high)
 	// Bounds that are far apart each get their own unit. Otherwise both use the unit of the upper bound.
 	farApart := low > 0 && high > 2*low && !math.IsInf(high, 1)
 	if farApart && lowName != highName {
-		from := withUnit(lowName).bound(low/lowUnit, minDigits, roundDown)
-		to := withUnit(highName).bound(high/highUnit, minDigits, roundUp)
-		return span(from, to)
+		from := scaleWithUnit(lowName).formatBound(low/lowSeconds, minDigits, roundDown)
+		to := scaleWithUnit(highName).formatBound(high/highSeconds, minDigits, roundUp)
+		return approximateRange(from, to)
 	}
-	return withUnit(highName).between(low/highUnit, high/highUnit, extraDigits)
+	return scaleWithUnit(highName).formatBetween(low/highSeconds, high/highSeconds, extraDigits)
+}
+
+// scaleWithUnit returns a scale for plain numbers that are followed by a unit, as in "35.1 h".
+func scaleWithUnit(name string) scale {
+	write := func(x float64, digits int) string { return Significant(x, digits) + " " + name }
+	return scale{maxDigits: 3, write: write}
 }
 
 // AtLeast formats a lower bound on a probability. It rounds down, so that the text is still a lower bound.
@@ -283,7 +309,7 @@ func shareBound(p model.Prob, dir direction) string {
 	case p.P == 0 || p.Q == 0:
 		return Share(p)
 	case p.Q < 0.5:
-		return complement.bound(p.Q, complement.maxDigits, -dir) // the complement rounds the other way
+		return complementScale.formatBound(p.Q, complementScale.maxDigits, -dir) // the complement rounds the other way
 	}
-	return share.bound(p.P, share.maxDigits, dir)
+	return shareScale.formatBound(p.P, shareScale.maxDigits, dir)
 }

@@ -31,8 +31,8 @@ func (f Form) IsApproximate() bool { return f == Rounded || f == Range }
 // IsBound reports whether only one calculated bound is written.
 func (f Form) IsBound() bool { return f == UpperBound || f == LowerBound }
 
-// written is the text of a value together with its form.
-type written struct {
+// formatted is the text of a value together with its form.
+type formatted struct {
 	text string
 	form Form
 }
@@ -43,24 +43,25 @@ func FormOf(v model.Value) Form {
 	if !Finite(v.Value) {
 		return Missing
 	}
-	return inTables.write(v).form
+	return inTables.formatValue(v).form
 }
 
 // Shown formats a value for a table, in the unit of its measure. An approximate value gets "≈" or its bounds, and a
 // simulated value gets its confidence interval.
-func Shown(v model.Value) string { return inTables.write(v).text }
+func Shown(v model.Value) string { return inTables.formatValue(v).text }
 
-// write implements Shown, and also returns the form that it chose. The notation n says whether times are written for a
-// table or for a sentence.
-func (n notation) write(v model.Value) written {
+// formatValue implements Shown, and also returns the form that it chose. The notation n says whether times are written
+// for a table or for a sentence.
+func (n notation) formatValue(v model.Value) formatted {
 	switch {
 	case v.Method == model.Simulated:
-		return written{text: n.number(v), form: Simulated}
+		return formatted{text: n.formatUnmarked(v), form: Simulated}
 	case v.Method != model.Approximate:
-		return written{text: n.number(v), form: Plain}
+		return formatted{text: n.formatUnmarked(v), form: Plain}
 	case v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High):
 		// The bounds differ. Near 1 they may be equal as floats, while the bounds of 1 - v still differ.
-		return between(v, 0, n) // with no extra digits
+		const noExtraDigits = 0
+		return between(v, noExtraDigits, n)
 	}
-	return written{text: Approx(n.number(v)), form: Rounded}
+	return formatted{text: Approx(n.formatUnmarked(v)), form: Rounded}
 }

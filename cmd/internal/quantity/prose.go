@@ -17,7 +17,7 @@ const (
 
 // InProse formats v for a sentence, in the unit of its measure and with any "≈", bounds or confidence interval. Unlike
 // Shown, it writes times like "2.8 min" and "13.9 million y".
-func InProse(v model.Value) string { return inProse.write(v).text }
+func InProse(v model.Value) string { return inProse.formatValue(v).text }
 
 // ProseDuration formats a time in seconds for a sentence. Unlike Duration, it uses "min" for whole minutes and words
 // for large numbers of years, as in "13.9 million y".
@@ -29,17 +29,20 @@ func RoughDuration(seconds float64) string {
 	return Approx(Significant(seconds/unit, minDigits) + " " + name)
 }
 
-// longUnits are the multiples of a year that sentences use. Each applies from the number of years in its field from.
-// That is slightly below a power of ten, so that 999,600 years is written as "1.00 million y". Thousands start only at
-// 100,000 years, where a plain number would need an exponent.
+// longUnits are the multiples of a year that sentences use. Each applies from minYears up. That is slightly below a
+// power of ten, so that 999,600 years is written as "1.00 million y". Thousands start only at 100,000 years, where a
+// plain number would need an exponent.
 var longUnits = [...]struct {
-	name        string
-	years, from float64
+	name            string
+	years, minYears float64
 }{
-	{name: "billion y", years: 1e9, from: 0.9995e9},
-	{name: "million y", years: 1e6, from: 0.9995e6},
-	{name: "thousand y", years: 1e3, from: 0.9995e5},
+	{name: "billion y", years: 1e9, minYears: 0.9995e9},
+	{name: "million y", years: 1e6, minYears: 0.9995e6},
+	{name: "thousand y", years: 1e3, minYears: 0.9995e5},
 }
+
+// minute is the length of a minute in seconds.
+const minute = 60
 
 // maxYearsInWords is the number of years from which even sentences use an exponent instead of a word.
 const maxYearsInWords = 1e12
@@ -52,12 +55,12 @@ func (n notation) timeUnit(seconds float64) (name string, unit float64) {
 	if n == inTables {
 		return name, unit
 	}
-	if unit == 60 {
+	if unit == minute {
 		return "min", unit
 	}
 	years := math.Abs(seconds) / model.Year
 	for _, u := range longUnits {
-		if years >= u.from && years < maxYearsInWords {
+		if years >= u.minYears && years < maxYearsInWords {
 			return u.name, u.years * model.Year
 		}
 	}
@@ -67,15 +70,17 @@ func (n notation) timeUnit(seconds float64) (name string, unit float64) {
 // duration formats a time in seconds like Duration. In prose, it uses "min" for whole minutes and words for large
 // numbers of years.
 func (n notation) duration(seconds float64) string {
+	if n == inTables {
+		return Duration(seconds)
+	}
 	name, unit := n.timeUnit(seconds)
 	count := seconds / unit
-	isLongUnit := unit > model.Year // one of longUnits
-	isWholeMinutes := unit == 60 && Same(count, math.Round(count)) && math.Round(count) < 60
-	switch {
-	case n == inProse && isLongUnit:
+	if unit > model.Year { // one of longUnits
 		return Number(count) + " " + name
-	case n == inProse && isWholeMinutes:
-		return Short(math.Round(count)) + " " + name
+	}
+	// A count that rounds to 60 minutes is left to Duration, which writes it as an hour.
+	if whole := math.Round(count); unit == minute && Same(count, whole) && whole < 60 {
+		return Short(whole) + " " + name
 	}
 	return Duration(seconds)
 }

@@ -34,7 +34,8 @@ func Share(p model.Prob) string {
 	case p.P < Small:
 		return Number(p.P)
 	}
-	return strconv.FormatFloat(100*p.P, 'f', Decimals(100*min(p.P, p.Q), 3), 64) + " %"
+	places := Decimals(100*min(p.P, p.Q), 3)
+	return strconv.FormatFloat(100*p.P, 'f', places, 64) + " %"
 }
 
 // ShortShare is like Share, but drops trailing zeros: "99.95 %", not "99.9500 %".
@@ -137,7 +138,7 @@ func Significant(x float64, digits int) string {
 	}
 	if e := exponent(x, digits); e < -4 || e > 4 {
 		mantissa, _, _ := strings.Cut(strconv.FormatFloat(x, 'e', digits-1, 64), "e")
-		return mantissa + "e" + strconv.Itoa(exponent(x, digits))
+		return mantissa + "e" + strconv.Itoa(e)
 	}
 	return strconv.FormatFloat(x, 'f', Decimals(x, digits), 64)
 }
@@ -175,25 +176,34 @@ func Interval(x, low, high float64) string {
 		return wideInterval(low, high, " – ")
 	}
 
-	// Very large and very small numbers share one exponent.
-	factor := 1.0
-	suffix := ""
-	if e := exponent(max(math.Abs(x), math.Abs(high)), 2); e < -4 || e > 5 {
-		factor = math.Pow10(e)
-		suffix = "e" + strconv.Itoa(e)
-	}
-	places := Decimals(arm/factor, 2)
+	factor, suffix := sharedExponent(max(math.Abs(x), math.Abs(high)))
+	hasExponent := suffix != ""
+	places := Decimals(arm/factor, minDigits)
 	format := func(v float64) string { return strconv.FormatFloat(v/factor, 'f', places, 64) }
-	if arm > maxAsymmetry*min(below, above) { // too asymmetric for "±"
-		if suffix != "" && low > 0 {
-			return separateExponents(low, high, arm, " – ")
-		}
-		return format(low) + suffix + " – " + format(high) + suffix
+	asymmetric := isAsymmetric(below, above)
+	switch {
+	case asymmetric && hasExponent && low > 0:
+		return separateExponents(low, high, arm, " – ") // 9.9e6 – 1.85e7
+	case asymmetric:
+		return format(low) + suffix + " – " + format(high) + suffix // 4.8 – 6.1
+	case hasExponent:
+		return "(" + format(x) + " ± " + format(arm) + ")" + suffix // (3.58 ± 0.12)e-10
 	}
-	if suffix != "" {
-		return "(" + format(x) + " ± " + format(arm) + ")" + suffix
+	return format(x) + " ± " + format(arm) // 5.03 ± 0.19
+}
+
+// isAsymmetric reports whether the distances from an estimate to its bounds differ too much to write them with "±".
+func isAsymmetric(below, above float64) bool {
+	return max(below, above) > maxAsymmetry*min(below, above)
+}
+
+// sharedExponent returns the power of ten to factor out of an interval whose numbers have about the given size, and the
+// suffix that stands for it, such as 1e-7 and "e-7". It returns 1 and "" unless the size is very large or very small.
+func sharedExponent(size float64) (factor float64, suffix string) {
+	if e := exponent(size, minDigits); e < -4 || e > 5 {
+		return math.Pow10(e), "e" + strconv.Itoa(e)
 	}
-	return format(x) + " ± " + format(arm)
+	return 1, ""
 }
 
 // Of formats measure m of a result for a table, with its unit and any "≈", bounds or confidence interval. It returns
@@ -218,11 +228,20 @@ func InNines(v model.Value) model.Value {
 
 // Written formats v for a table, in the unit of its measure. Unlike Shown, it never marks the value as approximate,
 // and it writes any interval as a confidence interval.
-func Written(v model.Value) string { return inTables.number(v) }
+func Written(v model.Value) string { return inTables.formatUnmarked(v) }
 
-// number formats v and any interval in the way that suits its measure: as a probability, nines, money, a time or a
-// plain number. It never adds "≈". The notation n says whether times are written for a table or for a sentence.
-func (n notation) number(v model.Value) string {
+// Results of model.Measure.Unit.
+const (
+	moneyUnit       = "money/mo"
+	probabilityUnit = "1"
+)
+
+// isTime reports whether m is measured in seconds, or in seconds per year.
+func isTime(m model.Measure) bool { return m.Unit() == "s" || m.Unit() == "s/y" }
+
+// formatUnmarked formats v and any interval in the way that suits its measure: as a probability, nines, money, a time
+// or a plain number. It never adds "≈". The notation n says whether times are written for a table or for a sentence.
+func (n notation) formatUnmarked(v model.Value) string {
 	switch m := v.Measure; {
 	case m.NearOne():
 		return nearOneText(v)
@@ -230,11 +249,11 @@ func (n notation) number(v model.Value) string {
 		return unavailabilityText(v)
 	case m == model.Nines:
 		return ninesText(v)
-	case m.Unit() == "money/mo":
+	case m.Unit() == moneyUnit:
 		return moneyText(v)
-	case m.Unit() == "1": // a probability that is usually close to 0
+	case m.Unit() == probabilityUnit: // a probability that is usually close to 0
 		return Low(v)
-	case m.Unit() == "s" || m.Unit() == "s/y":
+	case isTime(m):
 		return n.timeText(v)
 	}
 	if sign, x := Bound(v); sign != "" {
@@ -257,7 +276,7 @@ func nearOneText(v model.Value) string {
 	case sign == "> ":
 		return "< " + Share(model.Prob{P: v.High, Q: x})
 	case Bounded(q) && q.Value < Tiny:
-		return oneMinus(q)
+		return formatOneMinus(q)
 	case Bounded(q) && isWide(q.Low, q.High):
 		return wideNearOne(v)
 	case Bounded(q) && Bounded(v):
@@ -275,7 +294,7 @@ func unavailabilityText(v model.Value) string {
 	if Bounded(v) {
 		return Interval(v.Value, v.Low, v.High)
 	}
-	return Significant(v.Value, failureDigits)
+	return Significant(v.Value, unavailabilityDigits)
 }
 
 // ninesText formats a number of nines with as many decimals as its interval supports, up to two. It leaves out the
@@ -291,7 +310,7 @@ func ninesText(v model.Value) string {
 	case !Bounded(v):
 		return Nines(v.Value)
 	case v.High-v.Low > widestNines && v.Low > 0:
-		return "> " + plain.bound(v.Low, minDigits, roundDown)
+		return "> " + plainScale.formatBound(v.Low, minDigits, roundDown)
 	}
 	// A half-width of 0.1 supports one decimal, and a half-width of 0.01 supports two.
 	certainPlaces := -math.Log10((v.High - v.Low) / 2)
@@ -333,24 +352,27 @@ func Money(x float64) string {
 	if math.Abs(x) >= 1e15 {
 		return Number(x)
 	}
-	decimals := 0
+	magnitude := math.Abs(x)
 	hasCents := math.Mod(math.Round(100*x), 100) != 0
-	if math.Abs(x) < 100 && hasCents {
-		decimals = 2
+	var text string
+	if magnitude < 100 && hasCents {
+		text = strconv.FormatFloat(magnitude, 'f', 2, 64)
+	} else {
+		text = groupThousands(strconv.FormatFloat(magnitude, 'f', 0, 64))
 	}
-	text := strconv.FormatFloat(math.Abs(x), 'f', decimals, 64)
-	whole, cents, _ := strings.Cut(text, ".")
-	// Insert a comma before each group of three digits, from the right.
-	for i := len(whole) - 3; i > 0; i -= 3 {
-		whole = whole[:i] + "," + whole[i:]
+	roundsToZero := strings.Trim(text, "0.,") == ""
+	if x < 0 && !roundsToZero {
+		return "-" + text
 	}
-	if cents != "" {
-		whole += "." + cents
+	return text
+}
+
+// groupThousands inserts a comma before each group of three digits: "1234567" becomes "1,234,567".
+func groupThousands(digits string) string {
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
 	}
-	if x < 0 && strings.Trim(whole, "0.,") != "" { // no minus sign if the amount rounds to zero
-		whole = "-" + whole
-	}
-	return whole
+	return digits
 }
 
 // Finite reports whether x is neither infinite nor NaN.
@@ -379,9 +401,9 @@ func Bound(v model.Value) (sign string, x float64) {
 	return "", 0
 }
 
-// failureDigits is the number of significant digits of an unavailability. It matches published fault tree results,
-// which are usually given to six digits.
-const failureDigits = 6
+// unavailabilityDigits is the number of significant digits of an unavailability. It matches published fault tree
+// results, which are usually given to six digits.
+const unavailabilityDigits = 6
 
 // Low formats a probability that is usually close to 0, with its interval. It writes a percentage unless the
 // probability is below 1e-5 (Small). If only one bound is informative, it writes that bound after "<" or ">".

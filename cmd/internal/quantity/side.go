@@ -8,12 +8,15 @@ const LooseRatio = 2
 // Loose reports whether the bounds of v are too far apart to quote its value without them: the upper bound is more than
 // LooseRatio times the lower one. For an availability or similar probability above 50 %, the bounds of 1 - v count.
 func Loose(v model.Value) bool {
-	// A probability near 1, such as an availability, is judged by its complement.
-	if v.Measure.NearOne() && v.Value > 0.5 {
+	if judgedByComplement(v) {
 		v = v.Not()
 	}
 	return v.Bounded && v.High > LooseRatio*v.Low
 }
+
+// judgedByComplement reports whether v is a probability such as an availability, and above 50 %. The digits that matter
+// are then those of 1 - v.
+func judgedByComplement(v model.Value) bool { return v.Measure.NearOne() && v.Value > 0.5 }
 
 // A Side says which bound of the true value a number is.
 type Side string
@@ -32,26 +35,38 @@ const (
 // An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, the interval of
 // 1 - v counts.
 func SideOf(v model.Value) Side {
+	if judgedByComplement(v) {
+		return ownSideOf(v.Not()).opposite() // an upper bound on 1 - v is a lower bound on v
+	}
+	return ownSideOf(v)
+}
+
+// ownSideOf is like SideOf, but always judges the interval of v itself.
+func ownSideOf(v model.Value) Side {
 	const narrow = 0.1 // if an interval is at most this share of its upper bound, either bound is a fair estimate
-	// ifHigh and ifLow are the results if the value equals v.High or v.Low. A probability near 1 is judged by its
-	// complement, which swaps the two.
-	ifHigh, ifLow := Upper, Lower
-	if v.Measure.NearOne() && v.Value > 0.5 {
-		v = v.Not()
-		ifHigh, ifLow = Lower, Upper
-	}
-	width := narrow * v.High // the widest interval that still counts as narrow
+	maxNarrowWidth := narrow * v.High
 	if v.Measure == model.Nines {
-		width = narrow / 2.3 // a 10 % change in unavailability is 0.1 / ln(10) nines
+		maxNarrowWidth = narrow / 2.3 // a 10 % change in unavailability is 0.1 / ln(10) nines
 	}
-	isNarrow := Finite(v.High) && v.High-v.Low <= width
+	isNarrow := Finite(v.High) && v.High-v.Low <= maxNarrowWidth
 	switch {
 	case !v.Bounded || isNarrow:
 		return NoSide
 	case v.Value == v.High:
-		return ifHigh
+		return Upper
 	case v.Value == v.Low:
-		return ifLow
+		return Lower
+	}
+	return NoSide
+}
+
+// opposite swaps Upper and Lower, and keeps NoSide.
+func (s Side) opposite() Side {
+	switch s {
+	case Upper:
+		return Lower
+	case Lower:
+		return Upper
 	}
 	return NoSide
 }

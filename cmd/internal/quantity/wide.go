@@ -19,35 +19,34 @@ func isWide(low, high float64) bool { return low >= 0 && high > wideRatio*low }
 // wideInterval formats the bounds low and high with two significant digits, rounded outward, and joins them with
 // separator. If low is 0, it writes only "< " and the upper bound.
 func wideInterval(low, high float64, separator string) string {
-	// plain.bound formats an ordinary number with the given significant digits, rounded in the given direction.
-	upper := plain.bound(high, minDigits, roundUp)
+	upper := plainScale.formatBound(high, minDigits, roundUp)
 	if low == 0 {
 		return "< " + upper
 	}
-	return plain.bound(low, minDigits, roundDown) + separator + upper
+	return plainScale.formatBound(low, minDigits, roundDown) + separator + upper
 }
 
 // separateExponents formats two positive bounds, each with its own exponent: "9.9e6 – 1.85e7". It rounds them outward
 // at the second significant digit of arm, which is the longer half of the interval.
 func separateExponents(low, high, arm float64, separator string) string {
 	places := placesFor(arm, minDigits)
-	from := plain.bound(low, digitsAt(low, places), roundDown)
-	to := plain.bound(high, digitsAt(high, places), roundUp)
+	from := plainScale.formatBound(low, digitsAt(low, places), roundDown)
+	to := plainScale.formatBound(high, digitsAt(high, places), roundUp)
 	return from + separator + to
 }
 
-// oneMinus formats the probability 1 - q for a tiny q with an interval: "1 - (3.58 ± 0.12)e-10" or
+// formatOneMinus formats the probability 1 - q for a tiny q with an interval: "1 - (3.58 ± 0.12)e-10" or
 // "1 - (3.1e-11 to 1.6e-10)". A dash between the bounds would look like a second minus sign. If q may be 0, it writes
 // only a lower bound: "> 1 - 1.6e-10".
-func oneMinus(q model.Value) string {
+func formatOneMinus(q model.Value) string {
 	below, above := q.Value-q.Low, q.High-q.Value
 	switch {
 	case q.Low <= 0:
-		// complement.bound formats 1 - x. Rounding x up rounds the text down.
-		return "> " + complement.bound(q.High, minDigits, roundUp)
+		// complementScale formats 1 - x. Rounding x up rounds the text down.
+		return "> " + complementScale.formatBound(q.High, minDigits, roundUp)
 	case isWide(q.Low, q.High):
 		return "1 - (" + wideInterval(q.Low, q.High, " to ") + ")"
-	case max(below, above) > maxAsymmetry*min(below, above): // too asymmetric for "±"
+	case isAsymmetric(below, above):
 		return "1 - (" + separateExponents(q.Low, q.High, max(below, above), " to ") + ")"
 	}
 	return "1 - " + Interval(q.Value, q.Low, q.High)
@@ -57,21 +56,21 @@ func oneMinus(q model.Value) string {
 // it is within Tiny of 1, only the lower bound is written, after ">".
 func wideNearOne(v model.Value) string {
 	q := v.Not() // 1 - v, whose upper bound gives the lower bound of v
-	lower := complement.bound(min(q.High, 1), minDigits, roundUp)
+	lower := complementScale.formatBound(min(q.High, 1), minDigits, roundUp)
 	if q.High > 0.5 && v.Low > 0 { // the lower bound is below 50 %, so its own digits matter, not its complement's
-		lower = share.bound(v.Low, minDigits, roundDown)
+		lower = shareScale.formatBound(v.Low, minDigits, roundDown)
 	}
 	if q.Low < Tiny {
 		return "> " + lower
 	}
-	return joinBounds(lower, complement.bound(q.Low, minDigits, roundDown))
+	return joinBounds(lower, complementScale.formatBound(q.Low, minDigits, roundDown))
 }
 
 // wideTimes writes two times in seconds, each in its own unit: "24 m – 18 h".
 func (n notation) wideTimes(low, high float64) string {
 	write := func(seconds float64, dir direction) string {
 		name, unit := n.timeUnit(seconds)
-		return plain.bound(seconds/unit, minDigits, dir) + " " + name
+		return plainScale.formatBound(seconds/unit, minDigits, dir) + " " + name
 	}
 	return joinBounds(write(low, roundDown), write(high, roundUp))
 }

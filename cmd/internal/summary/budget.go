@@ -38,20 +38,22 @@ func ErrorBudget(downtime model.Value, allowed float64) string {
 	switch {
 	case form == quantity.Missing || !(allowed > 0): // the negation also catches NaN
 		return ""
-	case low > allowed && !equal(low, allowed):
+	case low > allowed && !nearlyEqual(low, allowed):
 		excess := downtime
 		excess.Value -= allowed
 		excess.Low = low - allowed
 		excess.High = high - allowed
 		return quantity.InProse(excess) + " per year over the error budget"
-	case high > allowed && !equal(high, allowed): // the budget lies between the bounds
+	case high > allowed && !nearlyEqual(high, allowed): // the budget lies between the bounds
 		return ""
 	}
-	return "uses " + usedShare(form, 100*downtime.Value/allowed, 100*low/allowed, 100*high/allowed) + " of the error budget"
+	percentOfBudget := func(seconds float64) float64 { return 100 * seconds / allowed }
+	used := usedShare(form, percentOfBudget(downtime.Value), percentOfBudget(low), percentOfBudget(high))
+	return "uses " + used + " of the error budget"
 }
 
-// equal reports whether a equals b, allowing for the rounding error in a budget calculated as 1 - availability.
-func equal(a, b float64) bool { return math.Abs(a-b) <= 1e-7*b }
+// nearlyEqual reports whether a equals b, allowing for the rounding error in a budget calculated as 1 - availability.
+func nearlyEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-7*b }
 
 // usedShare writes the percentage used, which lies between low and high, in whole percents. form says how exact the
 // downtime is, and decides between "53 %" (quantity.Plain), "53 ± 2 %", "≈ 53 %" and a range. Values near 0 or just
@@ -63,12 +65,13 @@ func usedShare(form quantity.Form, used, low, high float64) string {
 		return "none"
 	case high < 1:
 		return "under 1 %"
-	case form == quantity.Plain && used > 99.5 && !equal(used, 100): // it would be rounded to "100 %"
+	case form == quantity.Plain && used > 99.5 && !nearlyEqual(used, 100): // it would be rounded to "100 %"
 		return "over 99 %"
 	case form == quantity.Plain:
 		return fmt.Sprintf("%.0f %%", used)
 	case form == quantity.Simulated && low > 0 && high-low <= 2*widest: // "±" shows only half of the width
-		return fmt.Sprintf("%.0f %s %.0f %%", used, quantity.SimulatedSign, math.Ceil(max(high-used, used-low)))
+		margin := math.Ceil(max(high-used, used-low))
+		return fmt.Sprintf("%.0f %s %.0f %%", used, quantity.SimulatedSign, margin)
 	case form != quantity.Simulated && high-low <= widest:
 		return quantity.Approx(fmt.Sprintf("%.0f %%", used))
 	}

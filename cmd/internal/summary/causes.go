@@ -48,15 +48,17 @@ var countedNouns = map[string]string{
 // If listAll is set, the number of rows has no limit. Otherwise there are at most MaxCauses rows, or one more if that
 // completes the list. Causes of one kind then share a row if the list would be too long.
 func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
-	rows = group(causes, false /* not by kind */)
+	groups := newGrouping(causes)
+	rows = groups.rows(groups.replicaRow)
 	// One row over the limit is allowed, because a row for the rest would take its place anyway.
-	if !listAll && countAbove(rows, minShare) > MaxCauses+1 {
-		if byKind := group(causes, true); countAbove(byKind, minShare) > 1 { // a single row would say too little
+	tooMany := func(rows []Cause) bool { return !listAll && countAbove(rows, minShare) > MaxCauses+1 }
+	if tooMany(rows) {
+		if byKind := groups.rows(groups.kindRow); countAbove(byKind, minShare) > 1 { // one row would say too little
 			rows = byKind
 		}
 	}
 	listed := countAbove(rows, minShare)
-	if !listAll && listed > MaxCauses+1 {
+	if tooMany(rows) {
 		listed = MaxCauses
 	}
 	rest = Sum(rows[listed:])
@@ -73,7 +75,8 @@ func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 	rows, rest = Causes(causes, false /* limit the rows */)
 	listed := len(rows)
 	// Move the small rows into the rest only if it then adds up at least two causes.
-	if large := countAbove(rows, smallShare); listed-large+len(rest.Entries) >= 2 {
+	large := countAbove(rows, smallShare)
+	if small := listed - large; small+len(rest.Entries) >= 2 {
 		listed = large
 	}
 	// One extra row is allowed if it saves the row for the rest.
@@ -97,43 +100,68 @@ func countAbove(rows []Cause, share float64) int {
 	return max(small, 1)
 }
 
-// group puts replicas with equal shares into one row, and all the work of one maintenance into one row. If byKind is
-// set, it also makes one row for each kind in countedNouns, such as bad deploys or links, that has at least 3
-// (minGrouped) causes. The service's own causes never share a row with the causes of its dependencies. The rows are
-// sorted by share, the largest first.
-func group(causes []model.Cost, byKind bool) []Cause {
-	type key struct {
-		own               bool // the cause belongs to the service itself, not to a dependency
-		kind, name, share string
-	}
-	perKind := map[key]int{}
-	replicas := map[key][]model.Cost{}
-	replicaKey := func(c model.Cost) key { return key{own: c.Own, kind: c.Cause, name: GroupName(c.Name, c.Cause)} }
+// A rowKey says which row a cause of downtime belongs to. Causes with the same key share a row.
+type rowKey struct {
+	own   bool   // the cause belongs to the service itself, not to a dependency
+	kind  string // such as "deploys"
+	name  string // see GroupName; "" in a row for a whole kind
+	share string // separates replicas whose shares differ; "" in a row that ignores the shares
+}
+
+// kindKey returns the key that c has in common with all causes of its kind.
+func kindKey(c model.Cost) rowKey { return rowKey{own: c.Own, kind: c.Cause} }
+
+// nameKey returns the key that c has in common with its replicas.
+func nameKey(c model.Cost) rowKey {
+	return rowKey{own: c.Own, kind: c.Cause, name: GroupName(c.Name, c.Cause)}
+}
+
+// A grouping divides the causes of a service's downtime into rows. The service's own causes never share a row with the
+// causes of its dependencies.
+type grouping struct {
+	causes   []model.Cost
+	perKind  map[rowKey]int          // the number of causes, by kindKey
+	replicas map[rowKey][]model.Cost // by nameKey
+}
+
+// newGrouping returns a grouping of the given causes.
+func newGrouping(causes []model.Cost) *grouping {
+	g := &grouping{causes: causes, perKind: map[rowKey]int{}, replicas: map[rowKey][]model.Cost{}}
 	for _, c := range causes {
-		perKind[key{own: c.Own, kind: c.Cause}]++
-		replicas[replicaKey(c)] = append(replicas[replicaKey(c)], c)
+		g.perKind[kindKey(c)]++
+		g.replicas[nameKey(c)] = append(g.replicas[nameKey(c)], c)
 	}
-	// Causes with the same rowKey share a row. A key without a name stands for a whole kind. The field share separates
-	// replicas whose shares differ.
-	rowKey := func(c model.Cost) key {
-		kind := key{own: c.Own, kind: c.Cause}
-		if byKind && countedNouns[c.Cause] != "" && perKind[kind] >= minGrouped {
-			return kind
-		}
-		k := replicaKey(c)
-		if c.Cause == "maintenance" { // one row for all its components, whatever their shares
-			return k
-		}
-		if c.Simulated() {
-			// Simulated shares are never equal, so the first replica with a similar share identifies the row.
-			k.share = firstAlike(c, replicas[k]).Name
-		} else {
-			k.share = quantity.Number(c.Share) // shares count as equal if they print the same
-		}
-		return k
+	return g
+}
+
+// replicaRow returns the row of c if replicas with equal shares are to share a row. All the work of one maintenance
+// shares a row too, whatever its shares.
+func (g *grouping) replicaRow(c model.Cost) rowKey {
+	key := nameKey(c)
+	if c.Cause == "maintenance" {
+		return key
 	}
+	if c.Simulated() {
+		// Simulated shares are never equal, so the first replica with a similar share identifies the row.
+		key.share = firstAlike(c, g.replicas[key]).Name
+	} else {
+		key.share = quantity.Number(c.Share) // shares count as equal if they print the same
+	}
+	return key
+}
+
+// kindRow is like replicaRow, but gives one row to each kind in countedNouns that has at least minGrouped causes.
+func (g *grouping) kindRow(c model.Cost) rowKey {
+	if countedNouns[c.Cause] != "" && g.perKind[kindKey(c)] >= minGrouped {
+		return kindKey(c)
+	}
+	return g.replicaRow(c)
+}
+
+// rows adds up the causes that rowOf puts into the same row. The rows are sorted by share, the largest first.
+func (g *grouping) rows(rowOf func(model.Cost) rowKey) []Cause {
 	var rows []Cause
-	for _, entries := range lists.Group(causes, rowKey) {
+	for _, entries := range lists.Group(g.causes, rowOf) {
 		rows = append(rows, causeOf(entries))
 	}
 	markSubsets(rows)
@@ -234,8 +262,8 @@ func subsetName(entries []model.Cost) string {
 	for _, c := range entries {
 		names = append(names, nameOf(c))
 	}
-	// The names have the same shape if they have the same number of indexes.
-	sameShape := len(lists.UniqueBy(names, func(name string) int { return strings.Count(name, "[") })) == 1
+	indexCount := func(name string) int { return strings.Count(name, "[") }
+	sameShape := len(lists.UniqueBy(names, indexCount)) == 1
 	// JointName writes a range such as web[2..3]. It returns "" if the indexes have gaps.
 	if sameShape && model.JointName(names) != "" {
 		return model.JointName(names)
@@ -243,9 +271,10 @@ func subsetName(entries []model.Cost) string {
 	array := commonName(entries)
 	var indexes []string
 	for _, name := range names {
-		// model.Array removes the last index of a name, so this accepts only names with one index after array.
-		if index, isMember := strings.CutPrefix(name, array+"["); isMember && model.Array(name) == array {
-			indexes = append(indexes, strings.TrimSuffix(index, "]"))
+		// model.Array removes the last index of a name, so this accepts web[4], but not web[4][1].
+		afterBracket, hasPrefix := strings.CutPrefix(name, array+"[")
+		if hasPrefix && model.Array(name) == array {
+			indexes = append(indexes, strings.TrimSuffix(afterBracket, "]"))
 		}
 	}
 	if len(indexes) == len(names) && len(names) <= mostListed {

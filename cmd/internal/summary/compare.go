@@ -16,22 +16,22 @@ type comparison struct {
 // A getter returns one value of a service, and whether it is known.
 type getter func(*Service) (model.Value, bool)
 
-// measure returns a function that gives a service's value of m, and whether that is known and finite.
-func measure(m model.Measure) getter {
-	return func(s *Service) (model.Value, bool) { return s.value(m) }
+// getterOf returns a function that gives a service's value of m, and whether that is known and finite.
+func getterOf(m model.Measure) getter {
+	return func(s *Service) (model.Value, bool) { return s.finiteValue(m) }
 }
 
-// ninesOfData returns the nines of durability of s, from its yearly probability of data loss, and whether they are
+// durabilityNines returns the nines of durability of s, from its yearly probability of data loss, and whether they are
 // known.
-func ninesOfData(s *Service) (model.Value, bool) {
-	loss, known := s.value(model.DataLoss)
+func durabilityNines(s *Service) (model.Value, bool) {
+	loss, known := s.finiteValue(model.DataLoss)
 	return ninesOfDurability(loss), known
 }
 
 // ninesOverMission returns the nines of the average availability of s over the mission, and whether they are known.
 // They count as unknown if the service is never down.
 func ninesOverMission(s *Service) (model.Value, bool) {
-	v, known := s.value(model.IntervalAvailability)
+	v, known := s.finiteValue(model.IntervalAvailability)
 	return quantity.InNines(v), known && v.Complement.Value > 0 // the complement is 1 - v
 }
 
@@ -43,25 +43,26 @@ func compare(services []Service, opts Options) Summary {
 	c.Subject = fmt.Sprintf("%d %ss", len(services), commonKind(services))
 	c.Measure = Measure(services...)
 	// A mission is a period that starts with everything up. mission.At is its length in seconds.
-	mission, _ := services[0].value(model.Reliability)
+	mission, _ := services[0].finiteValue(model.Reliability)
 	switch c.Measure {
 	case model.Reliability:
-		c.Answer = c.span(measure(model.Reliability)) + " chance of surviving the " + quantity.Period(mission.At) + " mission"
-		c.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
-		c.line("Availability", ninesOverMission, " nines", "over the mission")
-		c.add("Downtime", noYearlyDowntime(services...))
+		chance := c.rangeText(getterOf(model.Reliability))
+		c.Answer = chance + " chance of surviving the " + quantity.Period(mission.At) + " mission"
+		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
+		c.addRangeLine("Availability", ninesOverMission, " nines", "over the mission")
+		c.addLine("Downtime", noYearlyDowntime(services...))
 	case model.Durability:
-		c.Answer = c.span(ninesOfData) + " nines of durability"
-		c.meanTime("Time to data loss", model.MTTDL, "on average")
-		c.meanTime("Time to failure", model.MTTF, "on average")
-		c.line("Availability", measure(model.Nines), " nines")
+		c.Answer = c.rangeText(durabilityNines) + " nines of durability"
+		c.addMeanTimeLine("Time to data loss", model.MTTDL, "on average")
+		c.addMeanTimeLine("Time to failure", model.MTTF, "on average")
+		c.addRangeLine("Availability", getterOf(model.Nines), " nines")
 	default:
-		c.Answer = c.availability()
-		c.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
-		c.line("Downtime", measure(model.Downtime), "", "per year")
+		c.Answer = c.availabilityText()
+		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
+		c.addRangeLine("Downtime", getterOf(model.Downtime), noUnit, "per year")
 	}
 	if opts.Timed && c.Measure != model.Reliability && mission.At > 0 {
-		c.line("No outage in "+quantity.Period(mission.At), measure(model.Reliability), "", "chance")
+		c.addRangeLine("No outage in "+quantity.Period(mission.At), getterOf(model.Reliability), noUnit, "chance")
 	}
 	return c.Summary
 }
@@ -76,21 +77,21 @@ func commonKind(services []Service) string {
 	return services[0].Target.Kind
 }
 
-// availability writes the range of the availabilities and of their nines, and names the services that have no result.
-// If no service has one, it writes "availability unknown".
-func (c *comparison) availability() string {
+// availabilityText writes the range of the availabilities and of their nines, and names the services that have no
+// result. If no service has one, it writes "availability unknown".
+func (c *comparison) availabilityText() string {
 	var lacking []string
 	for i := range c.services {
-		if _, known := c.services[i].value(model.Availability); !known {
-			c.unknown(&c.services[i], model.Availability) // only to record that the value is missing
+		if _, known := c.services[i].finiteValue(model.Availability); !known {
+			c.recordMissing(&c.services[i], model.Availability)
 			lacking = append(lacking, c.services[i].Target.Name)
 		}
 	}
 	if len(lacking) == len(c.services) {
 		return "availability unknown"
 	}
-	text := c.span(measure(model.Availability)) + " available"
-	if nines := c.span(measure(model.Nines)); nines != "" {
+	text := c.rangeText(getterOf(model.Availability)) + " available"
+	if nines := c.rangeText(getterOf(model.Nines)); nines != "" {
 		text += ", " + nines + " nines"
 	}
 	if lacking != nil {
@@ -110,11 +111,14 @@ func (c *comparison) extremes(get getter) (low, high extreme) {
 	for i := range c.services {
 		s := &c.services[i]
 		v, known := get(s)
-		if known && (lowest == nil || less(v, least)) {
+		if !known {
+			continue
+		}
+		if lowest == nil || less(v, least) {
 			lowest = s
 			least = v
 		}
-		if known && (highest == nil || less(most, v)) {
+		if highest == nil || less(most, v) {
 			highest = s
 			most = v
 		}
@@ -143,9 +147,9 @@ func less(a, b model.Value) bool {
 	return a.Value < b.Value
 }
 
-// span returns "LOW to HIGH" for the values that get gives for the compared services. It returns one value if both
+// rangeText returns "LOW to HIGH" for the values that get gives for the compared services. It returns one value if both
 // look the same, and "" if no service has a value.
-func (c *comparison) span(get getter) string {
+func (c *comparison) rangeText(get getter) string {
 	low, high := c.extremes(get)
 	if low.text == high.text {
 		return low.text
@@ -153,10 +157,13 @@ func (c *comparison) span(get getter) string {
 	return low.text + " to " + high.text
 }
 
-// line adds and returns a line with the lowest and the highest value, each followed by unit and the name of its
-// service, and then suffix. If both values look the same, it writes one value without a name. If no service has a
-// value, it adds nothing and returns nil.
-func (c *comparison) line(label string, get getter, unit string, suffix ...string) *Line {
+// noUnit is the unit for values whose text already includes one, such as times and percentages.
+const noUnit = ""
+
+// addRangeLine adds and returns a line with the lowest and the highest value that get gives. With the unit " nines" and
+// the suffix "over the mission", it reads "2.10 nines (db) to 3.45 nines (shop) over the mission". If both values look
+// the same, it writes one value without a name. If no service has a value, it adds nothing and returns nil.
+func (c *comparison) addRangeLine(label string, get getter, unit string, suffix ...string) *Line {
 	low, high := c.extremes(get)
 	if low.text == "" {
 		return nil
@@ -165,33 +172,33 @@ func (c *comparison) line(label string, get getter, unit string, suffix ...strin
 	if low.text != high.text {
 		text = []string{low.text + unit + " (" + low.name + ")", "to " + high.text + unit + " (" + high.name + ")"}
 	}
-	return c.add(label, append(text, suffix...)...)
+	return c.addLine(label, append(text, suffix...)...)
 }
 
-// meanTime adds a line with the range of m, which is a mean time such as the MTTF. For some services, m may be unknown
-// or infinite. Remarks below the line name those services, grouped by the reason. If all services lack m for the same
-// reason, the line gives only that reason.
-func (c *comparison) meanTime(label string, m model.Measure, suffix string) {
+// addMeanTimeLine adds a line with the range of m, which is a mean time such as the MTTF. For some services, m may be
+// unknown or infinite. Remarks below the line name those services, grouped by the reason. If all services lack m for
+// the same reason, the line gives only that reason.
+func (c *comparison) addMeanTimeLine(label string, m model.Measure, suffix string) {
 	var reasons []string           // in the order of their first appearance
 	names := map[string][]string{} // by reason: the services that have no value for that reason
 	for i := range c.services {
 		s := &c.services[i]
-		if _, known := s.value(m); known {
+		if _, known := s.finiteValue(m); known {
 			continue
 		}
-		reason := c.noMeanTime(s, m)
+		reason := c.explainNoMeanTime(s, m)
 		if names[reason] == nil {
 			reasons = append(reasons, reason)
 		}
 		names[reason] = append(names[reason], s.Target.Name)
 	}
-	line := c.line(label, measure(m), "", suffix)
+	line := c.addRangeLine(label, getterOf(m), noUnit, suffix)
 	if line == nil && len(reasons) == 1 { // no service has a value, all for the same reason
-		c.add(label, reasons[0])
+		c.addLine(label, reasons[0])
 		return
 	}
 	if line == nil {
-		line = c.add(label, "no value")
+		line = c.addLine(label, "no value")
 	}
 	for _, reason := range reasons {
 		line.Definitions = append(line.Definitions, "for "+model.JoinNames(names[reason])+": "+reason)

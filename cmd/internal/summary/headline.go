@@ -26,7 +26,7 @@ import (
 //  4. Choose returns the targets at the top of all candidates.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
-		return namesOf(keep(sys.Targets, func(t model.Target) bool { return slices.Contains(selected, t.Name) }))
+		return namesOf(targetsNamed(sys, selected))
 	}
 	all := candidates(sys)
 	if required := withRequirements(sys, all); len(required) > 0 {
@@ -46,7 +46,7 @@ func First(sys *model.System, selected []string) string {
 	if len(chosen) == 0 {
 		return ""
 	}
-	members := keep(sys.Targets, func(t model.Target) bool { return slices.Contains(chosen, t.Name) })
+	members := targetsNamed(sys, chosen)
 	if required := withRequirements(sys, members); len(required) > 0 {
 		return required[0].Name
 	}
@@ -56,9 +56,9 @@ func First(sys *model.System, selected []string) string {
 // candidates returns the systems of a model or, if it has none, its services and stores. If it has none of those
 // either, candidates returns the remaining targets, such as standby groups. It never returns views; see ViewOf.
 func candidates(sys *model.System) []model.Target {
-	whole := keep(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
+	whole := filterTargets(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
 	for _, kinds := range [][]string{{"system"}, {"service", "store"}} {
-		found := keep(whole, func(t model.Target) bool { return slices.Contains(kinds, t.Kind) })
+		found := filterTargets(whole, func(t model.Target) bool { return slices.Contains(kinds, t.Kind) })
 		if len(found) > 0 {
 			return found
 		}
@@ -74,7 +74,7 @@ func requiredOutside(sys *model.System, candidates []model.Target) []model.Targe
 		nodes = append(nodes, t.Node) // its index in the model's dependency graph
 	}
 	covered := sys.Below(nodes...) // by node: it is a candidate, or a candidate depends on it
-	outside := keep(sys.Targets, func(t model.Target) bool {
+	outside := filterTargets(sys.Targets, func(t model.Target) bool {
 		return !covered[t.Node] && t.Kind != "standby" && ViewOf(sys, t) == ""
 	})
 	return topLevel(sys, withRequirements(sys, outside))
@@ -104,46 +104,60 @@ func withRequirements(sys *model.System, targets []model.Target) []model.Target 
 		required[t.Name] = true
 		required[ViewOf(sys, t)] = true // the key is "" if t is not a view, which matches no target
 	}
-	return keep(targets, func(t model.Target) bool { return required[t.Name] })
+	return filterTargets(targets, func(t model.Target) bool { return required[t.Name] })
 }
 
 // topLevel returns the targets that no other of the given targets depends on. In a dependency cycle the targets depend
 // on each other. They are all kept unless a target outside the cycle depends on them.
 func topLevel(sys *model.System, targets []model.Target) []model.Target {
-	// Choose a few targets as roots, so that every other target is a dependency of some root. It is then enough to
-	// compare each target with the roots, instead of with all targets.
-	var roots []model.Target
-	var below [][]bool // below[i][node] reports whether roots[i] is that node or depends on it
-	reached := func(t model.Target) bool {
-		return slices.ContainsFunc(below, func(nodes []bool) bool { return nodes[t.Node] })
-	}
-	for _, t := range slices.Backward(targets) { // files usually declare dependencies first
-		if !reached(t) {
-			roots = append(roots, t)
-			below = append(below, sys.Below(t.Node))
-		}
-	}
-	// Drop a target if a root depends on it, unless it also depends on that root.
-	return keep(targets, func(t model.Target) bool {
-		var belowTarget []bool // computed only when needed
-		for i, root := range roots {
-			if root.Node == t.Node || !below[i][t.Node] {
-				continue
-			}
-			if belowTarget == nil {
-				belowTarget = sys.Below(t.Node)
-			}
-			if !belowTarget[root.Node] {
-				return false
-			}
-		}
-		return true
-	})
+	roots := coveringRoots(sys, targets)
+	return filterTargets(targets, func(t model.Target) bool { return !hasRootAbove(sys, roots, t) })
 }
 
-// keep returns a new slice with the targets for which wanted returns true.
-func keep(targets []model.Target, wanted func(model.Target) bool) []model.Target {
+// A root is a target together with everything that it depends on.
+type root struct {
+	node  int
+	below []bool // by node: it is the root, or the root depends on it
+}
+
+// coveringRoots chooses a few of the targets as roots, so that every other target is a dependency of some root. It is
+// then enough to compare each target with the roots, instead of with all targets.
+func coveringRoots(sys *model.System, targets []model.Target) []root {
+	var roots []root
+	for _, t := range slices.Backward(targets) { // files usually declare dependencies first
+		covered := slices.ContainsFunc(roots, func(r root) bool { return r.below[t.Node] })
+		if !covered {
+			roots = append(roots, root{node: t.Node, below: sys.Below(t.Node)})
+		}
+	}
+	return roots
+}
+
+// hasRootAbove reports whether one of the roots depends on t, while t does not depend on that root.
+func hasRootAbove(sys *model.System, roots []root, t model.Target) bool {
+	var belowTarget []bool // computed only when needed
+	for _, r := range roots {
+		if r.node == t.Node || !r.below[t.Node] {
+			continue
+		}
+		if belowTarget == nil {
+			belowTarget = sys.Below(t.Node)
+		}
+		if !belowTarget[r.node] {
+			return true
+		}
+	}
+	return false
+}
+
+// filterTargets returns a new slice with the targets for which wanted returns true.
+func filterTargets(targets []model.Target, wanted func(model.Target) bool) []model.Target {
 	return slices.DeleteFunc(slices.Clone(targets), func(t model.Target) bool { return !wanted(t) })
+}
+
+// targetsNamed returns the targets of sys that have one of the names, in the order of the file.
+func targetsNamed(sys *model.System, names []string) []model.Target {
+	return filterTargets(sys.Targets, func(t model.Target) bool { return slices.Contains(names, t.Name) })
 }
 
 // namesOf returns the name of each target.

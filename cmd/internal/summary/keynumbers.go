@@ -41,16 +41,16 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 	var k KeyNumbers
 	switch m {
 	case model.Reliability:
-		survival, _ := service.value(model.Reliability)
+		survival, _ := service.finiteValue(model.Reliability)
 		k.Nines = ninesOf(survival)
 		k.Numbers = []KeyNumber{
 			b.shareNumber(model.Reliability, "chance of surviving the "+quantity.Period(survival.At)+" mission"),
 			b.meanTimeNumber(model.MTTF, "average time to failure"),
 			b.shareNumber(model.IntervalAvailability, "available over the mission"),
 		}
-		b.add("Downtime", noYearlyDowntime(*service))
+		b.addLine("Downtime", noYearlyDowntime(*service))
 	case model.Durability:
-		loss, _ := service.value(model.DataLoss)
+		loss, _ := service.finiteValue(model.DataLoss)
 		nines := ninesOfDurability(loss)
 		k.Nines = nines.Value
 		k.Numbers = []KeyNumber{
@@ -61,7 +61,7 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 		}
 	default:
 		k.Nines = math.NaN()
-		if available, known := service.value(model.Availability); known {
+		if available, known := service.finiteValue(model.Availability); known {
 			k.Nines = ninesOf(available)
 		}
 		failure := b.meanTimeNumber(model.MTTF, "average time to failure")
@@ -69,16 +69,16 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 			failure.Detail = b.outageDetail()
 		}
 		k.Numbers = []KeyNumber{b.shareNumber(model.Availability, "available"), b.downtimeNumber(), failure}
-		b.earlyLife() // the availability over the mission, if some components are never repaired
+		b.addMissionAvailability() // only if some components are never repaired
 	}
-	// If the user asked about a period, add a line with the chance of no outage in that period. If m is Reliability, the
-	// first key number already shows that chance.
+	// If the user asked about a period, add a line with the chance of no outage in that period. If m is Reliability,
+	// the first key number already shows that chance.
 	if opts.Timed && m != model.Reliability {
-		b.noOutage()
+		b.addChanceOfNoOutage()
 	}
-	b.likelyRange(opts.UncertainParams)
-	b.sideEffects() // wrong answers and announced maintenance
-	b.cost()
+	b.addLikelyRange(opts.UncertainParams)
+	b.addWrongAnswersAndMaintenance()
+	b.addCost()
 	k.Lines = b.Lines
 	k.Shown = b.Shown
 	k.Sampled = b.Sampled
@@ -97,7 +97,8 @@ const (
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
 // huge time as "over 999 billion y". Any other value gets the usual format of a summary.
 func Plainly(v model.Value) string {
-	// If a value has bounds, they must be beyond the limit too. Without bounds, v.High is not set, so max returns v.Value.
+	// If a value has bounds, they must be beyond the limit too. Without bounds, v.High is not set, so max returns
+	// v.Value.
 	if v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime {
 		return "under 1 ms"
 	}
@@ -105,29 +106,29 @@ func Plainly(v model.Value) string {
 	if v.Measure.Unit() == "s" && isHuge {
 		return "over 999 billion y"
 	}
-	return write(v)
+	return inSentence(v)
 }
 
-// number returns the service's value of m with the given label, as a key number, which a page shows in large type. It
-// adds the value to b.Shown. The result's Value is "Unknown" if the measure is missing or not finite.
-func (b *builder) number(m model.Measure, label string) KeyNumber {
-	v, known := b.service.value(m)
+// keyNumber returns the service's value of m with the given label, as a key number, which a page shows in large type.
+// It adds the value to b.Shown. The result's Value is "Unknown" if the measure is missing or not finite.
+func (b *builder) keyNumber(m model.Measure, label string) KeyNumber {
+	v, known := b.service.finiteValue(m)
 	if !known {
 		return KeyNumber{Value: "Unknown", Label: label}
 	}
-	b.show(b.service, v) // only to record that the value appears
+	b.recordShown(b.service, v)
 	return KeyNumber{Value: Plainly(v), Label: label}
 }
 
 // shareNumber returns the service's value of m, a probability near 1, as a labeled number for a page to show in large
 // type. Its detail gives the nines, unless they are unknown or infinite.
 func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
-	n := b.number(m, label)
+	n := b.keyNumber(m, label)
 	// The results include the nines of the availability, as the measure model.Nines. Use that value if m is the
 	// availability.
-	if nines, known := b.service.value(model.Nines); known && m == model.Availability {
+	if nines, known := b.service.finiteValue(model.Nines); known && m == model.Availability {
 		n.Detail = b.show(b.service, nines) + " nines"
-	} else if v, known := b.service.value(m); known && v.Complement.Value > 0 {
+	} else if v, known := b.service.finiteValue(m); known && v.Complement.Value > 0 {
 		// Calculate the nines from the complement, 1 - v. A complement of 0 would give infinitely many nines.
 		n.Detail = b.show(b.service, quantity.InNines(v)) + " nines"
 	}
@@ -137,10 +138,8 @@ func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 // downtimeNumber returns the yearly downtime as a key number, which a page shows in large type. Its detail says
 // whether only service hours count, and whether the time is weighted by failed requests.
 func (b *builder) downtimeNumber() KeyNumber {
-	n := b.number(model.Downtime, "downtime per year")
-	// clockTime's second result reports whether the downtime differs from the total length of the outages. It can differ
-	// because downtime is weighted by failed requests, and the detail mentions the weighting only in that case.
-	_, weighted := b.clockTime()
+	n := b.keyNumber(model.Downtime, "downtime per year")
+	_, weighted := b.totalOutageTime() // the weighting is worth mentioning only if it changes the number
 	switch {
 	case b.service.ServiceHours && weighted:
 		n.Detail = "during service hours, weighted by failed requests"
@@ -158,17 +157,15 @@ func (b *builder) downtimeNumber() KeyNumber {
 // it may never fail. If none of these applies, it says "Unknown", and its detail names any components that lack a
 // repair time.
 func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
-	n := b.number(m, label)
-	if _, known := b.service.value(m); known {
+	n := b.keyNumber(m, label)
+	if _, known := b.service.finiteValue(m); known {
 		return n
 	}
-	down, hasDown := b.service.value(model.Unavailability)
-	neverDown := hasDown && down.Value == 0 && down.Method == model.Exact
 	a := b.service.AbsenceOf(m) // why m has no value, or nil
 	switch {
 	case a != nil && a.Reason == model.TooLong: // the time is too large to represent, and the downtime may round to 0
 		n.Value = "over 999 billion y"
-	case a != nil && a.Infinite && neverDown:
+	case a != nil && a.Infinite && b.service.isNeverDown():
 		n.Value = "Never fails"
 		n.Detail = "nothing in the model can take it down"
 	case a != nil && a.Reason == model.MayNeverFail:
@@ -183,7 +180,7 @@ func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
 // outageDetail says how often outages happen. It is "" if they are rarer than one per year, in which case the time to
 // failure says it better, or if the count is unknown or incomplete.
 func (b *builder) outageDetail() string {
-	count, known := b.service.value(model.Outages)
+	count, known := b.service.finiteValue(model.Outages)
 	if !known || count.Value < 1 || len(b.service.NoRepairTime) > 0 {
 		return ""
 	}

@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
@@ -117,9 +118,10 @@ func ValueNotes(shown []Shown) []model.Diagnostic {
 			explained = append(explained, v)
 		}
 	}
-	explanation := func(v Shown) [2]string { return [2]string{v.NoteCode(), v.Note} }
+	type explanation struct{ code, note string }
+	explanationOf := func(v Shown) explanation { return explanation{code: v.NoteCode(), note: v.Note} }
 	var notes []model.Diagnostic
-	for _, same := range lists.Group(explained, explanation) {
+	for _, same := range lists.Group(explained, explanationOf) {
 		notes = append(notes, valueNote(same))
 	}
 	return notes
@@ -157,7 +159,7 @@ func valueNote(values []Shown) model.Diagnostic {
 	case model.BoundsCode:
 		note.Summary = subject + verb(" is", " are") + " known only within bounds: " + cause +
 			". The true value is inside the bounds."
-		note.Help = "For another estimate, run `nines simulate --system " + quoted(services[0]) + "`."
+		note.Help = "For another estimate, run `nines simulate --system " + shellQuote(services[0]) + "`."
 	case model.EstimateCode:
 		note.Summary = subject + verb(" is an estimate that", " are estimates that") +
 			" could be somewhat too high or too low: " + cause + "."
@@ -177,9 +179,9 @@ func marksOf(values []Shown) string {
 	return quantity.ApproxSign
 }
 
-// quoted returns a name as one word for a shell. It adds single quotes if the name contains a space or "[".
-func quoted(name string) string {
-	if slices.ContainsFunc([]rune(name), func(c rune) bool { return c == ' ' || c == '[' }) {
+// shellQuote returns a name as one word for a shell. It adds single quotes if the name contains a space or "[".
+func shellQuote(name string) string {
+	if strings.ContainsAny(name, " [") {
 		return "'" + name + "'"
 	}
 	return name
@@ -205,17 +207,24 @@ func Ranked(notes []model.Diagnostic) []model.Diagnostic {
 	return append(firsts, repeats...)
 }
 
-// rankOf returns how early the notes with a code are listed: 0 for a result that may be too good or is missing
-// altogether, 2 for missing values, 3 for approximations, and 1 for any other note.
+// The ranks of notes. Those of a lower rank are listed first.
+const (
+	wrongResultRank = iota // the result may be too good, or is missing altogether
+	otherRank
+	missingValueRank
+	approximationRank
+)
+
+// rankOf returns the rank of the notes with a code.
 func rankOf(code string) int {
 	switch code {
 	case MissingCallsCode, IndependenceCode, model.NoAnswerCode:
-		return 0
+		return wrongResultRank
 	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, SimulatedCode:
-		return 3 // approximations
+		return approximationRank
 	}
 	if model.IsAbsenceCode(code) {
-		return 2 // missing values
+		return missingValueRank
 	}
-	return 1 // any other note
+	return otherRank
 }

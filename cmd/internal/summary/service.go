@@ -46,13 +46,15 @@ func FactsOf(sys *model.System, t model.Target) Facts {
 	}
 	// Relevant lists the parts, such as components and failure domains, that can affect t.
 	for _, i := range sys.Relevant([]model.Target{t}) {
-		if p := &sys.Parts[i]; len(p.Modes) > 0 { // the part has failure modes
-			// The Automaton is the state machine of the part's failures and repairs.
-			f.Repaired = f.Repaired || p.Automaton.Repairable()
-			if !p.Automaton.Repairable() {
-				// Use the declared name (Template) without indexes, so that all replicas are listed once.
-				f.Unrepaired = append(f.Unrepaired, model.Unindexed(cmp.Or(p.Template, p.Name)))
-			}
+		p := &sys.Parts[i]
+		if len(p.Modes) == 0 { // without failure modes, there is nothing to repair
+			continue
+		}
+		if p.Automaton.Repairable() { // the state machine of the part's failures and repairs
+			f.Repaired = true
+		} else {
+			// Use the declared name (Template) without indexes, so that all replicas are listed once.
+			f.Unrepaired = append(f.Unrepaired, model.Unindexed(cmp.Or(p.Template, p.Name)))
 		}
 	}
 	f.Unrepaired = lists.Unique(f.Unrepaired)
@@ -71,11 +73,17 @@ func UncertainParams(sys *model.System) int {
 	return len(declared)
 }
 
-// failsForGood reports whether the steady state says nothing about the service. That is the case if it has a component
-// that is never repaired, and either no component is repaired or the availability is 0 or unknown.
-func (s *Service) failsForGood() bool {
-	available, _ := s.value(model.Availability)
+// failsPermanently reports whether the steady state says nothing about the service. That is the case if it has a
+// component that is never repaired, and either no component is repaired or the availability is 0 or unknown.
+func (s *Service) failsPermanently() bool {
+	available, _ := s.finiteValue(model.Availability)
 	return len(s.Unrepaired) > 0 && (!s.Repaired || available.Value == 0)
+}
+
+// isNeverDown reports whether the unavailability of the service is known to be exactly 0.
+func (s *Service) isNeverDown() bool {
+	down, known := s.finiteValue(model.Unavailability)
+	return known && down.Value == 0 && down.Method == model.Exact
 }
 
 // Label returns the name of the service with its title, as in "shop (Browse and buy)".
@@ -86,8 +94,8 @@ func (s *Service) Label() string {
 	return s.Target.Name + " (" + s.Target.Title + ")"
 }
 
-// value returns the value of a measure, and whether it is known and finite.
-func (s *Service) value(m model.Measure) (model.Value, bool) {
+// finiteValue returns the value of a measure, and whether it is known and finite.
+func (s *Service) finiteValue(m model.Measure) (model.Value, bool) {
 	v, known := s.Find(m)
 	return v, known && quantity.Finite(v.Value)
 }
@@ -96,20 +104,34 @@ func (s *Service) value(m model.Measure) (model.Value, bool) {
 // service fails permanently and has a value for it. Otherwise it is Durability if every service can lose data and none
 // is a system. In all other cases, including an empty list, it is Availability.
 func Measure(services ...Service) model.Measure {
-	unrepaired := len(services) > 0 // every service fails permanently and has a reliability
-	durable := len(services) > 0    // every service can lose data, and none is a system
-	for i := range services {
-		s := &services[i]
-		_, hasReliability := s.value(model.Reliability)
-		loss, hasLoss := s.value(model.DataLoss)
-		unrepaired = unrepaired && s.failsForGood() && hasReliability
-		durable = durable && s.Target.Kind != "system" && hasLoss && (loss.Value > 0 || loss.High > 0)
-	}
 	switch {
-	case unrepaired:
+	case allServices(services, (*Service).isAboutSurvival):
 		return model.Reliability
-	case durable:
+	case allServices(services, (*Service).isAboutDurability):
 		return model.Durability
 	}
 	return model.Availability
+}
+
+// allServices reports whether there is at least one service, and has returns true for all of them.
+func allServices(services []Service, has func(*Service) bool) bool {
+	for i := range services {
+		if !has(&services[i]) {
+			return false
+		}
+	}
+	return len(services) > 0
+}
+
+// isAboutSurvival reports whether the service fails permanently, and its chance of surviving the mission is known.
+func (s *Service) isAboutSurvival() bool {
+	_, hasReliability := s.finiteValue(model.Reliability)
+	return s.failsPermanently() && hasReliability
+}
+
+// isAboutDurability reports whether the service can lose data, and is not a system.
+func (s *Service) isAboutDurability() bool {
+	loss, known := s.finiteValue(model.DataLoss)
+	canLoseData := known && (loss.Value > 0 || loss.High > 0)
+	return canLoseData && s.Target.Kind != "system"
 }

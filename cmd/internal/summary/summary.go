@@ -59,7 +59,7 @@ func Of(services []Service, opts Options) Summary {
 	if len(services) > 1 {
 		s = compare(services, opts)
 	} else {
-		s = describeOne(services, opts)
+		s = describeOne(&services[0], opts)
 	}
 	for i := range services {
 		s.manyNines = s.manyNines || ExceedsNineNines(&services[i].Result)
@@ -67,32 +67,32 @@ func Of(services []Service, opts Options) Summary {
 	return s
 }
 
-// describeOne returns the summary of the only service in services. Its headline is about the chance of surviving the
-// mission, durability or availability, as Measure chooses, and that determines the first lines. Lines for the period
-// that the user asked about, the likely range, wrong answers, planned downtime and cost follow where they apply.
-func describeOne(services []Service, opts Options) Summary {
-	b := &builder{service: &services[0]}
-	b.Subject = b.service.Label()
-	b.Measure = Measure(services...)
+// describeOne returns the summary of one service. Its headline is about the chance of surviving the mission, durability
+// or availability, as Measure chooses, and that determines the first lines. Lines for the period that the user asked
+// about, the likely range, wrong answers, planned downtime and cost follow where they apply.
+func describeOne(service *Service, opts Options) Summary {
+	b := &builder{service: service}
+	b.Subject = service.Label()
+	b.Measure = Measure(*service)
 	switch b.Measure {
 	case model.Reliability:
-		b.survival()
+		b.describeSurvival()
 	case model.Durability:
-		b.durability()
+		b.describeDurability()
 	default:
-		b.Answer = b.availability()
-		b.timeToFailure()
-		b.downtime()
-		b.outages()
-		b.earlyLife()
-		b.missingDurability()
+		b.Answer = b.availabilityText()
+		b.addTimeToFailure()
+		b.addDowntime()
+		b.addOutages()
+		b.addMissionAvailability()
+		b.addMissingDurability()
 	}
 	if opts.Timed && b.Measure != model.Reliability {
-		b.noOutage()
+		b.addChanceOfNoOutage()
 	}
-	b.likelyRange(opts.UncertainParams)
-	b.sideEffects()
-	b.cost()
+	b.addLikelyRange(opts.UncertainParams)
+	b.addWrongAnswersAndMaintenance()
+	b.addCost()
 	return b.Summary
 }
 
@@ -102,24 +102,33 @@ type builder struct {
 	service *Service
 }
 
-// add appends a line with the given label and text to the summary, and returns it. The pointer is valid until the next
-// line is added.
-func (s *Summary) add(label string, text ...string) *Line {
+// addLine appends a line with the given label and text to the summary, and returns it. The pointer is valid until the
+// next line is added.
+func (s *Summary) addLine(label string, text ...string) *Line {
 	s.Lines = append(s.Lines, Line{Label: label, Text: text})
 	return &s.Lines[len(s.Lines)-1]
 }
 
-// show returns the value v of a service, formatted for a sentence. It adds v to s.Shown, the values that appear in the
-// summary.
-func (s *Summary) show(service *Service, v model.Value) string {
+// recordShown adds the value v of a service to s.Shown, the values that appear in the summary.
+func (s *Summary) recordShown(service *Service, v model.Value) {
 	s.Shown = append(s.Shown, Shown{Service: service.Target.Name, Value: v})
-	return write(v)
 }
 
-// text returns the service's value of m, formatted for a sentence. It adds the value to b.Shown, the values that
+// recordMissing adds the measure m of a service to s.Missing, the measures whose absence a note must explain.
+func (s *Summary) recordMissing(service *Service, m model.Measure) {
+	s.Missing = append(s.Missing, Shown{Service: service.Target.Name, Value: model.Value{Measure: m}})
+}
+
+// show returns the value v of a service, formatted for a sentence. It also records v as shown.
+func (s *Summary) show(service *Service, v model.Value) string {
+	s.recordShown(service, v)
+	return inSentence(v)
+}
+
+// showMeasure returns the service's value of m, formatted for a sentence. It adds the value to b.Shown, the values that
 // appear in the summary. It returns "" if the value is unknown or not finite.
-func (b *builder) text(m model.Measure) string {
-	v, known := b.service.value(m)
+func (b *builder) showMeasure(m model.Measure) string {
+	v, known := b.service.finiteValue(m)
 	if !known {
 		return ""
 	}
@@ -129,9 +138,10 @@ func (b *builder) text(m model.Measure) string {
 // minChance is the smallest probability that a sentence gives in digits.
 const minChance = 1e-4
 
-// write writes a value for a sentence, without exponents where it can. Simulated nines get their confidence interval.
-// A probability such as availability that is extremely close to 0 or 1 becomes a limit, with "under" or "over".
-func write(v model.Value) string {
+// inSentence writes a value for a sentence, without exponents where it can. Simulated nines get their confidence
+// interval. A probability such as availability that is extremely close to 0 or 1 becomes a limit, with "under" or
+// "over".
+func inSentence(v model.Value) string {
 	if v.Measure == model.Nines && v.Method == model.Simulated && quantity.Bounded(v) {
 		return writeSimulatedNines(v)
 	}
@@ -156,42 +166,43 @@ func writeSimulatedNines(v model.Value) string {
 	return quantity.Interval(v.Value, v.Low, v.High)
 }
 
-// unknown adds the measure m of a service to s.Missing. It returns "unknown", followed by the code of the note that
+// showUnknown adds the measure m of a service to s.Missing. It returns "unknown", followed by the code of the note that
 // explains why, if there is one.
-func (s *Summary) unknown(service *Service, m model.Measure) string {
-	s.Missing = append(s.Missing, Shown{Service: service.Target.Name, Value: model.Value{Measure: m}})
+func (s *Summary) showUnknown(service *Service, m model.Measure) string {
+	s.recordMissing(service, m)
 	if a := service.AbsenceOf(m); a != nil && a.Reason.Code() != "" {
 		return "unknown (see " + a.Reason.Code() + ")"
 	}
 	return "unknown"
 }
 
-// availability writes the availability and, if they are finite, its nines. If the service has no availability, it
+// availabilityText writes the availability and, if they are finite, its nines. If the service has no availability, it
 // returns a text that says so and records the measure as missing.
-func (b *builder) availability() string {
-	available := b.text(model.Availability)
+func (b *builder) availabilityText() string {
+	available := b.showMeasure(model.Availability)
 	if available == "" {
-		return "availability " + b.unknown(b.service, model.Availability)
+		return "availability " + b.showUnknown(b.service, model.Availability)
 	}
-	if nines := b.text(model.Nines); nines != "" {
+	if nines := b.showMeasure(model.Nines); nines != "" {
 		return available + " available, " + nines + " nines"
 	}
 	return available + " available"
 }
 
-// survival writes the summary of a service whose failures are permanent. The headline is the chance of surviving the
-// mission. The lines give the MTTF, the availability over the mission, and the reason why there is no yearly downtime.
-func (b *builder) survival() {
-	// The mission lasts v.At seconds.
-	v, _ := b.service.value(model.Reliability)
-	b.Answer = b.show(b.service, v) + " chance of surviving the " + quantity.Period(v.At) + " mission"
-	b.timeToFailure()
+// describeSurvival writes the summary of a service whose failures are permanent. The headline is the chance of
+// surviving the mission. The lines give the MTTF, the availability over the mission, and the reason why there is no
+// yearly downtime.
+func (b *builder) describeSurvival() {
+	reliability, _ := b.service.finiteValue(model.Reliability)
+	mission := quantity.Period(reliability.At)
+	b.Answer = b.show(b.service, reliability) + " chance of surviving the " + mission + " mission"
+	b.addTimeToFailure()
 	// A complement of 0 would be infinitely many nines.
-	if over, known := b.service.value(model.IntervalAvailability); known && over.Complement.Value > 0 {
-		nines := b.show(b.service, quantity.InNines(over))
-		b.add("Availability", b.show(b.service, over)+",", nines+" nines", "over the mission")
+	if average, known := b.service.finiteValue(model.IntervalAvailability); known && average.Complement.Value > 0 {
+		nines := b.show(b.service, quantity.InNines(average))
+		b.addLine("Availability", b.show(b.service, average)+",", nines+" nines", "over the mission")
 	}
-	b.add("Downtime", noYearlyDowntime(*b.service))
+	b.addLine("Downtime", noYearlyDowntime(*b.service))
 }
 
 // noYearlyDowntime says why services with components that are never repaired have no downtime per year.
@@ -207,32 +218,32 @@ func noYearlyDowntime(services ...Service) string {
 	return "no yearly value, because nothing is repaired"
 }
 
-// earlyLife adds the availability over the mission for a service that has components without repair. In the steady
-// state, which the other lines describe, all of those components have failed.
-func (b *builder) earlyLife() {
-	if v, known := b.service.value(model.IntervalAvailability); known && len(b.service.Unrepaired) > 0 {
-		line := b.add("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
+// addMissionAvailability adds the availability over the mission for a service that has components without repair. In
+// the steady state, which the other lines describe, all of those components have failed.
+func (b *builder) addMissionAvailability() {
+	if v, known := b.service.finiteValue(model.IntervalAvailability); known && len(b.service.Unrepaired) > 0 {
+		line := b.addLine("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
 		line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
 	}
 }
 
-// missingDurability adds a line that calls the durability unknown if the solver could not calculate it but a simulation
-// might. It adds nothing if the result has no values at all.
-func (b *builder) missingDurability() {
+// addMissingDurability adds a line that calls the durability unknown if the solver could not calculate it but a
+// simulation might. It adds nothing if the result has no values at all.
+func (b *builder) addMissingDurability() {
 	// a.Open says that a simulation may estimate the value. a.Limit says that the result has no values at all.
 	if a := b.service.AbsenceOf(model.Durability); a != nil && a.Open && !a.Limit {
-		b.add("Durability", b.unknown(b.service, model.Durability))
+		b.addLine("Durability", b.showUnknown(b.service, model.Durability))
 	}
 }
 
-// durability writes the summary of a store that can lose data. The headline is the nines of durability per year. The
-// lines give the time to data loss, the time to failure and the availability.
-func (b *builder) durability() {
-	loss, _ := b.service.value(model.DataLoss)
+// describeDurability writes the summary of a store that can lose data. The headline is the nines of durability per
+// year. The lines give the time to data loss, the time to failure and the availability.
+func (b *builder) describeDurability() {
+	loss, _ := b.service.finiteValue(model.DataLoss)
 	b.Answer = b.show(b.service, ninesOfDurability(loss)) + " nines of durability per year"
-	b.meanTime("Time to data loss", model.MTTDL, "on average (MTTDL)")
-	b.timeToFailure()
-	b.add("Availability", b.availability())
+	b.addMeanTime("Time to data loss", model.MTTDL, "on average (MTTDL)")
+	b.addTimeToFailure()
+	b.addLine("Availability", b.availabilityText())
 }
 
 // ninesOfDurability converts the yearly probability of data loss, with its bounds, to nines. If the probability is 0,
@@ -249,57 +260,56 @@ func ninesOfDurability(loss model.Value) model.Value {
 	return v
 }
 
-// timeToFailure adds the line for the MTTF, if that is defined for the service.
-func (b *builder) timeToFailure() {
+// addTimeToFailure adds the line for the MTTF, if that is defined for the service.
+func (b *builder) addTimeToFailure() {
 	if b.service.Target.Defines(model.MTTF) {
-		b.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
+		b.addMeanTime("Time to failure", model.MTTF, "on average (MTTF)")
 	}
 }
 
-// meanTime adds a line with the mean time m and suffix. If m is unknown or infinite, the line explains why instead.
-func (b *builder) meanTime(label string, m model.Measure, suffix string) {
-	if text := b.text(m); text != "" {
-		b.add(label, text, suffix)
+// addMeanTime adds a line with the mean time m and suffix. If m is unknown or infinite, the line explains why instead.
+func (b *builder) addMeanTime(label string, m model.Measure, suffix string) {
+	if text := b.showMeasure(m); text != "" {
+		b.addLine(label, text, suffix)
 		return
 	}
-	b.add(label, b.noMeanTime(b.service, m))
+	b.addLine(label, b.explainNoMeanTime(b.service, m))
 }
 
-// noMeanTime explains why a service has no finite value for the mean time m: the time is over 1e300 years, the service
-// never fails, or it may never fail. In any other case it returns "unknown" and records m as missing.
-func (s *Summary) noMeanTime(service *Service, m model.Measure) string {
-	down, known := service.value(model.Unavailability)
-	neverDown := known && down.Value == 0 && down.Method == model.Exact
+// explainNoMeanTime explains why a service has no finite value for the mean time m: the time is over 1e300 years, the
+// service never fails, or it may never fail. In any other case it returns "unknown" and records m as missing.
+func (s *Summary) explainNoMeanTime(service *Service, m model.Measure) string {
 	a := service.AbsenceOf(m) // why m has no value, or nil
 	switch {
 	case a != nil && a.Reason == model.TooLong: // it can fail, even if its downtime rounds to 0
 		return "over 1e300 y"
-	case a != nil && a.Infinite && neverDown:
+	case a != nil && a.Infinite && service.isNeverDown():
 		return "never, because nothing in the model can take it down"
 	case a != nil && a.Reason == model.MayNeverFail:
 		return "no average, because it may never fail"
 	}
-	return s.unknown(service, m)
+	return s.showUnknown(service, m)
 }
 
-// clockTime returns the total length of the outages in a year, and whether it differs from the downtime. The two can
-// differ because downtime is weighted by failed requests: a one-hour outage in which 10 % of requests fail adds only 6
-// minutes. differs is false if a value is missing or the confidence intervals overlap.
-func (b *builder) clockTime() (total model.Value, differs bool) {
-	const noticeable = 0.01 // the relative difference above which the two differ
-	up, hasUp := b.service.value(model.TimeUp)
-	share, hasShare := b.service.value(model.Unavailability)
-	down, hasDown := b.service.value(model.Downtime)
-	if !hasUp || !hasShare || !hasDown || share.Value == 0 {
+// totalOutageTime returns the total length of the outages in a year, and whether it differs from the downtime. The two
+// can differ because downtime is weighted by failed requests: a one-hour outage in which 10 % of requests fail adds
+// only 6 minutes. differs is false if a value is missing or the confidence intervals overlap.
+func (b *builder) totalOutageTime() (total model.Value, differs bool) {
+	const noticeable = 0.01                                  // the relative difference above which the two differ
+	timeUp, hasTimeUp := b.service.finiteValue(model.TimeUp) // the share of time outside outages
+	unavailability, hasUnavailability := b.service.finiteValue(model.Unavailability)
+	downtime, hasDowntime := b.service.finiteValue(model.Downtime)
+	if !hasTimeUp || !hasUnavailability || !hasDowntime || unavailability.Value == 0 {
 		return model.Value{}, false
 	}
-	countedYear := down.Value / share.Value // in seconds; less than a year if only service hours count
-	total = scaled(up.Not(), countedYear)   // up.Not() is the share of time in outages
+	countedYear := downtime.Value / unavailability.Value // in seconds; less than a year if only service hours count
+	total = scaled(timeUp.Not(), countedYear)
 	total.Measure = model.Downtime
-	if total.Bounded && down.Bounded && total.Low <= down.High && down.Low <= total.High {
+	overlap := total.Bounded && downtime.Bounded && total.Low <= downtime.High && downtime.Low <= total.High
+	if overlap {
 		return total, false
 	}
-	return total, math.Abs(total.Value-down.Value) > noticeable*down.Value
+	return total, math.Abs(total.Value-downtime.Value) > noticeable*downtime.Value
 }
 
 // scaled multiplies a value and its bounds by a positive factor. It clears the complement, which no longer applies.
@@ -311,51 +321,51 @@ func scaled(v model.Value, factor float64) model.Value {
 	return v
 }
 
-// downtime adds the line for the yearly downtime, and says so if that is weighted by failed requests.
-func (b *builder) downtime() {
-	text := b.text(model.Downtime)
+// addDowntime adds the line for the yearly downtime, and says so if that is weighted by failed requests.
+func (b *builder) addDowntime() {
+	text := b.showMeasure(model.Downtime)
 	if text == "" {
-		b.add("Downtime", b.unknown(b.service, model.Downtime))
+		b.addLine("Downtime", b.showUnknown(b.service, model.Downtime))
 		return
 	}
 	text += " per year"
 	if b.service.ServiceHours {
 		text += " during service hours"
 	}
-	if _, differs := b.clockTime(); !differs {
-		b.add("Downtime", text)
+	if _, differs := b.totalOutageTime(); !differs {
+		b.addLine("Downtime", text)
 		return
 	}
-	line := b.add("Downtime", text+",", "weighted by failed requests")
+	line := b.addLine("Downtime", text+",", "weighted by failed requests")
 	line.Definitions = []string{"(an hour with 10 % of requests failing counts as 6 min)"}
 }
 
-// outages adds the line for the frequency and the length of outages. If the frequency is unknown, it only records that.
-// It also adds no line if the service has neither outages nor failed requests.
-func (b *builder) outages() {
-	count, known := b.service.value(model.Outages)
+// addOutages adds the line for the frequency and the length of outages. If the frequency is unknown, it only records
+// that. It also adds no line if the service has neither outages nor failed requests.
+func (b *builder) addOutages() {
+	count, known := b.service.finiteValue(model.Outages)
 	if !known {
-		b.unknown(b.service, model.Outages)
+		b.recordMissing(b.service, model.Outages)
 		return
 	}
-	total, differs := b.clockTime() // differs: the total length of the outages is not the downtime
+	total, differs := b.totalOutageTime() // differs: the total length of the outages is not the downtime
 	if count.Value == 0 && count.Method == model.Exact && !differs {
 		return
 	}
 	phrases := []string{b.outageRate(count)}
-	if length := b.text(model.MeanOutage); length != "" {
+	if length := b.showMeasure(model.MeanOutage); length != "" {
 		phrases = append(phrases, length+" each on average")
 		if differs {
 			phrases = append(phrases, b.show(b.service, total)+" in total")
 		}
 	}
-	for i := range len(phrases) - 1 {
+	for i := range len(phrases) - 1 { // all but the last phrase end in a comma
 		phrases[i] += ","
 	}
 	if names := b.service.NoRepairTime; len(names) > 0 {
 		phrases = append(phrases, "(not counting "+model.JoinNames(names)+")")
 	}
-	line := b.add("Outages", phrases...)
+	line := b.addLine("Outages", phrases...)
 	if differs {
 		line.Definitions = b.outageDefinitions()
 	}
@@ -389,12 +399,10 @@ func (b *builder) outageRate(count model.Value) string {
 // outageDefinitions returns the remarks that define an outage of the service: any failing share of requests, or a share
 // above what its `up at` allows. If the service has random errors, a second remark says that they are not outages.
 func (b *builder) outageDefinitions() []string {
-	// percent rounds to 8 decimals, which hides rounding errors, and writes no trailing zeros.
-	percent := func(share float64) string { return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64) }
 	definitions := []string{"(an outage is when any share of requests fails)"}
 	if upAt := b.service.UpAt; upAt > 0 && upAt < 1 {
 		const format = "(an outage is when over %s %% of requests fail: up at %s%%)"
-		definitions[0] = fmt.Sprintf(format, percent(1-upAt), percent(upAt))
+		definitions[0] = fmt.Sprintf(format, inPercent(1-upAt), inPercent(upAt))
 	}
 	if b.service.RandomErrors {
 		definitions = append(definitions, "(random errors add downtime but are not outages)")
@@ -402,22 +410,29 @@ func (b *builder) outageDefinitions() []string {
 	return definitions
 }
 
-// noOutage adds a line with the chance of no outage in the period that the user asked about, if that chance is known.
-func (b *builder) noOutage() {
-	if v, known := b.service.value(model.Reliability); known {
-		b.add("No outage in "+quantity.Period(v.At), b.show(b.service, v)+" chance")
+// inPercent writes 100 times share without trailing zeros or a percent sign, such as "99.5" for 0.995. It rounds to 8
+// decimals, which hides rounding errors.
+func inPercent(share float64) string {
+	return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64)
+}
+
+// addChanceOfNoOutage adds a line with the chance of no outage in the period that the user asked about, if that chance
+// is known.
+func (b *builder) addChanceOfNoOutage() {
+	if v, known := b.service.finiteValue(model.Reliability); known {
+		b.addLine("No outage in "+quantity.Period(v.At), b.show(b.service, v)+" chance")
 	}
 }
 
-// likelyRange adds the 90 % interval that follows from the ranges of the params. params is how many have a range. It
+// addLikelyRange adds the 90 % interval that follows from the ranges of the params. params is how many have a range. It
 // adds nothing if the downtime has no range or the headline is about a mission.
-func (b *builder) likelyRange(params int) {
-	down, known := b.service.value(model.Downtime)
+func (b *builder) addLikelyRange(params int) {
+	down, known := b.service.finiteValue(model.Downtime)
 	if !known || down.Range == nil || down.Range.Low == down.Range.High || b.Measure == model.Reliability {
 		return
 	}
 	var phrases []string
-	if nines, known := b.service.value(model.Nines); known && nines.Range != nil {
+	if nines, known := b.service.finiteValue(model.Nines); known && nines.Range != nil {
 		span := quantity.Nines(nines.Range.Low) + " to " + quantity.Nines(nines.Range.High)
 		phrases = append(phrases, quantity.Approx(span+" nines,"))
 	}
@@ -429,37 +444,37 @@ func (b *builder) likelyRange(params int) {
 	} else if params > 1 {
 		source = fmt.Sprintf("the ranges of %d params", params)
 	}
-	b.add("Likely range", phrases...).Definitions = []string{"(90 % interval, from " + source + ")"}
+	line := b.addLine("Likely range", phrases...)
+	line.Definitions = []string{"(90 % interval, from " + source + ")"}
 	b.Sampled = true
 }
 
-// sideEffects adds a line for the share of wrong answers if it is certainly above 0, and a line for the yearly downtime
-// from announced maintenance if there is any.
-func (b *builder) sideEffects() {
-	// Wrong answers are mentioned only if their share is certainly above 0.
-	if v, known := b.service.value(model.WrongShare); known && v.Value > 0 && (!v.Bounded || v.Low > 0) {
-		b.add("Wrong answers", b.show(b.service, v)+" of requests", "(included in the downtime)")
+// addWrongAnswersAndMaintenance adds a line for the share of wrong answers if it is certainly above 0, and a line for
+// the yearly downtime from announced maintenance if there is any.
+func (b *builder) addWrongAnswersAndMaintenance() {
+	if v, known := b.service.finiteValue(model.WrongShare); known && v.Value > 0 && (!v.Bounded || v.Low > 0) {
+		b.addLine("Wrong answers", b.show(b.service, v)+" of requests", "(included in the downtime)")
 	}
-	if v, known := b.service.value(model.Planned); known && v.Value > 0 {
-		b.add("Planned downtime", b.show(b.service, v)+" per year", "(announced, and not included above)")
+	if v, known := b.service.finiteValue(model.Planned); known && v.Value > 0 {
+		b.addLine("Planned downtime", b.show(b.service, v)+" per year", "(announced, and not included above)")
 	}
 }
 
-// cost adds the line for the monthly cost of running the service and of its downtime, if either is known.
-func (b *builder) cost() {
+// addCost adds the line for the monthly cost of running the service and of its downtime, if either is known.
+func (b *builder) addCost() {
 	currency := ""
 	if b.service.Currency != "" {
 		currency = " " + b.service.Currency
 	}
-	total := b.text(model.TotalCost)
-	running := b.text(model.RunningCost)
-	lost := b.text(model.DowntimeCost)
+	total := b.showMeasure(model.TotalCost)
+	running := b.showMeasure(model.RunningCost)
+	lost := b.showMeasure(model.DowntimeCost)
 	switch {
 	case total != "":
-		b.add("Cost", total+currency+" per month:", running+" to run,", lost+" lost to downtime")
+		b.addLine("Cost", total+currency+" per month:", running+" to run,", lost+" lost to downtime")
 	case running != "":
-		b.add("Cost", running+currency+" per month to run")
+		b.addLine("Cost", running+currency+" per month to run")
 	case lost != "":
-		b.add("Cost", lost+currency+" per month lost to downtime")
+		b.addLine("Cost", lost+currency+" per month lost to downtime")
 	}
 }
