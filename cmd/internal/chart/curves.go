@@ -130,9 +130,10 @@ func (p *curvePlot) drawMark(t *Theme, m Mark) {
 	font := Font{Size: labelSize, Color: t.Alarm}
 	name := font.Fit(m.Name, p.Max.X-p.Min.X)
 	// A patch of the background color keeps the name readable on top of a curve.
-	background := rectangle(p.Max.X-font.Width(name)-3, at.Y+2, p.Max.X, at.Y+labelSize+4)
-	Box(p.Canvas, background, squareCorners, translucent(t.Paper, 0.8))
-	font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: at.Y + 4}, Left, name)
+	const padding, lineGap, opacity = 3, 2, 0.8
+	background := rectangle(p.Max.X-font.Width(name)-padding, at.Y+lineGap, p.Max.X, at.Y+labelSize+2*lineGap)
+	Box(p.Canvas, background, squareCorners, translucent(t.Paper, opacity))
+	font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: at.Y + 2*lineGap}, Left, name)
 }
 
 // markStyle returns the style of the dashed line that shows a reference value (a Mark) in a chart.

@@ -80,14 +80,20 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	const onlyLine = 0
 	upper.drawBand(t, onlyLine)
 	upper.drawLine(t, onlyLine)
-	for _, b := range g.Bins {
-		from, _ := lower.point(b.From, 0)
-		to, _ := lower.point(b.To, b.Share)
-		bar := rectangle(from.X+0.5, from.Y, to.X-0.5, to.Y) // with a thin gap between bars
-		Box(lower.Canvas, bar, squareCorners, translucent(t.Line(0), 0.75))
-	}
+	g.drawBins(lower, t)
 	g.drawMarks(upper, t)
 	return true
+}
+
+// drawBins draws the bars of the histogram, with a thin gap between them.
+func (g *Distribution) drawBins(p *curvePlot, t *Theme) {
+	const halfGap, opacity = 0.5, 0.75
+	for _, b := range g.Bins {
+		lowerLeft, _ := p.point(b.From, 0)
+		upperRight, _ := p.point(b.To, b.Share)
+		bar := rectangle(lowerLeft.X+halfGap, lowerLeft.Y, upperRight.X-halfGap, upperRight.Y)
+		Box(p.Canvas, bar, squareCorners, translucent(t.Line(0), opacity))
+	}
 }
 
 // alignDataAreas moves the left and right edges of two canvases inward, so that the data areas of their axes line up

@@ -109,9 +109,10 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 	for _, lane := range l.Lanes {
 		row.Min.Y = row.Max.Y - scale*laneHeight
 		middle := row.Center().Y
-		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.75}, row.Min.X, middle, row.Max.X, middle)
-		names.Write(c, vg.Point{X: row.Min.X - gap, Y: names.baseline(middle)}, Left, names.Fit(lane.Name, nameWidth))
-		inset := scale * laneHeight / 6
+		c.StrokeLine2(timelineGridStyle(t), row.Min.X, middle, row.Max.X, middle)
+		nameEnd := vg.Point{X: row.Min.X - gap, Y: names.baseline(middle)}
+		names.Write(c, nameEnd, Left, names.Fit(lane.Name, nameWidth))
+		inset := scale * laneHeight / 6 // so that the intervals fill the middle two thirds of the lane
 		l.drawIntervals(draw.Crop(row, 0, 0, inset, -inset), lane.Intervals, minIntervalWidth, t.Ink)
 		row.Max.Y = row.Min.Y
 	}
@@ -123,6 +124,9 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 	}
 	return true
 }
+
+// timelineGridStyle returns the style of the grid lines of a Timeline.
+func timelineGridStyle(t *Theme) draw.LineStyle { return draw.LineStyle{Color: t.Faint, Width: 0.75} }
 
 // x returns the horizontal position of a time within c. Times outside the timeline are moved to its ends.
 func (l *Timeline) x(c draw.Canvas, seconds float64) vg.Length {
@@ -136,11 +140,13 @@ func (l *Timeline) drawIntervals(c draw.Canvas, intervals []Interval, minWidth v
 	byStart := func(a, b Interval) int { return cmp.Compare(a.Start, b.Start) }
 	for _, interval := range slices.SortedFunc(slices.Values(intervals), byStart) {
 		left, right := l.x(c, interval.Start), l.x(c, interval.End)
-		extra := max(0, minWidth-(right-left)) / 2
-		if last := len(boxes) - 1; last >= 0 && left-extra <= boxes[last].Max.X {
-			boxes[last].Max.X = max(boxes[last].Max.X, right+extra)
+		extra := max(0, minWidth-(right-left)) / 2 // on each side
+		box := rectangle(left-extra, c.Min.Y, right+extra, c.Max.Y)
+		last := len(boxes) - 1
+		if touchesLast := last >= 0 && box.Min.X <= boxes[last].Max.X; touchesLast {
+			boxes[last].Max.X = max(boxes[last].Max.X, box.Max.X)
 		} else {
-			boxes = append(boxes, rectangle(left-extra, c.Min.Y, right+extra, c.Max.Y))
+			boxes = append(boxes, box)
 		}
 	}
 	for _, box := range boxes {
@@ -161,8 +167,10 @@ func (l *Timeline) shareTicks() []tick {
 	percent := 100 * largest * (1 - rounding)
 	step, _ := niceStep(percent, 2) // a round step that gives at most 2 intervals
 	var ticks []tick
-	for i := range int(math.Ceil(percent/step)) + 1 {
-		ticks = append(ticks, tick{Value: float64(i) * step / 100, Label: formatShort(float64(i)*step) + " %"})
+	intervals := int(math.Ceil(percent / step))
+	for i := range intervals + 1 {
+		at := float64(i) * step // in percent
+		ticks = append(ticks, tick{Value: at / 100, Label: formatShort(at) + " %"})
 	}
 	return ticks
 }
@@ -173,7 +181,7 @@ func (p *Panel) draw(c draw.Canvas, t *Theme, ticks []tick) {
 	labels := Font{Size: noteSize, Color: t.Muted}
 	for _, k := range ticks {
 		y := c.Y(k.Value / top)
-		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.75}, c.Min.X, y, c.Max.X, y)
+		c.StrokeLine2(timelineGridStyle(t), c.Min.X, y, c.Max.X, y)
 		labels.Write(c, vg.Point{X: c.Min.X - gap, Y: labels.baseline(y)}, Left, k.Label)
 	}
 	Font{Size: labelSize, Bold: true, Color: t.Ink}.Write(c, vg.Point{X: c.Min.X, Y: c.Max.Y + 5}, Right, p.Name)
@@ -192,7 +200,7 @@ func (l *Timeline) drawTimeAxis(c draw.Canvas, t *Theme) {
 	labels := Font{Size: labelSize, Color: t.Muted}
 	for _, k := range l.timeTicks(max(2, int(c.Size().X/tickRoom))) {
 		x := l.x(c, k.Value)
-		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.75}, x, c.Min.Y-3, x, c.Max.Y)
+		c.StrokeLine2(timelineGridStyle(t), x, c.Min.Y-3, x, c.Max.Y)
 		labels.Write(c, vg.Point{X: x, Y: c.Min.Y - timeAxisHeight + 4}, Centered, k.Label)
 	}
 }

@@ -73,12 +73,23 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	if !d.Failed && slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Single }) {
 		keys = append(keys, chart.Key{Name: "single point of failure", Color: t.Alarm, Ring: true})
 	}
-	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Down }) {
+	if d.hasNodeIn(graph.Down) {
 		keys = append(keys, chart.Key{Name: "down", Color: t.Alarm, Block: true})
 	}
-	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Degraded }) {
+	if d.hasNodeIn(graph.Degraded) {
 		keys = append(keys, chart.Key{Name: "up but degraded", Color: t.Alarm, Ring: true})
 	}
+	return append(keys, d.edgeKeys(t)...)
+}
+
+// hasNodeIn reports whether any node is in the given state.
+func (d *drawing) hasNodeIn(state graph.State) bool {
+	return slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == state })
+}
+
+// edgeKeys returns a legend entry for each line style that the graph uses and that needs explaining.
+func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
+	var keys []chart.Key
 	for i, style := range edgeStyles {
 		relation := graph.Relation(i)
 		// Of the line styles of a block diagram (Sideways), only the fallback needs explaining.

@@ -130,10 +130,15 @@ func (g *Graph) merge(representative []int) {
 			nodes[i].Parent = newIndex[representative[nodes[i].Parent]]
 		}
 	}
+	g.Nodes = nodes
+	g.Edges = mergeEdges(g.Edges, representative, newIndex, folded)
+}
 
+// mergeEdges returns the edges that remain when each node i is replaced with representative[i]. newIndex renumbers the
+// remaining nodes, and folded marks those that represent several.
+func mergeEdges(all []Edge, representative, newIndex []int, folded map[int]bool) []Edge {
 	var edges []Edge
-	seen := map[Edge]bool{}
-	for _, e := range g.Edges {
+	for _, e := range all {
 		if representative[e.To] != e.To {
 			continue // an equivalent edge leads to the representative
 		}
@@ -145,13 +150,9 @@ func (g *Graph) merge(representative []int) {
 		}
 		e.From = newIndex[representative[e.From]]
 		e.To = newIndex[e.To]
-		if !seen[e] {
-			seen[e] = true
-			edges = append(edges, e)
-		}
+		edges = append(edges, e)
 	}
-	g.Nodes = nodes
-	g.Edges = edges
+	return lists.Unique(edges)
 }
 
 // findAlike fills b.alike, which lists for each part the parts that are drawn as one node with it. A part is a

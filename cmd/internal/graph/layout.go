@@ -328,32 +328,46 @@ func (s *layering) assignHeights(tight bool) size {
 	left, right := math.Inf(1), math.Inf(-1)
 	var top, bottom float64 // of the current rank
 	for _, rank := range s.ranks {
-		var height, widestLink, label float64
+		needs := s.measureRank(rank)
+		// If the labels of the incoming links need more than the minimum gap, move the rank down.
+		if needs.longestLabel > 0 {
+			top += max(0, needs.longestLabel+labelMargin-minGap)
+		}
 		for _, i := range rank {
 			v := &s.vertices[i]
+			v.rankTop = top
+			v.rankHeight = needs.height
 			left = min(left, v.x-v.width/2)
 			right = max(right, v.x+v.width/2)
-			height = max(height, v.height)
-			label = max(label, v.labelLength)
-			for _, d := range v.below {
-				widestLink = max(widestLink, math.Abs(s.vertices[d].x-v.x))
-			}
 		}
-		// If the labels of the incoming links need more than the minimum gap, move the rank down.
-		if label > 0 {
-			top += max(0, label+labelMargin-minGap)
-		}
-		for _, i := range rank {
-			s.vertices[i].rankTop = top
-			s.vertices[i].rankHeight = height
-		}
-		bottom = top + height
-		top = bottom + min(max(minGap, gapPerWidth*widestLink), maxGap)
+		bottom = top + needs.height
+		top = bottom + min(max(minGap, gapPerWidth*needs.widestLink), maxGap)
 	}
 	for _, i := range slices.Concat(s.ranks...) {
 		s.vertices[i].x -= left
 	}
 	return size{width: right - left, height: bottom}
+}
+
+// rankNeeds holds the sizes that determine how much height a rank takes up.
+type rankNeeds struct {
+	height       float64 // of the tallest vertex
+	longestLabel float64 // of the links from the rank above
+	widestLink   float64 // the largest horizontal distance that a link to the rank below covers
+}
+
+// measureRank returns the sizes of a rank whose x coordinates have been assigned.
+func (s *layering) measureRank(rank []int) rankNeeds {
+	var needs rankNeeds
+	for _, i := range rank {
+		v := &s.vertices[i]
+		needs.height = max(needs.height, v.height)
+		needs.longestLabel = max(needs.longestLabel, v.labelLength)
+		for _, b := range v.below {
+			needs.widestLink = max(needs.widestLink, math.Abs(s.vertices[b].x-v.x))
+		}
+	}
+	return needs
 }
 
 // A chainEnd is the first or the last vertex of a chain.

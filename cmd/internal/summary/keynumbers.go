@@ -41,34 +41,12 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 	var k KeyNumbers
 	switch m {
 	case model.Reliability:
-		survival, _ := service.finiteValue(model.Reliability)
-		k.Nines = ninesOf(survival)
-		k.Numbers = []KeyNumber{
-			b.shareNumber(model.Reliability, "chance of surviving the "+quantity.Period(survival.At)+" mission"),
-			b.meanTimeNumber(model.MTTF, "average time to failure"),
-			b.shareNumber(model.IntervalAvailability, "available over the mission"),
-		}
+		k = b.survivalNumbers()
 		b.addLine("Downtime", noYearlyDowntime(*service))
 	case model.Durability:
-		loss, _ := service.finiteValue(model.DataLoss)
-		nines := ninesOfDurability(loss)
-		k.Nines = nines.Value
-		k.Numbers = []KeyNumber{
-			{Value: b.show(service, nines) + " nines", Label: "durability per year"},
-			b.meanTimeNumber(model.MTTDL, "average time to data loss"),
-			b.shareNumber(model.Availability, "available"),
-			b.meanTimeNumber(model.MTTF, "average time to failure"),
-		}
+		k = b.durabilityNumbers()
 	default:
-		k.Nines = math.NaN()
-		if available, known := service.finiteValue(model.Availability); known {
-			k.Nines = ninesOf(available)
-		}
-		failure := b.meanTimeNumber(model.MTTF, "average time to failure")
-		if failure.Detail == "" {
-			failure.Detail = b.outageDetail()
-		}
-		k.Numbers = []KeyNumber{b.shareNumber(model.Availability, "available"), b.downtimeNumber(), failure}
+		k = b.availabilityNumbers()
 		b.addMissionAvailability() // only if some components are never repaired
 	}
 	// If the user asked about a period, add a line with the chance of no outage in that period. If m is Reliability,
@@ -83,6 +61,50 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 	k.Shown = b.Shown
 	k.Sampled = b.Sampled
 	return k
+}
+
+// survivalNumbers returns the Numbers and Nines of a service whose failures are permanent.
+func (b *builder) survivalNumbers() KeyNumbers {
+	survival, _ := b.service.finiteValue(model.Reliability)
+	return KeyNumbers{
+		Nines: ninesOf(survival),
+		Numbers: []KeyNumber{
+			b.shareNumber(model.Reliability, "chance of surviving the "+quantity.Period(survival.At)+" mission"),
+			b.meanTimeNumber(model.MTTF, "average time to failure"),
+			b.shareNumber(model.IntervalAvailability, "available over the mission"),
+		},
+	}
+}
+
+// durabilityNumbers returns the Numbers and Nines of a store that can lose data.
+func (b *builder) durabilityNumbers() KeyNumbers {
+	loss, _ := b.service.finiteValue(model.DataLoss)
+	nines := ninesOfDurability(loss)
+	return KeyNumbers{
+		Nines: nines.Value,
+		Numbers: []KeyNumber{
+			{Value: b.show(b.service, nines) + " nines", Label: "durability per year"},
+			b.meanTimeNumber(model.MTTDL, "average time to data loss"),
+			b.shareNumber(model.Availability, "available"),
+			b.meanTimeNumber(model.MTTF, "average time to failure"),
+		},
+	}
+}
+
+// availabilityNumbers returns the Numbers and Nines of a service whose headline measure is the availability.
+func (b *builder) availabilityNumbers() KeyNumbers {
+	nines := math.NaN()
+	if available, known := b.service.finiteValue(model.Availability); known {
+		nines = ninesOf(available)
+	}
+	timeToFailure := b.meanTimeNumber(model.MTTF, "average time to failure")
+	if timeToFailure.Detail == "" {
+		timeToFailure.Detail = b.outageDetail()
+	}
+	return KeyNumbers{
+		Nines:   nines,
+		Numbers: []KeyNumber{b.shareNumber(model.Availability, "available"), b.downtimeNumber(), timeToFailure},
+	}
 }
 
 // ninesOf returns the number of nines of a probability v near 1, which is -log10(1 - v).

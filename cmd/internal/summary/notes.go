@@ -25,17 +25,21 @@ const (
 // hints has, by note code, the command or flag that helps. The solver and the simulator write these notes, but they do
 // not know the command line.
 var hints = map[string]string{
-	"N204":               simulateHint,
-	"N207":               "Run `nines explain` to see which failures matter.",
-	"N209":               simulateHint,
-	"N215":               simulateHint,
-	"N216":               "Check the model for extremely large or small times.",
+	"N204": simulateHint, // bad deploys are too complex for results over time
+	"N209": simulateHint, // there are too many states for the time to failure
+	"N215": simulateHint, // components age
+	"N219": simulateHint, // only long-run averages were calculated
+	"N220": simulateHint, // a measure depends on too many dates, or on the time of the week
+
+	"N207": "Run `nines explain` to see which failures matter.",   // the downtime cannot be divided among causes
+	"N216": "Check the model for extremely large or small times.", // rounding errors prevent a result
+
+	// The simulation has too little data for a reliable value.
+	"N221": "Allow more time with `--time` or `--timeout`.",
+	"N222": "Simulate more runs, for example with `nines simulate --runs 100000`.",
+	"N223": "Simulate for longer, for example with `nines simulate --time 1m`.",
+
 	model.NoAnswerCode:   "Estimate it with `nines simulate`, or raise `--timeout`, `--max-nodes` or `--max-states`.",
-	"N219":               simulateHint,
-	"N220":               simulateHint,
-	"N221":               "Allow more time with `--time` or `--timeout`.",
-	"N222":               "Simulate more runs, for example with `nines simulate --runs 100000`.",
-	"N223":               "Simulate for longer, for example with `nines simulate --time 1m`.",
 	model.EstimateCode:   verifyHint,
 	model.SimplifiedCode: verifyHint,
 }
@@ -138,37 +142,38 @@ func valueNote(values []Shown) model.Diagnostic {
 	}
 	services = lists.Unique(services)
 	measures = lists.Unique(measures)
-	verb := func(singular, plural string) string {
-		if len(measures) == 1 {
-			return singular
-		}
-		return plural
-	}
 	// Name the measures if there are few, or if the values are exact and so have no mark to refer to.
 	subject := "The values marked " + marksOf(values) + " for " + model.JoinNames(services)
 	if len(measures) <= 2 || values[0].Method == model.Exact {
-		var names []string
-		for _, m := range measures {
-			names = append(names, m.Called())
-		}
-		subject = "The " + model.JoinNames(names) + " of " + model.JoinNames(services)
+		subject = "The " + measureNames(measures) + " of " + model.JoinNames(services)
+	}
+	is, isAnEstimate := " is", " is an estimate"
+	if len(measures) > 1 {
+		is, isAnEstimate = " are", " are estimates"
 	}
 	cause := values[0].Note
 	note := model.Diagnostic{Severity: model.Note, Code: values[0].NoteCode()}
 	switch note.Code {
 	case model.BoundsCode:
-		note.Summary = subject + verb(" is", " are") + " known only within bounds: " + cause +
-			". The true value is inside the bounds."
+		note.Summary = subject + is + " known only within bounds: " + cause + ". The true value is inside the bounds."
 		note.Help = "For another estimate, run `nines simulate --system " + shellQuote(services[0]) + "`."
 	case model.EstimateCode:
-		note.Summary = subject + verb(" is an estimate that", " are estimates that") +
-			" could be somewhat too high or too low: " + cause + "."
+		note.Summary = subject + isAnEstimate + " that could be somewhat too high or too low: " + cause + "."
 	case model.SimplifiedCode:
-		note.Summary = subject + verb(" is", " are") + " approximate, with an unknown error: " + cause + "."
+		note.Summary = subject + is + " approximate, with an unknown error: " + cause + "."
 	default:
 		note.Summary = subject + " may be misleading: " + cause + "."
 	}
 	return note
+}
+
+// measureNames lists measures by the names that sentences use for them.
+func measureNames(measures []model.Measure) string {
+	var names []string
+	for _, m := range measures {
+		names = append(names, m.Called())
+	}
+	return model.JoinNames(names)
 }
 
 // marksOf returns the marks that approximate values carry in the output: "≈", and also "<" and ">" if any is a bound.
