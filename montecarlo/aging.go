@@ -15,14 +15,14 @@ import "math"
 // A program is the compiled system, and a process is the state of one worker's simulation of it. The targets are the
 // systems and services whose results are reported. A plain run simulates events in order, without any bias.
 
-// ages reports whether r is the rule of an independent component whose failures are all wear-out failures. No time to
-// failure may be exponential, and each must have a hazard rate that rare-event simulation can use. No shock (a common
-// cause of several failures) may hit the component.
-func (x *process) ages(r *rule) bool {
+// isAging reports whether r is the rule of an independent component whose failures are all wear-out failures. No time
+// to failure may be exponential, and each must have a hazard rate that rare-event simulation can use. No shock (a
+// common cause of several failures) may hit the component.
+func (x *process) isAging(r *rule) bool {
 	if !r.isIndependentComponent() || len(r.set.Shocks) > 0 {
 		return false
 	}
-	for _, law := range r.laws {
+	for _, law := range r.failureLaws {
 		if memoryless(law) || !x.hasUsableHazard(law) {
 			return false
 		}
@@ -51,8 +51,8 @@ func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
 	// are recovering or have a changed failure rate. rateDeficit is the initial failure rate minus the current one.
 	failure = ageless.rate
 	x.excessRate = 0
-	for i := range x.away {
-		a := &x.away[i]
+	for i := range x.perturbed {
+		a := &x.perturbed[i]
 		recovery += a.recoveryRate
 		if !a.ages {
 			failure -= a.rateDeficit
@@ -112,7 +112,7 @@ func (x *process) runAging(end float64) {
 			x.fireRandom(ageless, recoveryRate, failureRate)
 		}
 		x.expireDueTimers()
-		if x.visible || x.timeDependent {
+		if x.targetsMayDiffer || x.timeDependent {
 			x.observe()
 		}
 	}
@@ -122,24 +122,24 @@ func (x *process) runAging(end float64) {
 func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	u := x.stream.Float64() * (failureRate + recoveryRate)
 	if u >= recoveryRate && failureRate > 0 {
-		module, way := x.drawFailure(p, failureRate)
-		if !x.transitions[way].wears { // a wear-out failure is fired by its timer instead
-			x.fire(module, way)
+		module, transitionID := x.drawFailure(p, failureRate)
+		if !x.transitions[transitionID].isWearOut { // a wear-out failure is fired by its timer instead
+			x.fire(module, transitionID)
 		}
 		return
 	}
-	module := x.away[0].module // if only one module is perturbed, it is the one that recovers
-	if len(x.away) > 1 {
+	module := x.perturbed[0].module // if only one module is perturbed, it is the one that recovers
+	if len(x.perturbed) > 1 {
 		module = x.drawRecovering(u)
 	}
 	s := &x.states[x.modules[module].state]
-	x.fireQuickly(module, x.drawTransition(s.firstOther, s.others))
+	x.fireQuickly(module, x.drawTransition(s.firstRecovery, s.numRecoveries))
 }
 
-// fireQuickly makes a module, one of the system's state machines, take the transition x.transitions[way]. It has the
-// same effect as fire, but is faster for the usual transitions of a component that ages.
-func (x *process) fireQuickly(module, way int32) {
-	to := x.transitions[way].to // negative if the next state is random or not yet known
+// fireQuickly makes a module, one of the system's state machines, take the transition x.transitions[transitionID]. It
+// has the same effect as fire, but is faster for the usual transitions of a component that ages.
+func (x *process) fireQuickly(module, transitionID int32) {
+	to := x.transitions[transitionID].to // negative if the next state is random or not yet known
 	// The shortcut records nothing for an event log, or for undoing a branch of rare-event simulation. It also needs a
 	// next state whose transitions are already listed (expanded).
 	mayShortcut := to >= 0 && x.modules[module].ages && !x.inBranch && x.log == nil && x.states[to].expanded
@@ -150,7 +150,7 @@ func (x *process) fireQuickly(module, way int32) {
 			return
 		}
 	}
-	x.fire(module, way)
+	x.fire(module, transitionID)
 }
 
 // updateWearTimer is a shortcut of updateTimers for a component that ages. It handles the two most common changes: the
@@ -158,25 +158,25 @@ func (x *process) fireQuickly(module, way int32) {
 // case, updateWearTimer does nothing and reports false.
 func (x *process) updateWearTimer(module int32, timers []stateTimer) bool {
 	m := &x.modules[module]
-	hasWearTimer := m.wear <= math.MaxFloat64 // m.nextWearOut is +Inf without one
+	hasWearTimer := m.nextWearOut <= math.MaxFloat64 // m.nextWearOut is +Inf without one
 	switch {
 	case len(timers) == 0 && len(m.timers) == 1 && hasWearTimer: // the component's life ends
 		m.timers = m.timers[:0]
-		m.wear = math.Inf(1)
+		m.nextWearOut = math.Inf(1)
 		return true
-	case len(timers) == 1 && len(m.timers) == 0 && timers[0].wears: // the component begins a new life
+	case len(timers) == 1 && len(m.timers) == 0 && timers[0].isWearOut: // the component begins a new life
 		now := x.origin + x.now // seconds since the start of the run
 		life := timers[0].Sample(x.stream.rng)
 		m.timers = append(m.timers, timer{
 			clock:     timers[0].clock,
-			wears:     true,
+			isWearOut: true,
 			speed:     1,
 			expiry:    now + life,
 			remaining: life,
 			since:     now,
 		})
-		m.wear = now + life
-		x.wearQueue.push(entry{time: m.wear, module: module})
+		m.nextWearOut = now + life
+		x.wearQueue.push(wearEntry{time: m.nextWearOut, module: module})
 		return true
 	}
 	return false

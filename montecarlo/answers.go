@@ -19,11 +19,11 @@ import (
 // answers caches what the targets deliver in the states that a process has met, and accumulates the time spent in
 // them. A target is a system or service whose results are reported. A process is the state of one worker's simulation.
 type answers struct {
-	evs       []*evaluator // indexed by mainEvaluator and, if it is present, unannouncedEvaluator
-	observers []observer   // by target: reads what it delivers from the evaluators
-	buffers   []buffer     // the dependencies whose short outages are tolerated
-	ledgers   []ledger     // for the targets that count only certain hours or only long outages
-	causes    *causeLog    // nil unless this run charges downtime to causes
+	evaluators []*evaluator // indexed by mainEvaluator and, if it is present, unannouncedEvaluator
+	observers  []observer   // by target: reads what it delivers from the evaluators
+	buffers    []buffer     // the dependencies whose short outages are tolerated
+	ledgers    []ledger     // for the targets that count only certain hours or only long outages
+	causes     *causeLog    // nil unless this run charges downtime to causes
 
 	rowCache  []knownAnswer // a direct-mapped cache from the key of a state to its row
 	rows      []answerRow
@@ -54,8 +54,8 @@ type rowPair struct{ from, to int32 }
 
 // A knownAnswer is an entry of the cache from states to rows.
 type knownAnswer struct {
-	key uint64 // the hash of the state
-	row int32  // 0 if the entry is empty
+	key        uint64 // the hash of the state
+	rowPlusOne int32  // 0 if the entry is empty
 }
 
 // An answerRow is what the targets deliver in a state.
@@ -67,42 +67,42 @@ type answerRow struct {
 
 // A targetAnswer is what one target delivers in a state.
 type targetAnswer struct {
-	target int32
-	up     bool
-	dead   bool      // all requests fail
-	fails  float64   // the share of requests that fail, not counting calls that are lost in transit
-	rates  timeRates // what each second in this state adds to the statistics, such as downtime
+	target       int32
+	up           bool
+	allFail      bool      // all requests fail
+	failingShare float64   // the share of requests that fail, not counting calls that are lost in transit
+	rates        timeRates // what each second in this state adds to the statistics, such as downtime
 }
 
 // A passage is a transition from one row to another.
 type passage struct {
-	from, to int32
-	down     []int32 // the targets that go down
-	dead     []int32 // the targets for which all requests begin to fail
-	count    float64 // its weighted count in the current run
+	from, to       int32
+	goDown         []int32 // the targets that go down
+	failCompletely []int32 // the targets for which all requests begin to fail
+	count          float64 // its weighted count in the current run
 }
 
-// knownAnswers is the size of the cache from states to rows. It must be a power of 2.
-const knownAnswers = 1 << 15
+// rowCacheSize is the size of the cache from states to rows. It must be a power of 2.
+const rowCacheSize = 1 << 15
 
 // newAnswers returns the cache of what the targets of p deliver, with the evaluators in the initial state and one row
 // for that state. It adds a second evaluator if p has a graph without announced maintenance.
 func newAnswers(p *program) *answers {
 	a := &answers{
-		evs:       []*evaluator{newEvaluator(p.graph)},
-		observers: p.newObservers(),
-		buffers:   p.buffers,
-		ledgers:   newLedgers(p.sys),
-		rowCache:  make([]knownAnswer, knownAnswers),
+		evaluators: []*evaluator{newEvaluator(p.graph)},
+		observers:  p.newObservers(),
+		buffers:    p.buffers,
+		ledgers:    newLedgers(p.sys),
+		rowCache:   make([]knownAnswer, rowCacheSize),
 	}
-	if p.unplanned != nil {
-		a.evs = append(a.evs, newEvaluator(p.unplanned))
+	if p.unannounced != nil {
+		a.evaluators = append(a.evaluators, newEvaluator(p.unannounced))
 	}
 	a.hashes = make([]uint64, len(a.observers))
 	for t := range a.observers {
 		a.read(int32(t))
 	}
-	a.forget()
+	a.clearCaches()
 	return a
 }
 
@@ -115,23 +115,23 @@ func (w *targetAnswer) hash() uint64 {
 			h = (h ^ math.Float64bits(rate) ^ uint64(i)) * 0x9e3779b97f4a7c15
 		}
 	}
-	if w.up && !w.dead && h == 0 { // h is still 0 if all rates are 0
+	if w.up && !w.allFail && h == 0 { // h is still 0 if all rates are 0
 		return 0
 	}
-	h ^= math.Float64bits(w.fails) * 0xd1342543de82ef95
+	h ^= math.Float64bits(w.failingShare) * 0xd1342543de82ef95
 	// The two flags add different amounts, so that their four combinations get different hashes.
 	if w.up {
 		h++
 	}
-	if w.dead {
+	if w.allFail {
 		h += 2
 	}
 	return mix(h ^ mix(uint64(w.target)))
 }
 
-// forget empties all caches of a. It keeps only one row, which records how well each target serves requests in the
+// clearCaches empties all caches of a. It keeps only one row, which records how well each target serves requests in the
 // state that was evaluated last.
-func (a *answers) forget() {
+func (a *answers) clearCaches() {
 	clear(a.rowCache)
 	clear(a.passageCache[:])
 	a.rows = nil
@@ -140,35 +140,35 @@ func (a *answers) forget() {
 	a.passageIndex = map[rowPair]int32{}
 	a.visitedRows = nil
 	a.countedPassages = nil
-	a.row = a.find()
+	a.row = a.findOrAddRow()
 }
 
 // maxRows limits the number of rows times the number of targets that is kept from one run to the next.
 const maxRows = 1 << 21
 
-// full reports whether the caches have grown so large that they should be emptied before the next run.
-func (a *answers) full() bool {
+// isFull reports whether the caches have grown so large that they should be emptied before the next run.
+func (a *answers) isFull() bool {
 	const maxPassages = maxRows / 16
 	return len(a.rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxPassages
 }
 
-// find returns the index in a.rows of the row for the state that was evaluated last, and adds that row if it is new. A
-// row records how well each target serves requests in a state. find compares rows only by their hashes.
-func (a *answers) find() int32 {
+// findOrAddRow returns the index in a.rows of the row for the state that was evaluated last, and adds that row if it is
+// new. A row records how well each target serves requests in a state. find compares rows only by their hashes.
+func (a *answers) findOrAddRow() int32 {
 	hash := a.hash
 	for i, b := range a.buffers { // rows also differ in the share that each buffer's dependency does not answer
-		hash += mix(math.Float64bits(a.evs[b.evaluator].unansweredShare(b.node)) ^ mix(uint64(i)))
+		hash += mix(math.Float64bits(a.evaluators[b.evaluator].unansweredShare(b.node)) ^ mix(uint64(i)))
 	}
 	if row, known := a.rowByHash[hash]; known {
 		return row
 	}
 	r := answerRow{}
 	for _, b := range a.buffers {
-		r.unanswered = append(r.unanswered, a.evs[b.evaluator].unansweredShare(b.node))
+		r.unanswered = append(r.unanswered, a.evaluators[b.evaluator].unansweredShare(b.node))
 	}
 	for t := range a.observers {
 		w := &a.observers[t]
-		isHealthy := w.up && !w.dead && w.rates == (timeRates{})
+		isHealthy := w.up && !w.allFail && w.rates == (timeRates{})
 		if !isHealthy {
 			r.targets = append(r.targets, w.targetAnswer)
 		}
@@ -184,18 +184,18 @@ func (a *answers) find() int32 {
 func (a *answers) refresh() int32 {
 	// A row also holds the state of each buffer's dependency, which can change while no target does.
 	changed := a.buffers != nil
-	for _, ev := range a.evs {
+	for _, ev := range a.evaluators {
 		ev.propagate()
 	}
-	for _, ev := range a.evs {
-		for _, t := range ev.changed {
+	for _, ev := range a.evaluators {
+		for _, t := range ev.changedTargets {
 			a.read(t)
 		}
-		changed = changed || len(ev.changed) > 0
-		ev.changed = ev.changed[:0]
+		changed = changed || len(ev.changedTargets) > 0
+		ev.changedTargets = ev.changedTargets[:0]
 	}
 	if changed {
-		a.row = a.find()
+		a.row = a.findOrAddRow()
 	}
 	return a.row
 }
@@ -203,7 +203,7 @@ func (a *answers) refresh() int32 {
 // read stores in a.observers[t] how well target t serves requests in the current state of the evaluators. It also
 // updates a.hash, the sum of the hashes of these results for all targets.
 func (a *answers) read(t int32) {
-	a.observers[t].read(a.evs)
+	a.observers[t].read(a.evaluators)
 	hash := a.observers[t].hash()
 	a.hash += hash - a.hashes[t] // replace this target's term in the sum
 	a.hashes[t] = hash
@@ -214,29 +214,30 @@ func (x *process) currentRow() int32 {
 	if x.timeDependent { // buffers or the time of the week matter too, and the hash does not cover them
 		return x.currentRowInTime()
 	}
-	return x.rowOf(x.key)
+	return x.rowOf(x.stateHash)
 }
 
-// slot returns the cache entry for the state with the given key. The entry may be empty or hold another state.
-func (a *answers) slot(key uint64) *knownAnswer {
+// cacheEntry returns the cache entry for the state with the given key. The entry may be empty or hold another state.
+func (a *answers) cacheEntry(key uint64) *knownAnswer {
 	folded := key ^ key>>32 // so that the high half of the key affects the index too
-	return &a.rowCache[folded%knownAnswers]
+	return &a.rowCache[folded%rowCacheSize]
 }
 
 // rowOf returns the index of the row for the current state, which has the given key. It evaluates the state unless the
 // row is cached.
 func (x *process) rowOf(key uint64) int32 {
 	a := x.answers
-	e := a.slot(key)
-	if e.key != key || e.row == 0 {
+	e := a.cacheEntry(key)
+	if e.key != key || e.rowPlusOne == 0 {
 		x.syncStructure()
-		*e = knownAnswer{key: key, row: a.refresh() + 1}
+		*e = knownAnswer{key: key, rowPlusOne: a.refresh() + 1}
 	}
-	return e.row - 1
+	return e.rowPlusOne - 1
 }
 
-// of returns what target delivers in row, or &healthy if the row does not list it. The result must not be changed.
-func (a *answers) of(row, target int32) *targetAnswer {
+// answerIn returns what target delivers in row, or &healthy if the row does not list it. The result must not be
+// changed.
+func (a *answers) answerIn(row, target int32) *targetAnswer {
 	all := a.rows[row].targets
 	i := sort.Search(len(all), func(i int) bool { return all[i].target >= target })
 	if i < len(all) && all[i].target == target {
@@ -246,17 +247,17 @@ func (a *answers) of(row, target int32) *targetAnswer {
 }
 
 // syncStructure tells the evaluators about all changes of modules, buffers and loads since the last call. A module is
-// one of the independent state machines of the system. It clears x.changed. The changes take effect in the next call
+// one of the independent state machines of the system. It clears x.unsynced. The changes take effect in the next call
 // of answers.refresh.
 func (x *process) syncStructure() {
 	for _, b := range x.p.buffers { // each buffer passes on only the failures that have outlasted its tolerated time
-		x.answers.evs[b.evaluator].setPassedShare(b.node, x.bufferedShare(&b))
+		x.answers.evaluators[b.evaluator].setPassedShare(b.node, x.bufferedShare(&b))
 	}
-	for i, ev := range x.answers.evs {
+	for i, ev := range x.answers.evaluators {
 		ev.setPeriod(x.period) // the period of the week sets the loads
-		for _, module := range x.changed {
+		for _, module := range x.unsynced {
 			m := &x.modules[module]
-			if m.state == m.synced { // it is back in the state that the evaluators know
+			if m.state == m.syncedState { // it is back in the state that the evaluators know
 				continue
 			}
 			spec := &x.p.modules[module]
@@ -266,7 +267,7 @@ func (x *process) syncStructure() {
 			case r.counted != nil: // a large standby, whose state only counts its members
 				ev.setGroup(r.counted.node, r.counted.outcome(joint))
 			case r.set == nil: // the bad deploys of a service
-				ev.setLiveDeploys(int(spec.deploys), r.live(joint))
+				ev.setLiveDeploys(int(spec.deploys), r.countLiveDeploys(joint))
 			case spec.part != model.None:
 				// A single component. Identical components share a rule, so only spec says which one this is.
 				ev.setPart(int(spec.part), r.soleCondition(joint))
@@ -282,12 +283,12 @@ func (x *process) syncStructure() {
 			}
 		}
 	}
-	for _, module := range x.changed {
+	for _, module := range x.unsynced {
 		m := &x.modules[module]
-		m.changed = false
-		m.synced = m.state
+		m.inUnsynced = false
+		m.syncedState = m.state
 	}
-	x.changed = x.changed[:0]
+	x.unsynced = x.unsynced[:0]
 }
 
 // spend adds time, in weighted seconds, to the time that the run has spent in a.rows[row]. A row represents all states
@@ -300,10 +301,10 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
-// pass adds weight to the count of the passage (transition) between two different rows, and returns that passage. A row
-// records how well each target serves requests in a state. The passage is created on first use, and lists the targets
-// that go down in it.
-func (a *answers) pass(from, to int32, weight float64) *passage {
+// countPassage adds weight to the count of the passage (transition) between two different rows, and returns that
+// passage. A row records how well each target serves requests in a state. The passage is created on first use, and
+// lists the targets that go down in it.
+func (a *answers) countPassage(from, to int32, weight float64) *passage {
 	hash := uint32(from)*0x9e3779b1 ^ uint32(to)*0x85ebca6b // arbitrary odd multipliers, which scatter the bits
 	slot := &a.passageCache[hash>>(32-passageCacheBits)]
 	index := *slot - 1 // negative if the slot is empty
@@ -336,12 +337,12 @@ func (a *answers) findOrAddPassage(from, to int32) int32 {
 // to down, and separately those for which all requests begin to fail.
 func (a *answers) newPassage(from, to int32) passage {
 	p := passage{from: from, to: to}
-	a.compare(from, to, func(t int32, was, now *targetAnswer) {
+	a.visitTargets(from, to, func(t int32, was, now *targetAnswer) {
 		if was.up && !now.up {
-			p.down = append(p.down, t)
+			p.goDown = append(p.goDown, t)
 		}
-		if !was.dead && now.dead {
-			p.dead = append(p.dead, t)
+		if !was.allFail && now.allFail {
+			p.failCompletely = append(p.failCompletely, t)
 		}
 	})
 	return p
@@ -350,26 +351,26 @@ func (a *answers) newPassage(from, to int32) passage {
 // healthy is the answer of a target that a row does not list.
 var healthy = targetAnswer{up: true}
 
-// compare calls visit with what a target delivers in the rows from and to. It skips the targets that are healthy in
-// both rows, and does nothing if from equals to.
-func (a *answers) compare(from, to int32, visit func(target int32, was, now *targetAnswer)) {
+// visitTargets calls visit with what a target delivers in the rows from and to. It skips the targets that are healthy
+// in both rows, and does nothing if from equals to.
+func (a *answers) visitTargets(from, to int32, visit func(target int32, was, now *targetAnswer)) {
 	if from == to {
 		return
 	}
 	for _, t := range a.rows[from].targets {
-		visit(t.target, a.of(from, t.target), a.of(to, t.target))
+		visit(t.target, a.answerIn(from, t.target), a.answerIn(to, t.target))
 	}
 	for _, t := range a.rows[to].targets {
-		if a.of(from, t.target) == &healthy { // the row from does not list it, so the first loop has not visited it
-			visit(t.target, &healthy, a.of(to, t.target))
+		if a.answerIn(from, t.target) == &healthy { // not listed in from, so the first loop has not visited it
+			visit(t.target, &healthy, a.answerIn(to, t.target))
 		}
 	}
 }
 
-// add adds the time and the outages that were recorded since the last call to sums, which is indexed by target. It then
-// clears these records. A target that counts only certain hours or only long outages keeps its statistics in a ledger.
-// The ledger's statistics overwrite those in sums.
-func (a *answers) add(sums []vector) {
+// flushInto adds the time and the outages that were recorded since the last call to sums, which is indexed by target.
+// It then clears these records. A target that counts only certain hours or only long outages keeps its statistics in a
+// ledger. The ledger's statistics overwrite those in sums.
+func (a *answers) flushInto(sums []vector) {
 	total := 0.0
 	for _, row := range a.visitedRows {
 		r := &a.rows[row]
@@ -384,20 +385,20 @@ func (a *answers) add(sums []vector) {
 	}
 	for _, number := range a.countedPassages {
 		p := &a.passages[number]
-		for _, t := range p.down {
-			sums[t][outages] += p.count
+		for _, t := range p.goDown {
+			sums[t][outageCount] += p.count
 		}
-		for _, t := range p.dead {
-			sums[t][completeOutages] += p.count
+		for _, t := range p.failCompletely {
+			sums[t][completeOutageCount] += p.count
 		}
 		p.count = 0
 	}
 	for t := range sums {
-		sums[t][length] += total
+		sums[t][simulatedTime] += total
 	}
 	a.causes.flush()
 	for i := range a.ledgers {
-		a.ledgers[i].close(&sums[a.ledgers[i].number], a.causes)
+		a.ledgers[i].close(&sums[a.ledgers[i].targetIndex], a.causes)
 	}
 	a.visitedRows = a.visitedRows[:0]
 	a.countedPassages = a.countedPassages[:0]
@@ -405,4 +406,4 @@ func (a *answers) add(sums []vector) {
 
 // discardRecorded clears the time and the outages that x.answers has recorded, so that they do not count in x.sums. It
 // overwrites x.windowSums.
-func (x *process) discardRecorded() { x.answers.add(x.window) }
+func (x *process) discardRecorded() { x.answers.flushInto(x.windowSums) }

@@ -78,7 +78,7 @@ func BenchmarkEvents(b *testing.B) {
 			{"crews", func(n int) *model.System { return withCrews(n, stop(30*day, hour)) }},
 			{"standbys", func(n int) *model.System { return withStandbys(n, stop(30*day, hour)) }},
 		} {
-			b.Run(fmt.Sprintf("%s/%d", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n), longRun) })
+			b.Run(fmt.Sprintf("%s/%d", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n), steadyPlain) })
 			b.Run(fmt.Sprintf("%s/%d/mission", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n), mission) })
 		}
 	}
@@ -92,7 +92,7 @@ func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 		b.Fatal(err)
 	}
 	x := newProcess(p)
-	x.meanStays = (&study{kind: k, program: p, anyLength: true}).meanStays()
+	x.usesMeanStays = (&study{kind: k, program: p, choseDuration: true}).meanStays()
 	x.stream.start(1, 2, 3)
 	x.beginRun(fromSteadyState)
 	b.ReportAllocs()

@@ -35,7 +35,7 @@ import (
 type branches struct {
 	seed            uint64         // the seed of the latest branch's random numbers
 	likelihoodRatio float64        // of the biased draws since it was last set to 1
-	draws           int            // the number of biased draws in this branch
+	biasedDraws     int            // the number of biased draws in this branch
 	longDraws       int            // the number of recovery times in this branch that were biased toward their tail
 	forcing         int            // an index of branching.forcings: how many failures this branch is forced to have
 	survival        []float64      // by forcing: the probability of having survived the roulette so far
@@ -44,7 +44,7 @@ type branches struct {
 	partners        partnerSet     // scratch: the parts that back up the failed parts
 	candidates      []candidate    // scratch
 	deadline        float64        // seconds since the start after which outages do not count; 0 if there is no limit
-	spent           float64        // the weighted seconds of the current segment
+	segmentTime     float64        // the weighted seconds of the current segment
 	firstOutages    []branchOutage // of the targets that have been down in this branch
 	failed          []bool         // by target: it has been down in this branch
 	afterFailure    []float64      // by target: the weighted seconds that branches have spent after it first went down
@@ -58,8 +58,8 @@ type branches struct {
 	flows      flowWeights    // of the branches that end in another stratum or placement
 	handovers  int            // the number of these branches
 
-	// survivals is like flows, but has an entry for each target. That entry counts only the branches in which the target
-	// stayed up. survivals is nil if it is not wanted.
+	// survivals is like flows, but has an entry for each target. That entry counts only the branches in which the
+	// target stayed up. survivals is nil if it is not wanted.
 	survivals []flowWeights
 }
 
@@ -71,7 +71,7 @@ type flowWeights [maxStrata + 1]float64
 type branchOutage struct {
 	target int32
 	undos  int     // the number of changes in the branch until then
-	spent  float64 // the value of branches.spent at that time
+	spent  float64 // the value of branches.segmentTime at that time
 }
 
 // A moment is a state of a segment in which another failure can be forced.
@@ -110,7 +110,7 @@ func (x *process) runBranchesFrom(stratum int) {
 	weight := x.drawStaticStates(biasedStatics)
 	// Start at a random time of the week. A program with working hours gets here only to estimate failover rates.
 	if x.p.weekly {
-		x.week = x.stream.Float64() * model.Week
+		x.startInWeek = x.stream.Float64() * model.Week
 	}
 	x.warmUp(plan.sets, mustEndIdle) // simulate each set of interacting components until it is in its steady state
 	x.enterStratum(&plan.strata, stratum)
@@ -122,16 +122,16 @@ func (x *process) runBranchesFrom(stratum int) {
 
 	sums := x.sums
 	first := x.answers.causes.mark() // where this run's charges to causes of downtime begin
-	x.answers.add(sums)
+	x.answers.flushInto(sums)
 	for t := range sums {
 		sums[t][idleSeconds] = idle
-		sums[t][span] = max(0, sums[t][length]-b.afterFailure[t])
-		sums[t][failures] = b.firstFailures[t]
+		sums[t][timeToOutage] = max(0, sums[t][simulatedTime]-b.afterFailure[t])
+		sums[t][firstOutageCount] = b.firstFailures[t]
 	}
 	for _, t := range x.answers.rows[start].targets {
 		if !t.up { // the target is down even while the system is idle
-			sums[t.target][span] = 0
-			sums[t.target][failures] = float64(plan.count) // every branch counts as a failure
+			sums[t.target][timeToOutage] = 0
+			sums[t.target][firstOutageCount] = float64(plan.branchesPerRun) // every branch counts as a failure
 		}
 	}
 	weigh(sums, weight)
@@ -147,7 +147,7 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 	plan := &x.p.branching
 	schedule := branchSchedule{left: plan.idleTime()}
 	schedule.failureOffset = x.stream.Float64()
-	schedule.due = x.stream.Float64() * plan.gap
+	schedule.due = x.stream.Float64() * plan.interval
 	schedule.forcingOffset = x.stream.Float64()
 	x.keepPlacement()
 	start = x.currentRow()
@@ -160,7 +160,7 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 
 		_, failureRate := x.totalRates(&plan.path)
 		wait := pathWait{failure: 1 / failureRate} // the mean time is enough unless the failure races against timers
-		if len(x.timed) > 0 && failureRate > 0 {
+		if len(x.timedModules) > 0 && failureRate > 0 {
 			wait.failure *= x.stream.rng.ExpFloat64()
 		}
 		wait.expiry = x.nextExpiry - x.now
@@ -209,16 +209,16 @@ func (x *process) idleUntilEvent(row int32, schedule *branchSchedule, wait *path
 		wait.failure -= passed
 		wait.expiry -= passed
 		wait.wear -= passed
-		if len(x.timed) > 0 {
+		if len(x.timedModules) > 0 {
 			x.now += passed
 		}
 		eventComesFirst := schedule.due > 0
-		runComplete := schedule.left <= 0 && schedule.next >= plan.count
+		runComplete := schedule.left <= 0 && schedule.next >= plan.branchesPerRun
 		if eventComesFirst || runComplete {
 			return
 		}
-		schedule.due = plan.gap
-		if schedule.next < plan.count {
+		schedule.due = plan.interval
+		if schedule.next < plan.branchesPerRun {
 			x.nthBranch(row, schedule.next, schedule.failureOffset, schedule.forcingOffset)
 			schedule.next++
 		}
@@ -242,14 +242,14 @@ func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) 
 		x.expireDueTimers()
 	default:
 		x.totalRates(&plan.path) // restores x.excessRate, which the branches have overwritten
-		module, way := x.drawFailure(&plan.path, failureRate)
-		if x.transitions[way].wears { // a wear-out failure is fired by its timer instead
+		module, transitionID := x.drawFailure(&plan.path, failureRate)
+		if x.transitions[transitionID].isWearOut { // a wear-out failure is fired by its timer instead
 			return false
 		}
-		if !x.p.isInitiator(module, x.transitions[way].clock) {
-			x.branchAt(row, naturalWeight, x.drawForcing(), func() { x.fire(module, way) })
+		if !x.p.isInitiator(module, x.transitions[transitionID].clock) {
+			x.branchAt(row, naturalWeight, x.drawForcing(), func() { x.fire(module, transitionID) })
 		}
-		x.fire(module, way)
+		x.fire(module, transitionID)
 		x.expireDueTimers()
 	}
 	return true
@@ -257,7 +257,7 @@ func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) 
 
 // skipBusyPeriod simulates the modules on the idle path until none of them is recovering, and does not count that time.
 func (x *process) skipBusyPeriod() {
-	for x.busy > 0 {
+	for x.numRecovering > 0 {
 		if !x.step(&x.p.branching.path, math.Inf(1)) {
 			return
 		}
@@ -265,19 +265,19 @@ func (x *process) skipBusyPeriod() {
 }
 
 // keepPlacement restores the run's placement, which is the choice of active members of standbys that the run began with
-// (x.active). A failover on the idle path can make other members active, and keepPlacement undoes it. A standby that is
-// in the middle of a failover is left alone.
+// (x.startMembers). A failover on the idle path can make other members active, and keepPlacement undoes it. A standby
+// that is in the middle of a failover is left alone.
 //
 // The weight of the run already accounts for how long the placement lasts.
 func (x *process) keepPlacement() {
-	for _, a := range x.active {
+	for _, a := range x.startMembers {
 		x.assign(a)
 	}
 }
 
-// stride is a prime larger than the number of branches in a run. Multiplying by it, modulo that number, shuffles the
-// numbers of the branches.
-const stride = 7919
+// shuffleStride is a prime larger than the number of branches in a run. Multiplying by it, modulo that number, shuffles
+// the numbers of the branches.
+const shuffleStride = 7919
 
 // forcingStep is the step of the low-discrepancy sequence that chooses how many failures each branch is forced to have.
 // It is 1/ρ², where ρ is the plastic number. The fractional parts of its multiples cover [0, 1) evenly.
@@ -295,9 +295,9 @@ func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float
 	// likely at any point of it. Otherwise keep them in order. Repeats of the same failure are then adjacent, which
 	// saves evaluations.
 	if len(plan.path.modules) > 0 {
-		slot *= stride
+		slot *= shuffleStride
 	}
-	x.beginNthBranch(row, n, slot, failureOffset, forcingOffset, plan.gap)
+	x.beginNthBranch(row, n, slot, failureOffset, forcingOffset, plan.interval)
 }
 
 // beginNthBranch simulates the nth branch of a run, which represents gap seconds of idle time. It does nothing if the
@@ -308,28 +308,28 @@ func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float
 func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingOffset, gap float64) {
 	plan := &x.p.branching
 	_, forcingQuantile := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
-	failureQuantile := (float64(slot%plan.count) + failureOffset) / float64(plan.count)
+	failureQuantile := (float64(slot%plan.branchesPerRun) + failureOffset) / float64(plan.branchesPerRun)
 	i := plan.firstFailure.at(failureQuantile)
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
-	way := x.failureByClock(m.rule, m.state, x.clockByRole(o))
-	if way == noTransition {
+	transitionID := x.failureByClock(m.rule, m.state, x.clockByRole(o))
+	if transitionID == noTransition {
 		return
 	}
-	if rate := x.rateNow(o.module, way); rate > 0 {
+	if rate := x.rateNow(o.module, transitionID); rate > 0 {
 		// The weight is the expected number of these failures in gap seconds, divided by the probability of the draw.
 		weight := gap * rate / plan.firstFailure.share[i]
-		x.branchAt(row, weight, plan.forcingAt(forcingQuantile), func() { x.fire(o.module, way) })
+		x.branchAt(row, weight, plan.forcingAt(forcingQuantile), func() { x.fire(o.module, transitionID) })
 	}
 }
 
 // rateNow returns the current rate, per second, of the failure x.transitions[transitionID] of a module. That is its
 // hazard if the age of the component is known, and its mean rate otherwise.
-func (x *process) rateNow(module, way int32) float64 {
+func (x *process) rateNow(module, transitionID int32) float64 {
 	m := &x.modules[module]
-	t := &x.transitions[way]
+	t := &x.transitions[transitionID]
 	// The age is known for a component that interacts with others, and for one whose timers are running.
-	if t.wears && (!x.tables[m.rule].isIndependentComponent() || len(m.timers) > 0) {
+	if t.isWearOut && (!x.tables[m.rule].isIndependentComponent() || len(m.timers) > 0) {
 		x.rebase()
 		return x.hazard(module, t.clock)
 	}
@@ -338,7 +338,7 @@ func (x *process) rateNow(module, way int32) float64 {
 
 // branchKeepsTime reports whether branches must draw the times of their events, rather than only count mean holding
 // times. They must if any module has a timer, or if there is a deadline.
-func (x *process) branchKeepsTime() bool { return len(x.timed) > 0 || x.branches.deadline > 0 }
+func (x *process) branchKeepsTime() bool { return len(x.timedModules) > 0 || x.branches.deadline > 0 }
 
 // clockByRole returns the clock, or number within its module, of the failure to fire for the initiator o. Normally that
 // is o.clock. But initiators were planned for the initial state, and a failover may have changed the active member
@@ -380,11 +380,11 @@ func (x *process) clockByRole(o *initiator) int32 {
 // the path are restored.
 func (x *process) branchAt(row int32, weight float64, forcing int, event func()) {
 	b := &x.branches
-	if len(x.timed) > 0 {
+	if len(x.timedModules) > 0 {
 		x.rebase()
 	}
 	now := x.now
-	x.takeovers = x.takeovers[:0]
+	x.pendingFailovers = x.pendingFailovers[:0]
 	// Each branch has its own random numbers. So when two models are compared, a branch that differs between them does
 	// not affect the later branches.
 	pathRandomState := x.stream.state
@@ -412,7 +412,7 @@ func (x *process) branchAt(row int32, weight float64, forcing int, event func())
 func (b *branches) begin(forcing, numForcings int) {
 	b.likelihoodRatio = 1
 	b.balanceWeight = 1
-	b.draws = 0
+	b.biasedDraws = 0
 	b.longDraws = 0
 	b.forcing = forcing
 	b.survival = b.survival[:0]
@@ -430,7 +430,7 @@ func (x *process) followBranch(row int32, weight float64) {
 		var natural, biased reservoir
 		weight = x.followSegment(row, weight, &natural, &biased)
 		for i := range b.firstOutages { // add the segment's time after each first outage
-			b.afterFailure[b.firstOutages[i].target] += b.spent - b.firstOutages[i].spent
+			b.afterFailure[b.firstOutages[i].target] += b.segmentTime - b.firstOutages[i].spent
 		}
 		total := natural.total // the weighted probability of one more failure in the segment
 		if !(total > 0) || x.stopped {
@@ -477,10 +477,10 @@ func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *mome
 		return at, natural.total
 	}
 	share := biasedMomentShare
-	if x.p.focus != nil {
+	if x.p.lossFocus != nil {
 		share = lossMomentShare
 	}
-	share *= bias * x.biasShare()
+	share *= bias * x.nextBiasFactor()
 	if x.stream.Float64() < share {
 		at = &biased.moment
 	}
@@ -500,18 +500,18 @@ func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *mome
 func (x *process) followSegment(row int32, weight float64, natural, biased *reservoir) float64 {
 	b := &x.branches
 	maxForced := x.p.branching.maxForced()
-	b.spent = 0
+	b.segmentTime = 0
 	b.likelihoodRatio = 1
 	noFailure := 1.0 // the probability that nothing else has failed in this segment
 	row = x.recordPassage(row, weight*b.balanceWeight)
 	for x.isBusy() && x.mayContinue() {
 		// freeRate is the rate of the events that occur naturally, and forcedRate that of the failures that are forced.
-		repairRate, forcedRate := x.totalRates(&x.p.branching.all)
-		freeRate := repairRate
+		recoveryRate, forcedRate := x.totalRates(&x.p.branching.all)
+		freeRate := recoveryRate
 		toExpiry := x.nextExpiry - x.now
 		// When the branch is steered toward data loss, short harmless (background) failures occur naturally. That
 		// requires that the state can end without a forced failure.
-		focused := x.p.focus != nil && (freeRate > 0 || !math.IsInf(toExpiry, 1))
+		focused := x.p.lossFocus != nil && (freeRate > 0 || !math.IsInf(toExpiry, 1))
 		var loss lossState
 		if focused {
 			loss = x.lossState()
@@ -521,18 +521,10 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 
 		// Count the mean holding time of the state.
 		rate := freeRate + forcedRate
-		eventChance := 1.0 // the probability that an exponential event comes before the next timer
-		meanStay := 1 / rate
-		if rate*toExpiry < neverWins { // the timer may expire first
-			eventChance = -math.Expm1(-rate * toExpiry)
-			meanStay = eventChance / rate
-			if rate == 0 {
-				meanStay = toExpiry
-			}
-		}
+		meanStay, eventChance := holdingTime(rate, toExpiry)
 		stateWeight := weight * noFailure * b.balanceWeight
 		x.spend(row, stateWeight*meanStay)
-		b.spent += stateWeight * meanStay
+		b.segmentTime += stateWeight * meanStay
 
 		// The weighted probability that the next failure occurs in this state.
 		p := math.Abs(weight) * noFailure * eventChance * forcedRate / rate
@@ -545,7 +537,7 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 				bias:        1 / p, // cancels p, so that the biased draw ignores how likely the moment is
 				focused:     focused,
 			}
-			if x.p.focus != nil {
+			if x.p.lossFocus != nil {
 				at.bias = loss.momentBias(maxForced)
 				biased.offer(&at, p*at.bias, &x.stream)
 			} else if maxForced > 2 {
@@ -569,7 +561,7 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 				x.expireTimers()
 			} else {
 				noFailure *= freeRate / rate
-				x.fireFreeEvent(freeRate, repairRate, loss.backgroundRate)
+				x.fireFreeEvent(freeRate, recoveryRate, loss.backgroundRate)
 			}
 		}
 		if noFailure == 0 { // the segment cannot go on without a failure
@@ -585,9 +577,23 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 	return weight
 }
 
-// advanceToNextEvent draws the time of the next exponential event of a branch, whose total rate is given. The next timer
-// expires in toExpiry seconds. advanceToNextEvent sets x.now to the earlier of the two, and reports whether that is the
-// timer. It fires neither. If the branch keeps no time, it does nothing and reports false.
+// holdingTime returns the mean seconds for which a state lasts, and the probability that an exponential event ends it.
+// rate is the total rate of these events. Otherwise a timer ends the state after toExpiry seconds.
+func holdingTime(rate, toExpiry float64) (mean, eventChance float64) {
+	timerMayWin := rate*toExpiry < neverWinsAfter
+	if !timerMayWin {
+		return 1 / rate, 1
+	}
+	eventChance = -math.Expm1(-rate * toExpiry) // 1 - exp(-rate·toExpiry)
+	if rate == 0 {
+		return toExpiry, eventChance
+	}
+	return eventChance / rate, eventChance
+}
+
+// advanceToNextEvent draws the time of the next exponential event of a branch, whose total rate is given. The next
+// timer expires in toExpiry seconds. advanceToNextEvent sets x.now to the earlier of the two, and reports whether that
+// is the timer. It fires neither. If the branch keeps no time, it does nothing and reports false.
 func (x *process) advanceToNextEvent(rate, toExpiry float64) (timerFirst bool) {
 	if !x.branchKeepsTime() {
 		return false
@@ -621,9 +627,9 @@ func (x *process) countHandover(weight float64) {
 	to := b.from
 	switch {
 	case b.placements != nil:
-		to = x.placement()
+		to = x.currentPlacement()
 	case b.strata != nil:
-		to = x.stratum()
+		to = x.currentStratum()
 	}
 	if to != b.from {
 		b.flows[to] += weight
@@ -636,13 +642,13 @@ func (x *process) countHandover(weight float64) {
 	}
 }
 
-// biasShare counts one more biased draw in the current branch, and returns a factor of at most 1 for its bias. The
+// nextBiasFactor counts one more biased draw in the current branch, and returns a factor of at most 1 for its bias. The
 // factor is 1 for about freeDraws draws per forced failure, and then falls as 1/4, 1/9 and so on. Otherwise the
 // variance of the product of the likelihood ratios would grow without bound.
-func (x *process) biasShare() float64 {
-	x.branches.draws++
+func (x *process) nextBiasFactor() float64 {
+	x.branches.biasedDraws++
 	fullyBiased := freeDraws * (1 + x.p.branching.maxForced())
-	excess := float64(max(1, x.branches.draws-fullyBiased))
+	excess := float64(max(1, x.branches.biasedDraws-fullyBiased))
 	return 1 / (excess * excess)
 }
 
@@ -721,29 +727,30 @@ func (x *process) goBack(at *moment) {
 	b.firstOutages = kept
 }
 
-// countTakeovers adds weight to the failover count in x.sums of each target in x.takeovers, and clears that list.
-func (x *process) countTakeovers(weight float64) {
-	for _, t := range x.takeovers {
+// countFailovers adds weight to the failover count in x.sums of each target in x.pendingFailovers, and clears that
+// list.
+func (x *process) countFailovers(weight float64) {
+	for _, t := range x.pendingFailovers {
 		x.sums[t][failoverCount] += weight
 	}
-	x.takeovers = x.takeovers[:0]
+	x.pendingFailovers = x.pendingFailovers[:0]
 }
 
 // recordPassage records, with the given weight, the failovers and outages that the latest event of a branch has caused.
 // row is the row of the state before that event, and the result is the row of the current state. recordPassage also
 // records the first outage of each target in the branch, unless the deadline has passed.
 func (x *process) recordPassage(row int32, weight float64) int32 {
-	x.countTakeovers(weight)
+	x.countFailovers(weight)
 	now := x.currentRow()
 	if now == row {
 		return now
 	}
 	b := &x.branches
-	for _, t := range x.answers.pass(row, now, weight).down {
+	for _, t := range x.answers.countPassage(row, now, weight).goDown {
 		if !b.failed[t] && (b.deadline == 0 || x.origin+x.now < b.deadline) { // origin+now is the time since the start
 			b.failed[t] = true
 			b.firstFailures[t] += weight
-			b.firstOutages = append(b.firstOutages, branchOutage{target: t, undos: len(x.undos), spent: b.spent})
+			b.firstOutages = append(b.firstOutages, branchOutage{target: t, undos: len(x.undos), spent: b.segmentTime})
 		}
 	}
 	return now
@@ -752,7 +759,7 @@ func (x *process) recordPassage(row int32, weight float64) int32 {
 // drawRecovering returns the module that recovers next, chosen in proportion to the recovery rates. u must be uniform
 // between 0 and the total recovery rate.
 func (x *process) drawRecovering(u float64) int32 {
-	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].recoveryRate })].module
+	return x.perturbed[drawBy(len(x.perturbed), u, func(i int) float64 { return x.perturbed[i].recoveryRate })].module
 }
 
 // fireRecovery fires the next exponential event other than a failure, such as a repair or a detection. u must be
@@ -761,22 +768,22 @@ func (x *process) drawRecovering(u float64) int32 {
 func (x *process) fireRecovery(u float64) {
 	module := x.drawRecovering(u)
 	s := &x.states[x.modules[module].state]
-	if !s.uneven || !x.inBranch {
-		x.fire(module, x.drawTransition(s.firstOther, s.others))
+	if !s.hasRareRecovery || !x.inBranch {
+		x.fire(module, x.drawTransition(s.firstRecovery, s.numRecoveries))
 		return
 	}
-	even := evenRaces * x.biasShare() // the share of the draws that ignore the rates
-	way := s.firstOther
+	even := evenRaceShare * x.nextBiasFactor() // the share of the draws that ignore the rates
+	transitionID := s.firstRecovery
 	if x.stream.Float64() < even {
-		way += int32(x.stream.rng.IntN(int(s.others)))
+		transitionID += int32(x.stream.rng.IntN(int(s.numRecoveries)))
 	} else {
-		way = x.drawTransition(way, s.others)
+		transitionID = x.drawTransition(transitionID, s.numRecoveries)
 	}
 	// The mixture picks this transition with the probability (1-even)·rate/recoveryRate + even/numRecoveries. relative
 	// is that probability divided by the true one, rate/recoveryRate.
-	relative := 1 - even + even*s.recoveryRate/float64(s.others)/x.transitions[way].rate
+	relative := 1 - even + even*s.recoveryRate/float64(s.numRecoveries)/x.transitions[transitionID].rate
 	x.branches.likelihoodRatio /= relative
-	x.fire(module, way)
+	x.fire(module, transitionID)
 }
 
 // drawStay draws the seconds to the next exponential event in a branch, given its rate. The parameter until is the
@@ -785,13 +792,13 @@ func (x *process) fireRecovery(u float64) {
 // If the timer rarely expires first, the draw is biased toward it and the likelihood ratio is updated. Otherwise hardly
 // any simulated outage would outlast a limit such as a tolerated time.
 func (x *process) drawStay(rate, until float64) float64 {
-	neverFirst := rate*until > neverWins
-	oftenFirst := rate*until < -math.Log(seldomWins) // that is, exp(-rate·until) > rareWinChance
+	neverFirst := rate*until > neverWinsAfter
+	oftenFirst := rate*until < -math.Log(rareWinChance) // that is, exp(-rate·until) > rareWinChance
 	if neverFirst || oftenFirst {
 		return x.stream.rng.ExpFloat64() / rate
 	}
-	wins := math.Exp(-rate * until)               // the true probability that the timer expires first
-	drawn := max(wins, evenRaces/2*x.biasShare()) // the biased probability
+	wins := math.Exp(-rate * until)                        // the true probability that the timer expires first
+	drawn := max(wins, evenRaceShare/2*x.nextBiasFactor()) // the biased probability
 	if x.stream.Float64() < drawn {
 		x.branches.likelihoodRatio *= wins / drawn
 		return until
@@ -802,7 +809,7 @@ func (x *process) drawStay(rate, until float64) float64 {
 
 // Biasing of races between repairs, detections, failovers and timers in a branch.
 const (
-	seldomWins = 0.02 // a race is biased if one contestant wins it with a lower probability than this
-	evenRaces  = 0.2  // the share of such races in which all contestants are equally likely to win
-	neverWins  = 40   // a timer that is due after this many mean holding times is taken never to win
+	rareWinChance  = 0.02 // a race is biased if one contestant wins it with a lower probability than this
+	evenRaceShare  = 0.2  // the share of such races in which all contestants are equally likely to win
+	neverWinsAfter = 40   // a timer that is due after this many mean holding times is taken never to win
 )

@@ -31,30 +31,34 @@ import (
 // A buffer links a node with `tolerates` to the module that keeps its history.
 type buffer struct {
 	module, node int32
-	evaluator    int  // an index of answers.evs
+	evaluator    int  // an index of answers.evaluators
 	tail         bool // the node has `recovers in` instead
 }
 
 // addBuffers adds a buffer and its module for each node with `tolerates` or `recovers in`, in each evaluator. It raises
-// p.longestStay, the longest mean recovery from a failure, to the longest `recovers in` time.
+// p.longestMeanRecovery, the longest mean recovery from a failure, to the longest `recovers in` time.
 func (p *program) addBuffers() {
 	for n := range p.sys.Nodes {
 		node := &p.sys.Nodes[n]
 		if node.Kind != model.Tolerant {
 			continue
 		}
-		tail := node.HasTail()
-		p.buffers = append(p.buffers, buffer{module: p.addTimers(), node: int32(n), evaluator: mainEvaluator, tail: tail})
+		p.addBuffer(n, mainEvaluator)
 		if p.measuresPlannedDowntime() {
-			p.buffers = append(p.buffers, buffer{
-				module:    p.addTimers(),
-				node:      int32(n),
-				evaluator: unannouncedEvaluator,
-				tail:      tail,
-			})
+			p.addBuffer(n, unannouncedEvaluator)
 		}
-		p.longestStay = max(p.longestStay, node.Recovers)
+		p.longestMeanRecovery = max(p.longestMeanRecovery, node.Recovers)
 	}
+}
+
+// addBuffer adds a buffer and its module for the given node in the evaluator with the given index.
+func (p *program) addBuffer(node, evaluator int) {
+	p.buffers = append(p.buffers, buffer{
+		module:    p.addTimers(),
+		node:      int32(node),
+		evaluator: evaluator,
+		tail:      p.sys.Nodes[node].HasTail(),
+	})
 }
 
 // buffersDrainWhileIdle reports whether a tolerated dependency can fail requests while no recovery is under way.
@@ -65,7 +69,7 @@ func (p *program) addBuffers() {
 // negation, or both a standby and a capacity limit.
 func (p *program) buffersDrainWhileIdle() bool {
 	for _, b := range p.buffers {
-		below := p.graph.cone(int(b.node))
+		below := p.graph.hardDependencies(int(b.node))
 		for _, part := range below.parts {
 			for _, mode := range p.sys.Parts[part].Modes {
 				if mode.Inspection != nil { // the failure stays hidden until an inspection
@@ -127,7 +131,7 @@ func (x *process) bufferedShare(b *buffer) float64 {
 // records in each buffer the share of requests that its dependency fails now.
 func (x *process) currentRowInTime() int32 {
 	// The cache key combines the hash of the state, the period of the week, and the share that each buffer passes on.
-	key := x.key + mix(uint64(x.period))
+	key := x.stateHash + mix(uint64(x.period))
 	for i := range x.p.buffers {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
@@ -200,16 +204,16 @@ func (x *process) exhaustBuffer(module int32) {
 // unansweredShare returns the share of requests that the dependency of the Tolerant node n does not answer, not
 // counting calls that are lost in transit.
 func (ev *evaluator) unansweredShare(n int32) float64 {
-	dependency := ev.g.nodes[n].rule.Children[0]
-	return ev.nodes[ev.g.delivered[dependency]].value.None
+	dependency := ev.g.nodes[n].def.Children[0]
+	return ev.nodes[ev.g.lossless[dependency]].value.None
 }
 
 // setPassedShare sets the largest share of failing requests that the Tolerant node n passes on.
 func (ev *evaluator) setPassedShare(n int32, share float64) {
-	for _, n := range [...]int32{n, ev.g.delivered[n]} { // the node, and its copy in which no call is lost
+	for _, n := range [...]int32{n, ev.g.lossless[n]} { // the node, and its copy in which no call is lost
 		if was, known := ev.passedShares[int(n)]; !known || was != share {
 			ev.passedShares[int(n)] = share
-			ev.mark(ev.g.nodes[n].component) // schedule the node for evaluation
+			ev.markDirty(ev.g.nodes[n].component) // schedule the node for evaluation
 		}
 	}
 }

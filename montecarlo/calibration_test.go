@@ -90,7 +90,7 @@ func TestUntilCalibration(t *testing.T) {
 			}
 			for _, m := range measures {
 				share := float64(held[m]) / float64(n)
-				figure := unit(downTime)
+				figure := unitVector(downTime)
 				bias, dev := errs[m].meanOf(&figure), math.Sqrt(errs[m].variance(&figure))
 				t.Logf("%s: %.1f %%, mean error %.2g ± %.2g %%", m, 100*share, 100*bias, 100*dev)
 				if !calibrated(share, n) || math.Abs(bias) > 4*dev {

@@ -174,17 +174,17 @@ func addCharge(list []charge, to account, amount float64) []charge {
 
 // accountSums holds the sums over all runs of x, the downtime on one account in a run.
 type accountSums struct {
-	first, second, third float64 // Σx, Σx² and Σx³
-	withLength           float64 // of x times the length of the run
-	peak                 float64 // the largest x
-	runs                 int     // in which x is not 0
+	sum, sumOfSquares, sumOfCubes float64 // Σx, Σx² and Σx³
+	withLength                    float64 // of x times the length of the run
+	peak                          float64 // the largest x
+	runs                          int     // in which x is not 0
 }
 
 // merge adds the sums of other runs.
 func (s *accountSums) merge(other accountSums) {
-	s.first += other.first
-	s.second += other.second
-	s.third += other.third
+	s.sum += other.sum
+	s.sumOfSquares += other.sumOfSquares
+	s.sumOfCubes += other.sumOfCubes
 	s.withLength += other.withLength
 	s.peak = max(s.peak, other.peak)
 	s.runs += other.runs
@@ -206,12 +206,12 @@ func (all causeSums) addRun(charges []charge, sums []vector) {
 		}
 		s := all[to]
 		s.merge(accountSums{
-			first:      x,
-			second:     x * x,
-			third:      x * x * x,
-			withLength: x * sums[to.target][length],
-			peak:       x,
-			runs:       1,
+			sum:          x,
+			sumOfSquares: x * x,
+			sumOfCubes:   x * x * x,
+			withLength:   x * sums[to.target][simulatedTime],
+			peak:         x,
+			runs:         1,
 		})
 		all[to] = s
 	}
@@ -233,43 +233,43 @@ func (all causeSums) merge(other causeSums) {
 // normally holds the downtime of the whole target. The statistics at the index simulatedTime are copied from whole.
 func (s accountSums) sampleOf(whole sample) sample {
 	n := whole.runs
-	mean := s.first / n
+	mean := s.sum / n
 	m := moments{runs: n}
-	m.mean[length] = whole.mean[length]
-	m.comoments[length][length] = whole.comoments[length][length]
-	m.mean[unserved] = mean
+	m.mean[simulatedTime] = whole.mean[simulatedTime]
+	m.comoments[simulatedTime][simulatedTime] = whole.comoments[simulatedTime][simulatedTime]
+	m.mean[unservedTime] = mean
 	// Convert the raw sums to sums over the deviations from the means. With L for the length of a run:
 	//
 	//	Σ(x-mean)²         = Σx² - mean·Σx
 	//	Σ(x-mean)(L-meanL) = ΣxL - meanL·Σx
 	//	Σ(x-mean)³         = Σx³ - 3·mean·Σx² + 2·mean²·Σx
-	m.comoments[unserved][unserved] = max(0, s.second-mean*s.first)
-	m.comoments[length][unserved] = s.withLength - whole.mean[length]*s.first
-	m.third[unserved] = s.third - 3*mean*s.second + 2*mean*mean*s.first
-	m.peak[unserved] = s.peak
-	m.nonzero[unserved] = s.runs
+	m.comoments[unservedTime][unservedTime] = max(0, s.sumOfSquares-mean*s.sum)
+	m.comoments[simulatedTime][unservedTime] = s.withLength - whole.mean[simulatedTime]*s.sum
+	m.cubes[unservedTime] = s.sumOfCubes - 3*mean*s.sumOfSquares + 2*mean*mean*s.sum
+	m.peak[unservedTime] = s.peak
+	m.nonzero[unservedTime] = s.runs
 	// belowLength counts the runs whose downtime is shorter than the run. sample.odds uses that count to detect a
 	// target that is almost always down. s has no such count, so assume that the account's downtime was shorter than
 	// the run in every run.
-	m.belowLength[unserved] = int(n)
+	m.belowLength[unservedTime] = int(n)
 	whole.moments = &m
 	return whole
 }
 
 // planCauses makes a study charge downtime to causes, for the targets that Options.Causes names. long is a study of the
 // steady state (the long-run average).
-func (s *simulation) planCauses(long *study) {
-	p := long.program
+func (s *simulation) planCauses(steady *study) {
+	p := steady.program
 	var targets []int32
 	for t := range p.sys.Targets {
 		// A program that simulates whether a store loses its data has no downtime to divide.
-		if !p.data && slices.Contains(s.Causes, p.sys.Targets[t].Name) {
+		if !p.isStoreData && slices.Contains(s.Causes, p.sys.Targets[t].Name) {
 			targets = append(targets, int32(t))
 		}
 	}
 	if targets != nil {
 		p.causes = newCauseTable(p, targets)
-		long.causes = causeSums{}
+		steady.causes = causeSums{}
 	}
 }
 
@@ -285,23 +285,24 @@ func (f *finding) addCauses(s *study, t int, confidence float64) {
 	slices.SortFunc(accounts, func(a, b account) int { return cmp.Compare(a.cause, b.cause) })
 	total := 0.0
 	for _, to := range accounts {
-		total += s.causes[to].first
+		total += s.causes[to].sum
 	}
 	if !(total > 0) {
 		return
 	}
 	if accounts[0].cause == unexplained { // unexplained is -1, so it sorts first
-		f.lacks(model.Unattributed, model.CausesOfDowntime)
+		f.markAbsent(model.Unattributed, model.CausesOfDowntime)
 		return
 	}
 	whole := s.sample(t, confidence)
 	target := s.program.sys.Targets[t]
-	perYear := target.Year() / (whole.runs * whole.mean[length]) // converts seconds in all runs to seconds per year
+	totalTime := whole.runs * whole.mean[simulatedTime]
+	perYear := target.Year() / totalTime // converts seconds in all runs to seconds per year
 	for _, to := range accounts {
 		sums := s.causes[to]
 		cost := s.program.sys.CostOf(s.program.causes.culprits[to.cause], target)
-		cost.Share = sums.first / total
-		cost.Down = sums.first * perYear
+		cost.Share = sums.sum / total
+		cost.Down = sums.sum * perYear
 		cost.Low, cost.High = sums.interval(whole, target.Year())
 		f.Budget = append(f.Budget, cost) // Budget lists the causes of downtime
 	}
@@ -311,16 +312,16 @@ func (f *finding) addCauses(s *study, t int, confidence float64) {
 // interval returns the confidence interval of the downtime on an account, in seconds of a year of the given length.
 func (s accountSums) interval(whole sample, year float64) (low, high float64) {
 	own := s.sampleOf(whole)
-	if s.first > 0 {
+	if s.sum > 0 {
 		// The interval is calculated for the odds p/(1-p) of the share of time p, and then converted back to p.
-		e := own.odds(unserved).mapIncreasing(shareOfOdds)
+		e := own.odds(unservedTime).mapIncreasing(shareOfOdds)
 		return e.low * year, math.Min(e.high, 1) * year
 	}
 	// The total is zero or negative, because a failure can also reduce downtime, for example under a `not`. The
 	// interval for the odds needs a positive total, so use the mean plus or minus Student's t times its standard error.
-	downtime := unit(unserved)
+	downtime := unitVector(unservedTime)
 	standardError := math.Sqrt(own.variance(&downtime)) // of the account's mean downtime per run
-	half := student(own.runs-1, 0.5+own.confidence/2) * standardError
-	scale := year / own.mean[length]
-	return (own.mean[unserved] - half) * scale, (own.mean[unserved] + half) * scale
+	half := studentQuantile(own.runs-1, 0.5+own.confidence/2) * standardError
+	scale := year / own.mean[simulatedTime]
+	return (own.mean[unservedTime] - half) * scale, (own.mean[unservedTime] + half) * scale
 }

@@ -24,9 +24,9 @@ import (
 // A coder encodes numbers into bytes, or decodes them. The same code walks over the data in both directions, so that
 // the two formats cannot differ.
 type coder struct {
-	data []byte // the bytes written so far, or those left to read
-	read bool   // the coder decodes
-	err  error
+	data     []byte // the bytes written so far, or those left to read
+	decoding bool   // the coder decodes
+	err      error
 }
 
 // ErrState reports that a saved state is damaged or belongs to a different simulation.
@@ -44,7 +44,7 @@ func (c *coder) numbers(all ...any) {
 		if n, isInt := x.(*int); isInt { // encoding/binary needs a fixed size, so an int travels as an int64
 			wide := int64(*n)
 			c.number(&wide)
-			if c.read { // when encoding, leave *n alone, since other goroutines may be reading it
+			if c.decoding { // when encoding, leave *n alone, since other goroutines may be reading it
 				*n = int(wide)
 			}
 		} else {
@@ -55,7 +55,7 @@ func (c *coder) numbers(all ...any) {
 
 // number encodes or decodes x, which must have a fixed size as encoding/binary defines it.
 func (c *coder) number(x any) {
-	if !c.read {
+	if !c.decoding {
 		c.data, _ = binary.Append(c.data, binary.LittleEndian, x)
 		return
 	}
@@ -67,8 +67,8 @@ func (c *coder) number(x any) {
 	c.data = c.data[size:]
 }
 
-// same encodes x. When decoding, it fails unless the next number is x.
-func (c *coder) same(x uint64) {
+// expect encodes x. When decoding, it fails unless the next number is x.
+func (c *coder) expect(x uint64) {
 	got := x
 	c.numbers(&got)
 	if got != x {
@@ -76,18 +76,18 @@ func (c *coder) same(x uint64) {
 	}
 }
 
-// list encodes or decodes the length of *items, and then calls item for each element. When decoding, it allocates
+// codeList encodes or decodes the length of *items, and then calls item for each element. When decoding, it allocates
 // *items.
-func list[T any](c *coder, items *[]T, item func(*T)) {
+func codeList[T any](c *coder, items *[]T, item func(*T)) {
 	n := len(*items)
 	c.numbers(&n)
 	const minItemBytes = 8
-	exceedsData := c.read && n > len(c.data)/minItemBytes
+	exceedsData := c.decoding && n > len(c.data)/minItemBytes
 	if n < 0 || exceedsData { // the data is damaged
 		c.fail()
 		n = 0
 	}
-	if c.read {
+	if c.decoding {
 		*items = make([]T, n)
 	}
 	for i := range *items {
@@ -104,20 +104,20 @@ func (b *bin) code(c *coder) {
 // fails if the data is from a study of another shape.
 func (s *study) code(c *coder) {
 	// Begin with the numbers that describe the shape of the study.
-	c.same(uint64(s.kind))
-	c.same(s.number)
-	c.same(uint64(len(s.totals)))
-	c.same(uint64(s.program.numSubjects())) // the parts, deploys, nodes and shocks that can begin an outage
-	c.same(math.Float64bits(s.end))
-	c.same(math.Float64bits(s.windowLength))
-	c.same(uint64(s.perRun))
+	c.expect(uint64(s.kind))
+	c.expect(s.number)
+	c.expect(uint64(len(s.totals)))
+	c.expect(uint64(s.program.numSubjects())) // the parts, deploys, nodes and shocks that can begin an outage
+	c.expect(math.Float64bits(s.duration))
+	c.expect(math.Float64bits(s.windowLength))
+	c.expect(uint64(s.windowsPerRun))
 
 	c.numbers(&s.runs, &s.events, &s.looks, &s.done)
 	c.numbers(&s.stage.first, &s.stage.runs, &s.stage.base, &s.stage.batches, &s.stage.next)
 	for t := range s.abandoned {
 		c.numbers(&s.abandoned[t])
 	}
-	list(c, (*[]block)(&s.batchSums), func(b *block) { b.code(c, len(s.totals)) })
+	codeList(c, (*[]block)(&s.batchSums), func(b *block) { b.code(c, len(s.totals)) })
 	for t := range s.records {
 		s.records[t].code(c)
 	}
@@ -126,7 +126,7 @@ func (s *study) code(c *coder) {
 // code encodes or decodes b, which holds the sums of some consecutive batches of runs for each of numTargets targets.
 func (b *block) code(c *coder, numTargets int) {
 	c.numbers(&b.first, &b.level)
-	if c.read {
+	if c.decoding {
 		b.sums = make([]moments, numTargets)
 	}
 	for t := range b.sums {
@@ -134,26 +134,26 @@ func (b *block) code(c *coder, numTargets int) {
 		c.numbers(&m.runs)
 		for i := range m.mean {
 			// comoments is symmetric, so only its upper triangle is stored.
-			c.numbers(&m.mean[i], &m.third[i], &m.peak[i], &m.nonzero[i], &m.belowLength[i], m.comoments[i][i:])
+			c.numbers(&m.mean[i], &m.cubes[i], &m.peak[i], &m.nonzero[i], &m.belowLength[i], m.comoments[i][i:])
 		}
 	}
 }
 
 // code encodes or decodes r, which holds the histograms of one target, such as the lengths of its outages.
 func (r *record) code(c *coder) {
-	for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.cut} {
+	for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.censored} {
 		d.code(c)
 	}
-	list(c, &r.met, func(b *bin) { b.code(c) }) // the windows that meet each limit on downtime
+	codeList(c, &r.met, func(b *bin) { b.code(c) }) // the windows that meet each limit on downtime
 	// For each subject (a part, deploys, a node or a shock), the numbers of outages that it began and ended.
 	subjects := slices.Sorted(maps.Keys(r.causes))
-	list(c, &subjects, func(subject *int32) {
+	codeList(c, &subjects, func(subject *int32) {
 		// When decoding, these two start with placeholders, which c.numbers overwrites.
 		number := int64(*subject)
 		count := r.causes[*subject]
 		c.numbers(&number, &count.begins, &count.ends)
-		if c.read {
-			r.add(int32(number), count)
+		if c.decoding {
+			r.addCauseCount(int32(number), count)
 		}
 	})
 }
@@ -162,16 +162,16 @@ func (r *record) code(c *coder) {
 func (d *quantileSketch) code(c *coder) {
 	bins := d.sorted()
 	c.numbers(&d.runs, &d.count, &d.squares)
-	list(c, &bins, func(b *bin) {
+	codeList(c, &bins, func(b *bin) {
 		b.code(c)
-		if c.read {
+		if c.decoding {
 			d.put(*b)
 		}
 	})
 }
 
-// state returns the encoded progress and results of all studies, followed by a checksum.
-func (s *simulation) state() []byte {
+// encodeState returns the encoded progress and results of all studies, followed by a checksum.
+func (s *simulation) encodeState() []byte {
 	c := &coder{}
 	s.code(c)
 	return binary.LittleEndian.AppendUint64(c.data, checksum(c.data))
@@ -196,9 +196,9 @@ func followedMembers(state []byte) bool {
 // standby, countedMark comes first. When decoding, the coder fails if the mark or the number does not match.
 func (s *simulation) code(c *coder) {
 	if slices.ContainsFunc(s.studies, func(study *study) bool { return study.program.countsMembers() }) {
-		c.same(countedMark)
+		c.expect(countedMark)
 	}
-	c.same(uint64(len(s.studies)))
+	c.expect(uint64(len(s.studies)))
 	for _, study := range s.studies {
 		study.code(c)
 	}
@@ -212,19 +212,19 @@ func (s *simulation) restore(state []byte) error {
 	if end < 0 || checksum(state[:end]) != binary.LittleEndian.Uint64(state[end:]) {
 		return ErrState
 	}
-	c := &coder{data: state[:end], read: true}
+	c := &coder{data: state[:end], decoding: true}
 	s.code(c)
 	if c.err == nil && len(c.data) > 0 {
 		return ErrState
 	}
 	for _, study := range s.studies {
 		study.updateTotals()
-		s.before.Runs += study.runs
-		s.before.Events += study.events
-		s.spent += study.effort()
+		s.resumed.Runs += study.runs
+		s.resumed.Events += study.events
+		s.resumedEffort += study.effort()
 	}
 	if s.Runs > 0 {
-		s.before.Done = float64(s.before.Runs) / float64(s.Runs*len(s.studies))
+		s.resumed.Done = float64(s.resumed.Runs) / float64(s.Runs*len(s.studies))
 	}
 	return c.err
 }
@@ -239,7 +239,8 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 	case err != nil:
 		return nil, err
 	case s.Runs == 0 || s.Until > 0 || s.Time > 0:
-		return nil, fmt.Errorf("a sharded simulation needs a fixed number of runs, without a precision goal or time limit")
+		return nil, fmt.Errorf("a sharded simulation needs a fixed number of runs, " +
+			"without a precision goal or time limit")
 	case s.Causes != nil:
 		return nil, fmt.Errorf("a sharded simulation cannot divide the downtime among its causes")
 	case shard < 0 || shard >= shards:
@@ -252,13 +253,13 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 			}
 		}
 	}
-	return s.state(), nil
+	return s.encodeState(), nil
 }
 
 // runShardOfStage begins the next stage of study, and does one shard's share of its batches. It then moves the study to
 // the end of the stage, as if the batches of the other shards had been done too.
 func (s *simulation) runShardOfStage(ctx context.Context, study *study, shard, shards int) error {
-	study.beginStage(s.stageOf(study))
+	study.beginStage(s.planNextStage(study))
 	from := study.stage.batches * shard / shards
 	to := study.stage.batches * (shard + 1) / shards
 	// A lifetime study simulates until the first outage. Its first stage is a trial, which finds the targets that stay
@@ -278,7 +279,7 @@ func (s *simulation) runShardOfStage(ctx context.Context, study *study, shard, s
 	if !trial {
 		return nil
 	}
-	worthContinuing := study.abandon() // gives up the targets that stay up too long
+	worthContinuing := study.abandonLongLived() // gives up the targets that stay up too long
 	study.done = !worthContinuing
 	if shard > 0 { // only the first shard keeps the trial's results
 		study.events = 0
@@ -370,7 +371,7 @@ const saveEvery = 5 * time.Second
 // save passes the current state to s.Save, if that is set.
 func (s *simulation) save() {
 	if s.Save != nil {
-		s.Save(s.state())
+		s.Save(s.encodeState())
 		s.lastSave = time.Now()
 	}
 }

@@ -19,16 +19,16 @@ import (
 // states.
 
 // A coinFunction identifies a decision diagram. The values 0 to 2 are the three constant outcomes. Larger values are
-// indexes of coinFunctions.branches. The value unknown means that there is no diagram.
+// indexes of coinFunctions.branches. The value unknownFunction means that there is no diagram.
 type coinFunction = int32
 
 const (
-	outcomes     = 3 // the number of constant functions
-	unknown      = coinFunction(-1)
-	noAnswer     = coinFunction(model.NoAnswer)
-	wrongAnswer  = coinFunction(model.WrongAnswer)
-	rightAnswer  = coinFunction(model.OK)
-	valuesOfCoin = 1 << 16 // the positions that are reserved for each node in the order of the coins
+	numOutcomes     = 3 // the number of constant functions
+	unknownFunction = coinFunction(-1)
+	noAnswer        = coinFunction(model.NoAnswer)
+	wrongAnswer     = coinFunction(model.WrongAnswer)
+	rightAnswer     = coinFunction(model.OK)
+	coinsPerNode    = 1 << 16 // the positions that are reserved for each node in the order of the coins
 
 	picksKept = 1 << 18 // cached results of pick after which all diagrams are discarded between evaluations
 	maxPicks  = 1 << 21 // cached results of pick after which the slower model.Structure evaluates the state instead
@@ -67,7 +67,7 @@ func newCoinFunctions() *coinFunctions {
 func (c *coinFunctions) forget() {
 	c.branches = c.branches[:0]
 	c.shares = c.shares[:0]
-	for o := range model.Outcome(outcomes) {
+	for o := range model.Outcome(numOutcomes) {
 		c.branches = append(c.branches, coinBranch{coin: math.MinInt64}) // a constant sorts below every coin
 		c.shares = append(c.shares, model.Always(o))
 	}
@@ -116,7 +116,7 @@ func (c *coinFunctions) branch(coin int64, p model.Prob, yes, no coinFunction) c
 // If the cache has reached maxPicks, pick sets c.full and the result is invalid.
 func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 	switch {
-	case f < outcomes: // f is a constant, and its value selects the argument
+	case f < numOutcomes: // f is a constant, and its value selects the argument
 		return [...]coinFunction{none, wrong, ok}[f]
 	case none == wrong && wrong == ok:
 		return none
@@ -166,7 +166,7 @@ func (c *coinFunctions) series(f, g coinFunction) coinFunction {
 	return c.pick(f, noAnswer, ifWrong, g)
 }
 
-// function returns the outcome of node n as a function of the coins. The result is the constant unknown if that outcome
+// function returns the outcome of node n as a function of the coins. The result is unknownFunction if that outcome
 // depends on a dependency cycle whose function is not stored. Only model.Structure can evaluate the node then.
 func (ev *evaluator) function(n int32) coinFunction {
 	s := &ev.nodes[n]
@@ -174,8 +174,8 @@ func (ev *evaluator) function(n int32) coinFunction {
 		return coinFunction(s.value.outcome)
 	}
 	if s.epoch != ev.coins.epoch { // the stored function is out of date
-		if ev.g.loops[ev.g.nodes[n].component] != nil { // the node is in a dependency cycle
-			return unknown
+		if ev.g.cycles[ev.g.nodes[n].component] != nil { // the node is in a dependency cycle
+			return unknownFunction
 		}
 		s.function = ev.compose(n)
 		s.epoch = ev.coins.epoch
@@ -184,30 +184,30 @@ func (ev *evaluator) function(n int32) coinFunction {
 }
 
 // compose returns the outcome of node n as a decision diagram over the coins, which are the random variables drawn for
-// each request. It combines the diagrams of the children by the rule of the node's kind, and returns unknown if one of
-// them is unknown. A group or network is not composed from its children. It gets new coins that reproduce its current
-// shares. The exception is a standby that delivers what its active members deliver.
+// each request. It combines the diagrams of the children by the rule of the node's kind, and returns unknownFunction if
+// one of them is unknown. A group or network is not composed from its children. It gets new coins that reproduce its
+// current shares. The exception is a standby that delivers what its active members deliver.
 func (ev *evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.g.nodes[n]
 	// A group is a node such as a pool, a quorum or a standby.
-	isGroupOrNetwork := node.timed || node.kind.IsGroup() || node.kind == model.Connected
-	if isGroupOrNetwork && !node.selects {
+	isGroupOrNetwork := node.hasOwnState || node.kind.IsGroup() || node.kind == model.Connected
+	if isGroupOrNetwork && !node.answersAsActive {
 		return c.independent(node, ev.nodes[n].value.Shares)
 	}
 	// children has an element for each child. It is stored in the array few if it fits, which avoids an allocation.
 	var few [16]coinFunction
-	children := append(few[:0], make([]coinFunction, len(node.rule.Children))...)
+	children := append(few[:0], make([]coinFunction, len(node.def.Children))...)
 	all := rightAnswer // the children in series
-	for i, child := range node.rule.Children {
-		if node.selects && !slices.Contains(ev.active[n], i) {
+	for i, child := range node.def.Children {
+		if node.answersAsActive && !slices.Contains(ev.active[n], i) {
 			continue
 		}
 		children[i] = ev.function(int32(child))
-		if children[i] == unknown {
-			return unknown
+		if children[i] == unknownFunction {
+			return unknownFunction
 		}
-		if node.selects || node.kind == model.Series || node.kind == model.Service {
+		if node.answersAsActive || node.kind == model.Series || node.kind == model.Service {
 			all = c.series(all, children[i])
 		}
 	}
@@ -218,19 +218,19 @@ func (ev *evaluator) compose(n int32) coinFunction {
 		admitted := ev.admitted(n)
 		return c.branch(node.coin(0), model.Prob{P: admitted.OK, Q: admitted.None}, all, noAnswer)
 	case model.AtLeast:
-		return c.atLeast(node.rule.K, children)
+		return c.atLeast(node.def.K, children)
 	case model.Else: // the fallback gets the unanswered requests that it covers
 		primary, fallback := children[0], children[1]
-		covered := c.branch(node.coin(0), node.rule.Covers, fallback, noAnswer)
+		covered := c.branch(node.coin(0), node.def.Covers, fallback, noAnswer)
 		return c.ifUnanswered(primary, covered)
 	case model.Cached: // the origin gets every request that the cache does not serve correctly
 		cache, origin := children[0], children[1]
-		hit := c.branch(node.coin(0), node.rule.Hit, cache, noAnswer)
+		hit := c.branch(node.coin(0), node.def.Hit, cache, noAnswer)
 		return c.pick(hit, origin, origin, rightAnswer)
 	case model.Called: // the call may be lost in transit
-		return c.branch(node.coin(0), node.through, children[0], noAnswer)
+		return c.branch(node.coin(0), node.getsThrough, children[0], noAnswer)
 	case model.Tolerant:
-		if node.rule.HasTail() { // an answered request fails if the caller has not recovered
+		if node.def.HasTail() { // an answered request fails if the caller has not recovered
 			return c.branch(node.coin(0), ev.passesTail(n), children[0], noAnswer)
 		}
 		// An unanswered request succeeds if the node tolerates it.
@@ -241,12 +241,12 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	case model.Mix:
 		return c.mixture(node, children)
 	}
-	return unknown
+	return unknownFunction
 }
 
 // coin returns the position, in the order of all coins, of the node's coin with the given number. A node's coin 0 is
 // tested before its coin 1, and both before the coins of nodes with a lower rank.
-func (n *node) coin(number int) int64 { return int64(n.rank)*valuesOfCoin - int64(number) }
+func (n *node) coin(number int) int64 { return int64(n.rank)*coinsPerNode - int64(number) }
 
 // ifUnanswered returns the function that equals f where f answers, rightly or wrongly, and equals fallback elsewhere.
 func (c *coinFunctions) ifUnanswered(f, fallback coinFunction) coinFunction {
@@ -283,9 +283,9 @@ func (c *coinFunctions) atLeast(needed int, children []coinFunction) coinFunctio
 func (c *coinFunctions) mixture(n *node, children []coinFunction) coinFunction {
 	last := len(children) - 1
 	f := children[last]
-	rest := n.rule.Shares[last].P // the share of the children after i
+	rest := n.def.Shares[last].P // the share of the children after i
 	for i := last - 1; i >= 0; i-- {
-		share := n.rule.Shares[i].P
+		share := n.def.Shares[i].P
 		if total := share + rest; total > 0 {
 			f = c.branch(n.coin(i), model.Prob{P: share / total, Q: rest / total}, children[i], f)
 			rest = total
@@ -304,9 +304,9 @@ func (ev *evaluator) valueByCoins(n int32) value {
 	f := ev.compose(n)
 	if ev.coins.full {
 		ev.coins.forget()
-		f = unknown
+		f = unknownFunction
 	}
-	if f == unknown {
+	if f == unknownFunction {
 		return valueOf(ev.evaluateExactly(int(n))[0])
 	}
 	ev.nodes[n].function = f

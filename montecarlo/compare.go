@@ -53,7 +53,7 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 		}
 		changes = append(changes,
 			pair.unavailabilityChange(name, opts.Confidence),
-			pair.change(name, model.Outages, outages, model.Year, opts.Confidence))
+			pair.change(name, model.Outages, outageCount, model.Year, opts.Confidence))
 	}
 	return changes, nil
 }
@@ -70,7 +70,7 @@ type twins struct {
 
 const (
 	// secondOffset is the index in the moments at which the totals of the second process begin.
-	secondOffset = outages + 1
+	secondOffset = outageCount + 1
 
 	// minPairs is the number of runs of both processes that are done even if they exceed the limit on events.
 	minPairs = 30
@@ -89,8 +89,8 @@ func newTwins(
 	name := before.Targets[target].Name
 	for i, sys := range [...]*model.System{before, after} {
 		subsystem := extract(sys.Unannounced(), []int{target}) // the target alone, without announced maintenance
-		// effort is a budget of events. Planning limits a run to about effort/firstRuns events, which here is events/64.
-		// That leaves room for 32 pairs of runs, just above minPairs.
+		// effort is a budget of events. Planning limits a run to about effort/firstRuns events, which here is
+		// events/64. That leaves room for 32 pairs of runs, just above minPairs.
 		subsystem.effort = events / 4
 		subsystem.followsMembers = followsMembers
 		program, err := compile(ctx, subsystem)
@@ -129,8 +129,8 @@ func newTwins(
 	second.byImpact = first.byImpact // the distribution that favors harmful and rare failures
 	second.branching.firstFailure = first.branching.firstFailure
 	second.branching.forcings = first.branching.forcings
-	second.branching.gap = first.branching.gap
-	second.branching.count = first.branching.count
+	second.branching.interval = first.branching.interval
+	second.branching.branchesPerRun = first.branching.branchesPerRun
 	return p, nil
 }
 
@@ -168,8 +168,8 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 		if x.err() != nil || x.stopped {
 			return cmp.Or(x.err(), ctx.Err())
 		}
-		sums := &x.sums[0]               // of the only target
-		sums[unserved] = sums.downtime() // include the calls that are lost in transit
+		sums := &x.sums[0]                   // of the only target
+		sums[unservedTime] = sums.downtime() // include the calls that are lost in transit
 		copy(both[i*secondOffset:], sums[:secondOffset])
 	}
 	p.add(&both)
@@ -179,7 +179,7 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 // unavailabilityChange compares the unavailability of the two systems. target only labels the result.
 func (p *twins) unavailabilityChange(target string, confidence float64) Change {
 	const perSecond = 1 // the downtime per second is the unavailability
-	return p.change(target, model.Unavailability, unserved, perSecond, confidence)
+	return p.change(target, model.Unavailability, unservedTime, perSecond, confidence)
 }
 
 // change compares the two systems by one statistic of their runs. The parameter total is the index of that statistic
@@ -191,13 +191,13 @@ func (p *twins) change(target string, m model.Measure, total int, scale, confide
 	for i, sign := range [...]float64{-1, 1} { // the difference is -Before + After
 		// The indexes of the statistic and of the simulated time, for process i. The value is the ratio of their
 		// means.
-		amount, time := i*secondOffset+total, i*secondOffset+length
+		amount, time := i*secondOffset+total, i*secondOffset+simulatedTime
 		values[i] = scale * p.mean[amount] / p.mean[time]
 		slopes[amount] = sign * scale / p.mean[time]
 		slopes[time] = -sign * values[i] / p.mean[time]
 	}
 	difference := values[1] - values[0]
-	halfWidth := student(p.runs-1, 0.5+confidence/2) * math.Sqrt(p.variance(&slopes))
+	halfWidth := studentQuantile(p.runs-1, 0.5+confidence/2) * math.Sqrt(p.variance(&slopes))
 	return Change{
 		Target:     target,
 		Measure:    m,

@@ -52,7 +52,7 @@ func newCountedStandby(set *model.Coupled) *countedStandby {
 		countsFailed: true,
 	}
 	for _, state := range c.states {
-		c.stride = max(c.stride, len(state.Clocks))
+		c.clocksPerBlock = max(c.clocksPerBlock, len(state.Clocks))
 		if anyHasMemory(state.Laws()...) { // a time that is not exponential needs a timer for each failed member
 			c.countsFailed = false
 		}
@@ -73,7 +73,7 @@ func (p *program) isCountable(set *model.Coupled) bool {
 	// Counting supports only these features of a system. See hasOnlyFields.
 	const systemFields = "Title Mission Params Parts Nodes Deploys Crews Shocks Maintenances Answers Networks " +
 		"Detectors Stores Targets Requirements"
-	if !setsOnly(p.sys, systemFields) {
+	if !hasOnlyFields(p.sys, systemFields) {
 		return false
 	}
 	node := &p.sys.Nodes[set.Groups[0]]
@@ -106,8 +106,8 @@ func promotesAnyMember(node *model.Node) bool {
 		return false
 	}
 	// Any further option might make the members' identity matter. See hasOnlyFields.
-	hasNoOtherOptions := setsOnly(node, "Kind Name Title Children Part K Waiting Health Deploys UpAt Pos") &&
-		setsOnly(w, "Rate Detect Switch Succeeds Else Fenced")
+	hasNoOtherOptions := hasOnlyFields(node, "Kind Name Title Children Part K Waiting Health Deploys UpAt Pos") &&
+		hasOnlyFields(w, "Rate Detect Switch Succeeds Else Fenced")
 	promotionCanFail := w.Succeeds.Q != 0
 	return hasNoOtherOptions && (!promotionCanFail || w.Else != nil)
 }
@@ -133,26 +133,26 @@ func isSimpleMember(part *model.Part) bool {
 	// Health and Declared only record where Modes came from.
 	const partFields = "Name Title Bought Template Group Owner Place Modes Automaton Health Declared Pos"
 	states := part.Automaton.States
-	if !setsOnly(part, partFields) || part.Place != model.None {
+	if !hasOnlyFields(part, partFields) || part.Place != model.None {
 		return false
 	}
 	if len(states) < 2 || !part.Automaton.Repairable() {
 		return false
 	}
 	for i := range part.Modes {
-		if !setsOnly(&part.Modes[i], "Name Kind Every Repair Readmit Loses Pos") {
+		if !hasOnlyFields(&part.Modes[i], "Name Kind Every Repair Readmit Loses Pos") {
 			return false
 		}
 	}
 	for i := range states {
-		if !setsOnly(&states[i], "Condition Mode Clocks") {
+		if !hasOnlyFields(&states[i], "Condition Mode Clocks") {
 			return false
 		}
 		if i > 0 && states[i].Condition != model.Down {
 			return false
 		}
 		for k := range states[i].Clocks {
-			if !setsOnly(&states[i].Clocks[k], "Law To") {
+			if !hasOnlyFields(&states[i].Clocks[k], "Law To") {
 				return false
 			}
 		}
@@ -160,10 +160,10 @@ func isSimpleMember(part *model.Part) bool {
 	return states[0].Condition == model.Up && !anyHasMemory(states[0].Laws()...)
 }
 
-// setsOnly reports whether the struct that v points to sets no fields other than those in names, which are separated by
-// spaces. A field is set unless it is zero or an empty slice. Listing the allowed fields keeps counting safe when the
-// model gains a field: a model that uses the new field is not counted.
-func setsOnly(v any, names string) bool {
+// hasOnlyFields reports whether the struct that v points to sets no fields other than those in names, which are
+// separated by spaces. A field is set unless it is zero or an empty slice. Listing the allowed fields keeps counting
+// safe when the model gains a field: a model that uses the new field is not counted.
+func hasOnlyFields(v any, names string) bool {
 	value := reflect.ValueOf(v).Elem()
 	allowed := strings.Fields(names)
 	for i := range value.NumField() {

@@ -25,12 +25,12 @@ import (
 // number of free members in that state. Then follow the entries, which describe single members and slots. Healthy
 // active members are not recorded, because they are all that remain.
 type countedStandby struct {
-	node     int   // the standby's index in System.Nodes
-	members  []int // indexes of System.Parts
-	slots    int   // the number of active members that it needs
-	failover *model.Waiting
-	states   []model.State // the automaton of a member, in which state 0 is up and all others are down
-	stride   int           // the most clocks in any of these states
+	node           int   // the standby's index in System.Nodes
+	members        []int // indexes of System.Parts
+	slots          int   // the number of active members that it needs
+	failover       *model.Waiting
+	states         []model.State // the automaton of a member, in which state 0 is up and all others are down
+	clocksPerBlock int           // the most clocks in any of these states
 
 	// countsFailed says that failed free members are counted too. Otherwise each keeps an entry for its timers.
 	countsFailed bool
@@ -56,8 +56,8 @@ const (
 	roleVacant           // the slot has no member, and is in the queue for a spare
 )
 
-// firstSlotClock is the first clock of a slot. The clocks of members come before it, in blocks of countedStandby.stride
-// numbers. If a member has n states, the numbering is:
+// firstSlotClock is the first clock of a slot. The clocks of members come before it, in blocks of
+// countedStandby.clocksPerBlock numbers. If a member has n states, the numbering is:
 //
 //	block 0             the healthy active members
 //	block 1+i           the free members in state i
@@ -90,15 +90,15 @@ func (c *countedStandby) start() model.Joint {
 	return s
 }
 
-// entries returns the number of entries in the standby's state s, including unused ones. An entry describes one member
-// or active position (slot) that the state lists individually, such as a member that is being promoted.
-func (c *countedStandby) entries(s model.Joint) int { return (len(s) - len(c.states)) / entryWords }
+// numEntries returns the number of entries in the standby's state s, including unused ones. An entry describes one
+// member or active position (slot) that the state lists individually, such as a member that is being promoted.
+func (c *countedStandby) numEntries(s model.Joint) int { return (len(s) - len(c.states)) / entryWords }
 
 // entry returns the slice of the standby's state s that holds entry e. An entry describes one member or active position
 // (slot) that the state lists individually. Changing the result changes s. If e is beyond the end of the list, the
 // result is a new, unused entry of zeros.
 func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
-	if e >= c.entries(s) {
+	if e >= c.numEntries(s) {
 		return make(model.Joint, entryWords)
 	}
 	first := len(c.states) + e*entryWords
@@ -108,12 +108,12 @@ func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 // entryOf returns the index of the entry of the member that owns clock, the number of a pending failure or recovery. An
 // entry describes a member that the standby's state lists individually. The result is negative if the clock belongs to
 // members that are only counted. The numbering of clocks is described at firstSlotClock.
-func (c *countedStandby) entryOf(clock int) int { return clock/c.stride - c.firstEntryBlock() }
+func (c *countedStandby) entryOf(clock int) int { return clock/c.clocksPerBlock - c.firstEntryBlock() }
 
 // troubledSlots returns the number of slots in s that lack a healthy active member.
 func (c *countedStandby) troubledSlots(s model.Joint) int {
 	n := 0
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		if c.entry(s, e)[entryRole] != roleFree {
 			n++
 		}
@@ -121,13 +121,13 @@ func (c *countedStandby) troubledSlots(s model.Joint) int {
 	return n
 }
 
-// failed returns the number of members that are down in s.
-func (c *countedStandby) failed(s model.Joint) int {
+// numFailed returns the number of members that are down in s.
+func (c *countedStandby) numFailed(s model.Joint) int {
 	n := 0
 	for _, count := range s[memberUp+1 : len(c.states)] {
 		n += int(count)
 	}
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		if c.entry(s, e)[entryState] != memberUp {
 			n++
 		}
@@ -145,7 +145,7 @@ func (c *countedStandby) outcome(s model.Joint) model.Outcome {
 
 // failsOver reports whether the standby is down in s although enough of its members are up.
 func (c *countedStandby) failsOver(s model.Joint) bool {
-	return c.troubledSlots(s) > 0 && len(c.members)-c.failed(s) >= c.slots
+	return c.troubledSlots(s) > 0 && len(c.members)-c.numFailed(s) >= c.slots
 }
 
 // running returns the clocks that run in state s, sorted by number. The counted members in the same state share one
@@ -155,7 +155,7 @@ func (c *countedStandby) running(s model.Joint, dst []model.Running) []model.Run
 	// add appends the clocks of a member in the given state, numbered from the start of the given block.
 	add := func(block int, state uint16, speed float64) {
 		for k, clock := range c.states[state].Clocks {
-			dst = append(dst, model.Running{Clock: block*c.stride + k, Law: clock.Law, Speed: speed})
+			dst = append(dst, model.Running{Clock: block*c.clocksPerBlock + k, Law: clock.Law, Speed: speed})
 		}
 	}
 	add(activeBlock, memberUp, float64(c.slots-c.troubledSlots(s)))
@@ -166,7 +166,7 @@ func (c *countedStandby) running(s model.Joint, dst []model.Running) []model.Run
 			add(firstFreeBlock+state, uint16(state), float64(s[state]))
 		}
 	}
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		w := c.entry(s, e)
 		block := c.firstEntryBlock() + e
 		if w[entryState] != memberUp {
@@ -175,7 +175,7 @@ func (c *countedStandby) running(s model.Joint, dst []model.Running) []model.Run
 			add(block, memberUp, spareSpeed)
 		}
 	}
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		if law := c.duration(c.entry(s, e)[entryRole]); law != nil {
 			dst = append(dst, model.Running{Clock: firstSlotClock + e, Law: law, Speed: 1})
 		}
@@ -204,7 +204,7 @@ func (c *countedStandby) isFailure(s model.Joint, clock int) bool {
 	if e := c.entryOf(clock); e >= 0 {
 		return c.entry(s, e)[entryState] == memberUp
 	}
-	block := clock / c.stride
+	block := clock / c.clocksPerBlock
 	return block == activeBlock || block == firstFreeBlock+memberUp
 }
 
@@ -240,7 +240,7 @@ func (c *countedStandby) next(s model.Joint, clock int, occurs func(model.Prob) 
 	c.countFreeMembers(next)
 	next = c.serveQueue(next)
 	// Drop the unused entries at the end, so that equal states have equal lengths.
-	for c.entries(next) > 0 && isUnused(c.entry(next, c.entries(next)-1)) {
+	for c.numEntries(next) > 0 && isUnused(c.entry(next, c.numEntries(next)-1)) {
 		next = next[:len(next)-entryWords]
 	}
 	return next
@@ -249,15 +249,15 @@ func (c *countedStandby) next(s model.Joint, clock int, occurs func(model.Prob) 
 // isUnused reports whether the entry w describes neither a member nor a slot.
 func isUnused(w model.Joint) bool { return w[entryState] == memberUp && w[entryRole] == roleFree }
 
-// add records a member or an active position (slot) in the first unused entry of the standby's state s. It returns s,
-// which may have grown. state is the state of the member's automaton, and role is its step in a failover, such as
+// addEntry records a member or an active position (slot) in the first unused entry of the standby's state s. It returns
+// s, which may have grown. state is the state of the member's automaton, and role is its step in a failover, such as
 // roleDetecting. place is the slot's position in the queue for a spare, or notQueued.
-func (c *countedStandby) add(s model.Joint, state, role, place uint16) model.Joint {
+func (c *countedStandby) addEntry(s model.Joint, state, role, place uint16) model.Joint {
 	e := 0
-	for e < c.entries(s) && !isUnused(c.entry(s, e)) {
+	for e < c.numEntries(s) && !isUnused(c.entry(s, e)) {
 		e++
 	}
-	if e == c.entries(s) {
+	if e == c.numEntries(s) {
 		s = append(s, make(model.Joint, entryWords)...)
 	}
 	w := c.entry(s, e)
@@ -272,10 +272,10 @@ func (c *countedStandby) add(s model.Joint, state, role, place uint16) model.Joi
 // that recovers before a spare is being promoted in its place becomes active again.
 func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	// after returns the state to which clock leads a member from the given state.
-	after := func(state int) uint16 { return uint16(c.states[state].Clocks[clock%c.stride].To) }
-	block := clock / c.stride
+	after := func(state int) uint16 { return uint16(c.states[state].Clocks[clock%c.clocksPerBlock].To) }
+	block := clock / c.clocksPerBlock
 	if block == activeBlock { // an active member fails
-		return c.add(s, after(memberUp), roleDetecting, notQueued)
+		return c.addEntry(s, after(memberUp), roleDetecting, notQueued)
 	}
 	e := c.entryOf(clock)
 	if e < 0 { // a free member that is only counted changes its state
@@ -283,7 +283,7 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 		to := after(from)
 		s[from]--
 		if to != memberUp && !c.countsFailed { // it needs an entry for its timers
-			return c.add(s, to, roleFree, notQueued)
+			return c.addEntry(s, to, roleFree, notQueued)
 		}
 		s[to]++
 		return s
@@ -316,7 +316,7 @@ func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) 
 		w[entryRole] = rolePending
 	case w[entryState] != memberUp: // the member has failed during its promotion, so the slot needs another
 		w[entryRole] = roleFree
-		return c.add(s, memberUp, roleVacant, c.queueLength(s)+1)
+		return c.addEntry(s, memberUp, roleVacant, c.queueLength(s)+1)
 	case w[entryRole] == roleSwitching && promotionFails(c.failover.Succeeds, occurs):
 		w[entryRole] = roleManual
 	default: // the member is active, so it needs no entry
@@ -338,7 +338,7 @@ func (c *countedStandby) countFreeMembers(s model.Joint) {
 	if !c.countsFailed {
 		return
 	}
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		if w := c.entry(s, e); w[entryRole] == roleFree && w[entryState] != memberUp {
 			s[w[entryState]]++
 			w[entryState] = memberUp // together with roleFree, this marks the entry as unused
@@ -359,7 +359,7 @@ func (c *countedStandby) serveQueue(s model.Joint) model.Joint {
 		w[entryRole] = roleFree // a pending slot gives up its failed member
 		c.countFreeMembers(s)
 		s[memberUp]--
-		s = c.add(s, memberUp, roleSwitching, notQueued)
+		s = c.addEntry(s, memberUp, roleSwitching, notQueued)
 	}
 	return s
 }
@@ -367,7 +367,7 @@ func (c *countedStandby) serveQueue(s model.Joint) model.Joint {
 // queueLength returns the number of slots in s that are in the queue for a spare.
 func (c *countedStandby) queueLength(s model.Joint) uint16 {
 	last := uint16(0)
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		last = max(last, c.entry(s, e)[entryPlace])
 	}
 	return last
@@ -380,7 +380,7 @@ func (c *countedStandby) leaveQueue(s, w model.Joint) {
 		return
 	}
 	w[entryPlace] = notQueued
-	for e := range c.entries(s) {
+	for e := range c.numEntries(s) {
 		if other := c.entry(s, e); other[entryPlace] > left {
 			other[entryPlace]--
 		}

@@ -62,14 +62,14 @@ func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
 				}
 				arrivals[index[name]] = append(arrivals[index[name]], arrival{from: i, rate: rate})
 				exits[i] += rate
-				if r.takeover(states[i], next, clock.Clock) != model.None {
+				if r.completedFailover(states[i], next, clock.Clock) != model.None {
 					takeovers[i] += rate
 				}
 			}
 		}
 	}
 	// Solve the balance equations by damped Gauss-Seidel sweeps.
-	p := shares(make([]float64, len(states)))
+	p := normalize(make([]float64, len(states)))
 	for change := 1.0; change > 1e-13; {
 		change = 0
 		for i := range p {
@@ -81,7 +81,7 @@ func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
 			p[i] += step
 			change += math.Abs(step)
 		}
-		p = shares(p)
+		p = normalize(p)
 	}
 	var total chainResults
 	for i, s := range states {
@@ -130,7 +130,7 @@ func TestCountedChain(t *testing.T) {
 				return chainResults{
 					down:      oneIf(c.outcome(s) != model.OK),
 					failsOver: oneIf(c.failsOver(s)),
-					failed:    float64(c.failed(s)),
+					failed:    float64(c.numFailed(s)),
 				}
 			})
 			near := func(a, b float64) bool { return math.Abs(a-b) <= 1e-9*b }
@@ -158,7 +158,7 @@ func followingMembers(t *testing.T, sys *model.System, opts Options) (*Report, [
 	if err := s.work(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	return s.conclude(chosen), s.state()
+	return s.conclude(chosen), s.encodeState()
 }
 
 // TestCountedTimers simulates large standbys whose times are not exponential, once by counting their members and once
@@ -257,14 +257,14 @@ func TestFailedPromotionNotCounted(t *testing.T) {
 	}
 }
 
-// TestSetsOnly checks that setsOnly rejects a struct in which a field outside the given list is set, and accepts it if
-// that field is empty.
+// TestSetsOnly checks that hasOnlyFields rejects a struct in which a field outside the given list is set, and accepts
+// it if that field is empty.
 func TestSetsOnly(t *testing.T) {
 	type settings struct {
 		Old int
 		New []int
 	}
-	if !setsOnly(&settings{Old: 1, New: []int{}}, "Old") || setsOnly(&settings{New: []int{1}}, "Old") {
+	if !hasOnlyFields(&settings{Old: 1, New: []int{}}, "Old") || hasOnlyFields(&settings{New: []int{1}}, "Old") {
 		t.Error("setsOnly must accept an empty new field, and refuse one that is set")
 	}
 }

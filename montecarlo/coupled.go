@@ -21,11 +21,11 @@ func (ev *evaluator) publishParts(set *model.Coupled, state model.Joint) {
 func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	for g, node := range set.Groups {
 		switch n := &ev.g.nodes[node]; {
-		case n.selects:
+		case n.answersAsActive:
 			// A standby of whole services answers as its active members do. Agreement is what the standby itself
 			// contributes, such as a wrong answer during a split brain.
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))
-		case n.rule.CapacityVaries(): // the active members decide only the capacity
+		case n.def.CapacityVaries(): // the active members decide only the capacity
 			ev.setActive(node, set.Active(state, g), set.Outcome(state, g))
 		default:
 			ev.setGroup(node, set.Outcome(state, g))

@@ -57,7 +57,7 @@ func newCauseTable(p *program, targets []int32) *causeTable {
 		if sys.Nodes[node].Loads != nil { // it has a limited capacity
 			c.add(sys.DemandEvent(node), model.None)
 		}
-		if sys.Nodes[node].Kind == model.Called && p.graph.nodes[node].through.Q > 0 { // the call can be lost
+		if sys.Nodes[node].Kind == model.Called && p.graph.nodes[node].getsThrough.Q > 0 { // the call can be lost
 			c.addCall(sys, node)
 		}
 	}

@@ -57,14 +57,14 @@ const (
 // recovery time of the destructive failures.
 const backgroundStays = 2
 
-// focusOnLoss steers the branches toward data loss. It sets p.focus, favors destructive first failures, and favors
+// focusOnLoss steers the branches toward data loss. It sets p.lossFocus, favors destructive first failures, and favors
 // branches with enough failures to lose the data. x is a process of p.
 //
 // It applies only if p simulates the data of a store that survives the loss of one copy. It also does nothing if no
 // failure can be forced, if no failure is destructive, or if the members of a standby differ.
 func (p *program) focusOnLoss(x *process) {
 	canForce := p.branching.firstFailure.share != nil
-	if !p.data || !canForce || p.hasMixedStandby() {
+	if !p.isStoreData || !canForce || p.hasMixedStandby() {
 		return
 	}
 	copies := &p.sys.Nodes[p.sys.Targets[0].Node] // the node that needs K of its children, the copies of the data
@@ -86,7 +86,7 @@ func (p *program) focusOnLoss(x *process) {
 		return
 	}
 	f.choosePreference(p)
-	p.focus = f
+	p.lossFocus = f
 
 	begin := make([]float64, len(p.initiators))
 	for i, usual := range p.branching.firstFailure.share {
@@ -110,7 +110,7 @@ func (f *lossFocus) assignRoles(x *process) bool {
 		if o.canBeForced() && f.destroys(x, o) {
 			f.roles[p.modules[o.module].rule][o.clock] = destructive
 			rate += o.rate
-			meanFailed += o.rate * o.stay // by Little's law
+			meanFailed += o.rate * o.meanRecovery // by Little's law
 		}
 	}
 	if !(meanFailed > 0) {
@@ -118,10 +118,11 @@ func (f *lossFocus) assignRoles(x *process) bool {
 	}
 	for _, o := range p.initiators {
 		m := &x.modules[o.module]
-		way := x.failureByClock(m.rule, m.initial, o.clock)
+		transitionID := x.failureByClock(m.rule, m.initial, o.clock)
 		roles := f.roles[p.modules[o.module].rule]
-		isShort := o.stay <= backgroundStays*meanFailed/rate // meanFailed/rate is the mean destructive recovery time
-		mayBeBackground := isShort && way != noTransition && !x.transitions[way].wears
+		// meanFailed/rate is the mean recovery time of the destructive failures.
+		isShort := o.meanRecovery <= backgroundStays*meanFailed/rate
+		mayBeBackground := isShort && transitionID != noTransition && !x.transitions[transitionID].isWearOut
 		if roles[o.clock] == forced && mayBeBackground { // a failure that has no role yet reads as forced
 			roles[o.clock] = background
 		}
@@ -184,10 +185,10 @@ func (f *lossFocus) choosePreference(p *program) {
 		if f.roles[p.modules[o.module].rule][o.clock] == destructive {
 			chosen = append(chosen, i)
 			kinds[kindOf(&p.initiators[i])]++
-			byTime[i] = o.rate * o.stay
+			byTime[i] = o.rate * o.meanRecovery
 		}
 	}
-	byTime = shares(byTime)
+	byTime = normalize(byTime)
 	f.preference = make([]float64, len(p.initiators))
 	for _, i := range chosen {
 		even := 1 / kinds[kindOf(&p.initiators[i])] / float64(len(kinds))
@@ -227,7 +228,7 @@ func (x *process) lossState() (total lossState) {
 // is cached with the state.
 func (x *process) lossStateOf(m *moduleState) *lossState {
 	detail := &x.details[m.state]
-	f := x.p.focus
+	f := x.p.lossFocus
 	if detail.loss.known {
 		return &detail.loss
 	}
@@ -247,30 +248,30 @@ func (x *process) lossStateOf(m *moduleState) *lossState {
 // are short failures that destroy no data. u is uniform up to their total rate, which must be positive.
 func (x *process) failInBackground(u float64) {
 	// Subtract the rates from u until it is negative. If rounding prevents that, the last failure is chosen.
-	lastModule, lastWay := int32(model.None), int32(noTransition)
+	lastModule, lastID := int32(model.None), int32(noTransition)
 	for i := range x.modules {
 		m := &x.modules[i]
 		if x.lossStateOf(m).backgroundRate == 0 {
 			continue
 		}
 		first, count := x.failureRange(m.rule, m.state)
-		for way := first; way < first+count; way++ {
-			if u < 0 && lastWay != noTransition { // the failure has been chosen
+		for transitionID := first; transitionID < first+count; transitionID++ {
+			if u < 0 && lastID != noTransition { // the failure has been chosen
 				break
 			}
-			if t := &x.transitions[way]; x.p.focus.roles[m.rule][t.clock] == background {
-				lastModule, lastWay = int32(i), way
+			if t := &x.transitions[transitionID]; x.p.lossFocus.roles[m.rule][t.clock] == background {
+				lastModule, lastID = int32(i), transitionID
 				u -= t.rate
 			}
 		}
 	}
-	x.fire(lastModule, lastWay)
+	x.fire(lastModule, lastID)
 }
 
 // A candidate is a failure that can be forced now.
 type candidate struct {
-	module, way      int32
-	rate, preference float64
+	module, transitionID int32
+	rate, preference     float64
 }
 
 // failTowardsLoss forces one more failure in a branch for data loss, and returns the likelihood ratio. It draws among
@@ -278,18 +279,18 @@ type candidate struct {
 // (draw by the true rates) to 1.
 func (x *process) failTowardsLoss(bias float64) float64 {
 	b := &x.branches
-	f := x.p.focus
+	f := x.p.lossFocus
 	b.candidates = b.candidates[:0]
 	var rates, preferences float64
 	for i := range x.modules {
 		m := &x.modules[i]
 		first, count := x.failureRange(m.rule, m.state)
-		for way := first; way < first+count; way++ {
-			t := &x.transitions[way]
+		for transitionID := first; transitionID < first+count; transitionID++ {
+			t := &x.transitions[transitionID]
 			if f.roles[m.rule][t.clock] == background {
 				continue
 			}
-			c := candidate{module: int32(i), way: way, rate: t.rate}
+			c := candidate{module: int32(i), transitionID: transitionID, rate: t.rate}
 			if o := x.p.initiatorOf(c.module, t.clock); o != noInitiator {
 				// Add a little of the usual proposal, so that harmless failures get some of the preferred draws too.
 				c.preference = f.preference[o] + (1-lossFailureShare)*x.p.byImpact.share[o]
@@ -299,7 +300,7 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 			preferences += c.preference
 		}
 	}
-	preferred := lossFailureShare * bias * x.biasShare() // the share of the draws that go by preference
+	preferred := lossFailureShare * bias * x.nextBiasFactor() // the share of the draws that go by preference
 	// density returns the probability of drawing candidate i, from a mixture of the rates and the preferences.
 	density := func(i int) float64 {
 		c := &b.candidates[i]
@@ -311,7 +312,7 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 	i := drawBy(len(b.candidates), x.stream.Float64(), density)
 	c := b.candidates[i]
 	// The true probability of the failure over the probability of drawing it, times a further ratio for wear-out.
-	return c.rate / rates / density(i) * x.fireForced(c.module, c.way, preferred)
+	return c.rate / rates / density(i) * x.fireForced(c.module, c.transitionID, preferred)
 }
 
 // lossLevels are the probabilities with which the biased draws let a failure destroy each copy that is at risk.
@@ -321,7 +322,7 @@ var lossLevels = [...]float64{0.4, 0.9}
 // some probability. It uses importance sampling. It first picks one of lossLevels, or none, and raises each smaller
 // probability to that level. It then corrects the branch's likelihood ratio for this mixture.
 func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
-	levelShare := lossFailureShare * x.biasShare() / float64(len(lossLevels)) // of the draws, for each level
+	levelShare := lossFailureShare * x.nextBiasFactor() / float64(len(lossLevels)) // of the draws, for each level
 	draw := lossDraw{stream: &x.stream}
 	if i := int(x.stream.Float64() / levelShare); i < len(lossLevels) {
 		draw.level = lossLevels[i]

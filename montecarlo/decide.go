@@ -80,7 +80,7 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 	verdicts := make([]model.Verdict, len(s.questions))
 	for i, q := range s.questions {
 		verdicts[i] = q.verdict
-		report.Converged = report.Converged && !q.open()
+		report.Converged = report.Converged && !q.isOpen()
 	}
 	for _, study := range s.studies {
 		report.Runs += study.runs
@@ -89,8 +89,8 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 	return verdicts, report, nil
 }
 
-// open reports whether the requirement is still undecided.
-func (q *question) open() bool { return q.verdict.Status == model.Undecided }
+// isOpen reports whether the requirement is still undecided.
+func (q *question) isOpen() bool { return q.verdict.Status == model.Undecided }
 
 // studyFor returns the kind of study that estimates the measure of r. It also reports whether that measure is defined
 // for r's target, whose properties are in target. steadyState is the kind of study for the steady state. regenerative
@@ -110,11 +110,11 @@ func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative
 		// two flags rules that out.
 		return windows, target.hasMTTF || target.longRunOnly
 	case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
-		return mission, target.changes() // runs from time 0 to the measure's time
+		return mission, target.hasTimeMeasures() // runs from time 0 to the measure's time
 	case measure != model.MTTF && measure != model.MTTDL:
 		return steadyState, true
 	case regenerative:
-		return branched, target.hasMTTF // rare-event simulation
+		return steadyBranches, target.hasMTTF // rare-event simulation
 	}
 	return lifetime, target.hasMTTF // runs until the first outage
 }
@@ -132,14 +132,14 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 	if err != nil {
 		return err
 	}
-	regenerative := steadyState == branched && p.regenerative()
+	regenerative := steadyState == steadyBranches && p.regenerative()
 	first := len(s.studies)
 	for _, q := range s.questions {
 		r := q.verdict.Requirement
 		target := slices.Index(p.targets, r.Target)
 		measure := r.Measure.Basis()
 		// Data loss has programs of its own. So does Planned, which is the downtime from announced maintenance.
-		fitsProgram := measure.OfData() == p.data && (measure == model.Planned) == p.measuresPlannedDowntime()
+		fitsProgram := measure.OfData() == p.isStoreData && (measure == model.Planned) == p.measuresPlannedDowntime()
 		if target < 0 || !fitsProgram {
 			continue
 		}
@@ -152,10 +152,10 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		if q.study == nil {
 			q.study = s.addStudy(kind, p, processes)
 			switch kind {
-			case branched:
+			case steadyBranches:
 				q.study.regenerative = regenerative
 			case mission:
-				q.study.end = q.at
+				q.study.duration = q.at
 			case windows:
 				q.study.setWindows(r.Window)
 			}
@@ -168,22 +168,28 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 			*limits = append(*limits, limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
 		}
 		isAboutFailure := kind == mission && (measure == model.Reliability || measure.OfData())
-		if isAboutFailure && steadyState == branched && p.freshBranchesSuffice() {
-			if q.study.fresh == nil {
-				q.study.fresh = s.addStudy(freshBranches, p, processes)
-				q.study.fresh.end = q.at
-			}
-			q.fresh = q.study.fresh
+		if isAboutFailure && steadyState == steadyBranches && p.freshBranchesSuffice() {
+			q.fresh = s.freshBranchesFor(q.study)
 		}
 	}
 	return nil
+}
+
+// freshBranchesFor returns the study of fresh branches that belongs to a study of missions, and adds it to s if it is
+// new.
+func (s *simulation) freshBranchesFor(missions *study) *study {
+	if missions.fresh == nil {
+		missions.fresh = s.addStudy(freshBranches, missions.program, missions.processes)
+		missions.fresh.duration = missions.duration
+	}
+	return missions.fresh
 }
 
 // sharedStudy returns the last of studies that has the kind k and can decide q, or nil. A study of missions or windows
 // can do so only if these have the length that q asks about.
 func (q *question) sharedStudy(k kind, studies []*study) *study {
 	for _, study := range slices.Backward(studies) {
-		otherMission := k == mission && study.end != q.at
+		otherMission := k == mission && study.duration != q.at
 		otherWindow := k == windows && study.windowLength != q.verdict.Requirement.Window
 		if study.kind == k && !otherMission && !otherWindow {
 			return study
@@ -198,14 +204,14 @@ func (q *question) sharedStudy(k kind, studies []*study) *study {
 func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	runs := q.fresh.sample(q.target, confidence)
 	failure, known := q.fresh.freshFailure(q.target, confidence)
-	if !known || runs.effectiveRuns(failures) < trustedRuns { // too few runs with a failure so far
+	if !known || runs.effectiveRuns(firstOutageCount) < trustedRuns { // too few runs with a failure so far
 		return true
 	}
 	if failure.value > commonFailure { // plain missions measure such a probability well enough
 		return false
 	}
 	found := &finding{Result: model.Result{Target: q.fresh.program.sys.Targets[q.target]}}
-	if q.fresh.program.data {
+	if q.fresh.program.isStoreData {
 		found.addDataLoss(failure, q.at, runs)
 	} else {
 		found.addProbability(model.Reliability, failure.mapDecreasing(complement), failure, runs)
@@ -213,7 +219,7 @@ func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	}
 	found.conclude(sys)
 	q.offer(q.verdict.Requirement.Judge(&found.Result), q.fresh)
-	return q.open()
+	return q.isOpen()
 }
 
 // offer makes v the verdict of q, and records the study from as its source. There is one exception. If v is undecided,
@@ -248,12 +254,12 @@ func (s *simulation) judge(study *study) bool {
 			risk /= 2
 		}
 		confidence := 1 - risk
-		if q.fresh == study && q.open() {
+		if q.fresh == study && q.isOpen() {
 			if needsMore := q.judgeByFresh(s.system, confidence); needsMore {
 				done = false
 			}
 		}
-		if q.study != study || !q.open() {
+		if q.study != study || !q.isOpen() {
 			continue
 		}
 		if study.hasOnlyLongRuns() { // its runs exceed the limit on events
@@ -261,7 +267,7 @@ func (s *simulation) judge(study *study) bool {
 			continue
 		}
 		q.judgeByStudy(s.system, confidence)
-		done = done && !q.open()
+		done = done && !q.isOpen()
 	}
 	return done
 }

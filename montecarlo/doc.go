@@ -23,7 +23,8 @@ package montecarlo
 //
 // Terms used in this package
 //
-//   - A part is a model.Part: a component, a failure domain or a link. A static part has only a probability of being up.
+//   - A part is a model.Part: a component, a failure domain or a link. A static part has only a probability of being
+//     up.
 //   - A target is a system or service for which results are reported.
 //   - A clock is a pending transition of a module, such as a failure or a repair. It has a number and a distribution.
 //   - A timer is a running clock whose distribution is not exponential, so that its expiry time must be stored.

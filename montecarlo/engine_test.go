@@ -49,7 +49,8 @@ func TestLog(t *testing.T) {
 		t.Errorf("got %v, want %v", log, want)
 	}
 	sum := x.sums[0]
-	if sum[downTime] != 30*hour || sum[outages] != 3 || sum[span] != 50*hour || sum[failures] != 1 || sum[length] != 180*hour {
+	if sum[downTime] != 30*hour || sum[outageCount] != 3 || sum[timeToOutage] != 50*hour ||
+		sum[firstOutageCount] != 1 || sum[simulatedTime] != 180*hour {
 		t.Errorf("got %v", sum)
 	}
 }

@@ -43,7 +43,7 @@ func TestAge(t *testing.T) {
 			m    *moments
 			want float64
 		}{"age": {&first, c.first}, "age²": {&second, c.second}, "rest": {&rest, c.first}} {
-			one := unit(0)
+			one := unitVector(0)
 			if sd := math.Sqrt(x.m.variance(&one)); math.Abs(x.m.mean[0]-x.want) > 4*sd {
 				t.Errorf("%T %s: got %g ± %g, want %g", c.law, what, x.m.mean[0], sd, x.want)
 			}

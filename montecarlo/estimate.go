@@ -99,7 +99,7 @@ type sample struct {
 	unobserved   vector  // the expected statistics per run from events so rare that all runs may have missed them
 	kind         kind    // what each run simulates
 	minHalfWidth float64 // the least relative half-width, for variation that no run may have shown
-	spread       float64 // the factor by which intervals are widened because failovers are too rare to simulate, or 0
+	widening     float64 // the factor by which intervals are widened because failovers are too rare to simulate, or 0
 	decides      bool    // the sample is used to decide requirements
 	confidence   float64
 }
@@ -110,17 +110,17 @@ type sample struct {
 // Domination is measured in two ways, by comparing the runs with a sample of exponential variables. The first finds the
 // size of such a sample that varies as much, 2(Σx)²/Σx². The second finds the size at which its largest value is as
 // large a share of its sum. The result is the smallest of the three numbers.
-func (s sample) effectiveRuns(figure int) int {
-	n := s.nonzero[figure]
+func (s sample) effectiveRuns(stat int) int {
+	n := s.nonzero[stat]
 	// Weighted runs can be dominated by a few at any sample size. Plain runs are checked only if there are enough.
-	mayBeDominated := (s.kind == branched && n > 0) || n >= fewRuns
+	mayBeDominated := (s.kind == steadyBranches && n > 0) || n >= fewRuns
 	if !mayBeDominated {
 		return n
 	}
-	mean := s.mean[figure]
-	meanSquare := mean*mean + s.comoments[figure][figure]/s.runs
+	mean := s.mean[stat]
+	meanSquare := mean*mean + s.comoments[stat][stat]/s.runs
 	byVariance := 2 * s.runs * mean * mean / meanSquare // 2(Σx)²/Σx²
-	byPeak := exponentialSampleSize(s.peak[figure] / (s.runs * mean))
+	byPeak := exponentialSampleSize(s.peak[stat] / (s.runs * mean))
 	return min(n, max(1, int(byVariance)), max(1, int(byPeak)))
 }
 
@@ -137,37 +137,38 @@ func exponentialSampleSize(peakShare float64) float64 {
 
 // isDominatedByFew reports whether the statistic stat is nonzero in many runs, but a few of them dominate its sum. Its
 // variance may then be underestimated.
-func (s sample) isDominatedByFew(figure int) bool {
-	return s.nonzero[figure] >= fewRuns && s.effectiveRuns(figure) < fewRuns
+func (s sample) isDominatedByFew(stat int) bool {
+	return s.nonzero[stat] >= fewRuns && s.effectiveRuns(stat) < fewRuns
 }
 
 // trustedRuns is the least effective sample size at which the precision of a statistic may stop the simulation.
 const trustedRuns = 50
 
-// precision returns the relative half-width of e, an estimate that is based on the statistic figure. It returns +Inf
+// precision returns the relative half-width of e, an estimate that is based on the statistic stat. It returns +Inf
 // if e is only an upper bound, or if e is two-sided and the statistic's effective sample size is below trustedRuns.
-func (s sample) precision(figure int, e estimate) float64 {
-	if e.side == twoSided && s.effectiveRuns(figure) < trustedRuns {
+func (s sample) precision(stat int, e estimate) float64 {
+	if e.side == twoSided && s.effectiveRuns(stat) < trustedRuns {
 		return math.Inf(1)
 	}
 	return e.precision()
 }
 
-// odds estimates p/(1-p), where p is the statistic figure, such as downTime, as a share of the simulated time. The
+// odds estimates p/(1-p), where p is the statistic stat, such as downTime, as a share of the simulated time. The
 // result is only an upper bound if the statistic was 0 in all runs, and only a lower bound if it filled all runs.
-func (s sample) odds(figure int) estimate {
+func (s sample) odds(stat int) estimate {
 	switch {
-	case s.nonzero[figure] == 0:
+	case s.nonzero[stat] == 0:
 		// The bound is what the runs may have missed by chance, plus the harm from events too rare to sample.
-		missedShare := s.unseenShare() + s.unobserved[figure]/s.mean[length]
-		return atMost(oddsOfShare(min(1, missedShare*max(1, s.spread))))
-	case s.belowLength[figure] == 0:
+		missedShare := s.unseenShare() + s.unobserved[stat]/s.mean[simulatedTime]
+		return atMost(oddsOfShare(min(1, missedShare*max(1, s.widening))))
+	case s.belowLength[stat] == 0:
 		restShare := s.unseenShare() // a bound on 1-p
 		return atLeast((1 - restShare) / restShare)
 	}
-	hits := min(s.effectiveRuns(figure), s.belowLength[figure])
-	e := s.ratio(unit(figure), lengthMinus(figure), hits, varianceOfTimes)
-	if s.kind == branched && s.effectiveRuns(figure) <= 2 { // one or two branches say nothing about the weights of others
+	hits := min(s.effectiveRuns(stat), s.belowLength[stat])
+	e := s.ratio(unitVector(stat), lengthMinus(stat), hits, varianceOfTimes)
+	// One or two branches say nothing about the weights of others.
+	if s.kind == steadyBranches && s.effectiveRuns(stat) <= 2 {
 		e.high = max(e.high, oddsOfShare(s.unseenShare()))
 	}
 	return e
@@ -176,29 +177,29 @@ func (s sample) odds(figure int) estimate {
 // failedOdds estimates the odds p/(1-p), where p is the share of requests that fail. That share is the sum of the
 // requests that fail in outages and those whose calls are lost in transit.
 func (s sample) failedOdds() estimate {
-	if s.nonzero[transitLoss] == 0 {
-		return s.odds(unserved)
+	if s.nonzero[transitLossTime] == 0 {
+		return s.odds(unservedTime)
 	}
-	inOutages := s.odds(unserved).mapIncreasing(shareOfOdds)
-	inTransit := s.odds(transitLoss).mapIncreasing(shareOfOdds)
+	inOutages := s.odds(unservedTime).mapIncreasing(shareOfOdds)
+	inTransit := s.odds(transitLossTime).mapIncreasing(shareOfOdds)
 	return inOutages.plus(inTransit).mapIncreasing(oddsOfShare)
 }
 
 // failedAtEnd estimates the share of requests that fail at the end of a run. The statistic unservedAtEnd is that share
 // times the run's length. transitLossAtEnd is the same for calls that are lost in transit.
 func (s sample) failedAtEnd() estimate {
-	e := s.probability(ending)
+	e := s.probability(unservedAtEnd)
 	// An outage is partial if only some requests fail. A run that ends in one counts in both nonzero and belowLength.
 	// Any other run counts in exactly one of them.
-	somePartial := s.nonzero[ending]+s.belowLength[ending] != int(s.runs)
+	somePartial := s.nonzero[unservedAtEnd]+s.belowLength[unservedAtEnd] != int(s.runs)
 	if somePartial {
-		e = s.odds(ending).mapIncreasing(shareOfOdds)
+		e = s.odds(unservedAtEnd).mapIncreasing(shareOfOdds)
 		// Allow for rare outages that are larger than any that a run has ended in.
-		beyondPeak := max(0, 1-s.peak[ending]/s.mean[length]) // how much larger the failing share can be
+		beyondPeak := max(0, 1-s.peak[unservedAtEnd]/s.mean[simulatedTime]) // how much larger the failing share can be
 		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*beyondPeak)
 	}
-	if s.nonzero[endingTransitLoss] > 0 {
-		e = e.plus(s.odds(endingTransitLoss).mapIncreasing(shareOfOdds))
+	if s.nonzero[transitLossAtEnd] > 0 {
+		e = e.plus(s.odds(transitLossAtEnd).mapIncreasing(shareOfOdds))
 	}
 	return e
 }
@@ -210,16 +211,18 @@ func (s sample) rate(events, time int) estimate {
 		// With no event in the time T, the Poisson bound is the rate r with exp(-rT) = 1 - confidence.
 		poissonBound := -math.Log1p(-s.confidence) / (s.runs * s.mean[time])
 		bound := poissonBound + s.unobserved[events]/s.mean[time]
-		return atMost(bound * max(1, s.spread))
+		return atMost(bound * max(1, s.widening))
 	}
-	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), varianceOfCounts)
+	return s.ratio(unitVector(events), unitVector(time), s.effectiveRuns(events), varianceOfCounts)
 }
 
 // countPerRun estimates the mean count in one run of the statistic with the index events, such as outages.
-func (s sample) countPerRun(events int) estimate { return s.rate(events, length).times(s.mean[length]) }
+func (s sample) countPerRun(events int) estimate {
+	return s.rate(events, simulatedTime).times(s.mean[simulatedTime])
+}
 
-// rounding is the least relative half-width of weighted sums, which may have no sampling error at all.
-const rounding = 1e-12
+// roundingMargin is the least relative half-width of weighted sums, which may have no sampling error at all.
+const roundingMargin = 1e-12
 
 // The relative variance of a total of n rare events is about one of these constants divided by n.
 const (
@@ -230,7 +233,7 @@ const (
 // ratio estimates the ratio of the means of a and b, which are linear combinations of the statistics. hits is the
 // effective number of runs that the ratio comes from. minVariance is varianceOfCounts or varianceOfTimes, and sets a
 // floor on the variance; see intervalFactor. If either mean is not positive, the interval is [0, +Inf].
-func (s sample) ratio(a, b vector, hits int, least float64) estimate {
+func (s sample) ratio(a, b vector, hits int, minVariance float64) estimate {
 	meanA := s.meanOf(&a)
 	meanB := s.meanOf(&b)
 	if meanA <= 0 || meanB <= 0 { // weights of opposite signs have canceled, so nothing is known
@@ -242,13 +245,13 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 		logGradient[i] = a[i]/meanA - b[i]/meanB
 	}
 	variance := s.variance(&logGradient)
-	if s.kind == branched { // counts are then sums of weights, and vary like times
-		least = varianceOfTimes
+	if s.kind == steadyBranches { // counts are then sums of weights, and vary like times
+		minVariance = varianceOfTimes
 		wider := 1 + s.skewness(&a, &b)
 		variance *= wider * wider
 	}
-	f := intervalFactor(s.moments, variance, hits, least, s.confidence)
-	f = max(f, 1+s.minHalfWidth) * max(1, s.spread)
+	f := intervalFactor(s.moments, variance, hits, minVariance, s.confidence)
+	f = max(f, 1+s.minHalfWidth) * max(1, s.widening)
 	// Events that all runs may have missed would change the ratio by this factor.
 	missed := (meanA + a.dot(&s.unobserved)) / (meanB + b.dot(&s.unobserved)) / value
 	return estimate{value: value, low: value / f * min(1, missed), high: value * f * max(1, missed)}
@@ -261,11 +264,11 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 // distribution. This is the term in g² of the expansion of Student's t (Hall, Annals of Probability 15, 1987).
 func (s sample) skewness(a, b *vector) float64 {
 	worst := 0.0
-	for i := downTime; i <= failures; i++ { // the statistics that branches add up with their weights
+	for i := downTime; i <= firstOutageCount; i++ { // the statistics that branches add up with their weights
 		isUsed := a[i] != 0 || b[i] != 0
 		squares := s.comoments[i][i]
 		if isUsed && squares > 0 {
-			worst = max(worst, s.third[i]*s.third[i]/(squares*squares*squares)) // g²/n
+			worst = max(worst, s.cubes[i]*s.cubes[i]/(squares*squares*squares)) // g²/n
 		}
 	}
 	z := distuv.UnitNormal.Quantile(0.5 + s.confidence/2)
@@ -276,17 +279,17 @@ func (s sample) skewness(a, b *vector) float64 {
 // as an outage. Such a condition can occur only while the system is not known to be idle. Let x be that time in a run.
 // Each run counts as one Bernoulli trial if x is constant, and in general as E(x)²/E(x²) trials.
 func (s sample) unseenShare() float64 {
-	meanBusy := s.mean[length] - s.idleSeconds // E(x)
+	meanBusy := s.mean[simulatedTime] - s.idleSeconds // E(x)
 	if meanBusy <= 0 {
 		return 0
 	}
 	trials := s.runs
 	if s.runs > 1 {
-		runLength := unit(length)
+		runLength := unitVector(simulatedTime)
 		variance := s.variance(&runLength) * s.runs // of x
 		trials /= 1 + variance/(meanBusy*meanBusy)  // the divisor is E(x²)/E(x)²
 	}
-	return meanBusy / s.mean[length] * zeroCountBound(trials, s.confidence)
+	return meanBusy / s.mean[simulatedTime] * zeroCountBound(trials, s.confidence)
 }
 
 // meanLife estimates the mean time to the first failure, in seconds. That is the time before first outages, divided by
@@ -296,26 +299,27 @@ func (s sample) unseenShare() float64 {
 // It is the larger of two bounds on the mean of the observed lengths, from Student's t and from Markov's inequality.
 func (s sample) meanLife() estimate {
 	switch {
-	case s.mean[span] == 0 && s.nonzero[failures] > 0: // the target is down from the start
+	case s.mean[timeToOutage] == 0 && s.nonzero[firstOutageCount] > 0: // the target is down from the start
 		return estimate{}
 	case s.kind != lifetime: // the runs are regeneration cycles, not whole lives
-		return s.rate(failures, span).mapDecreasing(inverse)
-	case s.nonzero[failures] == int(s.runs): // every life has ended
-		return s.ratio(unit(span), unit(failures), s.nonzero[failures], varianceOfCounts)
+		return s.rate(firstOutageCount, timeToOutage).mapDecreasing(inverse)
+	case s.nonzero[firstOutageCount] == int(s.runs): // every life has ended
+		lives := s.nonzero[firstOutageCount]
+		return s.ratio(unitVector(timeToOutage), unitVector(firstOutageCount), lives, varianceOfCounts)
 	}
-	life := unit(span)
-	byMarkov := (1 - s.confidence) * s.mean[span]
-	byStudent := s.mean[span] - student(s.runs-1, s.confidence)*math.Sqrt(s.variance(&life))
+	life := unitVector(timeToOutage)
+	byMarkov := (1 - s.confidence) * s.mean[timeToOutage]
+	byStudent := s.mean[timeToOutage] - studentQuantile(s.runs-1, s.confidence)*math.Sqrt(s.variance(&life))
 	return atLeast(max(byMarkov, byStudent))
 }
 
-// probability estimates the probability that the statistic figure is nonzero in a run.
+// probability estimates the probability that the statistic stat is nonzero in a run.
 //
 // The exact interval is wider than necessary on average. So it is used only if s decides requirements, or if at most
 // one run differs from the others. Otherwise the interval is Jeffreys' (Brown, Cai and DasGupta, Statistical Science
 // 16, 2001). The result is only a one-sided bound if the statistic is nonzero in no run or in all runs.
-func (s sample) probability(figure int) estimate {
-	k := float64(s.nonzero[figure])
+func (s sample) probability(stat int) estimate {
+	k := float64(s.nonzero[stat])
 	e := binomialEstimate(k, s.runs, s.confidence)
 	if 1 < k && k < s.runs-1 && !s.decides {
 		tail := (1 - s.confidence) / 2
@@ -343,16 +347,16 @@ func binomialEstimate(k, n, confidence float64) estimate {
 	}
 }
 
-// unit returns the linear combination that selects the statistic figure.
-func unit(figure int) (c vector) {
-	c[figure] = 1
+// unitVector returns the linear combination that selects the statistic stat.
+func unitVector(stat int) (c vector) {
+	c[stat] = 1
 	return c
 }
 
-// lengthMinus returns the linear combination for the length of a run minus the statistic figure.
-func lengthMinus(figure int) (c vector) {
-	c[length] = 1
-	c[figure] = -1
+// lengthMinus returns the linear combination for the length of a run minus the statistic stat.
+func lengthMinus(stat int) (c vector) {
+	c[simulatedTime] = 1
+	c[stat] = -1
 	return c
 }
 
@@ -369,15 +373,15 @@ const fewRuns = 30
 // to about minVariance/hits, and f is at least the quantile of the F distribution F(4/s², 4/s²). The logarithm of that
 // distribution has the variance s². For n exponential outages, this gives the exact F(2n, 2n) interval (Trivedi and
 // Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
-func intervalFactor(m *moments, variance float64, hits int, least, confidence float64) float64 {
+func intervalFactor(m *moments, variance float64, hits int, minVariance, confidence float64) float64 {
 	if math.IsInf(variance, 1) {
 		return variance
 	}
 	p := 0.5 + confidence/2
 	known := min(m.runs, float64(max(hits, fewRuns))) // runs that the variance comes from
-	f := math.Exp(student(known-1, p) * math.Sqrt(variance))
+	f := math.Exp(studentQuantile(known-1, p) * math.Sqrt(variance))
 	if hits < fewRuns && !math.IsInf(f, 1) {
-		floor := least * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
+		floor := minVariance * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
 		// Below 1e-8, F is nearly normal and its quantile does not converge.
 		if s := max(variance, floor); s > 1e-8 {
 			f = max(f, distuv.F{D1: 4 / s, D2: 4 / s}.Quantile(p))
@@ -386,17 +390,17 @@ func intervalFactor(m *moments, variance float64, hits int, least, confidence fl
 	return f
 }
 
-// manyDegrees is the number of degrees of freedom from which student uses its series expansion.
+// manyDegrees is the number of degrees of freedom from which studentQuantile uses its series expansion.
 const manyDegrees = 100
 
 // studentQuantiles caches quantiles of Student's t by degrees of freedom and probability.
 var studentQuantiles sync.Map
 
-// student returns the p-quantile of Student's t distribution with the given degrees of freedom.
+// studentQuantile returns the p-quantile of Student's t distribution with the given degrees of freedom.
 //
 // With many degrees of freedom it uses an expansion around the normal quantile (Abramowitz and Stegun 26.7.5). That has
 // a relative error below 1e-7 for p up to 1 - 1e-6, and is a thousand times as fast as inverting the distribution.
-func student(degrees, p float64) float64 {
+func studentQuantile(degrees, p float64) float64 {
 	if degrees < manyDegrees {
 		key := struct{ degrees, p float64 }{degrees, p}
 		known, found := studentQuantiles.Load(key)
@@ -427,11 +431,11 @@ func zeroCountBound(n, confidence float64) float64 {
 type moments struct {
 	runs        float64
 	mean        vector
-	comoments   [figures]vector // sums of products of deviations from the mean; only the upper triangle is set
-	third       vector          // sums of the cubes of deviations from the mean
-	peak        vector          // the largest value in any run
-	nonzero     [figures]int    // the number of runs in which the statistic is not 0
-	belowLength [figures]int    // the number of runs in which it is less than the run's length, beyond rounding
+	comoments   [numStatistics]vector // sums of products of deviations from the mean; only the upper triangle is set
+	cubes       vector                // sums of the cubes of deviations from the mean
+	peak        vector                // the largest value in any run
+	nonzero     [numStatistics]int    // the number of runs in which the statistic is not 0
+	belowLength [numStatistics]int    // the number of runs in which it is less than the run's length, beyond rounding
 }
 
 // add adds one run with the statistics x.
@@ -444,7 +448,7 @@ func (m *moments) add(x *vector) {
 	for i := range x {
 		off[i] = x[i] - m.mean[i]
 		if off[i] != 0 {
-			m.third[i] += off[i] * each * (off[i]*off[i]*more - 3*m.comoments[i][i])
+			m.cubes[i] += off[i] * each * (off[i]*off[i]*more - 3*m.comoments[i][i])
 			m.mean[i] += off[i] * each
 			moved[i] = x[i] - m.mean[i]
 		}
@@ -452,7 +456,7 @@ func (m *moments) add(x *vector) {
 			m.peak[i] = max(m.peak[i], x[i])
 			m.nonzero[i]++
 		}
-		if x[i] < x[length]*(1-sumTolerance) {
+		if x[i] < x[simulatedTime]*(1-sumTolerance) {
 			m.belowLength[i]++
 		}
 	}
@@ -460,7 +464,7 @@ func (m *moments) add(x *vector) {
 		if off[i] == 0 {
 			continue
 		}
-		for j := i; j < figures; j++ {
+		for j := i; j < numStatistics; j++ {
 			m.comoments[i][j] += off[i] * moved[j]
 		}
 	}
@@ -478,14 +482,14 @@ func (m *moments) merge(other *moments) {
 		// The sum of cubes gains two terms, because the deviations now count from the joint mean.
 		fromMeans := off[i] * off[i] * m.runs * other.runs * (m.runs - other.runs) / runs
 		fromVariances := 3 * (m.runs*other.comoments[i][i] - other.runs*m.comoments[i][i])
-		m.third[i] += other.third[i] + off[i]/runs*(fromMeans+fromVariances)
+		m.cubes[i] += other.cubes[i] + off[i]/runs*(fromMeans+fromVariances)
 		m.mean[i] += off[i] * (other.runs / runs)
 		m.peak[i] = max(m.peak[i], other.peak[i])
 		m.nonzero[i] += other.nonzero[i]
 		m.belowLength[i] += other.belowLength[i]
 	}
 	for i := range off {
-		for j := i; j < figures; j++ {
+		for j := i; j < numStatistics; j++ {
 			m.comoments[i][j] += other.comoments[i][j] + off[i]*off[j]*(m.runs*other.runs/runs)
 		}
 	}
@@ -509,7 +513,7 @@ func (m *moments) variance(c *vector) float64 {
 	total := 0.0
 	for i := range c {
 		total += c[i] * c[i] * m.comoments[i][i]
-		for j := i + 1; j < figures; j++ {
+		for j := i + 1; j < numStatistics; j++ {
 			total += 2 * c[i] * c[j] * m.comoments[i][j]
 		}
 	}

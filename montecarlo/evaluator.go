@@ -47,9 +47,9 @@ type answer struct {
 // A status is what the evaluator knows about a node in the current state.
 type status struct {
 	answer
-	count [mixed + 1]int32 // by outcome: the number of its hard dependencies with that outcome
-	fulls int32            // the number of its hard and soft dependencies that are full
-	tally model.Tally      // for a group: the number of its members in each condition
+	childOutcomes [mixed + 1]int32 // by outcome: the number of its hard dependencies with that outcome
+	fullChildren  int32            // the number of its hard and soft dependencies that are full
+	tally         model.Tally      // for a group: the number of its members in each condition
 
 	function coinFunction // its outcome as a function of the coins
 	epoch    int          // the coinFunctions.epoch for which function is valid, or noFunction
@@ -64,44 +64,44 @@ const noFunction = 0
 // are collected until propagate is called. That visits each node at most once, children first, and solves each
 // dependency cycle as a whole. The results equal those of model.Structure, which evaluates a state from scratch.
 type evaluator struct {
-	g            *graph
-	own          []model.Condition // by part: its own condition
-	effective    []model.Condition // by part: its condition together with its domains and other causes
-	live         []int             // by index of System.Deploys: the number of live bad deploys
-	groups       []model.Outcome   // by node: the outcome of a standby or electing quorum
-	active       [][]int           // by node: the active members of a standby, where they matter
-	passedShares map[int]float64   // by node that tolerates short outages: the largest share of failures passed on
-	period       int               // the index of the period of the week
-	nodes        []status          // by node
-	dirty        []uint64          // a bit set of the graph's components that must be evaluated again
-	pending      int               // the number of bits in dirty
-	lowest       int               // no word of dirty before this index has a bit set
-	evaluations  int               // the number of node evaluations so far
-	changed      []int32           // the targets whose node has changed; may contain duplicates
-	open         []int32           // the nodes of the current cycle that must be evaluated again
-	coins        *coinFunctions
-	err          error // model.ErrUnsettled or nil
+	g              *graph
+	ownCondition   []model.Condition // by part: its own condition
+	effective      []model.Condition // by part: its condition together with its domains and other causes
+	liveDeploys    []int             // by index of System.Deploys: the number of live bad deploys
+	groupOutcomes  []model.Outcome   // by node: the outcome of a standby or electing quorum
+	active         [][]int           // by node: the active members of a standby, where they matter
+	passedShares   map[int]float64   // by node that tolerates short outages: the largest share of failures passed on
+	period         int               // the index of the period of the week
+	nodes          []status          // by node
+	dirty          []uint64          // a bit set of the graph's components that must be evaluated again
+	pending        int               // the number of bits in dirty
+	lowest         int               // no word of dirty before this index has a bit set
+	evaluations    int               // the number of node evaluations so far
+	changedTargets []int32           // the targets whose node has changed; may contain duplicates
+	cycleTodo      []int32           // the nodes of the current cycle that must be evaluated again
+	coins          *coinFunctions
+	err            error // model.ErrUnsettled or nil
 }
 
 // newEvaluator returns an evaluator for g in the state in which every part is up and no bad deploy is live.
 func newEvaluator(g *graph) *evaluator {
-	sys := g.st.System
+	sys := g.structure.System
 	ev := &evaluator{
-		g:            g,
-		own:          make([]model.Condition, len(sys.Parts)),
-		effective:    make([]model.Condition, len(sys.Parts)),
-		live:         make([]int, len(sys.Deploys)),
-		groups:       make([]model.Outcome, len(g.nodes)),
-		active:       make([][]int, len(g.nodes)),
-		passedShares: map[int]float64{},
-		nodes:        make([]status, len(g.nodes)),
-		dirty:        make([]uint64, len(g.st.Components)/64+1),
-		coins:        newCoinFunctions(),
+		g:             g,
+		ownCondition:  make([]model.Condition, len(sys.Parts)),
+		effective:     make([]model.Condition, len(sys.Parts)),
+		liveDeploys:   make([]int, len(sys.Deploys)),
+		groupOutcomes: make([]model.Outcome, len(g.nodes)),
+		active:        make([][]int, len(g.nodes)),
+		passedShares:  map[int]float64{},
+		nodes:         make([]status, len(g.nodes)),
+		dirty:         make([]uint64, len(g.structure.Components)/64+1),
+		coins:         newCoinFunctions(),
 	}
 	for i := range g.nodes {
-		n := g.nodes[i].rule
-		ev.groups[i] = model.OK
-		if g.nodes[i].selects { // a standby that delivers what its active members deliver starts with its first members
+		n := g.nodes[i].def
+		ev.groupOutcomes[i] = model.OK
+		if g.nodes[i].answersAsActive { // such a standby starts with its first members
 			for m := range max(n.K, 1) {
 				ev.active[i] = append(ev.active[i], m)
 			}
@@ -109,16 +109,16 @@ func newEvaluator(g *graph) *evaluator {
 		// Start as if no node answered. All nodes are marked, so propagate then corrects the values and the counts.
 		s := &ev.nodes[i]
 		s.value = certain(model.NoAnswer)
-		s.count[model.NoAnswer] = int32(len(n.Children))
+		s.childOutcomes[model.NoAnswer] = int32(len(n.Children))
 		s.tally.Add(model.Up, len(n.Children))
-		ev.mark(g.nodes[i].component)
+		ev.markDirty(g.nodes[i].component)
 	}
 	ev.propagate()
 	return ev
 }
 
-// mark schedules a strongly connected component of the graph for evaluation by the next call of propagate.
-func (ev *evaluator) mark(component int32) {
+// markDirty schedules a strongly connected component of the graph for evaluation by the next call of propagate.
+func (ev *evaluator) markDirty(component int32) {
 	word := int(component >> 6)          // component/64
 	bit := uint64(1) << (component & 63) // the bit for component%64
 	if ev.dirty[word]&bit == 0 {
@@ -130,8 +130,8 @@ func (ev *evaluator) mark(component int32) {
 
 // setPart sets a part's own condition to c, and marks the nodes that this affects.
 func (ev *evaluator) setPart(part int, c model.Condition) {
-	if ev.own[part] != c {
-		ev.own[part] = c
+	if ev.ownCondition[part] != c {
+		ev.ownCondition[part] = c
 		ev.updatePart(part)
 	}
 }
@@ -143,14 +143,14 @@ func (ev *evaluator) updatePart(part int) {
 	var around model.Surroundings // the combined effect of the domains and causes
 	for _, cause := range at.causes {
 		if c := ev.effective[cause]; c != model.Up {
-			around.Add(ev.g.st.System.Parts[cause].Kind, c)
+			around.Add(ev.g.structure.System.Parts[cause].Kind, c)
 		}
 	}
-	if at.in != model.None {
-		around.Add(model.Domain, ev.effective[at.in])
+	if at.domain != model.None {
+		around.Add(model.Domain, ev.effective[at.domain])
 	}
 	old := ev.effective[part]
-	now := around.Apply(ev.own[part])
+	now := around.Apply(ev.ownCondition[part])
 	if now == old {
 		return
 	}
@@ -171,7 +171,7 @@ func (ev *evaluator) partChanged(leaf int32, old, now model.Condition) {
 		case member: // the parent is a group that counts its members by condition
 			ev.recount(p, old, now)
 		case anyChange: // the parent must be evaluated again after any change
-			ev.mark(p.component)
+			ev.markDirty(p.component)
 		}
 	}
 	if o := now.Outcome(); o != ev.nodes[leaf].value.outcome {
@@ -186,15 +186,15 @@ func (ev *evaluator) recount(group edge, old, now model.Condition) {
 	s.tally.Add(old, -1)
 	s.tally.Add(now, 1)
 	if s.value.outcome != model.OK || !ev.g.nodes[group.node].isHealthyPool(&s.tally) {
-		ev.mark(group.component)
+		ev.markDirty(group.component)
 	}
 }
 
 // setGroup sets the outcome of a standby or electing quorum, and marks its node for evaluation if that is a change.
 func (ev *evaluator) setGroup(node int, o model.Outcome) {
-	if ev.groups[node] != o {
-		ev.groups[node] = o
-		ev.mark(ev.g.nodes[node].component)
+	if ev.groupOutcomes[node] != o {
+		ev.groupOutcomes[node] = o
+		ev.markDirty(ev.g.nodes[node].component)
 	}
 }
 
@@ -202,36 +202,36 @@ func (ev *evaluator) setGroup(node int, o model.Outcome) {
 // standby itself contributes. For example, it is a wrong answer during a split brain. If either has changed, setActive
 // marks the standby for evaluation.
 func (ev *evaluator) setActive(node int, members []int, agreement model.Outcome) {
-	if slices.Equal(ev.active[node], members) && ev.groups[node] == agreement {
+	if slices.Equal(ev.active[node], members) && ev.groupOutcomes[node] == agreement {
 		return
 	}
-	for _, n := range []int{node, int(ev.g.delivered[node])} { // the node, and its copy in which no call is lost
+	for _, n := range []int{node, int(ev.g.lossless[node])} { // the node, and its copy in which no call is lost
 		ev.active[n] = members
-		ev.groups[n] = agreement
-		ev.mark(ev.g.nodes[n].component)
+		ev.groupOutcomes[n] = agreement
+		ev.markDirty(ev.g.nodes[n].component)
 	}
 }
 
 // setLiveDeploys sets the number of live bad deploys of System.Deploys[deploys] to n. It marks their service for
 // evaluation.
 func (ev *evaluator) setLiveDeploys(deploys, n int) {
-	ev.live[deploys] = n
-	service := ev.g.st.System.Deploys[deploys].Service
-	ev.mark(ev.g.nodes[service].component)
-	ev.mark(ev.g.nodes[ev.g.delivered[service]].component) // the service's copy in which no call is lost
+	ev.liveDeploys[deploys] = n
+	service := ev.g.structure.System.Deploys[deploys].Service
+	ev.markDirty(ev.g.nodes[service].component)
+	ev.markDirty(ev.g.nodes[ev.g.lossless[service]].component) // the service's copy in which no call is lost
 }
 
 // propagate evaluates all marked nodes and the nodes that their changes affect, children first. It appends the targets
-// whose node has changed to ev.changed.
+// whose node has changed to ev.changedTargets.
 func (ev *evaluator) propagate() {
 	for word := ev.lowest; ev.pending > 0; word++ {
 		for ev.dirty[word] != 0 {
 			bit := bits.TrailingZeros64(ev.dirty[word])
 			component := word*64 + bit // the lowest marked component, which puts children first
-			if cycle := ev.g.loops[component]; cycle != nil {
+			if cycle := ev.g.cycles[component]; cycle != nil {
 				ev.solveCycle(cycle)
 			} else {
-				onlyNode := ev.g.st.Components[component][0]
+				onlyNode := ev.g.structure.Components[component][0]
 				ev.update(int32(onlyNode))
 			}
 			ev.dirty[word] &^= 1 << bit
@@ -261,20 +261,20 @@ func (ev *evaluator) update(n int32) {
 			}
 		}
 	}
-	ev.set(n, v, ev.full(n, v, s.fulls))
+	ev.set(n, v, ev.isFull(n, v, s.fullChildren))
 }
 
 // markParent schedules the parent of node n at the end of edge p for evaluation.
 func (ev *evaluator) markParent(n int32, p edge) {
 	if p.component == ev.g.nodes[n].component { // both are in the same dependency cycle
-		ev.open = append(ev.open, p.node)
+		ev.cycleTodo = append(ev.cycleTodo, p.node)
 	}
-	ev.mark(p.component)
+	ev.markDirty(p.component)
 }
 
 // set stores v, the shares of the requests to node n with each outcome, and whether n is full (up and not degraded). If
 // either has changed, it updates the counts of the node's parents and marks them for evaluation. It then also appends
-// the node's targets to ev.changed.
+// the node's targets to ev.changedTargets.
 func (ev *evaluator) set(n int32, v value, full bool) {
 	s := &ev.nodes[n]
 	node := &ev.g.nodes[n]
@@ -296,30 +296,30 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 		case member: // partChanged has updated the group's tally
 			continue
 		case anyChange:
-			ev.mark(p.component)
+			ev.markDirty(p.component)
 			continue
 		case soft: // only a change of full matters
 			if fullsChange == 0 {
 				continue
 			}
 		case hard:
-			count := &ev.nodes[p.node].count
+			count := &ev.nodes[p.node].childOutcomes
 			count[old]--
 			count[v.outcome]++
 		}
-		ev.nodes[p.node].fulls += fullsChange
+		ev.nodes[p.node].fullChildren += fullsChange
 		ev.markParent(n, p)
 	}
-	ev.changed = append(ev.changed, node.targets...)
+	ev.changedTargets = append(ev.changedTargets, node.targets...)
 }
 
 // evaluateExactly returns the shares of nodes by evaluating the current state from scratch with model.Structure. That
 // is slow, but handles every case. An error is stored in ev.err.
 func (ev *evaluator) evaluateExactly(nodes ...int) (all []model.Shares) {
 	reference := ev.g.periods[ev.period].Evaluate(model.Snapshot{
-		Conditions: ev.own,
-		Live:       ev.live,
-		Groups:     ev.groups,
+		Conditions: ev.ownCondition,
+		Live:       ev.liveDeploys,
+		Groups:     ev.groupOutcomes,
 		Active:     ev.active,
 		Lasted:     ev.passedShares,
 	})
@@ -338,19 +338,19 @@ func (ev *evaluator) solveCycle(nodes []int) {
 	if ev.iterateCycle(nodes) {
 		return
 	}
-	// Take the values from the exact evaluation. First assume that all nodes are full. Then clear that flag in each node
-	// that is not, until nothing changes.
-	ev.open = ev.open[:0]
+	// Take the values from the exact evaluation. First assume that all nodes are full. Then clear that flag in each
+	// node that is not, until nothing changes.
+	ev.cycleTodo = ev.cycleTodo[:0]
 	const assumeFull = true
 	for i, shares := range ev.evaluateExactly(nodes...) {
 		ev.nodes[nodes[i]].epoch = noFunction
 		ev.set(int32(nodes[i]), valueOf(shares), assumeFull)
-		ev.open = append(ev.open, int32(nodes[i]))
+		ev.cycleTodo = append(ev.cycleTodo, int32(nodes[i]))
 	}
-	for i := 0; i < len(ev.open); i++ { // set appends to ev.open as changes spread
-		n := ev.open[i]
+	for i := 0; i < len(ev.cycleTodo); i++ { // set appends to ev.cycleTodo as changes spread
+		n := ev.cycleTodo[i]
 		s := &ev.nodes[n]
-		ev.set(n, s.value, ev.full(n, s.value, s.fulls))
+		ev.set(n, s.value, ev.isFull(n, s.value, s.fullChildren))
 	}
 }
 
@@ -362,10 +362,10 @@ func (ev *evaluator) solveCycle(nodes []int) {
 // gives up if some node's function of the coins is missing or has been discarded.
 func (ev *evaluator) iterateCycle(nodes []int) bool {
 	const assumeFull = true
-	ev.open = ev.open[:0]
+	ev.cycleTodo = ev.cycleTodo[:0]
 	for _, n := range nodes {
 		ev.set(int32(n), certain(model.OK), assumeFull)
-		ev.open = append(ev.open, int32(n))
+		ev.cycleTodo = append(ev.cycleTodo, int32(n))
 	}
 	for _, n := range nodes {
 		if !ev.isMonotone(&ev.g.nodes[n]) {
@@ -373,8 +373,8 @@ func (ev *evaluator) iterateCycle(nodes []int) bool {
 		}
 	}
 	epoch := ev.coins.epoch
-	for i := 0; i < len(ev.open); i++ { // update appends to ev.cycleTodo as changes spread
-		n := ev.open[i]
+	for i := 0; i < len(ev.cycleTodo); i++ { // update appends to ev.cycleTodo as changes spread
+		n := ev.cycleTodo[i]
 		ev.update(n)
 		lacksFunction := ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == noFunction
 		if lacksFunction || ev.coins.epoch != epoch {
@@ -390,9 +390,9 @@ func (ev *evaluator) isMonotone(n *node) bool {
 	case model.Connected, model.Not, model.Tolerant:
 		return false
 	}
-	if n.kind.IsGroup() || n.loaded {
+	if n.kind.IsGroup() || n.hasLoad {
 		return false
 	}
 	answersWrongly := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
-	return !slices.ContainsFunc(n.rule.Children, answersWrongly)
+	return !slices.ContainsFunc(n.def.Children, answersWrongly)
 }

@@ -163,7 +163,7 @@ func TestEvaluatorIsReference(t *testing.T) {
 	for range systems {
 		sys := randomSystem(r)
 		g := newGraph(sys)
-		for _, l := range g.loops {
+		for _, l := range g.cycles {
 			if l != nil {
 				loops++
 			}
@@ -191,42 +191,42 @@ func TestEvaluatorIsReference(t *testing.T) {
 // alter makes one random change to an input of the evaluator: the outcome of a stateful group, the share that has
 // outlasted a tolerance, the number of live bad deploys, or the condition of a part.
 func alter(ev *evaluator, r *rand.Rand) {
-	if n := r.IntN(len(ev.nodes)); ev.g.nodes[n].timed {
+	if n := r.IntN(len(ev.nodes)); ev.g.nodes[n].hasOwnState {
 		ev.setGroup(n, model.Outcome(r.IntN(3)))
 		return
 	}
 	if n := int32(r.IntN(len(ev.nodes))); r.IntN(3) == 0 {
 		for ; n >= 0; n-- { // find an original node, not its copy
-			if ev.g.nodes[n].kind == model.Tolerant && !slices.Contains(ev.g.delivered[:n], n) {
+			if ev.g.nodes[n].kind == model.Tolerant && !slices.Contains(ev.g.lossless[:n], n) {
 				ev.setPassedShare(n, []float64{0, 0.2, 1}[r.IntN(3)])
 				return
 			}
 		}
 	}
-	if n := len(ev.live); n > 0 && r.IntN(4) == 0 {
+	if n := len(ev.liveDeploys); n > 0 && r.IntN(4) == 0 {
 		d := r.IntN(n)
 		delta := 1
-		if ev.live[d] > 0 && r.IntN(2) == 0 {
+		if ev.liveDeploys[d] > 0 && r.IntN(2) == 0 {
 			delta = -1
 		}
-		ev.setLiveDeploys(d, ev.live[d]+delta)
+		ev.setLiveDeploys(d, ev.liveDeploys[d]+delta)
 		return
 	}
-	ev.setPart(r.IntN(len(ev.own)), []model.Condition{model.Up, model.Up, model.Stale, model.Lost, model.Wrong, model.Down}[r.IntN(6)])
+	ev.setPart(r.IntN(len(ev.ownCondition)), []model.Condition{model.Up, model.Up, model.Stale, model.Lost, model.Wrong, model.Down}[r.IntN(6)])
 }
 
 // compare checks every node of the evaluator against model.Structure. It returns the number of nodes with a mixed
 // outcome, and whether the reference reached a fixed point. If it did not, the evaluator must have failed too.
 func compare(t *testing.T, ev *evaluator) (int, bool) {
 	t.Helper()
-	reference := ev.g.st.Evaluate(model.Snapshot{
-		Conditions: ev.own, Live: ev.live, Groups: ev.groups, Lasted: ev.passedShares,
+	reference := ev.g.structure.Evaluate(model.Snapshot{
+		Conditions: ev.ownCondition, Live: ev.liveDeploys, Groups: ev.groupOutcomes, Lasted: ev.passedShares,
 	})
 	seen := 0
 	for n := range ev.nodes {
-		sent := &ev.nodes[ev.g.delivered[n]]
-		if sent.value.Up(0) && !sent.full && !slices.ContainsFunc(ev.g.cone(n).nodes, ev.g.degrades) {
-			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.g.nodes[n].rule)
+		sent := &ev.nodes[ev.g.lossless[n]]
+		if sent.value.Up(0) && !sent.full && !slices.ContainsFunc(ev.g.hardDependencies(n).nodes, ev.g.degrades) {
+			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.g.nodes[n].def)
 		}
 		want, err := reference.Shares(n)
 		if err != nil {
@@ -245,13 +245,13 @@ func compare(t *testing.T, ev *evaluator) (int, bool) {
 		}
 		if distance(got.value.Shares, want) > 1e-14 || sent.full != full {
 			t.Fatalf("node %d %+v: got %+v full %v, want %+v full %v\nparts %v live %v",
-				n, *ev.g.nodes[n].rule, got.value, sent.full, want, full, ev.own, ev.live)
+				n, *ev.g.nodes[n].def, got.value, sent.full, want, full, ev.ownCondition, ev.liveDeploys)
 		}
 	}
-	for _, w := range (&program{subsystem: &subsystem{sys: ev.g.st.System}, graph: ev.g}).newObservers() {
+	for _, w := range (&program{subsystem: &subsystem{sys: ev.g.structure.System}, graph: ev.g}).newObservers() {
 		w.read([]*evaluator{ev})
 		if up, _ := reference.Up(model.Target{Node: int(w.node), UpAt: w.upAt}); w.up != up {
-			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.node, *ev.g.nodes[w.node].rule, w.up, up, w.upAt)
+			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.node, *ev.g.nodes[w.node].def, w.up, up, w.upAt)
 		}
 	}
 	if ev.err != nil {

@@ -20,7 +20,7 @@ type eventLog struct {
 	changes      []change    // the changes at the current moment
 	present      []outage    // by target: its current outage, or noOutage
 	done         [][]outage  // by target: its finished outages
-	open         int         // the number of current outages that began in the run
+	numOpen      int         // the number of current outages that began in the run
 	closed       bool        // new outages are no longer recorded
 	downtimes    [][]float64 // by target and window: seconds; see vector.downtime
 	outageCounts [][]float64 // by target and window: the number of outages that began
@@ -77,7 +77,7 @@ func newEventLog(p *program) *eventLog {
 //   - the shocks that strike any of these parts.
 func (p *program) subjectsOf(t model.Target) []bool {
 	reached := make([]bool, p.numSubjects())
-	c := p.graph.cone(t.Node)
+	c := p.graph.hardDependencies(t.Node)
 	for _, part := range c.parts {
 		reached[part] = true
 		for _, cause := range p.sys.Parts[part].Causes {
@@ -112,7 +112,7 @@ func (p *program) numSubjects() int { return p.shockSubject(len(p.sys.Shocks)) }
 // begin empties the log for a new run.
 func (j *eventLog) begin() {
 	j.changes = j.changes[:0]
-	j.open = 0
+	j.numOpen = 0
 	j.closed = false
 	j.lines = j.lines[:0]
 	j.stamped = 0
@@ -138,7 +138,7 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 		return
 	}
 	if r.set == nil { // the bad deploys of a service
-		j.add(j.p.deploysSubject(int(m.deploys)), int32(r.live(before)), int32(r.live(now)))
+		j.add(j.p.deploysSubject(int(m.deploys)), int32(r.countLiveDeploys(before)), int32(r.countLiveDeploys(now)))
 		return
 	}
 	addPart := func(i int) {
@@ -201,16 +201,16 @@ func (j *eventLog) noteCounted(x *process, c *countedStandby, before, now model.
 		return
 	}
 	member := c.members[x.stream.rng.IntN(len(c.members))]
-	if c.failed(now) < c.failed(before) {
+	if c.numFailed(now) < c.numFailed(before) {
 		j.addRecovery(member)
 	} else {
 		j.addFailure(member)
 	}
 }
 
-// pass adds time, in seconds, to the duration of all current outages.
-func (j *eventLog) pass(time float64) {
-	if j.open == 0 {
+// addTime adds time, in seconds, to the duration of all current outages.
+func (j *eventLog) addTime(time float64) {
+	if j.numOpen == 0 {
 		return
 	}
 	for t := range j.present {
@@ -227,7 +227,7 @@ func (j *eventLog) pass(time float64) {
 // comes up. For a story, it also records changes in the share of failing requests. Afterward, the log is ready for the
 // next moment.
 func (j *eventLog) observe(x *process, from, to int32) {
-	x.answers.compare(from, to, func(t int32, was, now *targetAnswer) { j.observeTarget(t, was, now, x.elapsed) })
+	x.answers.visitTargets(from, to, func(t int32, was, now *targetAnswer) { j.observeTarget(t, was, now, x.elapsed) })
 	j.changes = j.changes[:0]
 	for ; j.stamped < len(j.lines); j.stamped++ { // give the new lines their time
 		j.lines[j.stamped].time = x.elapsed
@@ -240,23 +240,27 @@ func (j *eventLog) observeTarget(t int32, was, now *targetAnswer, elapsed float6
 	goesDown := was.up && !now.up
 	comesUp := !was.up && now.up
 	o := &j.present[t]
-	if j.story && math.Abs(now.fails-was.fails) > model.UpTolerance {
-		e := effect{Effect: model.Effect{Failing: now.fails, Begins: goesDown}, target: t, before: was.fails}
+	if j.story && math.Abs(now.failingShare-was.failingShare) > model.UpTolerance {
+		e := effect{
+			Effect: model.Effect{Failing: now.failingShare, Begins: goesDown},
+			target: t,
+			before: was.failingShare,
+		}
 		if comesUp && o.isRecorded() {
 			e.Ended = o.duration
 		}
-		j.addEffect(j.cause(t, now.fails > was.fails), e)
+		j.addEffect(j.cause(t, now.failingShare > was.failingShare), e)
 	}
 	const getsWorse, getsBetter = true, false
 	switch {
 	case goesDown && !j.closed:
 		*o = outage{begin: elapsed, beganBy: j.cause(t, getsWorse), endedBy: model.None}
-		j.open++
+		j.numOpen++
 	case comesUp && o.isRecorded():
 		o.endedBy = j.cause(t, getsBetter)
 		j.done[t] = append(j.done[t], *o)
 		*o = noOutage
-		j.open--
+		j.numOpen--
 	}
 }
 

@@ -124,7 +124,7 @@ func (p *program) planFailoversOf(ctx context.Context, x *process, set int) erro
 		return nil
 	}
 	// First see whether a cheap warm-up is enough. slow holds the standbys for which it is not.
-	needed, slow := x.pilot(set, standbys, min(cheapWarmUp*warm.time, warm.longest))
+	needed, slow := x.pilotRun(set, standbys, min(cheapWarmUp*warm.time, warm.longest))
 	if x.stopped {
 		return ctx.Err()
 	}
@@ -143,7 +143,7 @@ func (p *program) planFailoversOf(ctx context.Context, x *process, set int) erro
 	}
 	// The active members cannot be drawn, so try the longest warm-up that is allowed.
 	if warm.longest > cheapWarmUp*warm.time {
-		needed, slow = x.pilot(set, standbys, warm.longest)
+		needed, slow = x.pilotRun(set, standbys, warm.longest)
 	}
 	if x.stopped {
 		return ctx.Err()
@@ -159,7 +159,7 @@ func (p *program) planFailoversOf(ctx context.Context, x *process, set int) erro
 func (p *program) unevenStandbys(set int) []standby {
 	var found []standby
 	for _, node := range p.sets[set].Groups {
-		if !p.mixedStandby(node) {
+		if !p.isMixedStandby(node) {
 			continue
 		}
 		s := p.findStandby(node)
@@ -173,11 +173,11 @@ func (p *program) unevenStandbys(set int) []standby {
 	return found
 }
 
-// pilot simulates a set until every member of standbys has lost the active role minDepartures times, but for at most
+// pilotRun simulates a set until every member of standbys has lost the active role minDepartures times, but for at most
 // limit seconds. Members that cannot be active in the steady state do not count.
 //
 // slow lists the standbys that did not reach this goal. needed is the time in seconds by which all others had.
-func (x *process) pilot(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
+func (x *process) pilotRun(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
 	const seed, study = 0, 1
 	x.stream.start(seed, study, uint64(set)) // one run for each set, so that the result does not depend on other sets
 	x.reset()
@@ -258,7 +258,7 @@ func (p *program) lengthenWarmUp(set int, time float64) {
 
 // widenFor widens the confidence intervals so that they hold whichever members of the standbys in slow are active. The
 // steady state is a mixture of these cases, so it lies between their extremes. widenFor tries the cases in x, and
-// stores the widening factor of each target in p.spread.
+// stores the widening factor of each target in p.widening.
 //
 // For one standby, the factor is the largest ratio between the harm with another active member and the harm with the
 // first. The factors of several standbys multiply, up to maxSpread.
@@ -266,13 +266,13 @@ func (p *program) widenFor(x *process, slow []standby) {
 	if len(slow) == 0 {
 		return
 	}
-	if p.spread == nil {
-		p.spread = slices.Repeat([]float64{1}, len(p.sys.Targets))
+	if p.widening == nil {
+		p.widening = slices.Repeat([]float64{1}, len(p.sys.Targets))
 	}
 	atStart := p.totalHarm(x, nil) // without assignments, the first members are active
 	for _, s := range slow {
 		for t, ratio := range p.worstHarmRatios(x, s, atStart) {
-			p.spread[t] = min(maxSpread, p.spread[t]*ratio)
+			p.widening[t] = min(maxSpread, p.widening[t]*ratio)
 		}
 	}
 }
@@ -303,9 +303,9 @@ func (p *program) worstHarmRatios(x *process, s standby, atStart []vector) []flo
 // outages. It is 1 if they agree in all three, and +Inf if one of these is 0 in only one vector.
 func harmRatio(a, b *vector) float64 {
 	ratio := 1.0
-	for _, figure := range []int{downTime, unserved, outages} {
-		if a[figure] != b[figure] {
-			ratio = max(ratio, math.Max(a[figure], b[figure])/math.Min(a[figure], b[figure]))
+	for _, stat := range []int{downTime, unservedTime, outageCount} {
+		if a[stat] != b[stat] {
+			ratio = max(ratio, math.Max(a[stat], b[stat])/math.Min(a[stat], b[stat]))
 		}
 	}
 	return ratio
@@ -316,12 +316,12 @@ func harmRatio(a, b *vector) float64 {
 func (p *program) totalHarm(x *process, active []assignment) []vector {
 	totals := make([]vector, len(p.sys.Targets))
 	for _, found := range p.impactsWith(x, active) {
-		totals[found.target][found.figure] += found.harm
+		totals[found.target][found.stat] += found.harm
 	}
 	// Add the harm that the current state does without any failure, such as load that is shed.
 	for _, t := range x.answers.rows[x.currentRow()].targets {
-		for figure, rate := range t.rates {
-			totals[t.target][figure] += rate
+		for stat, rate := range t.rates {
+			totals[t.target][stat] += rate
 		}
 	}
 	return totals

@@ -36,7 +36,7 @@ func (p *program) needsFreshBranches(time float64) bool {
 // must have a time to failure, no part may have only a probability, and branches must be able to force every failure.
 func (p *program) freshBranchesApply() bool {
 	// Static parts have only a probability of being up, and so no time at which they fail.
-	return p.hasLifetime() && len(p.statics) == 0 && p.canForceAllFailures()
+	return p.hasLifetime() && len(p.staticParts) == 0 && p.canForceAllFailures()
 }
 
 // freshBranchesSuffice reports whether freshBranches apply and need no study of the steady state for their upper bound.
@@ -63,7 +63,7 @@ func (p *program) canForceAllFailures() bool {
 // hasMixedStandby reports whether p has a standby whose members, or the domains around them, may behave differently.
 func (p *program) hasMixedStandby() bool {
 	return slices.ContainsFunc(p.sets, func(set *model.Coupled) bool {
-		return slices.ContainsFunc(set.Groups, p.mixedStandby)
+		return slices.ContainsFunc(set.Groups, p.isMixedStandby)
 	})
 }
 
@@ -99,21 +99,21 @@ func (x *process) runFreshBranches(end float64) {
 			b.firstFailures[t] = 1
 		}
 	}
-	gap := end / float64(plan.count) // the seconds between two branches
+	gap := end / float64(plan.branchesPerRun) // the seconds between two branches
 	// Each offset is drawn once and used for the whole run, which spreads the branches evenly.
 	failureOffset := x.stream.Float64()
 	timeOffset := x.stream.Float64()
 	forcingOffset := x.stream.Float64()
-	firstSlot := x.stream.rng.IntN(plan.count) // so that each failure is as likely at any time of the mission
+	firstSlot := x.stream.rng.IntN(plan.branchesPerRun) // so that each failure is as likely at any time of the mission
 	// The extra last pass begins no branch. It only takes the mission to its end.
-	for n := 0; n <= plan.count; n++ {
+	for n := 0; n <= plan.branchesPerRun; n++ {
 		x.followMission(min(end, (float64(n)+timeOffset)*gap))
-		if x.alive == 0 || x.stopped {
+		if x.numAlive == 0 || x.stopped {
 			break
 		}
-		if n < plan.count && !x.isBusy() {
+		if n < plan.branchesPerRun && !x.isBusy() {
 			x.excludeFailedTargets()
-			slot := firstSlot + n*stride // the large prime shuffles the order in which the first failures are tried
+			slot := firstSlot + n*shuffleStride // shuffles the order in which the first failures are tried
 			x.beginNthBranch(x.row, n, slot, failureOffset, forcingOffset, gap)
 			x.branchWithOtherFailures(gap)
 			x.resume(plan.strata.modules) // a branch leaves these suspended, but the mission simulates them
@@ -122,7 +122,7 @@ func (x *process) runFreshBranches(end float64) {
 	failedOver := x.allMixedStandbysMoved()
 	x.discardRecorded() // only the first outages count
 	for t := range x.sums {
-		x.sums[t] = vector{length: end, failures: b.firstFailures[t]}
+		x.sums[t] = vector{simulatedTime: end, firstOutageCount: b.firstFailures[t]}
 		if failedOver {
 			x.sums[t][failoverCount] = 1
 		}
@@ -136,7 +136,7 @@ func (x *process) runFreshBranches(end float64) {
 // maintenance, begins branches too.
 func (x *process) followMission(until float64) {
 	plan := &x.p.branching
-	for x.elapsed < until && x.alive > 0 && !x.stopped {
+	for x.elapsed < until && x.numAlive > 0 && !x.stopped {
 		// Set x.now to 0, so that x.nextExpiry is the time until the next timer.
 		x.rebase()
 		left := until - x.elapsed
@@ -173,8 +173,8 @@ func (x *process) followMission(until float64) {
 // many branches as the random failures.
 func (b *branching) branchesPerTimer(mission float64) int {
 	// b.interval*branchesPerEvent is the mean time between the events of the idle system.
-	timers := max(1, mission/b.gap/branchesPerEvent)
-	return max(1, int(float64(b.count)/timers))
+	timers := max(1, mission/b.interval/branchesPerEvent)
+	return max(1, int(float64(b.branchesPerRun)/timers))
 }
 
 // excludeFailedTargets sets x.branches.failed for exactly the targets that are not alive in the current mission. The
@@ -195,13 +195,13 @@ func (x *process) branchWithOtherFailures(gap float64) {
 			continue
 		}
 		first, count := x.failuresNow(module)
-		for way := first; way < first+count; way++ {
+		for transitionID := first; transitionID < first+count; transitionID++ {
 			// An initiator can also occur at the start, so beginNthBranch covers it.
-			if x.p.isInitiator(module, x.transitions[way].clock) {
+			if x.p.isInitiator(module, x.transitions[transitionID].clock) {
 				continue
 			}
-			if rate := x.rateNow(module, way); rate > 0 {
-				x.branchAt(x.row, gap*rate, x.drawForcing(), func() { x.fire(module, way) })
+			if rate := x.rateNow(module, transitionID); rate > 0 {
+				x.branchAt(x.row, gap*rate, x.drawForcing(), func() { x.fire(module, transitionID) })
 			}
 		}
 	}
@@ -217,7 +217,7 @@ func (x *process) allMixedStandbysMoved() bool {
 			continue
 		}
 		for g, node := range r.set.Groups {
-			if x.p.mixedStandby(node) && x.leader(r, m.state, g) == x.leader(r, m.initial, g) {
+			if x.p.isMixedStandby(node) && x.leader(r, m.state, g) == x.leader(r, m.initial, g) {
 				return false
 			}
 		}
@@ -238,10 +238,10 @@ const minFreshRuns = 3
 func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	found := s.sample(t, confidence)
 	p := s.program
-	if found.runs < 2 || found.effectiveRuns(failures) < minFreshRuns {
+	if found.runs < 2 || found.effectiveRuns(firstOutageCount) < minFreshRuns {
 		return estimate{}, false
 	}
-	e := found.countPerRun(failures)
+	e := found.countPerRun(firstOutageCount)
 	if e.side != twoSided {
 		return estimate{}, false
 	}
@@ -255,7 +255,7 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 		if steady.runs < 2 {
 			return estimate{}, false
 		}
-		e.high += steady.rate(failures, length).high * s.end
+		e.high += steady.rate(firstOutageCount, simulatedTime).high * s.duration
 	}
 	return e.mapIncreasing(func(chance float64) float64 { return min(1, chance) }), true
 }
@@ -267,14 +267,14 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 // The result is 0, so that the goal is met, if the target cannot fail or fails often enough for plain missions.
 func (s *study) freshPrecision(t int, confidence float64) float64 {
 	found := s.sample(t, confidence)
-	e := found.countPerRun(failures)
+	e := found.countPerRun(firstOutageCount)
 	scope := s.program.scopes[t]
-	cannotLoseData := s.program.data && !scope.fails
+	cannotLoseData := s.program.isStoreData && !scope.canFail
 	failsOften := e.side == twoSided && e.value > commonFailure
 	if !scope.hasMTTF || cannotLoseData || failsOften {
 		return 0
 	}
-	precision := found.precision(failures, e)
+	precision := found.precision(firstOutageCount, e)
 	if s.wanted != nil {
 		return precision
 	}

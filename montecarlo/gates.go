@@ -17,37 +17,38 @@ func (ev *evaluator) value(n int32) value {
 	s := &ev.nodes[n]
 	// ev.groupOutcomes[n] is the outcome that the simulation of failovers and elections has set for node n. A standby
 	// of whole services also depends on how well its active services work, so that outcome is not enough.
-	if node.selects {
+	if node.answersAsActive {
 		switch {
-		case ev.groups[n] == model.WrongAnswer: // a split brain
+		case ev.groupOutcomes[n] == model.WrongAnswer: // a split brain
 			return certain(model.WrongAnswer)
 		case len(ev.active[n]) == 0: // a failover is under way
 			return certain(model.NoAnswer)
 		}
 		return ev.valueByCoins(n) // combines the active members
 	}
+	// The order matters: a node with its own state may also be a group, and a healthy pool is a shortcut for a group.
 	switch {
-	case node.timed: // a standby of components, or an electing quorum: its own state decides the outcome
-		return ev.shed(n, model.Always(ev.groups[n]))
+	case node.hasOwnState: // a standby of components, or an electing quorum: its own state decides the outcome
+		return ev.shed(n, model.Always(ev.groupOutcomes[n]))
 	case node.kind == model.Leaf:
-		return certain(ev.effective[node.rule.Part].Outcome())
+		return certain(ev.effective[node.def.Part].Outcome())
 	case node.kind == model.Series:
-		return ev.atLeast(n, len(node.rule.Children))
+		return ev.atLeast(n, len(node.def.Children))
 	// A service that admits all requests is just its dependencies in series.
 	case node.kind == model.Service && ev.admitted(n).None == 0:
-		return ev.atLeast(n, len(node.rule.Children))
+		return ev.atLeast(n, len(node.def.Children))
 	case node.kind == model.AtLeast:
-		return ev.atLeast(n, node.rule.K)
+		return ev.atLeast(n, node.def.K)
 	// An Else node has a fallback. It does not need the fallback if its first child succeeds.
-	case node.kind == model.Else && ev.nodes[node.rule.Children[0]].value.outcome == model.OK:
+	case node.kind == model.Else && ev.nodes[node.def.Children[0]].value.outcome == model.OK:
 		return certain(model.OK)
 	case node.isHealthyPool(&s.tally):
 		return certain(model.OK)
 	case node.kind.IsGroup() || node.kind == model.Connected:
-		if node.rule.Over != nil { // the members communicate over a network, so the tally depends on its links too
-			s.tally = ev.g.st.System.Tally(node.rule, ev.condition)
+		if node.def.Over != nil { // the members communicate over a network, so the tally depends on its links too
+			s.tally = ev.g.structure.System.Tally(node.def, ev.condition)
 		}
-		return ev.shed(n, node.rule.Group(s.tally))
+		return ev.shed(n, node.def.Group(s.tally))
 	}
 	return ev.valueByCoins(n)
 }
@@ -56,7 +57,7 @@ func (ev *evaluator) value(n int32) value {
 // if fewer children answer. Otherwise its answer is wrong if any child's answer is wrong, and correct if none is.
 func (ev *evaluator) atLeast(n int32, k int) value {
 	// A child is mixed if its requests have different outcomes.
-	count := &ev.nodes[n].count
+	count := &ev.nodes[n].childOutcomes
 	switch {
 	// Too few children can answer at all.
 	case count[model.OK]+count[model.WrongAnswer]+count[mixed] < int32(k):
@@ -70,9 +71,9 @@ func (ev *evaluator) atLeast(n int32, k int) value {
 	// If exactly one more answer is needed and only one child may give it, the node has that child's value. The
 	// shortcut is not used in a dependency cycle.
 	oneChildDecides := count[mixed] == 1 && count[model.OK] == int32(k-1) && count[model.WrongAnswer] == 0
-	if oneChildDecides && ev.g.loops[node.component] == nil {
+	if oneChildDecides && ev.g.cycles[node.component] == nil {
 		isMixed := func(child int) bool { return ev.nodes[child].value.outcome == mixed }
-		children := node.rule.Children
+		children := node.def.Children
 		return ev.nodes[children[slices.IndexFunc(children, isMixed)]].value
 	}
 	return ev.valueByCoins(n)
@@ -83,30 +84,30 @@ func (ev *evaluator) atLeast(n int32, k int) value {
 // (t.Lost). It is a shortcut for the most common case.
 func (n *node) isHealthyPool(t *model.Tally) bool {
 	allUsable := t.Lost == 0 && t.Wrong == 0
-	return n.kind == model.Pool && !n.loaded && allUsable && t.Up+t.Stale >= n.rule.K
+	return n.kind == model.Pool && !n.hasLoad && allUsable && t.Up+t.Stale >= n.def.K
 }
 
-// full reports whether node n is up and not degraded. v is its value, and fullChildren is the number of its hard and
+// isFull reports whether node n is up and not degraded. v is its value, and fullChildren is the number of its hard and
 // soft dependencies that are full.
 //
 // A series, mix, cache or call needs all its children to be full, and an AtLeast node needs K of them. A node with a
 // fallback needs its first child. A service must be up, and have only full dependencies, no live bad deploy and no
 // overload. Any other node is full if all its requests succeed and it is not overloaded.
-func (ev *evaluator) full(n int32, v value, fulls int32) bool {
+func (ev *evaluator) isFull(n int32, v value, fullChildren int32) bool {
 	node := &ev.g.nodes[n]
 	switch node.kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
-		return int(fulls) == len(node.rule.Children)
+		return int(fullChildren) == len(node.def.Children)
 	case model.AtLeast:
-		return int(fulls) >= node.rule.K
+		return int(fullChildren) >= node.def.K
 	case model.Else:
-		return ev.nodes[node.rule.Children[0]].full
+		return ev.nodes[node.def.Children[0]].full
 	case model.Service:
-		noBadDeploy := node.deploys == model.None || ev.live[node.deploys] == 0
+		noBadDeploy := node.deploys == model.None || ev.liveDeploys[node.deploys] == 0
 		// Children are the hard dependencies, and Uses are the soft ones. UpAt is the share of requests that must
 		// succeed.
-		allFull := int(fulls) == len(node.rule.Children)+len(node.rule.Uses)
-		return allFull && noBadDeploy && v.Up(node.rule.UpAt) && !ev.overloaded(n)
+		allFull := int(fullChildren) == len(node.def.Children)+len(node.def.Uses)
+		return allFull && noBadDeploy && v.Up(node.def.UpAt) && !ev.overloaded(n)
 	}
 	return v.Up(allRequests) && !ev.overloaded(n)
 }
@@ -117,7 +118,7 @@ const allRequests = 0
 // admitted returns the share of requests to service n that pass its bad deploys and its capacity limit (OK), and the
 // share that these stop (None).
 func (ev *evaluator) admitted(n int32) model.Shares {
-	if rule := ev.g.nodes[n].rule; rule.Deploys != model.None || rule.Loads != nil {
+	if rule := ev.g.nodes[n].def; rule.Deploys != model.None || rule.Loads != nil {
 		return ev.shed(n, ev.afterDeploys(rule)).Shares
 	}
 	return model.Always(model.OK)
@@ -131,8 +132,8 @@ func (ev *evaluator) afterDeploys(rule *model.Node) model.Shares {
 	if rule.Deploys == model.None {
 		return s
 	}
-	hits := ev.g.st.System.Deploys[rule.Deploys].Hits
-	for range ev.live[rule.Deploys] {
+	hits := ev.g.structure.System.Deploys[rule.Deploys].Hits
+	for range ev.liveDeploys[rule.Deploys] {
 		s.None += s.OK * hits.P
 		s.OK *= hits.Q
 	}
@@ -142,13 +143,13 @@ func (ev *evaluator) afterDeploys(rule *model.Node) model.Shares {
 // shed returns the value of node n after it has dropped the requests that exceed its capacity. s holds its shares
 // without that limit.
 func (ev *evaluator) shed(n int32, s model.Shares) value {
-	if node := &ev.g.nodes[n]; node.loaded {
+	if node := &ev.g.nodes[n]; node.hasLoad {
 		// Loads can vary over the week, so use the system of the current period.
 		sys := ev.g.periods[ev.period].System
-		capacity := sys.Carries(node.rule, ev.condition)
+		capacity := sys.Carries(node.def, ev.condition)
 		// If the capacity depends on which members are active, count only those members.
-		if node.rule.CapacityVaries() {
-			capacity = sys.ActiveCapacity(node.rule, ev.active[n])
+		if node.def.CapacityVaries() {
+			capacity = sys.ActiveCapacity(node.def, ev.active[n])
 		}
 		// The load on a node depends on how well the caches in front of it work.
 		sharesOf := func(cache int) model.Shares { return ev.nodes[cache].value.Shares }
@@ -162,17 +163,17 @@ func (ev *evaluator) shed(n int32, s model.Shares) value {
 // overloaded reports whether node n drops requests because its load exceeds its capacity.
 func (ev *evaluator) overloaded(n int32) bool {
 	node := &ev.g.nodes[n]
-	if !node.loaded {
+	if !node.hasLoad {
 		return false
 	}
 	var own model.Shares // the node's shares without its capacity limit
 	switch {
-	case node.timed:
-		own = model.Always(ev.groups[n])
+	case node.hasOwnState:
+		own = model.Always(ev.groupOutcomes[n])
 	case node.kind == model.Service:
-		own = ev.afterDeploys(node.rule)
+		own = ev.afterDeploys(node.def)
 	default:
-		own = node.rule.Group(ev.nodes[n].tally)
+		own = node.def.Group(ev.nodes[n].tally)
 	}
 	return ev.shed(n, own).Shares != own
 }

@@ -136,7 +136,7 @@ func agree(t *testing.T, sys *model.System) {
 		if _, settled := compare(t, ev); !settled {
 			t.Fatal(model.ErrUnsettled)
 		}
-		reference := g.st.Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live})
+		reference := g.structure.Evaluate(model.Snapshot{Conditions: ev.ownCondition, Live: ev.liveDeploys})
 		shares, _ := reference.Shares(target.Node)
 		sums[model.Availability] += p * shares.OK
 		sums[model.Unavailability] += p * (shares.Wrong + shares.None)

@@ -15,41 +15,41 @@ import (
 // A graph is the dependency structure of a system with its edges reversed, so that a change can be followed from a
 // part up to the targets.
 type graph struct {
-	st     *model.Structure
-	nodes  []node
-	places []place // by part
-	loops  [][]int // by component: its nodes if it is a dependency cycle, else nil
+	structure *model.Structure
+	nodes     []node
+	places    []place // by part
+	cycles    [][]int // by component: its nodes if it is a dependency cycle, else nil
 
-	periods []period // the periods of the week with constant loads
-	loaded  []int32  // the nodes that have loads
+	periods       []period // the periods of the week with constant loads
+	nodesWithLoad []int32  // the nodes that have loads
 
 	// lossless maps each node to its copy in which no call is lost in transit, or to itself if none can be lost.
-	delivered []int32
+	lossless []int32
 }
 
 // A node holds the parents of a model.Node, and copies of its most used properties.
 type node struct {
-	kind      model.NodeKind
-	timed     bool // it is a standby or electing quorum, and has a state of its own
-	selects   bool // it is a standby of whole services, and answers as its active members do
-	loaded    bool // its load may exceed its capacity
-	component int32
-	rank      int32 // its position when nodes are sorted by component
-	deploys   int32 // for a service: the index of its deploys, or model.None
-	parents   []edge
-	targets   []int32     // indexes of System.Targets
-	through   model.Prob  // for a call: the probability that it is not lost in transit
-	rule      *model.Node // the node's definition in the system
+	kind            model.NodeKind
+	hasOwnState     bool // it is a standby or electing quorum, and has a state of its own
+	answersAsActive bool // it is a standby of whole services, and answers as its active members do
+	hasLoad         bool // its load may exceed its capacity
+	component       int32
+	rank            int32 // its position when nodes are sorted by component
+	deploys         int32 // for a service: the index of its deploys, or model.None
+	parents         []edge
+	targets         []int32     // indexes of System.Targets
+	getsThrough     model.Prob  // for a call: the probability that it is not lost in transit
+	def             *model.Node // the node's definition in the system
 }
 
 // A place says how a part is connected to the rest of the graph.
 type place struct {
-	in      int32   // the failure domain that contains it, or model.None
-	counted bool    // nothing depends on it except one group, which only counts its members
-	group   edge    // the edge to that group
-	causes  []int32 // the parts that take it down with them
-	leaves  []int32 // the nodes that represent it
-	inside  []int32 // the parts that go down with it
+	domain      int32   // the failure domain that contains it, or model.None
+	onlyCounted bool    // nothing depends on it except one group, which only counts its members
+	group       edge    // the edge to that group
+	causes      []int32 // the parts that take it down with them
+	leaves      []int32 // the nodes that represent it
+	inside      []int32 // the parts that go down with it
 }
 
 // An edge leads from a node to a parent that depends on it.
@@ -70,30 +70,30 @@ const (
 )
 
 // newGraph returns the graph of sys, in which each node lists its parents and targets, and each part its leaves and
-// failure domain. If calls can be lost in transit, the graph has further nodes; see withDelivered.
+// failure domain. If calls can be lost in transit, the graph has further nodes; see withLosslessCopies.
 func newGraph(sys *model.System) *graph {
-	sys, delivered := withDelivered(sys)
+	sys, delivered := withLosslessCopies(sys)
 	st := model.NewStructure(sys)
 	g := &graph{
-		st:        st,
+		structure: st,
 		nodes:     make([]node, len(sys.Nodes)),
-		loops:     make([][]int, len(st.Components)),
+		cycles:    make([][]int, len(st.Components)),
 		periods:   newPeriods(st),
-		delivered: delivered,
+		lossless:  delivered,
 	}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
 		g.nodes[i] = node{
-			kind:      n.Kind,
-			timed:     sys.Timed(i),
-			selects:   sys.Stacked(i),
-			loaded:    n.Loads != nil,
-			component: int32(st.Component[i]),
-			deploys:   model.None,
-			rule:      n,
+			kind:            n.Kind,
+			hasOwnState:     sys.Timed(i),
+			answersAsActive: sys.Stacked(i),
+			hasLoad:         n.Loads != nil,
+			component:       int32(st.Component[i]),
+			deploys:         model.None,
+			def:             n,
 		}
 		if n.Loads != nil {
-			g.loaded = append(g.loaded, int32(i))
+			g.nodesWithLoad = append(g.nodesWithLoad, int32(i))
 		}
 		if n.Kind == model.Service {
 			g.nodes[i].deploys = int32(n.Deploys)
@@ -101,13 +101,13 @@ func newGraph(sys *model.System) *graph {
 	}
 	for i := range sys.Nodes {
 		if call := sys.Nodes[i].Call; call != nil {
-			g.nodes[i].through = sys.Through(call)
+			g.nodes[i].getsThrough = sys.Through(call)
 		}
 		g.link(i)
 	}
 	for i := range sys.Parts {
 		g.places = append(g.places, place{
-			in:     int32(sys.Parts[i].Place),
+			domain: int32(sys.Parts[i].Place),
 			causes: toInt32(sys.Parts[i].Causes),
 			leaves: toInt32(st.Places[i]),
 			inside: toInt32(st.Inside[i]),
@@ -135,47 +135,49 @@ func (g *graph) findCountedParts() {
 			continue
 		}
 		leaf := &g.nodes[at.leaves[0]]
-		at.counted = len(leaf.parents) == 1 && leaf.parents[0].link == member && leaf.targets == nil
-		if at.counted {
+		at.onlyCounted = len(leaf.parents) == 1 && leaf.parents[0].link == member && leaf.targets == nil
+		if at.onlyCounted {
 			at.group = leaf.parents[0]
 		}
 	}
 }
 
 // rankNodes sets the rank of each node to its position when the nodes are sorted by strongly connected component. It
-// also records the nodes of each dependency cycle in g.loops.
+// also records the nodes of each dependency cycle in g.cycles.
 func (g *graph) rankNodes() {
 	rank := int32(0)
-	for c, nodes := range g.st.Components {
+	for c, nodes := range g.structure.Components {
 		for _, n := range nodes {
 			g.nodes[n].rank = rank
 			rank++
 		}
-		if g.st.Cyclic(c) {
-			g.loops[c] = nodes
+		if g.structure.Cyclic(c) {
+			g.cycles[c] = nodes
 		}
 	}
 }
 
-// withDelivered returns sys with a second copy of each node that depends on a call which can be lost in transit. In the
-// copies no call is lost. It also returns the index of each node's copy, or the node's own index if it has no copy.
+// withLosslessCopies returns sys with a second copy of each node that depends on a call which can be lost in transit.
+// In the copies no call is lost. It also returns the index of each node's copy, or the node's own index if it has no
+// copy.
 //
 // The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded,
 // because lost calls are not outages. Both have the loads of the system with losses.
-func withDelivered(sys *model.System) (*model.System, []int32) {
-	delivered := make([]int32, len(sys.Nodes))
+func withLosslessCopies(sys *model.System) (*model.System, []int32) {
+	lossless := make([]int32, len(sys.Nodes))
 	var lossy []int
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
-		delivered[i] = int32(i)
+		lossless[i] = int32(i)
 		if n.Kind == model.Called {
-			if through := sys.Through(n.Call); through.P > 0 && through.Q > 0 { // some calls get through, and some do not
+			through := sys.Through(n.Call)
+			if through.P > 0 && through.Q > 0 { // some calls get through, and some do not
 				lossy = append(lossy, i)
 			}
 		}
 	}
 	if len(lossy) == 0 {
-		return sys, delivered
+		return sys, lossless
 	}
 	extended := *sys
 	extended.Nodes = slices.Clone(sys.Nodes)
@@ -184,22 +186,22 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 	for todo := slices.Clone(lossy); len(todo) > 0; {
 		i := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if hasCopy := delivered[i] != int32(i); !hasCopy {
-			delivered[i] = int32(len(extended.Nodes))
+		if hasCopy := lossless[i] != int32(i); !hasCopy {
+			lossless[i] = int32(len(extended.Nodes))
 			extended.Nodes = append(extended.Nodes, sys.Nodes[i])
 			todo = append(todo, dependents[i]...)
 		}
 	}
 	// In the copies, a call becomes a series of one child, which loses nothing.
 	for _, i := range lossy {
-		call := &extended.Nodes[delivered[i]]
+		call := &extended.Nodes[lossless[i]]
 		call.Kind = model.Series
 		call.Call = nil
 	}
 	copies := func(nodes []int) []int {
 		nodes = slices.Clone(nodes)
 		for k, child := range nodes {
-			nodes[k] = int(delivered[child])
+			nodes[k] = int(lossless[child])
 		}
 		return nodes
 	}
@@ -208,16 +210,16 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 		n := &extended.Nodes[i]
 		n.Children = copies(n.Children)
 		n.Uses = copies(n.Uses)
-		delivered = append(delivered, int32(i))
+		lossless = append(lossless, int32(i))
 	}
 	// A Tolerant node hides short outages of its child. Lost calls are not outages, so the node must also watch the
 	// child's lossless copy. Uses, which otherwise lists soft dependencies, holds that copy.
 	for i := range sys.Nodes {
-		if n := &extended.Nodes[i]; n.Kind == model.Tolerant && delivered[i] != int32(i) {
+		if n := &extended.Nodes[i]; n.Kind == model.Tolerant && lossless[i] != int32(i) {
 			n.Uses = copies(n.Children)
 		}
 	}
-	return &extended, delivered
+	return &extended, lossless
 }
 
 // directDependents returns, for each node of sys, the nodes that have it as a hard or soft dependency.
@@ -244,7 +246,7 @@ func toInt32(xs []int) []int32 {
 // members, because the simulation sets its outcome directly. The exception is a standby that delivers what its active
 // members deliver.
 func (g *graph) link(i int) {
-	n := g.nodes[i].rule
+	n := g.nodes[i].def
 	addEdges := func(children []int, kind link) {
 		for _, child := range children {
 			e := edge{node: int32(i), component: g.nodes[i].component, link: kind}
@@ -252,36 +254,36 @@ func (g *graph) link(i int) {
 		}
 	}
 	addEdges(n.Caches(), anyChange)
-	if g.nodes[i].timed && !g.nodes[i].selects {
+	if g.nodes[i].hasOwnState && !g.nodes[i].answersAsActive {
 		return
 	}
 	switch {
 	case n.Over != nil: // the members communicate over a network
-		addEdges(g.st.System.Networks[n.Over.Network].Leaves(), anyChange)
+		addEdges(g.structure.System.Networks[n.Over.Network].Leaves(), anyChange)
 		addEdges(n.Children, anyChange)
-	case n.Kind.IsGroup() && !g.nodes[i].selects:
+	case n.Kind.IsGroup() && !g.nodes[i].answersAsActive:
 		addEdges(n.Children, member)
 	default:
 		addEdges(n.Children, hard)
 	}
-	if n.Kind == model.Tolerant { // withDelivered has put the lossless copy of its child into Uses
+	if n.Kind == model.Tolerant { // withLosslessCopies has put the lossless copy of its child into Uses
 		addEdges(n.Uses, anyChange)
 	} else {
 		addEdges(n.Uses, soft)
 	}
 }
 
-// A cone holds the indexes of everything that can affect the share of requests to a node that succeed.
-type cone struct {
+// A dependencySet holds the indexes of everything that can affect the share of requests to a node that succeed.
+type dependencySet struct {
 	nodes, parts, deploys []int // parts includes the enclosing failure domains
 }
 
-// cone returns the node with the index from, and all nodes that it depends on, directly or not. It does not follow soft
-// dependencies. The result also lists the parts of these nodes, the failure domains around them, and the deploys of the
-// services.
-func (g *graph) cone(from int) *cone {
-	sys := g.st.System
-	c := &cone{nodes: []int{from}}
+// hardDependencies returns the node with the index from, and all nodes that it depends on, directly or not. It does not
+// follow soft dependencies. The result also lists the parts of these nodes, the failure domains around them, and the
+// deploys of the services.
+func (g *graph) hardDependencies(from int) *dependencySet {
+	sys := g.structure.System
+	c := &dependencySet{nodes: []int{from}}
 	seen := map[int]bool{from: true}
 	for i := 0; i < len(c.nodes); i++ {
 		n := &sys.Nodes[c.nodes[i]]
@@ -308,7 +310,7 @@ func (g *graph) cone(from int) *cone {
 // a cache, a negation or a soft dependency. It is also so for a mix with a branch that gets no requests, and for a
 // service whose bad deploys hit no requests.
 func (g *graph) degrades(n int) bool {
-	switch rule := g.nodes[n].rule; rule.Kind {
+	switch rule := g.nodes[n].def; rule.Kind {
 	case model.Else, model.Cached, model.Not:
 		return true
 	case model.Mix:
@@ -317,7 +319,7 @@ func (g *graph) degrades(n int) bool {
 		if len(rule.Uses) > 0 {
 			return true
 		}
-		return rule.Deploys != model.None && g.st.System.Deploys[rule.Deploys].Hits.P == 0
+		return rule.Deploys != model.None && g.structure.System.Deploys[rule.Deploys].Hits.P == 0
 	}
 	return false
 }

@@ -22,7 +22,7 @@ import (
 // An impact is the harm that a sequence of failures does to one statistic of a target.
 type impact struct {
 	initiator, target int32   // the first failure of the sequence, and the target that it harms
-	figure            int     // the index of the statistic, such as downTime
+	stat              int     // the index of the statistic, such as downTime
 	single            bool    // the initiator causes it without further failures or bad luck
 	rate              float64 // how often the sequence occurs, per second
 	harm              float64 // what it adds to the statistic, per second
@@ -40,16 +40,16 @@ func (p *program) singleImpacts(x *process) []float64 {
 	for _, i := range all {
 		p.addImpact(i)
 		if i.single {
-			totals[i.target][i.figure] += i.harm
+			totals[i.target][i.stat] += i.harm
 		}
 	}
 	singles := make([]float64, len(p.initiators))
 	for _, i := range all {
 		if i.single {
-			singles[i.initiator] += i.harm / totals[i.target][i.figure]
+			singles[i.initiator] += i.harm / totals[i.target][i.stat]
 		}
 	}
-	return shares(singles)
+	return normalize(singles)
 }
 
 // addImpact adds i to p.impacts, merging it with an impact of the same target, statistic and magnitude. The impacts of
@@ -57,7 +57,7 @@ func (p *program) singleImpacts(x *process) []float64 {
 func (p *program) addImpact(i impact) {
 	all := p.impacts[i.target]
 	k, found := slices.BinarySearchFunc(all, i, func(a, b impact) int {
-		return cmp.Or(a.figure-b.figure, b.magnitude()-a.magnitude())
+		return cmp.Or(a.stat-b.stat, b.magnitude()-a.magnitude())
 	})
 	if found {
 		all[k].rate += i.rate
@@ -73,10 +73,10 @@ func (p *program) addImpact(i impact) {
 func (p *program) unobserved(target int, time, confidence float64) (harm vector) {
 	var expected vector // the expected occurrences of the impacts so far
 	for _, i := range p.impacts[target] {
-		expected[i.figure] += i.rate * time
+		expected[i.stat] += i.rate * time
 		// exp(-n) is the Poisson probability of no occurrence when n are expected.
-		if math.Exp(-expected[i.figure]) > (1-confidence)/2 { // it is plausible that none of them occurred
-			harm[i.figure] += i.harm
+		if math.Exp(-expected[i.stat]) > (1-confidence)/2 { // it is plausible that none of them occurred
+			harm[i.stat] += i.harm
 		}
 	}
 	return harm
@@ -118,7 +118,7 @@ func (p *program) tryInitiators(x *process) []impact {
 		key := failure{keyFactor: x.modules[o.module].keyFactor, clock: o.clock}
 		if same, known := tried[key]; known {
 			all = append(all, all[same.first:same.end]...)
-			o.stay = p.initiators[same.initiator].stay
+			o.meanRecovery = p.initiators[same.initiator].meanRecovery
 			o.evaluations = p.initiators[same.initiator].evaluations
 		} else {
 			t := trial{
@@ -130,7 +130,7 @@ func (p *program) tryInitiators(x *process) []impact {
 				// Divide the trials among the initiators, and allow fewer if there are many targets.
 				budget: maxTrials / len(p.initiators) / len(p.sys.Targets),
 			}
-			o.stay, o.evaluations = x.try(t, &all)
+			o.meanRecovery, o.evaluations = x.runTrial(t, &all)
 			tried[key] = result{initiator: n, first: first, end: len(all)}
 		}
 		for i := first; i < len(all); i++ {
@@ -141,16 +141,16 @@ func (p *program) tryInitiators(x *process) []impact {
 	return all
 }
 
-// try fires the failure that t describes, follows the typical recovery from it, and then restores the state. It appends
-// to *all the impacts, which are the harm that the failure does to each statistic of each target. It also appends the
-// impacts of further failures during the recovery, and of unlucky outcomes such as a failed failover.
+// runTrial fires the failure that t describes, follows the typical recovery from it, and then restores the state. It
+// appends to *all the impacts, which are the harm that the failure does to each statistic of each target. It also
+// appends the impacts of further failures during the recovery, and of unlucky outcomes such as a failed failover.
 //
 // It returns the mean time until the failed module has recovered, in seconds, and the mean number of nodes evaluated
 // for each transition.
-func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
+func (x *process) runTrial(t trial, all *[]impact) (meanRecovery, evaluations float64) {
 	undos := len(x.undos)
 	run := trialRun{trial: t, impacts: all, chance: 1}
-	lasts, evaluations = x.followTrial(&run)
+	meanRecovery, evaluations = x.followTrial(&run)
 
 	// Go back through the states, and try further failures in each.
 	for _, s := range slices.Backward(run.steps) {
@@ -162,9 +162,9 @@ func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
 	x.rollBack(undos)
 	if run.chance < 1 && !t.unlucky { // some outcome was random, so try the other outcomes too
 		t.unlucky = true
-		x.try(t, all)
+		x.runTrial(t, all)
 	}
-	return lasts, evaluations
+	return meanRecovery, evaluations
 }
 
 // A trialRun holds the progress of one trial.
@@ -201,7 +201,7 @@ func (r *trialRun) addHarm(target int32, stat int, harm float64) {
 	if harm > 0 && !math.IsInf(harm, 1) {
 		*r.impacts = append(*r.impacts, impact{
 			target: target,
-			figure: stat,
+			stat:   stat,
 			single: r.depth == 0 && !r.unlucky && !r.hidden,
 			rate:   r.rate * r.chance,
 			harm:   harm,
@@ -216,21 +216,21 @@ func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64)
 	// A row is the index of what all targets deliver in a state.
 	start := x.currentRow()
 	row := start
-	ev := x.answers.evs[mainEvaluator]
+	ev := x.answers.evaluators[mainEvaluator]
 	evaluatedBefore := ev.evaluations
 	clock := run.clock // the next clock to fire
 	for clock != noClock && len(run.steps) < maxTrialSteps {
-		if len(run.steps) > 0 && x.busy <= 0 { // the system is idle again
+		if len(run.steps) > 0 && x.numRecovering <= 0 { // the system is idle again
 			break
 		}
 		next := x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), run.decide)
-		x.change(run.module, x.state(m.rule, next), clock)
+		x.applyChange(run.module, x.stateID(m.rule, next), clock)
 		passage := x.answers.newPassage(row, x.currentRow())
-		for _, target := range passage.down {
-			run.addHarm(target, outages, 1)
+		for _, target := range passage.goDown {
+			run.addHarm(target, outageCount, 1)
 		}
-		for _, target := range passage.dead {
-			run.addHarm(target, completeOutages, 1)
+		for _, target := range passage.failCompletely {
+			run.addHarm(target, completeOutageCount, 1)
 		}
 		var stay float64
 		clock, stay = x.typicalNext(run.module)
@@ -245,7 +245,7 @@ func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64)
 		run.steps = append(run.steps, trialStep{undos: len(x.undos), chance: run.chance, stay: stay})
 		// For the length of the stay, add how much faster each statistic grows than before the trial.
 		for _, now := range x.answers.rows[row].targets {
-			for stat, before := range x.answers.of(start, now.target).rates {
+			for stat, before := range x.answers.answerIn(start, now.target).rates {
 				run.addHarm(now.target, stat, stay*(now.rates[stat]-before))
 			}
 		}
@@ -272,7 +272,7 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 		if module == model.None {
 			continue
 		}
-		possible += int(x.states[x.modules[module].state].failures)
+		possible += int(x.states[x.modules[module].state].numFailures)
 		if len(next) >= budget {
 			continue
 		}
@@ -290,7 +290,7 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 	for _, further := range next {
 		// Each further trial gets an equal share of the budget, less one for itself.
 		further.budget = max(0, budget/possible-1)
-		x.try(further, all)
+		x.runTrial(further, all)
 	}
 }
 
@@ -323,7 +323,7 @@ func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 	clock, stay = noClock, math.Inf(1)
 	// These are the state's exponential transitions other than failures. The timers below are the non-exponential
 	// ones.
-	for _, recovery := range x.transitions[s.firstOther:s.firstScheduled()] {
+	for _, recovery := range x.transitions[s.firstRecovery:s.firstScheduled()] {
 		if time := 1 / recovery.rate; time < stay {
 			clock, stay = recovery.clock, time
 		}

@@ -24,12 +24,12 @@ import (
 // that the state lasts longer than x, divided by its mean holding time. A component that has absorbing states is in
 // one of them.
 type equilibrium struct {
-	share    []float64 // by state: its probability
-	ages     []*ageLaw // by state; nil where the age does not matter
-	cycle    float64   // the mean time from new until new again or absorbed, in seconds
-	recovery float64   // the part of cycle in which it is not fully operational
-	moves    float64   // the mean number of transitions in a cycle
-	absorbs  bool      // it is eventually absorbed, for example because it is never repaired
+	share         []float64 // by state: its probability
+	ages          []*ageLaw // by state; nil where the age does not matter
+	cycle         float64   // the mean time from new until new again or absorbed, in seconds
+	recovery      float64   // the part of cycle in which it is not fully operational
+	movesPerCycle float64   // the mean number of transitions in a cycle
+	absorbs       bool      // it is eventually absorbed, for example because it is never repaired
 }
 
 // newEquilibrium calculates the steady state of a component whose automaton has the given states.
@@ -47,23 +47,23 @@ func newEquilibrium(states []model.State) *equilibrium {
 		timeIn[i] *= stay[i]
 		e.ages[i] = newAgeLaw(states[i].Laws())
 		e.cycle += timeIn[i]
-		e.moves += visited
+		e.movesPerCycle += visited
 		if i > 0 { // state 0 is the only fully operational state
 			e.recovery += timeIn[i]
 		}
 	}
 	total := sum(absorbedIn)
 	if !(total > 0) {
-		e.share = shares(timeIn)
+		e.share = normalize(timeIn)
 		return e
 	}
 	// The embedded chain restarts from each absorbing state. So its visits to these states are proportional to the
 	// probabilities of being absorbed in them.
-	e.share = shares(absorbedIn)
+	e.share = normalize(absorbedIn)
 	e.absorbs = true
 	e.cycle /= total
 	e.recovery /= total
-	e.moves /= total
+	e.movesPerCycle /= total
 	return e
 }
 
@@ -246,7 +246,7 @@ func (p *program) eventRateOf(set *model.Coupled) float64 {
 	rate := 0.0
 	for _, part := range set.Parts {
 		if at := &p.parts[part]; at.cycle > 0 {
-			rate += at.moves / at.cycle
+			rate += at.movesPerCycle / at.cycle
 		}
 	}
 	for g := range set.Groups {
@@ -302,7 +302,7 @@ func (p *program) shiftRelaxationTime() float64 {
 				continue
 			}
 			time := meanRepair(m.Shift, m.Repair.Mean())
-			if p.parts[i].coupled { // its repair may queue behind others
+			if p.parts[i].inSet { // its repair may queue behind others
 				queue += time
 			}
 			// A part that ages needs a whole cycle of failure and repair to forget its start.
@@ -378,7 +378,7 @@ func (p *program) mixingTimeOf(sets []int) float64 {
 		longest = max(longest, p.relaxationTime(p.sets[set]), p.warmUps[set].time/warmCycles)
 	}
 	for i := range p.parts {
-		if at := &p.parts[i]; !at.static && !at.coupled && anyHasMemory(p.statesOf(i)[0].Laws()...) {
+		if at := &p.parts[i]; !at.static && !at.inSet && anyHasMemory(p.statesOf(i)[0].Laws()...) {
 			longest = max(longest, at.cycle)
 		}
 	}

@@ -19,19 +19,19 @@ import (
 // An initiator is a failure that can occur while the system is idle, which means that no recovery is under way. It
 // belongs to a module (an independent state machine), in which it is a clock (a pending transition).
 type initiator struct {
-	module      int32
-	clock       int32    // the number of its clock in the module
-	part        int32    // the part that fails, or model.None
-	kind        int32    // the kind of that part; a failure without a part has a kind of its own
-	rate        float64  // the mean rate, per second
-	stay        float64  // the mean time until the system is idle again, in seconds
-	law         dist.Law // its distribution if that has no usable hazard; else nil
-	evaluations float64  // the mean number of nodes evaluated for each event that follows it
+	module         int32
+	clock          int32    // the number of its clock in the module
+	part           int32    // the part that fails, or model.None
+	kind           int32    // the kind of that part; a failure without a part has a kind of its own
+	rate           float64  // the mean rate, per second
+	meanRecovery   float64  // the mean time until the system is idle again, in seconds
+	unforceableLaw dist.Law // its distribution if that has no usable hazard; else nil
+	evaluations    float64  // the mean number of nodes evaluated for each event that follows it
 }
 
 // canBeForced reports whether a branch can begin with o at any moment. That requires a usable hazard rate, which a
 // fixed lifetime, for example, does not have.
-func (o *initiator) canBeForced() bool { return o.law == nil }
+func (o *initiator) canBeForced() bool { return o.unforceableLaw == nil }
 
 // listInitiators fills p.initiators, sorted by module and clock, and p.firstInitiator. The initiators are the failures
 // of each module's initial state that have a positive, finite rate. They include failures that are paused in that
@@ -56,10 +56,10 @@ func (p *program) listInitiators(x *process) {
 			}
 			// Take the rate of the initial state if the failure can occur there. Otherwise check whether it can be
 			// forced.
-			if way := x.failureByClock(m.rule, m.initial, o.clock); way != noTransition {
-				o.rate = x.transitions[way].rate
+			if transitionID := x.failureByClock(m.rule, m.initial, o.clock); transitionID != noTransition {
+				o.rate = x.transitions[transitionID].rate
 			} else if !memoryless(c.Law) && !x.hasUsableHazard(c.Law) {
-				o.law = c.Law
+				o.unforceableLaw = c.Law
 			}
 			o.part = x.partOf(o.module, o.clock)
 			if o.part != model.None {
@@ -111,7 +111,7 @@ type initiatorSampler struct {
 // newInitiatorSampler returns a sampler that draws initiator i with a probability proportional to weights[i]. An
 // initiator is a failure that can begin a branch of rare-event simulation. The sampler takes ownership of weights.
 func newInitiatorSampler(weights []float64) initiatorSampler {
-	o := initiatorSampler{share: shares(weights)}
+	o := initiatorSampler{share: normalize(weights)}
 	total := 0.0
 	for _, share := range o.share {
 		total += share
@@ -144,7 +144,7 @@ func (p *program) chooseInitiators(x *process) {
 	kinds := map[int32]float64{}  // the total relevance of each kind that can be forced
 	for _, o := range p.initiators {
 		p.failureRate += o.rate
-		p.longestStay = max(p.longestStay, o.stay)
+		p.longestMeanRecovery = max(p.longestMeanRecovery, o.meanRecovery)
 		if o.canBeForced() {
 			kinds[o.kind] += p.relevance(&o)
 		}
@@ -163,12 +163,12 @@ func (p *program) chooseInitiators(x *process) {
 			byKind := p.relevance(&o) / kinds[o.kind] / float64(len(kinds))
 			byImpact[i] = (byKind + singles[i]) / 2
 			byRate[i] = o.rate
-			byDowntime[i] = o.rate * o.stay
+			byDowntime[i] = o.rate * o.meanRecovery
 		}
 	}
-	byImpact = shares(byImpact)
-	byRate = shares(byRate)
-	byDowntime = shares(byDowntime)
+	byImpact = normalize(byImpact)
+	byRate = normalize(byRate)
+	byDowntime = normalize(byDowntime)
 
 	first := make([]float64, n)
 	for i, o := range p.initiators {
@@ -185,16 +185,16 @@ func (p *program) chooseInitiators(x *process) {
 // estimateCosts sets the expected number of events in a branch, and adds to p.eventCost, the relative cost of an event.
 // Both are averages over the first failure of a branch, which is initiator i with the probability first[i].
 func (p *program) estimateCosts(first []float64) {
-	p.branching.events = minBranchEvents
+	p.branching.eventsPerBranch = minBranchEvents
 	for i, o := range p.initiators {
 		// During the recovery, other components fail and are repaired, which takes two events each.
-		p.branching.events += 2 * first[i] * o.stay * p.failureRate
-		p.cost += first[i] * o.evaluations / evaluationsPerEvent
+		p.branching.eventsPerBranch += 2 * first[i] * o.meanRecovery * p.failureRate
+		p.eventCost += first[i] * o.evaluations / evaluationsPerEvent
 		if r := p.rules[p.modules[o.module].rule]; r.set != nil {
-			p.cost += first[i] * newStateCost(r.set)
+			p.eventCost += first[i] * newStateCost(r.set)
 		} else if r.counted != nil { // a large standby, whose state only counts its members
 			member := p.parts[r.counted.members[0]]
-			p.cost += first[i] * r.counted.extraCost(member.equilibrium)
+			p.eventCost += first[i] * r.counted.extraCost(member.equilibrium)
 		}
 	}
 }
@@ -216,9 +216,9 @@ const evaluationsPerEvent = 4
 // most states are met only once, so nearly every event must list the transitions of a new state.
 func newStateCost(set *model.Coupled) float64 { return math.Pow(float64(len(set.Parts))/50, 2) }
 
-// shares scales xs in place so that they add up to 1, and returns xs. If their sum is not positive, it makes them all
-// equal.
-func shares(xs []float64) []float64 {
+// normalize scales xs in place so that they add up to 1, and returns xs. If their sum is not positive, it makes them
+// all equal.
+func normalize(xs []float64) []float64 {
 	total := sum(xs)
 	for i := range xs {
 		if total > 0 {

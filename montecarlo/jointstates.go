@@ -31,25 +31,25 @@ type jointTable struct {
 // the scheduled transitions. The last two ranges are adjacent. Here a recovery is any exponential transition other than
 // a failure, such as a repair or a detection. See transitions.go.
 type jointState struct {
-	recoveryRate float64 // the total rate of the recoveries
-	failureRate  float64 // the total rate of the failures, counting wear-out failures at their mean rate
-	rateDeficit  float64 // the failure rate of the initial state minus failureRate
-	key          uint64  // a hash of everything in the state that the targets can depend on
-	firstFailure int32   // the index of its first failure, or notListed; read it through process.failureRange
-	failures     int32   // the number of failures
-	firstOther   int32   // the index of its first recovery
-	others       int32   // the number of recoveries
-	scheduled    int32   // the number of timers, and of clocks that belong to other modules
-	busy         int32   // 1 if a recovery is under way, else 0
-	slackTaken   int32   // how much of its group's redundancy a module uses up in this state; see slack.go
-	uneven       bool    // one of the recoveries is much rarer than the rest
-	drawable     bool    // its failures form an alias table; that is left undone until one of them is drawn
-	expanded     bool    // its transitions have been listed; until then only key is set
+	recoveryRate    float64 // the total rate of the recoveries
+	failureRate     float64 // the total rate of the failures, counting wear-out failures at their mean rate
+	rateDeficit     float64 // the failure rate of the initial state minus failureRate
+	key             uint64  // a hash of everything in the state that the targets can depend on
+	firstFailure    int32   // the index of its first failure, or notListed; read it through process.failureRange
+	numFailures     int32   // the number of failures
+	firstRecovery   int32   // the index of its first recovery
+	numRecoveries   int32   // the number of recoveries
+	numScheduled    int32   // the number of timers, and of clocks that belong to other modules
+	busy            int32   // 1 if a recovery is under way, else 0
+	slackTaken      int32   // how much of its group's redundancy a module uses up in this state; see slack.go
+	hasRareRecovery bool    // one of the recoveries is much rarer than the rest
+	hasFailureAlias bool    // its failures form an alias table; that is left undone until one of them is drawn
+	expanded        bool    // its transitions have been listed; until then only key is set
 }
 
 // firstScheduled returns the index in process.transitions at which the scheduled transitions of s begin. A timer or
 // another module fires these transitions, so they are not drawn by rate.
-func (s *jointState) firstScheduled() int32 { return s.firstOther + s.others }
+func (s *jointState) firstScheduled() int32 { return s.firstRecovery + s.numRecoveries }
 
 // A jointDetail holds the properties of a state that are rarely needed, so that jointState stays small.
 type jointDetail struct {
@@ -83,11 +83,11 @@ func (x *process) leader(r *rule, state int32, group int) int32 {
 // A stateTimer describes a timer that runs in a state.
 type stateTimer struct {
 	dist.Law
-	clock int32
-	speed float64
-	shift *model.Shift // the working hours of a repair, or nil
-	wears bool         // it is a wear-out failure
-	tail  *tail        // not nil for a recovery time with a heavy tail
+	clock     int32
+	speed     float64
+	shift     *model.Shift // the working hours of a repair, or nil
+	isWearOut bool         // it is a wear-out failure
+	tail      *tail        // not nil for a recovery time with a heavy tail
 }
 
 // maxTableBytes is the approximate limit on the memory of a process's tables. The limit is lower, down to an eighth, if
@@ -109,13 +109,13 @@ func (x *process) resetTables() {
 		m := &x.modules[i]
 		// Only the modules that were not in their initial state need to look up their state again.
 		if joint, saved := joints[i]; saved {
-			m.state = x.state(m.rule, joint)
+			m.state = x.stateID(m.rule, joint)
 			if !x.states[m.state].expanded {
 				x.expand(m.rule, m.state)
 			}
 		}
 		// The evaluators have already seen this state, so only its index has changed.
-		m.synced = m.state
+		m.syncedState = m.state
 	}
 }
 
@@ -130,7 +130,7 @@ func (x *process) fillTables() {
 	for i := range x.tables {
 		t := &x.tables[i]
 		t.index.reset()
-		t.initial = x.state(int32(i), t.start())
+		t.initial = x.stateID(int32(i), t.start())
 		x.expand(int32(i), t.initial)
 	}
 	// Up to 7 subsystems each get the whole allowance. More of them share it, but each gets at least an eighth.
@@ -138,9 +138,9 @@ func (x *process) fillTables() {
 	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/sharers)
 }
 
-// state returns the index in x.states of the state s of rule r. It adds the state, without its transitions, if it is
+// stateID returns the index in x.states of the state s of rule r. It adds the state, without its transitions, if it is
 // new.
-func (x *process) state(r int32, s model.Joint) int32 {
+func (x *process) stateID(r int32, s model.Joint) int32 {
 	t := &x.tables[r]
 	i, known := t.index.findOrAdd(s, x.details)
 	if known {
@@ -200,31 +200,32 @@ func (x *process) hasUsableHazard(l dist.Law) bool {
 
 // successor returns the index of the state that module m reaches by x.transitions[transitionID]. If that state is
 // random, it is drawn. Otherwise it is cached in the transition.
-func (x *process) successor(m *moduleState, way int32) int32 {
+func (x *process) successor(m *moduleState, transitionID int32) int32 {
 	t := &x.tables[m.rule]
 	joint := x.details[m.state].joint
-	w := &x.transitions[way]
-	if w.to == notAsked { // the transition has not been taken before
-		// Calculate the next state. next asks for the outcome of each step that has a probability, such as a failover.
-		// The state is random if any of these steps can go both ways.
-		var questions []model.Prob
-		random := false
-		next := t.next(joint, int(w.clock), func(p model.Prob) bool {
-			questions = append(questions, p)
-			if p.P > 0 && p.Q > 0 {
-				random = true
-			}
-			return p.P > 0
-		})
-		if !random {
-			w.to = x.state(m.rule, next)
+	w := &x.transitions[transitionID]
+	if w.to == notCalculated { // the transition has not been taken before
+		next, questions := t.probe(joint, int(w.clock))
+		isUncertain := func(p model.Prob) bool { return p.P > 0 && p.Q > 0 }
+		if !slices.ContainsFunc(questions, isUncertain) {
+			w.to = x.stateID(m.rule, next)
 			return w.to
 		}
 		w.to = x.addFork(questions[0]) // begin a decision tree that caches the outcomes; see outcomes.go
 	}
 	// In a branch that is steered toward data loss, a failure that may destroy copies has a bias of its own.
-	if f := x.p.focus; f != nil && x.inBranch && f.roles[m.rule][w.clock] == destructive {
-		return x.state(m.rule, x.drawLosses(t.set, joint, int(w.clock)))
+	if f := x.p.lossFocus; f != nil && x.inBranch && f.roles[m.rule][w.clock] == destructive {
+		return x.stateID(m.rule, x.drawLosses(t.set, joint, int(w.clock)))
 	}
-	return x.drawOutcome(m, way)
+	return x.drawOutcome(m, transitionID)
+}
+
+// probe returns the state that follows s when clock fires, if every random step that can succeed does so. A failover is
+// an example of such a step. questions holds the probability of each step that the rule has asked about, in order.
+func (r *rule) probe(s model.Joint, clock int) (next model.Joint, questions []model.Prob) {
+	next = r.next(s, clock, func(p model.Prob) bool {
+		questions = append(questions, p)
+		return p.P > 0
+	})
+	return next, questions
 }

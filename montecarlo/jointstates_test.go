@@ -23,14 +23,14 @@ func TestTrim(t *testing.T) {
 		trimmed.tableLimit = 0
 		kept.advance(math.Inf(1))
 		trimmed.advance(math.Inf(1))
-		if kept.elapsed != trimmed.elapsed || kept.key != trimmed.key {
+		if kept.elapsed != trimmed.elapsed || kept.stateHash != trimmed.stateHash {
 			t.Fatalf("after %d events: got %g s and the state %x, want %g s and %x",
-				kept.events, trimmed.elapsed, trimmed.key, kept.elapsed, kept.key)
+				kept.events, trimmed.elapsed, trimmed.stateHash, kept.elapsed, kept.stateHash)
 		}
 	}
 	kept.finishRun()
 	trimmed.finishRun()
-	if kept.sums[0] != trimmed.sums[0] || kept.sums[0][outages] == 0 {
+	if kept.sums[0] != trimmed.sums[0] || kept.sums[0][outageCount] == 0 {
 		t.Errorf("got %v, want %v", trimmed.sums[0], kept.sums[0])
 	}
 	if trimmed.tableBytes >= kept.tableBytes/2 {

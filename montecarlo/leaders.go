@@ -57,7 +57,7 @@ func (p *program) chooseStrata(x *process) (chosen strata) {
 		hasTimers := slices.ContainsFunc(modules, func(m int32) bool {
 			return len(x.details[x.modules[m].initial].timers) > 0
 		})
-		if hasTimers || tried == maxStrataSets || !slices.ContainsFunc(set.Groups, p.mixedStandby) {
+		if hasTimers || tried == maxStrataSets || !slices.ContainsFunc(set.Groups, p.isMixedStandby) {
 			continue
 		}
 		tried++
@@ -70,9 +70,9 @@ func (p *program) chooseStrata(x *process) (chosen strata) {
 	return chosen
 }
 
-// mixedStandby reports whether a node is a standby whose members, or the domains around them, may behave differently.
+// isMixedStandby reports whether a node is a standby whose members, or the domains around them, may behave differently.
 // A member that is more than a single part always counts as different.
-func (p *program) mixedStandby(node int) bool {
+func (p *program) isMixedStandby(node int) bool {
 	n := &p.sys.Nodes[node]
 	return n.Kind == model.Standby && slices.ContainsFunc(n.Children, func(child int) bool {
 		first := &p.sys.Nodes[n.Children[0]]
@@ -100,8 +100,8 @@ func (x *process) tryStrata(s *strata) bool {
 	x.reset()
 	b.strata = s
 	b.discovers = true
-	x.stratum() // adds the initial state
-	seldom := 0 // the number of strata that too few branches leave
+	x.currentStratum() // adds the initial state
+	seldom := 0        // the number of strata that too few branches leave
 	// s.states grows during the loop, as branches discover new strata.
 	for i := 0; i < len(s.states); i++ {
 		x.reset()
@@ -113,7 +113,7 @@ func (x *process) tryStrata(s *strata) bool {
 		end := x.events + strataEvents
 		n := 0
 		const offset = 0.5 // not random, since a trial need not be unbiased
-		for ; n < 2*plan.count && x.events < end; n++ {
+		for ; n < 2*plan.branchesPerRun && x.events < end; n++ {
 			x.nthBranch(row, n, offset, offset)
 		}
 		x.discardRecorded()
@@ -127,7 +127,7 @@ func (x *process) tryStrata(s *strata) bool {
 		flows := slices.Clone(b.flows[:])
 		for to := range flows {
 			// Each of the n branches represents plan.interval seconds, so this converts weighted counts to rates.
-			flows[to] /= float64(n) * plan.gap
+			flows[to] /= float64(n) * plan.interval
 		}
 		s.flows = append(s.flows, flows)
 	}
@@ -155,17 +155,17 @@ func (x *process) suitsStratum(modules []int32) bool {
 // standbys. It records i as the start of the next branches, and resets the counts of the branches that end elsewhere.
 func (x *process) enterStratum(s *strata, i int) {
 	for k, module := range s.modules {
-		x.goTo(module, x.state(x.modules[module].rule, s.states[i][k]))
+		x.goTo(module, x.stateID(x.modules[module].rule, s.states[i][k]))
 	}
 	x.branches.from = i
 	x.branches.flows = flowWeights{}
 	x.branches.handovers = 0
 }
 
-// stratum returns the index of the stratum, or choice of active standby members, that matches the current state of x.
-// During planning it adds a new stratum if none matches, until there are more than maxStrata. Otherwise an unknown
-// state counts as the stratum in which the current branch of rare-event simulation began.
-func (x *process) stratum() int {
+// currentStratum returns the index of the stratum, or choice of active standby members, that matches the current state
+// of x. During planning it adds a new stratum if none matches, until there are more than maxStrata. Otherwise an
+// unknown state counts as the stratum in which the current branch of rare-event simulation began.
+func (x *process) currentStratum() int {
 	b := &x.branches
 	isInState := func(module int32, s model.Joint) bool {
 		return slices.Equal(x.details[x.modules[module].state].joint, s)
@@ -188,7 +188,7 @@ func (x *process) stratum() int {
 
 // runBranches does one run of rare-event simulation of the steady state, and leaves its statistics in x.sums. For slow
 // standbys that have no strata, overPlacements first draws the active members.
-func (x *process) runBranches() { x.overPlacements(branched, x.runStrata) }
+func (x *process) runBranches() { x.overPlacements(steadyBranches, x.runStrata) }
 
 // runStrata simulates branches from each stratum, which is a choice of active members, and leaves their weighted total
 // in x.sums. The weights are proportional to the steady-state probabilities of the strata, as estimated from the same
@@ -265,7 +265,7 @@ func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 	for i := 1; i < len(s.states); i++ {
 		x.reset()
 		x.enterStratum(s, i)
-		share := shares(treeWeights(s.flows))[i]
+		share := normalize(treeWeights(s.flows))[i]
 		impacts := p.tryInitiators(x)
 		start.compare(atStart, p.outageRates(impacts))
 		for _, impact := range impacts {

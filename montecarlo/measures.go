@@ -68,34 +68,34 @@ func (f *finding) addOrZero(possible bool, m model.Measure, e estimate, s sample
 // If the target has static parts (hasStatics), the mean times are not defined and are recorded as absent. If no run had
 // an outage, the mean outage length and the mean up time are recorded as absent.
 func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
-	rate := s.rate(outages, length)
+	rate := s.rate(outageCount, simulatedTime)
 	f.add(model.Outages, rate.times(f.Target.Year()), s)
-	f.add(model.CompleteOutages, s.rate(completeOutages, length).times(f.Target.Year()), s)
+	f.add(model.CompleteOutages, s.rate(completeOutageCount, simulatedTime).times(f.Target.Year()), s)
 	if hasStatics {
-		f.lacks(model.SomeNoRepairTime, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
+		f.markAbsent(model.SomeNoRepairTime, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
 		return
 	}
 	f.add(model.MTBF, rate.mapDecreasing(inverse), s)
 	if rate.side != twoSided {
-		f.lacks(model.NoOutageSeen, model.MeanOutage, model.MeanUp)
+		f.markAbsent(model.NoOutageSeen, model.MeanOutage, model.MeanUp)
 		return
 	}
 	// The mean outage is the downtime per outage, and the mean up time is the remaining time per outage.
-	hits := s.effectiveRuns(outages)
-	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), hits, varianceOfCounts), s)
-	f.add(model.MeanUp, s.ratio(lengthMinus(downTime), unit(outages), hits, varianceOfCounts), s)
+	hits := s.effectiveRuns(outageCount)
+	f.add(model.MeanOutage, s.ratio(unitVector(downTime), unitVector(outageCount), hits, varianceOfCounts), s)
+	f.add(model.MeanUp, s.ratio(lengthMinus(downTime), unitVector(outageCount), hits, varianceOfCounts), s)
 }
 
 // addFirstFailure adds the mean time to the first failure in the sample s as measure m. If some life can never end, it
 // records m as absent instead. If some lives were cut short, it notes that the value is a lower bound.
 func (f *finding) addFirstFailure(s sample, m model.Measure) {
 	// nonzero counts the runs in which a statistic is not 0.
-	if s.nonzero[endless] > 0 {
-		f.lacks(model.MayNeverFail, m)
+	if s.nonzero[neverFails] > 0 {
+		f.markAbsent(model.MayNeverFail, m)
 		return
 	}
 	f.add(m, s.meanLife(), s)
-	censored := int(s.runs) - s.nonzero[failures]
+	censored := int(s.runs) - s.nonzero[firstOutageCount]
 	if s.kind == lifetime && censored > 0 {
 		f.lastValue().Note = fmt.Sprintf("%d of %.0f runs ended before a failure, so the value is a lower bound",
 			censored, s.runs)
@@ -106,7 +106,7 @@ func (f *finding) addFirstFailure(s sample, m model.Measure) {
 // approximates the mean time to the first failure if lives are too long to simulate. The interval is widened to allow
 // for the initial state.
 func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, target int) {
-	e := s.rate(failures, length).mapDecreasing(inverse)
+	e := s.rate(firstOutageCount, simulatedTime).mapDecreasing(inverse)
 	// A new system differs from the steady state in two ways, each of which may cause a relative error. Its components
 	// are new, which matters for the mixing time. And the first members of its standbys are active, which changes the
 	// outage rate by up to startFactor. That weighs most on the shortest life.
@@ -117,13 +117,13 @@ func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, targ
 	e.low /= 1 + startError
 	e.high *= 1 + startError
 	f.add(m, e, s)
-	if v := f.lastValue(); v.Note == "" && startError > soonForgotten {
+	if v := f.lastValue(); v.Note == "" && startError > negligibleStartError {
 		v.Note = "measured from a random moment in the steady state, not from the start"
 	}
 }
 
-// lacks records that measures are absent from f for the reason why.
-func (f *finding) lacks(why model.Reason, measures ...model.Measure) {
+// markAbsent records that measures are absent from f for the reason why.
+func (f *finding) markAbsent(why model.Reason, measures ...model.Measure) {
 	absence := why.Absence(measures)
 	absence.Open = false // simulating cannot help, since this is the simulation
 	f.Absent = append(f.Absent, absence)
@@ -139,7 +139,7 @@ func (f *finding) conclude(sys *model.System) {
 	}
 	f.Values = slices.DeleteFunc(f.Values, func(v model.Value) bool { return !f.Target.Defines(v.Measure) })
 	if lost := f.Conclude(); lost != nil {
-		f.lacks(model.RoundingError, lost...)
+		f.markAbsent(model.RoundingError, lost...)
 	}
 }
 
@@ -157,12 +157,12 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		if s.distributionOnly {
 			f.longWindows = true
 		} else {
-			f.lacks(model.RunTooLong, s.measures()...)
+			f.markAbsent(model.RunTooLong, s.measures()...)
 		}
 		return
 	}
 	if s.runs == 0 {
-		f.lacks(model.NoRunFinished, s.measures()...)
+		f.markAbsent(model.NoRunFinished, s.measures()...)
 		return
 	}
 	if s.records != nil { // the study keeps histograms
@@ -176,9 +176,9 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	switch {
 	case s.program.measuresPlannedDowntime(): // the downtime that announced maintenance causes
 		f.add(model.Planned, found.failedOdds().mapIncreasing(shareOfOdds).times(f.Target.Year()), found)
-	case s.program.data:
+	case s.program.isStoreData:
 		f.addDataMeasures(s, t, found)
-	case s.kind == mission && scope.changes():
+	case s.kind == mission && scope.hasTimeMeasures():
 		f.addMissionMeasures(s, t, found, at)
 	case s.kind == lifetime && scope.hasMTTF && !s.leavesToBranches(t):
 		f.addFirstFailure(found, model.MTTF)
@@ -189,24 +189,24 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 
 // leavesToBranches reports whether branches give the mean time to failure of target t instead of s, a study of lives.
 // That requires that s has given up on the target because its lives are too long to simulate.
-func (s *study) leavesToBranches(t int) bool { return s.fallback && s.abandoned[t] }
+func (s *study) leavesToBranches(t int) bool { return s.hasFallback && s.abandoned[t] }
 
 // addDataMeasures adds the measures of data loss that study s gives for its target t, the data of a store. found is
 // that target's sample. Missions give the durability and the probability of data loss. Lives or branches give the
 // MTTDL, unless a related study gives it. If the data cannot be lost, it records the measures as absent.
 func (f *finding) addDataMeasures(s *study, t int, found sample) {
-	if !s.program.scopes[t].fails {
+	if !s.program.scopes[t].canFail {
 		if s.kind == mission {
-			f.lacks(model.CannotLoseData, model.Durability, model.DataLoss)
+			f.markAbsent(model.CannotLoseData, model.Durability, model.DataLoss)
 		} else if s.lives == nil { // otherwise the study of lives records the absence
-			f.lacks(model.CannotLoseData, model.MTTDL)
+			f.markAbsent(model.CannotLoseData, model.MTTDL)
 		}
 		return
 	}
 	switch {
 	case s.kind == mission:
-		f.addDataLoss(s.forecastMission(t, found.confidence).failure, s.end, found)
-	case s.kind == branched && s.estimatesMTTF(t):
+		f.addDataLoss(s.forecastMission(t, found.confidence).failure, s.duration, found)
+	case s.kind == steadyBranches && s.estimatesMTTF(t):
 		f.addTimeToFailure(s, t, model.MTTDL, found.confidence)
 	case s.regenerative: // its branches are regeneration cycles
 		f.addFirstFailure(found, model.MTTDL)
@@ -238,7 +238,7 @@ func (f *finding) addMissionMeasures(s *study, t int, found sample, at float64) 
 	succeeded := p.odds.mapDecreasing(complementOfOdds)
 	f.addProbability(model.IntervalAvailability, succeeded, p.odds.mapIncreasing(shareOfOdds), found)
 	if s.countsOutages[t] {
-		f.add(model.Failures, found.countPerRun(outages), found)
+		f.add(model.Failures, found.countPerRun(outageCount), found)
 	}
 	for i := first; i < len(f.Values); i++ {
 		f.Values[i].At = at
@@ -251,14 +251,14 @@ func (f *finding) addMissionMeasures(s *study, t int, found sample, at float64) 
 func (f *finding) addSteadyState(s *study, t int, found sample) {
 	p := s.program
 	scope := p.scopes[t]
-	if slices.ContainsFunc([]int{downTime, unserved, outages, failures}, found.isDominatedByFew) {
+	if slices.ContainsFunc([]int{downTime, unservedTime, outageCount, firstOutageCount}, found.isDominatedByFew) {
 		f.fewRuns = true
 	}
 	// Branches cannot force a failure that comes at a fixed age, so the simulated idle time must contain it.
-	if s.kind == branched && p.missesFixedFailures(found.runs*p.branching.idleTime(), found.confidence) {
+	if s.kind == steadyBranches && p.missesFixedFailures(found.runs*p.branching.idleTime(), found.confidence) {
 		f.missedRegular = true
 	}
-	if found.spread > minSpread {
+	if found.widening > minSpread {
 		f.widened = true
 	}
 
@@ -273,19 +273,19 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	f.add(model.Nines, nines, found)
 	f.addProbability(model.TimeUp, downOdds.mapDecreasing(complementOfOdds), downOdds.mapIncreasing(shareOfOdds), found)
 	f.addCauses(s, t, found.confidence)
-	f.addOrZero(scope.canBeWrong, model.WrongShare, found.odds(wronged).mapIncreasing(shareOfOdds), found)
-	f.addOrZero(scope.degrades, model.Degraded, found.odds(degraded).mapIncreasing(shareOfOdds), found)
+	f.addOrZero(scope.canBeWrong, model.WrongShare, found.odds(wrongAnswerTime).mapIncreasing(shareOfOdds), found)
+	f.addOrZero(scope.canDegrade, model.Degraded, found.odds(degradedTime).mapIncreasing(shareOfOdds), found)
 	// longRunOnly marks a target that varies over time, although it defines only steady-state measures.
-	variesOverTime := scope.changes() || scope.longRunOnly
+	variesOverTime := scope.hasTimeMeasures() || scope.longRunOnly
 	if !variesOverTime {
-		f.lacks(model.NoRepairTime, model.Outages, model.MTBF, model.MeanOutage, model.MeanUp,
+		f.markAbsent(model.NoRepairTime, model.Outages, model.MTBF, model.MeanOutage, model.MeanUp,
 			model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
 		return
 	}
 
 	f.addOutageMeasures(found, scope.hasStatics)
 	if p.sys.StandbyOf(p.sys.Targets[t]) != model.None {
-		f.add(model.Takeovers, found.rate(failoverCount, length).times(f.Target.Year()), found)
+		f.add(model.Takeovers, found.rate(failoverCount, simulatedTime).times(f.Target.Year()), found)
 	}
 	if scope.hasStatics { // addOutageMeasures has recorded the MTTF as absent
 		return
@@ -293,7 +293,7 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	switch {
 	case s.regenerative:
 		f.addFirstFailure(found, model.MTTF)
-	case s.kind == branched && s.estimatesMTTF(t):
+	case s.kind == steadyBranches && s.estimatesMTTF(t):
 		f.addTimeToFailure(s, t, model.MTTF, found.confidence)
 	}
 }
@@ -304,9 +304,9 @@ func (s *study) measures() []model.Measure {
 	switch {
 	case s.program.measuresPlannedDowntime():
 		return []model.Measure{model.Planned}
-	case s.program.data && s.kind == mission:
+	case s.program.isStoreData && s.kind == mission:
 		return []model.Measure{model.Durability, model.DataLoss}
-	case s.program.data:
+	case s.program.isStoreData:
 		return []model.Measure{model.MTTDL}
 	case s.kind == mission:
 		return []model.Measure{model.Reliability, model.PointAvailability, model.IntervalAvailability}
@@ -340,21 +340,21 @@ const (
 func (s *study) forecastMission(t int, confidence float64) forecast {
 	p := s.forecastWithoutFresh(t, confidence)
 	seen := s.sample(t, confidence)
-	if s.fresh == nil || !s.program.scopes[t].hasMTTF || seen.nonzero[failures] >= fewRuns {
+	if s.fresh == nil || !s.program.scopes[t].hasMTTF || seen.nonzero[firstOutageCount] >= fewRuns {
 		return p
 	}
 	fresh, known := s.fresh.freshFailure(t, confidence)
 	// This interval is deliberately wide, so that only a clear disagreement rejects the fresh branches.
-	plain := binomialEstimate(float64(seen.nonzero[failures]), seen.runs, 1-contradiction)
+	plain := binomialEstimate(float64(seen.nonzero[firstOutageCount]), seen.runs, 1-contradictionLevel)
 	consistent := fresh.high >= plain.low && fresh.low <= plain.high
-	if known && consistent && fresh.halfWidth() < seen.probability(failures).halfWidth() {
+	if known && consistent && fresh.halfWidth() < seen.probability(firstOutageCount).halfWidth() {
 		p.failure = fresh
 	}
 	return p
 }
 
-// contradiction is the significance level at which plain missions overrule the branches.
-const contradiction = 1e-3
+// contradictionLevel is the significance level at which plain missions overrule the branches.
+const contradictionLevel = 1e-3
 
 // forecastWithoutFresh estimates the results of a mission of target t without using fresh branches. Normally the
 // estimates are those of the missions of s. The study of the steady state corrects them in two cases:
@@ -364,18 +364,18 @@ const contradiction = 1e-3
 func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	seen := s.sample(t, confidence)
 	scope := s.program.scopes[t]
-	p := forecast{failure: seen.probability(failures), atEnd: seen.failedAtEnd(), odds: seen.failedOdds()}
+	p := forecast{failure: seen.probability(firstOutageCount), atEnd: seen.failedAtEnd(), odds: seen.failedOdds()}
 	if s.steadyState == nil {
 		return p
 	}
 	steady := s.steadyState.sample(t, confidence)
-	recovery := s.program.longestRecovery() / s.end // as a share of the mission
+	recovery := s.program.longestRecovery() / s.duration // as a share of the mission
 	// A mission that lasts for many recoveries, and in which nothing ages, is in the steady state nearly all the time.
 	forgetsStart := missionRecoveries*recovery <= 1 && !s.program.hasAging
 
-	branchesSawFailures := s.steadyState.kind == branched && steady.runs > 1 &&
-		steady.nonzero[failures] > 0 && steady.nonzero[downTime] > 0
-	if scope.hasMTTF && forgetsStart && seen.nonzero[failures] == 0 && branchesSawFailures {
+	branchesSawFailures := s.steadyState.kind == steadyBranches && steady.runs > 1 &&
+		steady.nonzero[firstOutageCount] > 0 && steady.nonzero[downTime] > 0
+	if scope.hasMTTF && forgetsStart && seen.nonzero[firstOutageCount] == 0 && branchesSawFailures {
 		return s.forecastFromSteadyState(t, steady, recovery)
 	}
 
@@ -385,7 +385,7 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	//
 	// The statistic unservedTime is weighted by the share of failed requests. It equals downTime if every outage is
 	// complete.
-	hasPartialOutages := steady.mean[unserved] != steady.mean[downTime]
+	hasPartialOutages := steady.mean[unservedTime] != steady.mean[downTime]
 	mayHaveMissed := hasPartialOutages || scope.hasStatics || (s.program.trialsIncomplete && forgetsStart)
 	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == twoSided {
 		steadyOdds := steady.failedOdds()
@@ -403,16 +403,16 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 // If nothing ages, rare outages form a Poisson stream (Keilson, Markov Chain Models, 1979, chapter 8). A mission starts
 // new, so its outages come later by a few recovery times at most. The lower bounds allow for that.
 func (s *study) forecastFromSteadyState(t int, steady sample, recovery float64) forecast {
-	exposure := length // the index of the statistic that the failures are divided by
+	exposure := simulatedTime // the index of the statistic that the failures are divided by
 	if s.steadyState.regenerative {
-		exposure = span
+		exposure = timeToOutage
 	}
 	// Widen the intervals, because a mission begins with the first member of each standby active.
-	steady.spread = max(1, steady.spread) * s.program.startFactor(t, s.end)
+	steady.widening = max(1, steady.widening) * s.program.startFactor(t, s.duration)
 	p := forecast{odds: steady.failedOdds()}
 	// At the Poisson rate r, the probability of at least one outage in the mission is 1 - exp(-r*end).
-	atLeastOne := func(r float64) float64 { return -math.Expm1(-r * s.end) }
-	p.failure = steady.rate(failures, exposure).mapIncreasing(atLeastOne)
+	atLeastOne := func(r float64) float64 { return -math.Expm1(-r * s.duration) }
+	p.failure = steady.rate(firstOutageCount, exposure).mapIncreasing(atLeastOne)
 	p.atEnd = p.odds.mapIncreasing(shareOfOdds)
 	p.failure.low *= 1 - startRecoveries*recovery
 	p.odds.low *= 1 - startRecoveries*recovery
@@ -425,7 +425,7 @@ func complement(p float64) float64 { return 1 - p }
 // longestRecovery returns the longest mean time from a failure until the system is idle again, in seconds. For a set of
 // interacting components, it counts the sum of their recovery times, because the repairs may queue.
 func (p *program) longestRecovery() float64 {
-	longest := p.longestStay
+	longest := p.longestMeanRecovery
 	for _, set := range p.sets {
 		queue := 0.0
 		for _, part := range set.Parts {
@@ -448,7 +448,7 @@ func (s *simulation) dataSubsystems(chosen []int) []*subsystem {
 		// The data view has a single target, whose index is 0.
 		p := extract(s.system.DataViewOf(s.system.Targets[t]), []int{0})
 		p.targets = []int{t}
-		p.data = true
+		p.isStoreData = true
 		pieces = append(pieces, p)
 	}
 	return pieces

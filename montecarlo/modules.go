@@ -20,13 +20,13 @@ import (
 // around it. It is a single component, the bad deploys of a service, or a set of components that interact in time.
 // Each pending transition of a module, such as a failure or a repair, is called a clock and has a number.
 type module struct {
-	rule      int32      // an index of program.rules
-	keyFactor uint64     // an odd number that multiplies the hash of its state in the hash of the system's state
-	part      int32      // for a single component: its index in System.Parts; else model.None
-	deploys   int32      // for bad deploys: their index in System.Deploys; else model.None
-	set       int32      // the index in program.sets of the set that it belongs to, or model.None
-	counter   int32      // the index in process.slack of the counter of its group's remaining redundancy; see slack.go
-	followers []follower // for a shared failure domain: the modules with components inside it
+	rule         int32      // an index of program.rules
+	keyFactor    uint64     // an odd number that multiplies the hash of its state in the hash of the system's state
+	part         int32      // for a single component: its index in System.Parts; else model.None
+	deploys      int32      // for bad deploys: their index in System.Deploys; else model.None
+	set          int32      // the index in program.sets of the set that it belongs to, or model.None
+	slackCounter int32      // the index in process.slack of its group's remaining redundancy; see slack.go
+	followers    []follower // for a shared failure domain: the modules with components inside it
 }
 
 // A follower is a module that keeps a copy of the state of a shared failure domain, which is a module of its own.
@@ -53,11 +53,11 @@ type rule struct {
 	graph   *graph
 
 	// For an independent component: its failures while it is fully operational.
-	clocks []int32
-	laws   []dist.Law   // by index of failureClocks
-	first  dist.Outcome // the probability that each of these clocks fires first, and the mean time until one does
+	failureClocks []int32
+	failureLaws   []dist.Law   // by index of failureClocks
+	failureRace   dist.Outcome // the probability that each clock fires first, and the mean time until one does
 
-	standbys [][]int32 // by group of the set: the targets that report its failovers; nil if there are none at all
+	failoverTargets [][]int32 // by group of the set: the targets that report its failovers; nil if none does
 }
 
 // The values of a slot for a bad deploy; see rule.
@@ -77,7 +77,7 @@ const (
 const noClock = -1
 
 // isIndependentComponent reports whether r describes a single component that interacts with no other, and can fail.
-func (r *rule) isIndependentComponent() bool { return r.laws != nil }
+func (r *rule) isIndependentComponent() bool { return r.failureLaws != nil }
 
 // isSharedDomain reports whether part i of r.set is a failure domain that has a module of its own. The states of r
 // hold only a copy of its state.
@@ -229,7 +229,7 @@ func (p *program) struckParts() []bool {
 func (p *program) needsOwnModule(part int) bool {
 	at := &p.parts[part]
 	changesOverTime := !at.static && len(p.statesOf(part)) > 1
-	return !at.coupled && changesOverTime && p.sys.Parts[part].Kind != model.PlannedWork
+	return !at.inSet && changesOverTime && p.sys.Parts[part].Kind != model.PlannedWork
 }
 
 // A memberClass identifies the identical members of one group that are in the same failure domain.
@@ -242,10 +242,10 @@ type memberClass struct{ group, domain, firstAlike int32 }
 // them down.
 func (p *program) shareKeyFactor(m *module, factors map[memberClass]uint64) {
 	place := &p.graph.places[m.part]
-	if !place.counted || len(place.causes) > 0 {
+	if !place.onlyCounted || len(place.causes) > 0 {
 		return
 	}
-	class := memberClass{group: place.group.node, domain: place.in, firstAlike: p.parts[m.part].firstAlike}
+	class := memberClass{group: place.group.node, domain: place.domain, firstAlike: p.parts[m.part].firstAlike}
 	if _, known := factors[class]; !known {
 		factors[class] = m.keyFactor
 	}
@@ -262,11 +262,11 @@ func (p *program) behaveAlike(a, b int) bool {
 	for _, part := range []*model.Part{&p.sys.Parts[a], &p.sys.Parts[b]} {
 		const partFields = "Name Title Kind Bought Template Group Owner Place Modes Automaton " +
 			"Capacity Health Declared Pos"
-		if !setsOnly(part, partFields) {
+		if !hasOnlyFields(part, partFields) {
 			return false
 		}
 		for i := range part.Modes {
-			if !setsOnly(&part.Modes[i], "Name Kind Every Detect Repair Readmit Resync Loses Pos") {
+			if !hasOnlyFields(&part.Modes[i], "Name Kind Every Detect Repair Readmit Resync Loses Pos") {
 				return false
 			}
 		}
@@ -288,17 +288,17 @@ func (r *rule) findStandbys(sys *model.System) {
 	}
 	for t, target := range sys.Targets {
 		if g := slices.Index(groups, sys.StandbyOf(target)); g >= 0 {
-			if r.standbys == nil {
-				r.standbys = make([][]int32, len(groups))
+			if r.failoverTargets == nil {
+				r.failoverTargets = make([][]int32, len(groups))
 			}
-			r.standbys[g] = append(r.standbys[g], int32(t))
+			r.failoverTargets[g] = append(r.failoverTargets[g], int32(t))
 		}
 	}
 }
 
-// takeover returns the index of the group that completed a failover, or model.None. s and next are the states before
-// and after clock fired.
-func (r *rule) takeover(s, next model.Joint, clock int) int {
+// completedFailover returns the index of the group that completed a failover, or model.None. s and next are the states
+// before and after clock fired.
+func (r *rule) completedFailover(s, next model.Joint, clock int) int {
 	if r.counted == nil {
 		return r.set.Takeover(s, next, clock)
 	}
@@ -317,10 +317,10 @@ func (r *rule) findFirstFailure() {
 			// Hitting with the probability P makes the mean time between hits 1/P times as long.
 			c.Law = dist.Exponential{MeanTime: c.Law.Mean() / h.Chance.P}
 		}
-		r.laws = append(r.laws, c.Law)
-		r.clocks = append(r.clocks, int32(c.Clock))
+		r.failureLaws = append(r.failureLaws, c.Law)
+		r.failureClocks = append(r.failureClocks, int32(c.Clock))
 	}
-	r.first = dist.Race(r.laws)
+	r.failureRace = dist.Race(r.failureLaws)
 }
 
 // hazard returns the rate of one failure mode of an independent component whose age is unknown. clock identifies that
@@ -330,16 +330,16 @@ func (r *rule) findFirstFailure() {
 // The rate is a ratio. The numerator is the probability that a life lasts longer than elapsed and ends by this clock.
 // The denominator is the integral of the survival function from elapsed on.
 func (r *rule) hazard(clock int32, elapsed float64) float64 {
-	mode := slices.Index(r.clocks, clock)
+	mode := slices.Index(r.failureClocks, clock)
 	// The whole integral of the survival function is the mean life. This is its part up to elapsed, by Simpson's rule.
 	passed := elapsed / 6 * (1 + 4*r.survival(elapsed/2, noMode) + r.survival(elapsed, noMode))
-	if passed >= r.first.Mean {
+	if passed >= r.failureRace.Mean {
 		return 0
 	}
 	// Win is the probability that this mode ends a life at any age. Subtract the approximate probability that it does
 	// so before the age elapsed.
-	endsEarlier := r.laws[mode].CDF(elapsed) * r.survival(elapsed/2, mode)
-	return max(0, r.first.Win[mode]-endsEarlier) / (r.first.Mean - passed)
+	endsEarlier := r.failureLaws[mode].CDF(elapsed) * r.survival(elapsed/2, mode)
+	return max(0, r.failureRace.Win[mode]-endsEarlier) / (r.failureRace.Mean - passed)
 }
 
 // noMode makes rule.survival consider all failure modes.
@@ -349,7 +349,7 @@ const noMode = -1
 // failure mode except, which is an index of r.failureLaws or noMode.
 func (r *rule) survival(age float64, except int) float64 {
 	s := 1.0
-	for i, l := range r.laws {
+	for i, l := range r.failureLaws {
 		if i != except {
 			s *= l.Survival(age)
 		}
@@ -543,8 +543,8 @@ func (r *rule) continues(s, next model.Joint, clock int) bool {
 	return slot < len(s) && slot < len(next) && s[slot] == next[slot]
 }
 
-// live returns the number of live bad deploys in s, a state of a rule for deploys.
-func (r *rule) live(s model.Joint) (n int) {
+// countLiveDeploys returns the number of live bad deploys in s, a state of a rule for deploys.
+func (r *rule) countLiveDeploys(s model.Joint) (n int) {
 	for _, phase := range s {
 		if phase != emptySlot {
 			n++
@@ -561,7 +561,7 @@ func (r *rule) key(s model.Joint) uint64 {
 		return uint64(r.counted.outcome(s))
 	}
 	if r.set == nil {
-		return uint64(r.live(s))
+		return uint64(r.countLiveDeploys(s))
 	}
 	h := uint64(0)
 	for i := range r.set.Parts {
@@ -590,7 +590,7 @@ func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
 	const agreementOffset, memberOffset = -2, -8
 	for g, node := range r.set.Groups {
 		n := &r.graph.nodes[node]
-		if n.selects { // the standby delivers whatever its active members deliver
+		if n.answersAsActive { // the standby delivers whatever its active members deliver
 			for _, member := range r.set.Active(s, g) {
 				h = hashInt(h, member)
 			}
@@ -598,7 +598,7 @@ func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
 			continue
 		}
 		h = hashInt(h, int(r.set.Outcome(s, g)))
-		if n.rule.CapacityVaries() {
+		if n.def.CapacityVaries() {
 			for _, member := range r.set.Active(s, g) {
 				h = hashInt(h, memberOffset-member)
 			}
@@ -611,7 +611,7 @@ func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
 // For a counted standby, it repeats one representative part for each failed member. For deploys it appends nothing.
 func (r *rule) appendFailedParts(dst []int32, s model.Joint) []int32 {
 	if r.counted != nil {
-		for range r.counted.failed(s) {
+		for range r.counted.numFailed(s) {
 			dst = append(dst, r.counted.failedPart())
 		}
 	} else if r.set != nil {

@@ -23,7 +23,7 @@ func (x *process) hazard(module, clock int32) float64 {
 		return r.hazard(clock, x.now)
 	}
 	for i := range m.timers {
-		if t := &m.timers[i]; t.clock == clock && t.wears {
+		if t := &m.timers[i]; t.clock == clock && t.isWearOut {
 			sinceStart := x.origin + x.now
 			age := t.age + t.speed*(sinceStart-t.since) // t.age was the age at the time t.since
 			return t.speed * x.details[m.state].timers[i].Hazard(age)
@@ -35,15 +35,15 @@ func (x *process) hazard(module, clock int32) float64 {
 // The next failure of a branch is drawn from a mixture of three distributions (failure biasing). These constants are
 // the shares of the first two. The remaining draws use program.byImpact, which favors harmful failures.
 const (
-	byRate    = 0.3 // by the true rates, which bounds the likelihood ratio by 3.3
-	byPartner = 0.6 // among the partners of the failed components
+	fullBiasByRate    = 0.3 // by the true rates, which bounds the likelihood ratio by 3.3
+	fullBiasByPartner = 0.6 // among the partners of the failed components
 )
 
 // countRelevantFailures returns the number of current failures that may contribute to an outage. Each module (state
 // machine) that is recovering or has a changed failure rate counts as one. The exception is a set of interacting
 // components in which some have failed. It counts as the number of its failed components that others back up.
 func (x *process) countRelevantFailures() (n int) {
-	for _, a := range x.away {
+	for _, a := range x.perturbed {
 		parts := x.details[x.modules[a.module].state].failedParts
 		isSinglePart := x.p.modules[a.module].part != model.None
 		if isSinglePart || len(parts) == 0 {
@@ -70,33 +70,33 @@ func (x *process) failNext(bias float64) float64 {
 	b.parts = x.appendAllFailedParts(b.parts[:0])
 	b.partners.reset(p, b.parts)
 	_, rate := x.totalRates(&p.branching.all)
-	bias *= x.biasShare() // lowers the bias after several biased draws in one branch
+	bias *= x.nextBiasFactor() // lowers the bias after several biased draws in one branch
 	hasPartners := len(b.partners.members) > 0
 	mixture := newFailureMixture(bias, hasPartners)
 
-	var module, way int32
+	var module, transitionID int32
 	switch u := x.stream.Float64(); {
 	case u < mixture.byRate:
-		module, way = x.drawFailure(&p.branching.all, rate)
+		module, transitionID = x.drawFailure(&p.branching.all, rate)
 	case u < mixture.byRate+mixture.byPartner:
-		module, way = x.drawPartnerFailure()
+		module, transitionID = x.drawPartnerFailure()
 	default:
 		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
 		module = o.module
-		way = x.failureByClock(x.modules[module].rule, x.modules[module].state, o.clock)
+		transitionID = x.failureByClock(x.modules[module].rule, x.modules[module].state, o.clock)
 	}
-	if way == noTransition { // the component has failed already
+	if transitionID == noTransition { // the component has failed already
 		return 0
 	}
-	trueChance := x.transitions[way].rate / rate
-	drawnChance := x.chanceInMixture(mixture, module, way, rate)
-	return trueChance / drawnChance * x.fireForced(module, way, bias)
+	trueChance := x.transitions[transitionID].rate / rate
+	drawnChance := x.chanceInMixture(mixture, module, transitionID, rate)
+	return trueChance / drawnChance * x.fireForced(module, transitionID, bias)
 }
 
 // appendAllFailedParts appends to dst the parts that have failed in the current state of any module.
 func (x *process) appendAllFailedParts(dst []int32) []int32 {
-	for i := range x.away {
-		module := x.away[i].module
+	for i := range x.perturbed {
+		module := x.perturbed[i].module
 		if part := x.p.modules[module].part; part != model.None {
 			// Identical components share their states, so failedParts may name another one of them.
 			dst = append(dst, part)
@@ -113,7 +113,7 @@ type failureMixture struct{ byRate, byPartner, byImpact float64 }
 // newFailureMixture returns the mixture for a bias between 0 and 1. At a bias of 0, all draws are by rate. At a bias of
 // 1, the shares are fullBiasByRate and fullBiasByPartner.
 func newFailureMixture(bias float64, hasPartners bool) failureMixture {
-	m := failureMixture{byRate: 1 - (1-byRate)*bias, byPartner: byPartner * bias}
+	m := failureMixture{byRate: 1 - (1-fullBiasByRate)*bias, byPartner: fullBiasByPartner * bias}
 	if !hasPartners { // divide their share equally between the other two distributions
 		m.byRate += m.byPartner / 2
 		m.byPartner = 0
@@ -124,7 +124,7 @@ func newFailureMixture(bias float64, hasPartners bool) failureMixture {
 
 // drawPartnerFailure draws one of x.branches.partners, and then one of its failure modes by the downtime that each
 // causes. The transition is noTransition if that partner cannot fail now.
-func (x *process) drawPartnerFailure() (module, way int32) {
+func (x *process) drawPartnerFailure() (module, transitionID int32) {
 	part := x.branches.partners.draw(x.p, &x.stream)
 	module = x.p.moduleOf[part]
 	first, count := x.failuresOf(module, part)
@@ -138,15 +138,15 @@ func (x *process) drawPartnerFailure() (module, way int32) {
 
 // chanceInMixture returns the probability that failNext draws the failure x.transitions[transitionID] of a module from
 // the mixture m. totalRate is the rate of all failures that can occur now.
-func (x *process) chanceInMixture(m failureMixture, module, way int32, totalRate float64) float64 {
+func (x *process) chanceInMixture(m failureMixture, module, transitionID int32, totalRate float64) float64 {
 	partners := &x.branches.partners
-	failure := x.transitions[way]
+	failure := x.transitions[transitionID]
 	chance := m.byRate * failure.rate / totalRate
 	part := x.partOf(module, failure.clock)
 	if part != model.None && m.byPartner > 0 && partners.has(part) {
 		first, count := x.failuresOf(module, part)
 		ofPart := m.byPartner * partners.share(x.p, part)
-		chance += ofPart * x.downShare(module, way, 1) / x.downShare(module, first, count)
+		chance += ofPart * x.downShare(module, transitionID, 1) / x.downShare(module, first, count)
 	}
 	if i := x.p.initiatorOf(module, failure.clock); i != noInitiator {
 		chance += m.byImpact * x.p.byImpact.share[i]
@@ -166,10 +166,10 @@ const (
 //
 // A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
 // stays the same and the ratio may be negative.
-func (x *process) fireForced(module, way int32, bias float64) float64 {
+func (x *process) fireForced(module, transitionID int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
-	if w := x.transitions[way]; w.wears {
+	if w := x.transitions[transitionID]; w.isWearOut {
 		// The failure was drawn at its mean rate, but its true rate is h times that, where h is the relative hazard. So
 		// firing it has the true weight h, and not firing it has the weight 1-h, which is negative if h > 1. Choose
 		// between the two in proportion to the absolute weights, and return the true weight over the probability.
@@ -184,7 +184,7 @@ func (x *process) fireForced(module, way int32, bias float64) float64 {
 		weight = relativeHazard / fails
 	}
 	b.likelihoodRatio = 1
-	x.fire(module, way)
+	x.fire(module, transitionID)
 	x.expireDueTimers()
 	return weight * b.likelihoodRatio
 }
@@ -237,7 +237,7 @@ func (x *process) downShare(module, first, count int32) float64 {
 	for _, failure := range x.transitions[first : first+count] {
 		total += failure.rate * minRecovery
 		if i := x.p.initiatorOf(module, failure.clock); i != noInitiator {
-			total += failure.rate * x.p.initiators[i].stay
+			total += failure.rate * x.p.initiators[i].meanRecovery
 		}
 	}
 	return total

@@ -7,45 +7,45 @@ package montecarlo
 // These constants are the indexes in a vector of the statistics that a run collects for each target. The statistics are
 // integrals and counts over the time that the run represents. All times are in seconds.
 const (
-	length   = iota // the time of the run
-	downTime        // the time in which the target is down
+	simulatedTime = iota // the time of the run
+	downTime             // the time in which the target is down
 
-	// unserved is time weighted by the share of requests that fail. It leaves out the periods in which lost calls are
-	// the only cause of failed requests.
-	unserved
-	wronged  // time weighted by the share of requests that get a wrong answer
-	degraded // the time in which the target is up but degraded
-
-	// transitLoss is time weighted by the share of requests that fail. It covers only the periods in which lost calls
+	// unservedTime is time weighted by the share of requests that fail. It leaves out the periods in which lost calls
 	// are the only cause of failed requests.
-	transitLoss
-	outages         // transitions from up to down
-	completeOutages // transitions to a state in which all requests fail
+	unservedTime
+	wrongAnswerTime // time weighted by the share of requests that get a wrong answer
+	degradedTime    // the time in which the target is up but degraded
+
+	// transitLossTime is time weighted by the share of requests that fail. It covers only the periods in which lost
+	// calls are the only cause of failed requests.
+	transitLossTime
+	outageCount         // transitions from up to down
+	completeOutageCount // transitions to a state in which all requests fail
 
 	// The next two statistics are used to estimate the mean time to failure.
-	span     // the time until the target's first outage, or the whole run if it has no outage
-	failures // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
+	timeToOutage     // the time until the target's first outage, or the whole run if it has no outage
+	firstOutageCount // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
 
 	// The next two are used to estimate the share of requests that fail at the last moment of a run. They are
 	// multiplied by simulatedTime, so that they are times like unservedTime and transitLossTime.
-	ending            // that share times simulatedTime, or 0 if lost calls are the only cause
-	endingTransitLoss // that share times simulatedTime if lost calls are the only cause, and otherwise 0
+	unservedAtEnd    // that share times simulatedTime, or 0 if lost calls are the only cause
+	transitLossAtEnd // that share times simulatedTime if lost calls are the only cause, and otherwise 0
 
 	failoverCount // failovers of the target's standby
-	endless       // 1 if the target has not failed and no further event is possible, so it can never fail
-	figures       // the number of statistics
+	neverFails    // 1 if the target has not failed and no further event is possible, so it can never fail
+	numStatistics // the number of statistics
 
 	// idleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
 	// They do not use the statistic unservedAtEnd, so idleSeconds reuses its index.
-	idleSeconds = ending
+	idleSeconds = unservedAtEnd
 )
 
 // A vector holds the statistics of one run for one target, indexed by the constants above.
-type vector [figures]float64
+type vector [numStatistics]float64
 
 // downtime returns the request-weighted downtime of the run, in seconds. For example, 10 seconds in which half of the
 // requests fail count as 5 seconds.
-func (v *vector) downtime() float64 { return v[unserved] + v[transitLoss] }
+func (v *vector) downtime() float64 { return v[unservedTime] + v[transitLossTime] }
 
 // add adds other, multiplied by times, to v.
 func (v *vector) add(other *vector, times float64) {
@@ -67,17 +67,17 @@ func weigh(sums []vector, weight float64) {
 type observer struct {
 	targetAnswer         // the latest reading
 	node         int32   // the target's node in the dependency graph
-	delivered    int32   // the copy of node in which no call is lost in transit
+	losslessNode int32   // the copy of node in which no call is lost in transit
 	upAt         float64 // the share of requests that must succeed for the target to be up; 0 means all
 }
 
 // timeRates holds how fast the statistics from downTime to transitLossTime grow in a state, per second. It has the same
 // indexes as a vector.
-type timeRates [transitLoss + 1]float64
+type timeRates [transitLossTime + 1]float64
 
 // failingWithLostCalls returns the share of requests that fail for any reason, including calls lost in transit.
 func (w *targetAnswer) failingWithLostCalls() float64 {
-	return w.rates[unserved] + w.rates[transitLoss]
+	return w.rates[unservedTime] + w.rates[transitLossTime]
 }
 
 // newObservers returns an observer for each target of p.
@@ -87,7 +87,7 @@ func (p *program) newObservers() []observer {
 		all[t] = observer{
 			targetAnswer: targetAnswer{target: int32(t)},
 			node:         int32(target.Node),
-			delivered:    p.graph.delivered[target.Node],
+			losslessNode: p.graph.lossless[target.Node],
 			upAt:         target.UpAt,
 		}
 	}
@@ -102,29 +102,29 @@ func (p *program) newObservers() []observer {
 // that maintenance.
 func (w *observer) read(evs []*evaluator) {
 	actual := &evs[mainEvaluator].nodes[w.node].value
-	lossless := &evs[mainEvaluator].nodes[w.delivered].answer
+	lossless := &evs[mainEvaluator].nodes[w.losslessNode].answer
 	w.up = lossless.value.Up(w.upAt)
 	// OK, Wrong and None are the shares of requests with a correct answer, a wrong answer and no answer.
-	w.dead = lossless.value.OK == 0
-	w.fails = lossless.value.Wrong + lossless.value.None
-	w.rates = timeRates{unserved: actual.Wrong + actual.None, wronged: actual.Wrong}
+	w.allFail = lossless.value.OK == 0
+	w.failingShare = lossless.value.Wrong + lossless.value.None
+	w.rates = timeRates{unservedTime: actual.Wrong + actual.None, wrongAnswerTime: actual.Wrong}
 	if !w.up {
 		w.rates[downTime] = 1
 	} else if !lossless.full { // full means up and not degraded
-		w.rates[degraded] = 1
+		w.rates[degradedTime] = 1
 	}
 	// If lost calls are the only reason why requests fail, count these requests as lost in transit.
-	onlyLostCalls := w.node != w.delivered && lossless.value.Up(allRequests)
+	onlyLostCalls := w.node != w.losslessNode && lossless.value.Up(allRequests)
 	if onlyLostCalls {
-		w.rates[transitLoss] = w.rates[unserved]
-		w.rates[unserved] = 0
+		w.rates[transitLossTime] = w.rates[unservedTime]
+		w.rates[unservedTime] = 0
 	}
 	if len(evs) > unannouncedEvaluator {
 		// Replace the rates to measure only announced maintenance. The difference is the share of requests that this
 		// maintenance fails. downTime now counts the time in which it fails any request.
 		withoutMaintenance := &evs[unannouncedEvaluator].nodes[w.node].value
-		w.rates = timeRates{unserved: max(0, withoutMaintenance.OK-actual.OK)}
-		if w.rates[unserved] > 0 {
+		w.rates = timeRates{unservedTime: max(0, withoutMaintenance.OK-actual.OK)}
+		if w.rates[unservedTime] > 0 {
 			w.rates[downTime] = 1
 		}
 	}

@@ -35,7 +35,7 @@ func forkIndex(reference int32) int32 { return firstFork - reference }
 // addFork appends a fork to x.forks, and returns the negative number that refers to it. The fork's event occurs with
 // the probability chance. The states that follow it are not known yet.
 func (x *process) addFork(chance model.Prob) int32 {
-	x.forks = append(x.forks, fork{chance: chance, next: [2]int32{notAsked, notAsked}})
+	x.forks = append(x.forks, fork{chance: chance, next: [2]int32{notCalculated, notCalculated}})
 	x.tableBytes += 24 // the size of a fork
 	return forkReference(int32(len(x.forks) - 1))
 }
@@ -43,25 +43,25 @@ func (x *process) addFork(chance model.Prob) int32 {
 // followForks returns the index of the state that module m reaches by x.transitions[transitionID], whose outcome is
 // random. It walks down the transition's decision tree and calls occurs to decide each event. If it reaches an unknown
 // result, it asks the rule and adds the result to the tree.
-func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob) bool) int32 {
+func (x *process) followForks(m *moduleState, transitionID int32, occurs func(model.Prob) bool) int32 {
 	var last forkAnswer
 	x.forkAnswers = x.forkAnswers[:0]
-	to := x.transitions[way].to
+	to := x.transitions[transitionID].to
 	for to <= firstFork { // to refers to a fork
 		last = x.askFork(to, occurs)
 		x.forkAnswers = append(x.forkAnswers, last.occurred())
 		to = x.forks[last.fork].next[last.side]
 	}
-	if to != notAsked {
+	if to != notCalculated {
 		return to
 	}
-	return x.growForks(m, way, last, occurs)
+	return x.growForks(m, transitionID, last, occurs)
 }
 
 // growForks continues followForks where the decision tree ends. x.forkAnswers holds the answers so far, and last is the
 // final one. growForks repeats them to the module's rule, and adds a fork for each further question that the rule asks.
 // It stores the resulting state in the tree, and returns its index.
-func (x *process) growForks(m *moduleState, way int32, last forkAnswer, occurs func(model.Prob) bool) int32 {
+func (x *process) growForks(m *moduleState, transitionID int32, last forkAnswer, occurs func(model.Prob) bool) int32 {
 	repeated := x.forkAnswers
 	answerRule := func(p model.Prob) bool {
 		if len(repeated) > 0 {
@@ -74,8 +74,8 @@ func (x *process) growForks(m *moduleState, way int32, last forkAnswer, occurs f
 		last = x.askFork(added, occurs)
 		return last.occurred()
 	}
-	next := x.tables[m.rule].next(x.details[m.state].joint, int(x.transitions[way].clock), answerRule)
-	to := x.state(m.rule, next)
+	next := x.tables[m.rule].next(x.details[m.state].joint, int(x.transitions[transitionID].clock), answerRule)
+	to := x.stateID(m.rule, next)
 	x.forks[last.fork].next[last.side] = to
 	return to
 }

@@ -29,7 +29,7 @@ func (p *program) chooseForcings() {
 	const domainAndComponent = 2
 	var sizes []int
 	for n := range p.graph.nodes {
-		if size := childrenToFail(p.graph.nodes[n].rule); 1 < size && size <= maxForcedFailures {
+		if size := childrenToFail(p.graph.nodes[n].def); 1 < size && size <= maxForcedFailures {
 			sizes = append(sizes, domainAndComponent, size)
 		}
 	}
@@ -77,8 +77,8 @@ func childrenToFail(node *model.Node) int {
 func (p *program) failureOrders() []int {
 	order := make([]int, len(p.graph.nodes))
 	// The strongly connected components list each node after its dependencies, except within a cycle.
-	for _, n := range slices.Concat(p.graph.st.Components...) {
-		node := p.graph.nodes[n].rule
+	for _, n := range slices.Concat(p.graph.structure.Components...) {
+		node := p.graph.nodes[n].def
 		// The node fails soonest through the children that take the fewest failures. Add up their orders.
 		var orders []int
 		for _, child := range node.Children {
@@ -100,7 +100,7 @@ func (p *program) forceOnlyFailovers() {
 	order := p.failureOrders()
 	enough := 2 // the most failures that it takes to bring down one member, but at least 2
 	for n := range p.graph.nodes {
-		node := p.graph.nodes[n].rule
+		node := p.graph.nodes[n].def
 		isTarget := slices.ContainsFunc(p.sys.Targets, func(t model.Target) bool { return t.Node == n })
 		if !isTarget {
 			enough = max(enough, childrenToFail(node))
@@ -130,7 +130,7 @@ const maxPartners = 256
 func (p *program) findPartners() {
 	p.partners = make([][]int32, len(p.parts))
 	for n := range p.graph.nodes {
-		if node := p.graph.nodes[n].rule; isRedundantNode(node) {
+		if node := p.graph.nodes[n].def; isRedundantNode(node) {
 			p.addPartnersBelow(node)
 		}
 	}
@@ -154,7 +154,7 @@ func (p *program) addPartnersBelow(node *model.Node) {
 	below := make([][]int, len(node.Children)) // by child: the parts below it
 	total := 0
 	for i, child := range node.Children {
-		below[i] = slices.DeleteFunc(p.graph.cone(child).parts, cannotFail)
+		below[i] = slices.DeleteFunc(p.graph.hardDependencies(child).parts, cannotFail)
 		total += len(below[i])
 	}
 	if total > maxPartners {

@@ -45,7 +45,7 @@ func (x *process) newPool(modules []int32) pool {
 // the elapsed time in x.lastStay. It returns false if no event occurred within the limit, or if the context has ended.
 // If the limit is +Inf and nothing more can happen, no time passes. Modules outside p must be in their initial state or
 // suspended.
-func (x *process) step(p *pool, most float64) bool {
+func (x *process) step(p *pool, maxTime float64) bool {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
@@ -54,23 +54,23 @@ func (x *process) step(p *pool, most float64) bool {
 	recoveryRate, failureRate := x.totalRates(p)
 	multiple := x.stayLeft
 	x.stayLeft = 1
-	if !x.meanStays {
+	if !x.usesMeanStays {
 		multiple = x.stream.rng.ExpFloat64()
 	}
 	stay := multiple / (failureRate + recoveryRate)
 	x.lastStay = stay
-	if len(x.timed) > 0 {
+	if len(x.timedModules) > 0 {
 		x.lastStay = min(stay, x.nextExpiry-x.now, max(0, x.nextWear()-x.now))
 	}
 	switch {
-	case x.lastStay > most || x.lastStay > math.MaxFloat64: // the next event comes too late, or never
-		x.lastStay = most
-		if math.IsInf(most, 1) {
+	case x.lastStay > maxTime || x.lastStay > math.MaxFloat64: // the next event comes too late, or never
+		x.lastStay = maxTime
+		if math.IsInf(maxTime, 1) {
 			x.lastStay = 0
 		}
 		x.now += x.lastStay
 		return false
-	case len(x.timed) > 0 && x.lastStay == x.nextExpiry-x.now: // a timer expires first
+	case len(x.timedModules) > 0 && x.lastStay == x.nextExpiry-x.now: // a timer expires first
 		x.expireTimers()
 	case x.lastStay < stay: // a wear-out failure comes first
 		x.now += x.lastStay
@@ -82,13 +82,13 @@ func (x *process) step(p *pool, most float64) bool {
 		if u < recoveryRate {
 			x.fireRecovery(u)
 		} else {
-			module, way := x.drawFailure(p, failureRate)
-			if !x.transitions[way].wears { // a wear-out failure is fired by its timer instead
-				x.fire(module, way)
+			module, transitionID := x.drawFailure(p, failureRate)
+			if !x.transitions[transitionID].isWearOut { // a wear-out failure is fired by its timer instead
+				x.fire(module, transitionID)
 			}
 		}
 	}
-	if len(x.timed) > 0 {
+	if len(x.timedModules) > 0 {
 		x.expireDueTimers()
 	}
 	// This equals x.mayContinue(), but avoids the call while no check of the context is due.
@@ -106,8 +106,8 @@ func (x *process) totalRates(p *pool) (recovery, failure float64) {
 	x.excessRate = 0
 	// A perturbed module is recovering or has a changed failure rate. rateDeficit is the initial failure rate minus the
 	// current one.
-	for i := range x.away {
-		a := &x.away[i]
+	for i := range x.perturbed {
+		a := &x.perturbed[i]
 		recovery += a.recoveryRate
 		failure -= a.rateDeficit
 		if a.rateDeficit < 0 {
@@ -132,9 +132,9 @@ func (x *process) sumFailureRates(p *pool) float64 {
 // suspend keeps the current states of modules from affecting totalRates, until they are resumed or change state.
 func (x *process) suspend(modules []int32) {
 	for _, module := range modules {
-		if i := x.modules[module].awayIndex; i >= 0 {
-			x.away[i].recoveryRate = 0
-			x.away[i].rateDeficit = 0
+		if i := x.modules[module].perturbedIndex; i >= 0 {
+			x.perturbed[i].recoveryRate = 0
+			x.perturbed[i].rateDeficit = 0
 		}
 	}
 }
@@ -148,7 +148,7 @@ func (x *process) resume(modules []int32) {
 
 // drawFailure draws the next failure in p in proportion to the current rates, and returns its module and transition.
 // rate is the total failure rate from the latest call of totalRates, which must have been for p.
-func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
+func (x *process) drawFailure(p *pool, rate float64) (module, transitionID int32) {
 	const minAcceptance = 1.0 / 16
 	for accepted := false; !accepted; {
 		switch {
@@ -159,8 +159,8 @@ func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
 		case x.excessRate > 0 && x.stream.Float64()*(p.rate+x.excessRate) < x.excessRate:
 			// Some modules fail faster than they did initially. The pool does not cover that excess, so this draw has
 			// chosen the excess in proportion to its rate.
-			excessOf := func(i int) float64 { return -x.away[i].rateDeficit }
-			module = x.away[drawBy(len(x.away), x.stream.Float64()*x.excessRate, excessOf)].module
+			excessOf := func(i int) float64 { return -x.perturbed[i].rateDeficit }
+			module = x.perturbed[drawBy(len(x.perturbed), x.stream.Float64()*x.excessRate, excessOf)].module
 			accepted = true
 		default: // draw by the initial rates, and reject in proportion to how far the module's rate has fallen
 			module = p.modules[p.pick.draw(&x.stream)]
@@ -170,29 +170,29 @@ func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
 		}
 	}
 	s := &x.states[x.modules[module].state]
-	if !s.drawable { // the alias table of the state's failures is built on first use
+	if !s.hasFailureAlias { // the alias table of the state's failures is built on first use
 		first, count := x.failuresNow(module)
 		x.makeAlias(x.transitions[first : first+count])
-		s.drawable = true
+		s.hasFailureAlias = true
 	}
-	return module, x.drawTransition(s.firstFailure, s.failures)
+	return module, x.drawTransition(s.firstFailure, s.numFailures)
 }
 
 // branching holds the plan for the runs of branches of a program, and the pools that all kinds of run use.
 type branching struct {
-	firstFailure initiatorSampler // the proposal for the first failure of a branch
-	all          pool             // all modules
-	ageless      pool             // the modules other than independent components that age; see aging.go
-	someAge      bool             // there are such components
-	path         pool             // the modules that remember something while idle: ages, active members or a calendar
-	setPools     []pool           // by set: its modules
-	sets         []int            // the sets that have modules on the path
-	gap          float64          // the idle time between two branches, in seconds
-	count        int              // the number of branches in a run
-	warmUpEvents float64          // the expected events in the warm-up of a run
-	events       float64          // the expected events in a branch
-	forcings     []forcing        // sorted by their number of failures
-	strata       strata           // the choices of active members that get branches of their own; see leaders.go
+	firstFailure    initiatorSampler // the proposal for the first failure of a branch
+	all             pool             // all modules
+	ageless         pool             // the modules other than independent components that age; see aging.go
+	someAge         bool             // there are such components
+	path            pool             // the modules that remember ages, active members or a calendar while idle
+	setPools        []pool           // by set: its modules
+	sets            []int            // the sets that have modules on the path
+	interval        float64          // the idle time between two branches, in seconds
+	branchesPerRun  int              // the number of branches in a run
+	warmUpEvents    float64          // the expected events in the warm-up of a run
+	eventsPerBranch float64          // the expected events in a branch
+	forcings        []forcing        // sorted by their number of failures
+	strata          strata           // the choices of active members that get branches of their own; see leaders.go
 }
 
 // The number of branches.
@@ -220,16 +220,16 @@ func (p *program) planBranching(x *process) {
 	p.buildPools(x, onPath)
 	p.planAging(x)
 	if pathRate := timerRate + b.path.rate; pathRate > 0 {
-		b.gap = 1 / pathRate / branchesPerEvent
+		b.interval = 1 / pathRate / branchesPerEvent
 	} else {
 		// Nothing happens on the path, so a branch represents the mean time between failures.
-		b.gap = 1 / b.all.rate
+		b.interval = 1 / b.all.rate
 	}
 	b.warmUpEvents = 0
 	for _, set := range b.sets {
 		b.warmUpEvents += p.warmUps[set].events
 	}
-	b.count = p.chooseBranchesPerRun()
+	b.branchesPerRun = p.chooseBranchesPerRun()
 }
 
 // findPathModules reports, by module, whether it is on the idle path; see planBranching. It also returns how often the
@@ -299,12 +299,12 @@ func (p *program) buildPools(x *process, onPath []bool) {
 func (p *program) chooseBranchesPerRun() int {
 	b := &p.branching
 	// Limit the branches so that firstRuns runs fit into the allowed effort.
-	affordable := max(minBranches, p.effort/firstRuns/b.events/p.cost)
+	affordable := max(minBranches, p.effort/firstRuns/b.eventsPerBranch/p.eventCost)
 	// Use more branches than usual if that is needed to try each first failure, or to justify a long warm-up.
 	const warmUpEventsPerBranch = 4
 	wanted := max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/warmUpEventsPerBranch)
 	count := int(min(wanted, maxBranches, affordable))
-	if len(p.statics) > 0 {
+	if len(p.staticParts) > 0 {
 		return min(count, 2*minBranches) // static parts are drawn once per run, so many short runs are better
 	}
 	return count
@@ -330,7 +330,7 @@ func (p *program) planRebase() {
 func (x *process) reset() {
 	x.inBranch = false
 	x.undos = x.undos[:0]
-	x.saved = x.saved[:0]
+	x.savedTimers = x.savedTimers[:0]
 	for i := range x.modules {
 		if m := &x.modules[i]; m.state != m.initial {
 			x.setState(int32(i), m.initial)
@@ -339,31 +339,31 @@ func (x *process) reset() {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
-	if x.answers.full() {
+	if x.answers.isFull() {
 		// Bring the evaluators up to date before their cached results are dropped.
 		x.syncStructure()
 		x.answers.refresh()
-		x.answers.forget()
+		x.answers.clearCaches()
 	}
 	x.now = 0
 	x.origin = 0
-	x.week = 0
+	x.startInWeek = 0
 	x.tolerance = x.p.minTolerance
 	x.nextExpiry = math.Inf(1)
 	x.stayLeft = 1
-	x.timers = x.timers[:0]
+	x.modulesWithTimers = x.modulesWithTimers[:0]
 	x.wearQueue = x.wearQueue[:0]
-	for _, module := range x.timed {
+	for _, module := range x.timedModules {
 		m := &x.modules[module]
 		m.timers = m.timers[:0]
-		m.listed = false
-		m.wear = math.Inf(1)
+		m.inTimerList = false
+		m.nextWearOut = math.Inf(1)
 	}
 }
 
-// evenStatics is the share of the steady-state runs in which static parts are drawn with a bias toward being down. A
-// static part has only a probability of being up.
-const evenStatics = 0.25
+// biasedStaticsShare is the share of the steady-state runs in which static parts are drawn with a bias toward being
+// down. A static part has only a probability of being up.
+const biasedStaticsShare = 0.25
 
 // biasedStatics is the argument of drawStaticStates that asks for this bias.
 const biasedStatics = true
@@ -371,17 +371,17 @@ const biasedStatics = true
 // drawStaticStates draws each part that has only a probability as up or down, and returns the likelihood ratio of the
 // draw. If weighted is set, some runs are biased so that about one such part is down. Otherwise the ratio is 1.
 func (x *process) drawStaticStates(weighted bool) float64 {
-	if len(x.p.statics) == 0 {
+	if len(x.p.staticParts) == 0 {
 		return 1
 	}
 	share := 0.0
 	if weighted {
-		share = evenStatics
+		share = biasedStaticsShare
 	}
 	biased := x.stream.Float64() < share
-	least := 1 / float64(1+len(x.p.statics)) // the least probability of being down in a biased run
+	least := 1 / float64(1+len(x.p.staticParts)) // the least probability of being down in a biased run
 	ratio := 1.0
-	for _, i := range x.p.statics {
+	for _, i := range x.p.staticParts {
 		up := *x.p.sys.Parts[i].Static
 		biasedUp := up
 		if weighted && 0 < up.Q && up.Q < least {
@@ -404,15 +404,15 @@ func (x *process) setStaticPart(part int, condition model.Condition) {
 	const offset = 1 << 40
 	factor := mix(uint64(part)+offset) | 1
 	previous := x.staticCondition(part)
-	x.key += (uint64(condition) - uint64(previous)) * factor
-	for _, ev := range x.answers.evs {
+	x.stateHash += (uint64(condition) - uint64(previous)) * factor
+	for _, ev := range x.answers.evaluators {
 		ev.setPart(part, condition)
 	}
 }
 
 // staticCondition returns the condition that was drawn for a part that has only a probability.
 func (x *process) staticCondition(part int) model.Condition {
-	return x.answers.evs[mainEvaluator].own[part]
+	return x.answers.evaluators[mainEvaluator].ownCondition[part]
 }
 
 // The values of the parameter untilIdle of warmUp.
@@ -428,7 +428,7 @@ func (x *process) warmUp(sets []int, untilIdle bool) {
 	for _, set := range sets {
 		x.startSet(set)
 		x.runWarmUp(set)
-		for untilIdle && x.busy > 0 && x.mayContinue() {
+		for untilIdle && x.numRecovering > 0 && x.mayContinue() {
 			x.runWarmUp(set)
 		}
 		x.parkSet(set)
@@ -458,21 +458,21 @@ func (x *process) parkSet(set int) {
 		m := &x.modules[module]
 		for k := range m.timers {
 			// Only wear-out timers count from the start of the run, so rebase has not shifted them.
-			if t := &m.timers[k]; t.wears {
+			if t := &m.timers[k]; t.isWearOut {
 				t.since -= x.origin
 				t.expiry -= x.origin
 			}
 		}
-		m.wear = math.Inf(1)
-		m.listed = false
+		m.nextWearOut = math.Inf(1)
+		m.inTimerList = false
 	}
 	// Keep the time of the week in step with the set's maintenance calendar.
 	if len(x.p.sets[set].Maintenances) > 0 {
-		x.week += x.origin
+		x.startInWeek += x.origin
 	}
 	x.origin = 0
 	x.nextExpiry = math.Inf(1)
-	x.timers = x.timers[:0]
+	x.modulesWithTimers = x.modulesWithTimers[:0]
 	x.wearQueue = x.wearQueue[:0]
 	x.suspend(modules)
 }
@@ -485,7 +485,7 @@ func (x *process) startSet(set int) {
 	for _, module := range modules {
 		x.startTimersAtRandomDate(module)
 	}
-	for _, a := range x.active {
+	for _, a := range x.startMembers {
 		if int(x.p.modules[a.module].set) == set {
 			x.assign(a)
 		}
@@ -531,15 +531,15 @@ func (x *process) startAged(module int32) {
 // mergeTimers rebuilds the list of timers and the queue of wear-out failures from all modules. That lets modules which
 // were started or warmed up separately run together.
 func (x *process) mergeTimers() {
-	if len(x.timed) == 0 {
+	if len(x.timedModules) == 0 {
 		return
 	}
-	x.timers = x.timers[:0]
+	x.modulesWithTimers = x.modulesWithTimers[:0]
 	x.wearQueue = x.wearQueue[:0]
-	for _, module := range x.timed {
+	for _, module := range x.timedModules {
 		if m := &x.modules[module]; len(m.timers) > 0 {
-			m.listed = false
-			m.wear = math.Inf(1)
+			m.inTimerList = false
+			m.nextWearOut = math.Inf(1)
 			x.listTimers(module)
 			x.scheduleWear(module)
 		}
@@ -569,9 +569,9 @@ func (x *process) startTimersAtRandomDate(module int32) {
 	if x.p.weekly {
 		// Skip a random number of whole periods, which decides the time of the week, and then go to the moment at.
 		const maxPeriods = 1 << 20
-		x.week = math.Mod(float64(x.stream.rng.IntN(maxPeriods))*period, model.Week) + at
+		x.startInWeek = math.Mod(float64(x.stream.rng.IntN(maxPeriods))*period, model.Week) + at
 	}
-	x.goTo(module, x.state(m.rule, joint))
+	x.goTo(module, x.stateID(m.rule, joint))
 	x.startTimers(module)
 	if untilNextDate >= 0 {
 		m.timers[len(m.timers)-1].expiry = x.now + untilNextDate // the calendar's timer is the last one

@@ -28,12 +28,12 @@ type assignment struct {
 
 // A placementPlan holds what is needed to draw the placements of one set.
 type placementPlan struct {
-	set        int // an index of program.sets
-	standbys   []standby
-	placements [][][]int   // by placement and standby: the active members
-	flows      [][]float64 // per second, from one placement to another, as estimated during planning
-	alone      *program    // simulates only the standbys and what they depend on, to estimate the flows
-	inAlone    []standby   // the same standbys, located in that program
+	set           int // an index of program.sets
+	standbys      []standby
+	placements    [][][]int   // by placement and standby: the active members
+	flows         [][]float64 // per second, from one placement to another, as estimated during planning
+	alone         *program    // simulates only the standbys and what they depend on, to estimate the flows
+	aloneStandbys []standby   // the same standbys, located in that program
 }
 
 const (
@@ -63,13 +63,13 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 	plan := &placementPlan{set: set, standbys: slow, alone: alone}
 	var first [][]int // the placement of a new system
 	for i, s := range slow {
-		plan.inAlone = append(plan.inAlone, alone.findStandby(alone.sys.Targets[i].Node))
+		plan.aloneStandbys = append(plan.aloneStandbys, alone.findStandby(alone.sys.Targets[i].Node))
 		coupled := p.setOf(s)
 		first = append(first, coupled.AppendHolders(nil, coupled.Start(), s.group))
 	}
 	// Try the usual number of branches in a run, and then the largest.
 	for _, count := range []int{usualBranches, maxBranches} {
-		alone.branching.count = count
+		alone.branching.branchesPerRun = count
 		plan.placements = [][][]int{first}
 		enough := plan.discover(alone.planner)
 		if len(plan.placements) > maxStrata || p.ageDecides(plan) {
@@ -176,7 +176,7 @@ func (p *program) wearOutStops(s standby, holders []int, local int) bool {
 // It also appends an entry to p.slowStarts, which records how much the outage rates of the placements differ. atStart
 // holds each target's outage rate in the first placement.
 func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64, atStart []float64) {
-	share := shares(treeWeights(plan.flows)) // the steady-state probabilities
+	share := normalize(treeWeights(plan.flows)) // the steady-state probabilities
 	start := p.newSlowStart(plan.flows)
 	for i := 1; i < len(plan.placements); i++ {
 		// A visit ends with a failover, or with the end of the run.
@@ -193,7 +193,7 @@ func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizo
 }
 
 // assignments appends to dst the active members that the placement with the given index gives to each of standbys.
-// standbys must be plan.standbys or plan.inAlone.
+// standbys must be plan.standbys or plan.aloneStandbys.
 func (plan *placementPlan) assignments(dst []assignment, standbys []standby, placement int) []assignment {
 	for k, s := range standbys {
 		dst = append(dst, assignment{standby: s, holders: plan.placements[placement][k]})
@@ -207,7 +207,7 @@ func (plan *placementPlan) assignments(dst []assignment, standbys []standby, pla
 // flowsFrom does one run of rare-event simulation in the given process, which must belong to the program plan.alone.
 func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	alone.branches.placements = plan
-	alone.active = plan.assignments(alone.active[:0], plan.inAlone, from)
+	alone.startMembers = plan.assignments(alone.startMembers[:0], plan.aloneStandbys, from)
 	clear(alone.sums)
 	alone.runBranchesFrom(from)
 	flows := slices.Clone(alone.branches.flows[:])
@@ -218,14 +218,14 @@ func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	return flows
 }
 
-// placement returns the index of the placement, or choice of active standby members, in which a branch of rare-event
-// simulation has ended. During planning it adds a new placement if necessary. Otherwise an unknown placement counts as
-// the placement in which the branch began. So does an unfinished failover.
-func (x *process) placement() int {
+// currentPlacement returns the index of the placement, or choice of active standby members, in which a branch of
+// rare-event simulation has ended. During planning it adds a new placement if necessary. Otherwise an unknown placement
+// counts as the placement in which the branch began. So does an unfinished failover.
+func (x *process) currentPlacement() int {
 	b := &x.branches
 	plan := b.placements
 	var now [][]int
-	for _, s := range plan.inAlone {
+	for _, s := range plan.aloneStandbys {
 		holders := x.appendHolders(nil, s)
 		if holders == nil {
 			return b.from
@@ -272,18 +272,18 @@ func (x *process) sampleWeights(plan *placementPlan) []float64 {
 // flowProcessFor returns the process in which x estimates the rates between the placements of plan. It creates that
 // process on first use.
 func (x *process) flowProcessFor(plan *placementPlan) *process {
-	if known := x.alone[plan]; known != nil {
+	if known := x.flowProcesses[plan]; known != nil {
 		return known
 	}
-	if x.alone == nil {
-		x.alone = map[*placementPlan]*process{}
+	if x.flowProcesses == nil {
+		x.flowProcesses = map[*placementPlan]*process{}
 	}
 	if x == x.p.planner { // the tables of the planner already hold the common states
-		x.alone[plan] = plan.alone.planner
+		x.flowProcesses[plan] = plan.alone.planner
 	} else {
-		x.alone[plan] = newProcess(plan.alone)
+		x.flowProcesses[plan] = newProcess(plan.alone)
 	}
-	return x.alone[plan]
+	return x.flowProcesses[plan]
 }
 
 // placementPlans returns the plans that a study of kind k uses. A study of branches leaves out the stratified sets, in
@@ -291,7 +291,7 @@ func (x *process) flowProcessFor(plan *placementPlan) *process {
 func (p *program) placementPlans(k kind) []*placementPlan {
 	var plans []*placementPlan
 	for _, plan := range p.placements {
-		stratified := k == branched && slices.Contains(p.branching.strata.sets, plan.set)
+		stratified := k == steadyBranches && slices.Contains(p.branching.strata.sets, plan.set)
 		if !stratified {
 			plans = append(plans, plan)
 		}
@@ -306,14 +306,14 @@ func (p *program) placementCost(k kind) (count int, events float64) {
 	plans := p.placementPlans(k)
 	for _, plan := range plans {
 		b := &plan.alone.branching
-		events += float64(len(plan.placements)) * (b.warmUpEvents + b.events*float64(b.count))
+		events += float64(len(plan.placements)) * (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun))
 	}
 	warm := p.warmUpEvents
-	if k == branched {
+	if k == steadyBranches {
 		warm = p.branching.warmUpEvents
 	}
 	// Each placement needs a warm-up of its own, so use only one if several are too expensive.
-	if len(plans) == 0 || placementsPerRun*warm*p.cost > p.effort/warmRuns {
+	if len(plans) == 0 || placementsPerRun*warm*p.eventCost > p.effort/warmRuns {
 		return 1, events
 	}
 	return placementsPerRun, events
@@ -330,7 +330,7 @@ func (x *process) overPlacements(k kind, run func()) {
 	// A run of branches stays in its placement, so some runs must begin in the rare placements too. evenShare is
 	// the share of the draws that treat all placements as equally likely.
 	evenShare := 0.0
-	if k == branched {
+	if k == steadyBranches {
 		evenShare = 0.5 / float64(len(plans))
 	}
 	samplers := make([]placementSampler, len(plans))
@@ -344,14 +344,14 @@ func (x *process) overPlacements(k kind, run func()) {
 		for i, plan := range plans {
 			placement, ratio := samplers[i].nth(n, count)
 			weight *= ratio
-			x.active = plan.assignments(x.active, plan.standbys, placement)
+			x.startMembers = plan.assignments(x.startMembers, plan.standbys, placement)
 		}
 		clear(x.sums)
 		// The causes of downtime that run logs after this mark get the same weight as its statistics.
 		first := x.answers.causes.mark()
 		run()
 		x.answers.causes.weighSince(first, weight)
-		x.active = x.active[:0]
+		x.startMembers = x.startMembers[:0]
 		for t := range total {
 			total[t].add(&x.sums[t], weight)
 		}
@@ -370,7 +370,7 @@ type placementSampler struct {
 // evenShare of its draws treats all placements as equally likely instead.
 func (x *process) newPlacementSampler(plan *placementPlan, evenShare float64) placementSampler {
 	s := placementSampler{weights: x.sampleWeights(plan)}
-	for _, share := range shares(slices.Clone(s.weights)) {
+	for _, share := range normalize(slices.Clone(s.weights)) {
 		s.chances = append(s.chances, (1-evenShare)*share+evenShare/float64(len(s.weights)))
 	}
 	s.offset = x.stream.Float64()
@@ -392,9 +392,9 @@ func (s *placementSampler) nth(n, count int) (placement int, weight float64) {
 // uses the steady-state probabilities that were found during planning, and is for runs that cannot be weighted.
 func (x *process) drawPlacements() {
 	for _, plan := range x.p.placements {
-		share := shares(treeWeights(plan.flows))
+		share := normalize(treeWeights(plan.flows))
 		drawn := drawBy(len(share), x.stream.Float64(), func(i int) float64 { return share[i] })
-		x.active = plan.assignments(x.active, plan.standbys, drawn)
+		x.startMembers = plan.assignments(x.startMembers, plan.standbys, drawn)
 	}
 }
 
@@ -413,7 +413,7 @@ func (x *process) assign(a assignment) {
 	m := &x.modules[a.module]
 	from := m.state
 	joint := x.p.setOf(a.standby).WithHolders(x.details[from].joint, a.group, a.holders)
-	x.goTo(a.module, x.state(m.rule, joint))
+	x.goTo(a.module, x.stateID(m.rule, joint))
 	if m.timed {
 		x.updateTimers(a.module, from, m.state, noClock)
 	}

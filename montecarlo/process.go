@@ -45,88 +45,93 @@ type process struct {
 	aliases     aliasBuilder    // scratch
 	forkAnswers []bool          // scratch
 
-	modules    []moduleState
-	away       []awayModule // the modules that are recovering, or whose failure rate differs from the initial one
-	busy       int          // the number of modules in which a recovery is under way
-	excessRate float64      // the sum of the failure rates above the initial ones, as of the last call of totalRates
-	answers    *answers     // caches how well the targets serve requests in each state
-	key        uint64       // a hash of the current state of the system
-	changed    []int32      // the modules whose changes the evaluators have not seen yet
-	slack      []int64      // the groups' remaining redundancy, which shows when no evaluation is needed; see slack.go
-	visible    bool         // some change since the last call of observe may matter to the targets
+	modules []moduleState
+
+	// Summaries of the modules' states. A module is perturbed if it is recovering, or if its failure rate differs from
+	// the initial one.
+	perturbed     []perturbedModule
+	numRecovering int     // the number of modules in which a recovery is under way
+	excessRate    float64 // the total by which failure rates exceed the initial ones; see totalRates
+
+	// The evaluation of the targets.
+	answers          *answers // caches how well the targets serve requests in each state
+	stateHash        uint64   // a hash of the current state of the system
+	unsynced         []int32  // the modules whose changes the evaluators have not seen yet
+	slack            []int64  // the groups' remaining redundancy; see slack.go
+	targetsMayDiffer bool     // some change since the last call of observe may matter to the targets
 
 	// Timers are the clocks that are not exponential. Their expiry times count from origin. Wear-out failures, which
 	// are failures whose rate depends on age, are the exception: their times count from the start of the run.
-	timed      []int32 // the modules that can have timers
-	now        float64 // seconds since origin
-	origin     float64 // seconds from the start of the run until now was last reset to 0 (a rebase)
-	tolerance  float64 // timers that expire within this many seconds count as simultaneous
-	nextExpiry float64 // of the earliest timer other than a wear-out failure; +Inf if there is none
-	timers     []int32 // the modules that have such timers now
-	wearQueue  queue   // the next wear-out failure of each module, and some outdated entries
-	oldTimers  []timer // scratch
+	timedModules      []int32  // the modules that can have timers
+	now               float64  // seconds since origin
+	origin            float64  // seconds from the start of the run until now was last reset to 0 (a rebase)
+	tolerance         float64  // timers that expire within this many seconds count as simultaneous
+	nextExpiry        float64  // of the earliest timer other than a wear-out failure; +Inf if there is none
+	modulesWithTimers []int32  // the modules that have such timers now
+	wearQueue         wearHeap // the next wear-out failure of each module, and some outdated entries
+	oldTimers         []timer  // scratch
 
-	inBranch bool // changes are recorded so that they can be undone, and wear-out failures occur only if forced
-	undos    []undo
-	saved    []timer // the earlier timers of the modules in undos
+	inBranch    bool // changes are recorded so that they can be undone, and wear-out failures occur only if forced
+	undos       []undo
+	savedTimers []timer // the earlier timers of the modules in undos
 
 	timeDependent bool    // the results depend on buffers (which hide short outages), or on the period of the week
 	planning      bool    // failures are being tried out before the runs, so buffers hide nothing
-	week          float64 // the time of the week at the start of the run, in seconds
+	startInWeek   float64 // the time of the week at the start of the run, in seconds
 	period        int     // the index of the current period of the week
 
 	// The state of a plain run, which simulates events in order without forcing any.
-	row       int32     // the index in answers.rows of what the targets deliver now
-	lastStay  float64   // the duration of the last step, in seconds
-	elapsed   float64   // seconds since the start
-	lives     []life    // by target: the time until its first outage
-	alive     int       // the number of targets that have not had their first outage
-	weighted  bool      // static parts are drawn with a bias
-	weight    float64   // the likelihood ratio of that draw
-	meanStays bool      // each state lasts for its mean holding time
-	stayLeft  float64   // the share of the mean holding time that is left in this state
-	takeovers []int32   // the targets with a failover that is not counted yet
-	sums      []vector  // by target: the statistics of the run
-	window    []vector  // by target: the statistics of one window; also scratch space
-	log       *eventLog // nil if none is kept
-	causes    *causeLog // nil until a study of this process wants causes of downtime
+	row              int32     // the index in answers.rows of what the targets deliver now
+	lastStay         float64   // the duration of the last step, in seconds
+	elapsed          float64   // seconds since the start
+	lives            []life    // by target: the time until its first outage
+	numAlive         int       // the number of targets that have not had their first outage
+	biasesStatics    bool      // static parts are drawn with a bias
+	staticsWeight    float64   // the likelihood ratio of that draw
+	usesMeanStays    bool      // each state lasts for its mean holding time
+	stayLeft         float64   // the share of the mean holding time that is left in this state
+	pendingFailovers []int32   // the targets with a failover that is not counted yet
+	sums             []vector  // by target: the statistics of the run
+	windowSums       []vector  // by target: the statistics of one window; also scratch space
+	log              *eventLog // nil if none is kept
+	causes           *causeLog // nil until a study of this process wants causes of downtime
 
-	active []assignment                // the active members with which this run begins, if they are not the first ones
-	alone  map[*placementPlan]*process // the processes that estimate rates of rare failovers; see placements.go
+	startMembers  []assignment                // the active members with which this run begins, if not the first ones
+	flowProcesses map[*placementPlan]*process // the processes that estimate rates of rare failovers; see placements.go
 
 	branches   branches
 	drawChance func(model.Prob) bool // stream.occurs, stored so that passing it does not allocate
 	events     int64
 	nextCheck  int64 // the value of events at which ctx is checked next
-	lastEvent  int64 // the value of events beyond which the current run is too long
+	eventLimit int64 // the value of events beyond which the current run is too long
 	ctx        context.Context
 	stopped    bool // ctx has ended, or the current run is too long
 }
 
 // A moduleState is the current state of a module in a process.
 type moduleState struct {
-	keyFactor uint64 // see module.keyFactor
-	key       uint64 // a hash of its state
-	state     int32  // an index of process.states
-	initial   int32  // its state in a new system
-	awayIndex int32  // its index in process.perturbed, or notPerturbed
-	rule      int32
-	counter   int32   // its index in process.slack
-	synced    int32   // the state that syncStructure last gave to the evaluators
-	changed   bool    // it is in process.changed
-	listed    bool    // it is in process.timers
-	timed     bool    // it can have timers
-	simple    bool    // a change affects no timer, no other module and no count of failovers
-	ages      bool    // it is an independent component whose failures are all wear-out failures
-	wear      float64 // the time of its next wear-out failure, in seconds since the start
-	timers    []timer
+	keyFactor        uint64 // see module.keyFactor
+	stateHash        uint64 // a hash of its state
+	state            int32  // an index of process.states
+	initial          int32  // its state in a new system
+	perturbedIndex   int32  // its index in process.perturbed, or notPerturbed
+	rule             int32
+	slackCounter     int32   // its index in process.slack
+	syncedState      int32   // the state that syncStructure last gave to the evaluators
+	inUnsynced       bool    // it is in process.unsynced
+	inTimerList      bool    // it is in process.modulesWithTimers
+	timed            bool    // it can have timers
+	hasNoSideEffects bool    // a change affects no timer, no other module and no count of failovers
+	ages             bool    // it is an independent component whose failures are all wear-out failures
+	nextWearOut      float64 // the time of its next wear-out failure, in seconds since the start
+	timers           []timer
 }
 
 // notPerturbed is the perturbedIndex of a module that is not in process.perturbed.
 const notPerturbed = -1
 
 // A perturbedModule is a module that is recovering, or whose failure rate differs from its initial one.
-type awayModule struct {
+type perturbedModule struct {
 	recoveryRate, rateDeficit float64 // copied from its jointState, or 0 while process.suspend hides the module
 	module                    int32
 	ages                      bool // see moduleState.ages
@@ -153,8 +158,8 @@ func newProcess(p *program) *process {
 		timeDependent: p.buffers != nil || p.weekModule != model.None,
 		lives:         make([]life, n),
 		sums:          make([]vector, n),
-		window:        make([]vector, n),
-		lastEvent:     math.MaxInt64,
+		windowSums:    make([]vector, n),
+		eventLimit:    math.MaxInt64,
 		ctx:           context.Background(),
 	}
 	for t, scope := range p.scopes {
@@ -174,24 +179,24 @@ func newProcess(p *program) *process {
 		r := p.rules[m.rule]
 		initial := x.tables[m.rule].initial
 		x.modules = append(x.modules, moduleState{
-			keyFactor: m.keyFactor,
-			key:       x.states[initial].key,
-			state:     initial,
-			initial:   initial,
-			awayIndex: notPerturbed,
-			rule:      m.rule,
-			counter:   m.counter,
-			synced:    initial,
-			timed:     r.timed,
-			simple:    !r.timed && m.followers == nil && r.standbys == nil,
-			ages:      x.ages(r),
-			wear:      math.Inf(1),
+			keyFactor:        m.keyFactor,
+			stateHash:        x.states[initial].key,
+			state:            initial,
+			initial:          initial,
+			perturbedIndex:   notPerturbed,
+			rule:             m.rule,
+			slackCounter:     m.slackCounter,
+			syncedState:      initial,
+			timed:            r.timed,
+			hasNoSideEffects: !r.timed && m.followers == nil && r.failoverTargets == nil,
+			ages:             x.isAging(r),
+			nextWearOut:      math.Inf(1),
 		})
 		if r.timed {
-			x.timed = append(x.timed, int32(i))
+			x.timedModules = append(x.timedModules, int32(i))
 		}
 		// The hash of the system is a weighted sum, so that setState can update it for one module.
-		x.key += x.states[initial].key * m.keyFactor
+		x.stateHash += x.states[initial].key * m.keyFactor
 	}
 	return x
 }
@@ -204,34 +209,35 @@ func (x *process) drawTransition(first, count int32) int32 {
 	}
 	// The high word of the product picks a column of the table. The low word decides between that column and its alias.
 	i, rest := bits.Mul64(x.stream.Uint64(), uint64(count))
-	if column := &x.transitions[first+int32(i)]; rest < column.leave {
-		return first + column.other
+	if column := &x.transitions[first+int32(i)]; rest < column.aliasChance {
+		return first + column.alias
 	}
 	return first + int32(i)
 }
 
 // fire makes a module take the transition x.transitions[transitionID]. It draws the next state if that is random, and
 // then calls applyChange.
-func (x *process) fire(module, way int32) {
-	to := x.transitions[way].to
+func (x *process) fire(module, transitionID int32) {
+	to := x.transitions[transitionID].to
 	if to < 0 { // the next state is random, or has not been calculated yet
-		to = x.successor(&x.modules[module], way)
+		to = x.successor(&x.modules[module], transitionID)
 	}
-	x.change(module, to, x.transitions[way].clock)
+	x.applyChange(module, to, x.transitions[transitionID].clock)
 }
 
-// change moves a module to the state with the index to, because the given clock has fired. It counts the event, records
-// it for undo and in the event log, and updates the module's timers. If the module is a failure domain, it passes the
-// change on to its followers, which are the modules with components inside it.
-func (x *process) change(module, to, clock int32) {
+// applyChange moves a module to the state with the index to, because the given clock has fired. It counts the event,
+// records it for undo and in the event log, and updates the module's timers. If the module is a failure domain, it
+// passes the change on to its followers, which are the modules with components inside it.
+func (x *process) applyChange(module, to, clock int32) {
 	x.events++
 	m := &x.modules[module]
 	if !x.states[to].expanded {
 		x.expand(m.rule, to)
 	}
-	if r := x.tables[m.rule].rule; r.standbys != nil { // some targets count the module's failovers
-		if group := r.takeover(x.details[m.state].joint, x.details[to].joint, int(clock)); group != model.None {
-			x.takeovers = append(x.takeovers, r.standbys[group]...)
+	if r := x.tables[m.rule].rule; r.failoverTargets != nil { // some targets count the module's failovers
+		group := r.completedFailover(x.details[m.state].joint, x.details[to].joint, int(clock))
+		if group != model.None {
+			x.pendingFailovers = append(x.pendingFailovers, r.failoverTargets[group]...)
 		}
 	}
 	if x.log != nil && !x.inBranch {
@@ -247,7 +253,7 @@ func (x *process) change(module, to, clock int32) {
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
 		followerClock := f.part*clocksPerPart + clock // the copy is one of the follower's scheduled transitions
-		x.fire(f.module, x.transitionOf(s.firstScheduled(), s.scheduled, followerClock))
+		x.fire(f.module, x.transitionOf(s.firstScheduled(), s.numScheduled, followerClock))
 	}
 }
 
@@ -260,8 +266,8 @@ func (x *process) saveUndo(module int32) {
 	m := &x.modules[module]
 	record := undo{module: module, was: m.state, timers: noSavedTimers}
 	if m.timed {
-		record.timers = int32(len(x.saved))
-		x.saved = append(x.saved, m.timers...)
+		record.timers = int32(len(x.savedTimers))
+		x.savedTimers = append(x.savedTimers, m.timers...)
 	}
 	x.undos = append(x.undos, record)
 }
@@ -272,48 +278,48 @@ func (x *process) saveUndo(module int32) {
 func (x *process) setState(module, to int32) {
 	m := &x.modules[module]
 	s := &x.states[to]
-	x.key += (s.key - m.key) * m.keyFactor // replace the module's term in the sum
+	x.stateHash += (s.key - m.stateHash) * m.keyFactor // replace the module's term in the sum
 	was := &x.states[m.state]
-	x.busy += int(s.busy - was.busy)
+	x.numRecovering += int(s.busy - was.busy)
 
-	before := x.slack[m.counter]
+	before := x.slack[m.slackCounter]
 	after := before + int64(was.slackTaken-s.slackTaken)
-	x.slack[m.counter] = after
+	x.slack[m.slackCounter] = after
 	// Slack is the redundancy that a group has left (see slack.go). The targets cannot notice a change while no slack
 	// is negative, unless a failure domain changes. The bitwise or is negative if any of its operands is.
 	outOfSlack := (before | after | x.slack[domainSlack]) < 0
-	if outOfSlack || m.counter == domainSlack {
-		x.visible = true
+	if outOfSlack || m.slackCounter == domainSlack {
+		x.targetsMayDiffer = true
 	}
-	m.key = s.key
+	m.stateHash = s.key
 	m.state = to
-	if !m.changed {
-		m.changed = true
-		x.changed = append(x.changed, module)
+	if !m.inUnsynced {
+		m.inUnsynced = true
+		x.unsynced = append(x.unsynced, module)
 	}
 
 	isPerturbed := s.busy > 0 || s.recoveryRate > 0 || s.rateDeficit != 0
-	i := m.awayIndex
+	i := m.perturbedIndex
 	wasPerturbed := i >= 0
 	switch {
 	case isPerturbed && !wasPerturbed:
-		m.awayIndex = int32(len(x.away))
-		x.away = append(x.away, awayModule{
+		m.perturbedIndex = int32(len(x.perturbed))
+		x.perturbed = append(x.perturbed, perturbedModule{
 			recoveryRate: s.recoveryRate,
 			rateDeficit:  s.rateDeficit,
 			module:       module,
 			ages:         m.ages,
 		})
 	case isPerturbed:
-		listed := &x.away[i] // indexed once, because this is the simulator's hottest path
+		listed := &x.perturbed[i] // indexed once, because this is the simulator's hottest path
 		listed.recoveryRate = s.recoveryRate
 		listed.rateDeficit = s.rateDeficit
 	case wasPerturbed: // remove it from the list, and fill its place with the last entry
-		last := len(x.away) - 1
-		x.away[i] = x.away[last]
-		x.modules[x.away[i].module].awayIndex = i
-		x.away = x.away[:last]
-		m.awayIndex = notPerturbed
+		last := len(x.perturbed) - 1
+		x.perturbed[i] = x.perturbed[last]
+		x.modules[x.perturbed[i].module].perturbedIndex = i
+		x.perturbed = x.perturbed[:last]
+		m.perturbedIndex = notPerturbed
 	}
 }
 
@@ -324,35 +330,35 @@ func (x *process) rollBack(to int) {
 		x.setState(entry.module, entry.was)
 		if entry.timers != noSavedTimers {
 			m := &x.modules[entry.module]
-			m.timers = append(m.timers[:0], x.saved[entry.timers:]...)
-			x.saved = x.saved[:entry.timers]
+			m.timers = append(m.timers[:0], x.savedTimers[entry.timers:]...)
+			x.savedTimers = x.savedTimers[:entry.timers]
 			x.listTimers(entry.module)
 		}
 	}
 	if len(x.undos) > to {
 		x.undos = x.undos[:to]
-		if len(x.timed) > 0 {
+		if len(x.timedModules) > 0 {
 			x.findNextExpiry()
 		}
 	}
 }
 
-// evenOutcomes is the share of the random outcomes in a branch that are drawn with more even odds.
-const evenOutcomes = 0.5
+// biasedOutcomeShare is the share of the random outcomes in a branch that are drawn with more even odds.
+const biasedOutcomeShare = 0.5
 
 // drawOutcome draws the state that module m reaches by x.transitions[transitionID]. That transition has random
 // outcomes, such as a failover that may fail. In a branch, up to half of the draws are biased toward even odds so that
 // rare outcomes occur, and the branch's likelihood ratio is updated.
-func (x *process) drawOutcome(m *moduleState, way int32) int32 {
+func (x *process) drawOutcome(m *moduleState, transitionID int32) int32 {
 	if !x.inBranch {
-		return x.followForks(m, way, x.drawChance)
+		return x.followForks(m, transitionID, x.drawChance)
 	}
-	share := evenOutcomes * x.biasShare()
+	share := biasedOutcomeShare * x.nextBiasFactor()
 	biased := x.stream.Float64() < share
 	// The biased probabilities are a mixture of the true ones, with the weight trueShare, and even odds.
-	trueShare := x.tables[m.rule].trueShareOfOutcomes(x.transitions[way].clock)
+	trueShare := x.tables[m.rule].trueShareOfOutcomes(x.transitions[transitionID].clock)
 	ratio := 1.0
-	next := x.followForks(m, way, func(p model.Prob) bool {
+	next := x.followForks(m, transitionID, func(p model.Prob) bool {
 		if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
 			return p.Q == 0
 		}
@@ -382,7 +388,7 @@ func (r *rule) trueShareOfOutcomes(clock int32) float64 {
 func (x *process) mayContinue() bool {
 	if x.events >= x.nextCheck {
 		x.nextCheck = x.events + eventsPerCheck
-		x.stopped = x.ctx.Err() != nil || x.events > x.lastEvent
+		x.stopped = x.ctx.Err() != nil || x.events > x.eventLimit
 	}
 	return !x.stopped
 }
@@ -390,6 +396,6 @@ func (x *process) mayContinue() bool {
 // err returns model.ErrUnsettled if the process has met a state in which a dependency cycle has no stable result, and
 // nil otherwise.
 func (x *process) err() error {
-	evaluators := x.answers.evs // there are one or two
+	evaluators := x.answers.evaluators // there are one or two
 	return cmp.Or(evaluators[mainEvaluator].err, evaluators[len(evaluators)-1].err)
 }

@@ -22,9 +22,9 @@ import (
 type program struct {
 	*subsystem
 	graph       *graph // the dependency graph
-	unplanned   *graph // the graph without announced maintenance, if the subsystem is for the measure Planned; else nil
+	unannounced *graph // the graph without announced maintenance, if the subsystem is for the measure Planned; else nil
 	parts       []part
-	statics     []int   // the parts that have only a probability, and are drawn once at the start of a run
+	staticParts []int   // the parts that have only a probability, and are drawn once at the start of a run
 	scopes      []scope // by target
 	hasAging    bool    // some time to failure is not exponential
 	rebaseAfter float64 // seconds after which the clock is reset, so that rounding does not lose short intervals
@@ -40,7 +40,7 @@ type program struct {
 	// Standbys that fail over too rarely for a warm-up.
 	// A placement or stratum says which members of these standbys are active; see placements.go and leaders.go.
 	placements []*placementPlan // for the sets whose active members are drawn at the start of a run
-	spread     []float64        // by target: the factor by which widenFor widens its intervals; nil if there is none
+	widening   []float64        // by target: the factor by which widenFor widens its intervals; nil if there is none
 	slowStarts []slowStart      // how outage rates depend on the active members: one for the strata, one for each plan
 
 	// Tolerated outages and weekly schedules.
@@ -58,41 +58,41 @@ type program struct {
 
 	// Importance sampling of failures in branches; see partners.go and initiating.go. A branch is a forced failure and
 	// the recovery from it. An initiator is a failure that can begin a branch.
-	kinds            []int32   // by part: a number that parts from the same template share
-	partners         [][]int32 // by part: the parts that back it up
-	initiators       []initiator
-	failureRate      float64          // the total rate of all initiators
-	longestStay      float64          // the longest mean recovery from any initiator, in seconds
-	firstInitiator   []int32          // by module: the index of its first initiator; the last entry is len(initiators)
-	byImpact         initiatorSampler // favors harmful and rare kinds of failure, whatever has failed already
-	impacts          [][]impact       // by target: the harm that trials of failures found; see impacts.go
-	trialsIncomplete bool             // impacts lacks some sequences of failures that may do harm
-	branching        branching        // the number and spacing of the branches in a run
-	focus            *lossFocus       // nil unless the branches are steered toward data loss
+	kinds               []int32   // by part: a number that parts from the same template share
+	partners            [][]int32 // by part: the parts that back it up
+	initiators          []initiator
+	failureRate         float64          // the total rate of all initiators
+	longestMeanRecovery float64          // the longest mean recovery from any initiator, in seconds
+	firstInitiator      []int32          // by module: the index of its first initiator; ends with len(initiators)
+	byImpact            initiatorSampler // favors harmful and rare kinds of failure, whatever has failed already
+	impacts             [][]impact       // by target: the harm that trials of failures found; see impacts.go
+	trialsIncomplete    bool             // impacts lacks some sequences of failures that may do harm
+	branching           branching        // the number and spacing of the branches in a run
+	lossFocus           *lossFocus       // nil unless the branches are steered toward data loss
 
-	causes  *causeTable // nil unless causes of downtime are wanted
-	cost    float64     // the cost of an event, relative to an event in a small system
-	planner *process    // the process that was used for planning, which the first worker reuses; may be nil
+	causes    *causeTable // nil unless causes of downtime are wanted
+	eventCost float64     // the cost of an event, relative to an event in a small system
+	planner   *process    // the process that was used for planning, which the first worker reuses; may be nil
 }
 
 // measuresPlannedDowntime reports whether p estimates only the downtime that announced maintenance causes.
-func (p *program) measuresPlannedDowntime() bool { return p.unplanned != nil }
+func (p *program) measuresPlannedDowntime() bool { return p.unannounced != nil }
 
 // A part holds what the simulator knows in advance about one component.
 type part struct {
 	*equilibrium       // its steady state if it were independent
 	firstAlike   int32 // the first part that behaves identically
 	static       bool  // its state is drawn once at the start of a run
-	coupled      bool  // it belongs to a set
+	inSet        bool  // it belongs to a set
 }
 
 // compile builds the program for a subsystem. It divides the system into modules, plans the warm-ups, and tries out
 // each failure to set up the importance sampling. It returns an error if a component cannot be simulated or ctx ends.
 func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	sys := piece.sys
-	p := &program{subsystem: piece, graph: newGraph(sys), cost: 1}
+	p := &program{subsystem: piece, graph: newGraph(sys), eventCost: 1}
 	if piece.planned {
-		p.unplanned = newGraph(sys.Unannounced())
+		p.unannounced = newGraph(sys.Unannounced())
 	}
 	if err := p.addParts(); err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	for k, set := range p.sets {
 		p.everySet = append(p.everySet, k)
 		for _, i := range set.Parts {
-			p.parts[i].coupled = true
+			p.parts[i].inSet = true
 			p.parts[i].static = false
 		}
 	}
@@ -144,7 +144,7 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	return p, nil
 }
 
-// classifyParts fills p.kinds with one number for each template, and p.statics with the parts that have only a
+// classifyParts fills p.kinds with one number for each template, and p.staticParts with the parts that have only a
 // probability. It sets p.hasAging if the time to failure of another part, or the time between the strikes of a shock,
 // is not exponential.
 func (p *program) classifyParts() {
@@ -156,7 +156,7 @@ func (p *program) classifyParts() {
 		}
 		p.kinds = append(p.kinds, kindOfTemplate[template])
 		if p.parts[i].static {
-			p.statics = append(p.statics, i)
+			p.staticParts = append(p.staticParts, i)
 		} else if anyHasMemory(p.statesOf(i)[0].Laws()...) { // the distributions of its times to failure
 			p.hasAging = true
 		}
@@ -174,12 +174,12 @@ type scope struct {
 	hasStatics  bool // it has both static and dynamic parts, so results are means over the draws of the static ones
 	longRunOnly bool // it depends on no such static part, but only its steady-state measures are defined
 	canBeWrong  bool // it can give wrong answers
-	degrades    bool // it can be up but degraded
-	fails       bool // some part that it depends on can be down
+	canDegrade  bool // it can be up but degraded
+	canFail     bool // some part that it depends on can be down
 }
 
-// changes reports whether the target has measures that depend on time, such as reliability.
-func (s scope) changes() bool { return s.hasMTTF || s.hasStatics }
+// hasTimeMeasures reports whether the target has measures that depend on time, such as reliability.
+func (s scope) hasTimeMeasures() bool { return s.hasMTTF || s.hasStatics }
 
 // hasLifetime reports whether some target has a time to failure.
 func (p *program) hasLifetime() bool {
@@ -192,9 +192,9 @@ func (p *program) hasLifetime() bool {
 //   - t can be wrong if a part can give wrong answers, or if a split brain is possible.
 //   - t can be degraded if it counts as up although some requests fail, or if one of its nodes can be degraded.
 func (p *program) scope(t *model.Target) scope {
-	cone := p.graph.cone(t.Node)
+	cone := p.graph.hardDependencies(t.Node)
 	// UpAt above 0 means that t can count as up although some of its requests fail.
-	s := scope{hasMTTF: true, degrades: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
+	s := scope{hasMTTF: true, canDegrade: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
 	changes := len(cone.deploys) > 0 // something that t depends on changes over time
 	for _, i := range cone.parts {
 		static := p.parts[i].static
@@ -207,7 +207,7 @@ func (p *program) scope(t *model.Target) scope {
 		}
 		for _, state := range p.statesOf(i) {
 			s.canBeWrong = s.canBeWrong || state.Condition == model.Wrong
-			s.fails = s.fails || state.Condition == model.Down
+			s.canFail = s.canFail || state.Condition == model.Down
 		}
 	}
 	for _, set := range p.sets {
@@ -262,8 +262,8 @@ func (p *program) eventRate() float64 {
 	total := p.coupledRate
 	for i := range p.parts {
 		// Count the independent components that keep failing and recovering.
-		if at := &p.parts[i]; !at.static && !at.coupled && !at.absorbs {
-			total += at.moves / at.cycle
+		if at := &p.parts[i]; !at.static && !at.inSet && !at.absorbs {
+			total += at.movesPerCycle / at.cycle
 		}
 	}
 	for i := range p.sys.Deploys {

@@ -82,7 +82,7 @@ func (d *quantileSketch) studentFactor(confidence float64) float64 {
 		return 1
 	}
 	q := 0.5 + confidence/2
-	ratio := distuv.UnitNormal.Quantile(q) / student(float64(d.runs-1), q)
+	ratio := distuv.UnitNormal.Quantile(q) / studentQuantile(float64(d.runs-1), q)
 	return ratio * ratio
 }
 
@@ -93,7 +93,7 @@ func kaplanMeier(ended, cut *quantileSketch) curve {
 	var c curve
 	all := float64(ended.count + cut.count)
 	atRisk := all
-	alive := 1.0
+	alive := 1.0     // the estimated probability of surviving the bins so far
 	greenwood := 0.0 // the sum in Greenwood's formula
 	censored := cut.sorted()
 	// Lives that were censored before a bin are no longer at risk in it.
@@ -102,7 +102,7 @@ func kaplanMeier(ended, cut *quantileSketch) curve {
 			atRisk -= float64(censored[0].count)
 			censored = censored[1:]
 		}
-		before := alive
+		aliveBefore := alive
 		n := float64(b.count)
 		alive *= (atRisk - n) / atRisk
 		greenwood += n / atRisk / (atRisk - n)
@@ -116,7 +116,14 @@ func kaplanMeier(ended, cut *quantileSketch) curve {
 			// The formula is undefined once no life is left, so keep the previous number.
 			trials = c[i-1].trials
 		}
-		c = append(c, step{low: b.low, high: b.high, before: 1 - before, share: 1 - alive, trials: trials, count: b.count})
+		c = append(c, step{
+			low:    b.low,
+			high:   b.high,
+			before: 1 - aliveBefore,
+			share:  1 - alive,
+			trials: trials,
+			count:  b.count,
+		})
 	}
 	return c
 }
@@ -127,7 +134,7 @@ var quantiles = [...]float64{0.5, 0.9, 0.95, 0.99}
 // summarize returns the 50th, 90th, 95th and 99th percentiles of c with confidence intervals. For plotting, it also
 // returns every second percentile, and the 99th, 99.5th and 99.9th. count is the number of observations, mean is the
 // estimate of their mean, and most is the largest value that is possible.
-func (c curve) summarize(count int64, mean estimate, confidence, most float64) model.Spread {
+func (c curve) summarize(count int64, mean estimate, confidence, maxValue float64) model.Spread {
 	const steps = 50
 	var plotted []float64
 	for i := 1; i < steps; i++ {
@@ -137,16 +144,16 @@ func (c curve) summarize(count int64, mean estimate, confidence, most float64) m
 	return model.Spread{
 		Count:     int(count),
 		Mean:      mean.public(),
-		Quantiles: c.at(quantiles[:], confidence, most),
-		Curve:     c.at(plotted, confidence, most),
+		Quantiles: c.at(quantiles[:], confidence, maxValue),
+		Curve:     c.at(plotted, confidence, maxValue),
 	}
 }
 
 // at estimates the quantile of c for each probability in shares. most is the largest value that is possible.
-func (c curve) at(shares []float64, confidence, most float64) []model.Quantile {
+func (c curve) at(shares []float64, confidence, maxValue float64) []model.Quantile {
 	var all []model.Quantile
 	for _, p := range shares {
-		all = append(all, model.Quantile{P: p, Estimate: c.quantile(p, confidence, most)})
+		all = append(all, model.Quantile{P: p, Estimate: c.quantile(p, confidence, maxValue)})
 	}
 	return all
 }
@@ -154,25 +161,25 @@ func (c curve) at(shares []float64, confidence, most float64) []model.Quantile {
 // quantile estimates the value that is not exceeded with the probability p. most is the largest value that is possible,
 // and is used where the observations give no upper limit. The confidence interval comes from the order statistics and
 // the binomial distribution (Hahn and Meeker, Statistical Intervals, 1991, section 5.2).
-func (c curve) quantile(p, confidence, most float64) model.Estimate {
+func (c curve) quantile(p, confidence, maxValue float64) model.Estimate {
 	tail := (1 - confidence) / 2
-	value := c.valueAt(p, most)
-	return model.Estimate{Value: value, Low: c.lowerBound(p, tail, value), High: c.upperBound(p, tail, value, most)}
+	value := c.valueAt(p, maxValue)
+	return model.Estimate{Value: value, Low: c.lowerBound(p, tail, value), High: c.upperBound(p, tail, value, maxValue)}
 }
 
 // valueAt returns the observed p-quantile of c, or most if c does not reach the share p.
-func (c curve) valueAt(p, most float64) float64 {
+func (c curve) valueAt(p, maxValue float64) float64 {
 	// The factor 1-rounding keeps a rounding error from skipping a step whose share is exactly p.
-	i := c.search(func(s *step) bool { return s.share >= p*(1-rounding) })
+	i := c.search(func(s *step) bool { return s.share >= p*(1-roundingMargin) })
 	if i == len(c) {
-		return most
+		return maxValue
 	}
 	s := &c[i]
 	if s.count <= 1 {
 		return s.low
 	}
 	// The values of a step are taken to be evenly spaced. rank is the position of the quantile among them, from 0.
-	rank := math.Ceil((p-s.before)/(s.share-s.before)*float64(s.count)*(1-rounding)) - 1
+	rank := math.Ceil((p-s.before)/(s.share-s.before)*float64(s.count)*(1-roundingMargin)) - 1
 	return s.low + (s.high-s.low)*min(max(rank, 0)/float64(s.count-1), 1)
 }
 
@@ -208,11 +215,11 @@ func (c curve) lowerBound(p, tail, value float64) float64 {
 
 // upperBound returns an upper confidence bound on the p-quantile, which is wrong with the probability tail. value is
 // the estimate of that quantile. The result is most if the observations give no bound.
-func (c curve) upperBound(p, tail, value, most float64) float64 {
+func (c curve) upperBound(p, tail, value, maxValue float64) float64 {
 	// The upper bound is the first step whose true share is significantly more than p.
 	high := c.search(func(s *step) bool { return s.probBelow(p) < tail })
 	if high == len(c) {
-		return most
+		return maxValue
 	}
 	if high > 0 {
 		return max(c.upperBetween(high-1, p, tail), value)

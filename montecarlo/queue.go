@@ -4,18 +4,18 @@ import (
 	"math"
 )
 
-// An entry is the next wear-out failure of a module. A module is an independent state machine of the simulated system,
-// and a wear-out failure is one whose rate depends on age.
-type entry struct {
+// An wearEntry is the next wear-out failure of a module. A module is an independent state machine of the simulated
+// system, and a wear-out failure is one whose rate depends on age.
+type wearEntry struct {
 	time   float64 // seconds since the start of the run
 	module int32
 }
 
-// A queue is a binary heap of entries, the earliest first. The order of entries with equal times is deterministic.
-type queue []entry
+// A wearHeap is a binary heap of entries, the earliest first. The order of entries with equal times is deterministic.
+type wearHeap []wearEntry
 
 // next returns the time of the earliest entry, or +Inf if the queue is empty.
-func (q queue) next() float64 {
+func (q wearHeap) next() float64 {
 	if len(q) == 0 {
 		return math.Inf(1)
 	}
@@ -23,14 +23,14 @@ func (q queue) next() float64 {
 }
 
 // push adds e to the queue.
-func (q *queue) push(e entry) {
+func (q *wearHeap) push(e wearEntry) {
 	*q = append(*q, e)
 	q.moveUp(len(*q)-1, e)
 }
 
 // moveUp stores e in the binary min-heap q, whose index i is vacant. It moves the vacancy up past every ancestor with a
 // later time than e, and puts e there.
-func (q queue) moveUp(i int, e entry) {
+func (q wearHeap) moveUp(i int, e wearEntry) {
 	for i > 0 {
 		parent := (i - 1) / 2
 		if q[parent].time <= e.time {
@@ -46,7 +46,7 @@ func (q queue) moveUp(i int, e entry) {
 //
 // It moves the gap at the root all the way down, and fills it with the last entry. That entry is usually late, so it
 // seldom moves up again.
-func (q *queue) pop() {
+func (q *wearHeap) pop() {
 	last := len(*q) - 1
 	e := (*q)[last]
 	h := (*q)[:last]

@@ -108,8 +108,8 @@ type alias []column
 
 // A column of an alias table yields either its own index or the index other.
 type column struct {
-	leave uint64 // the probability of yielding the index other, times 2^64
-	other int32
+	aliasChance uint64 // the probability of yielding the index other, times 2^64
+	alias       int32
 }
 
 // newAlias returns the alias table for weights, which must be finite, not negative, and not all zero.
@@ -146,7 +146,7 @@ func (b *aliasBuilder) build(weights []float64) alias {
 		giver := large[len(large)-1]
 		small = small[:len(small)-1]
 		stay := uint64(max(0, keep[taker]) * 0x1p64)
-		a[taker] = column{leave: ^stay, other: giver} // ^stay is 2^64 - 1 - stay
+		a[taker] = column{aliasChance: ^stay, alias: giver} // ^stay is 2^64 - 1 - stay
 		keep[giver] += keep[taker] - 1
 		if keep[giver] < 1 {
 			large = large[:len(large)-1]
@@ -161,8 +161,8 @@ func (b *aliasBuilder) build(weights []float64) alias {
 func (a alias) draw(s *stream) int32 {
 	// The high word of the product is a uniform column. The low word is a uniform fraction, times 2^64.
 	i, rest := bits.Mul64(s.Uint64(), uint64(len(a)))
-	if rest < a[i].leave {
-		return a[i].other
+	if rest < a[i].aliasChance {
+		return a[i].alias
 	}
 	return int32(i)
 }

@@ -107,15 +107,15 @@ func rares() []rare {
 // have an outage.
 func (r *rare) estimates(p *program, processes []*process, seed uint64, confidence float64) [4]estimate {
 	s := &simulation{}
-	study := s.addStudy(branched, p, processes)
+	study := s.addStudy(steadyBranches, p, processes)
 	study.beginStage(r.runs)
 	study.runStage(context.Background(), study.stage.batches, seed, func() {})
 	found := study.sample(0, confidence)
 	return [4]estimate{
 		found.odds(downTime).mapIncreasing(shareOfOdds),
-		found.odds(unserved).mapIncreasing(shareOfOdds),
-		found.rate(outages, length),
-		found.rate(failures, length),
+		found.odds(unservedTime).mapIncreasing(shareOfOdds),
+		found.rate(outageCount, simulatedTime),
+		found.rate(firstOutageCount, simulatedTime),
 	}
 }
 

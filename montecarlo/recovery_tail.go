@@ -42,7 +42,7 @@ func (x *process) inTail(b *buffer) bool { return b.tail && len(x.modules[b.modu
 
 // isBusy reports whether some module is recovering, or a recovery tail is under way.
 func (x *process) isBusy() bool {
-	if x.busy > 0 {
+	if x.numRecovering > 0 {
 		return true
 	}
 	for i := range x.p.buffers {
@@ -61,7 +61,7 @@ func (p *program) tailLoad() float64 {
 		if !b.tail {
 			continue
 		}
-		below := p.graph.cone(int(b.node))
+		below := p.graph.hardDependencies(int(b.node))
 		rate := 0.0
 		for _, part := range below.parts {
 			for _, failure := range p.statesOf(part)[0].Clocks { // the transitions out of the healthy state
@@ -80,9 +80,9 @@ func (p *program) tailLoad() float64 {
 // Rare-event simulation cannot handle that. It simulates such components between its branches, and assumes that no
 // recovery is under way during that time. So it would overlook the time in a tail.
 func (p *program) tailsFollowMemory() bool {
-	remembers := func(part int) bool { return p.parts[part].coupled || p.sys.Parts[part].Ages() }
+	remembers := func(part int) bool { return p.parts[part].inSet || p.sys.Parts[part].Ages() }
 	for _, b := range p.buffers {
-		if b.tail && slices.ContainsFunc(p.graph.cone(int(b.node)).parts, remembers) {
+		if b.tail && slices.ContainsFunc(p.graph.hardDependencies(int(b.node)).parts, remembers) {
 			return true
 		}
 	}

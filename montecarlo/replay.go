@@ -52,14 +52,14 @@ const replayStudy = storyStudy + 1
 
 // NewReplayer returns a Replayer for sys, which must have a target. It returns an error if a part cannot be simulated.
 func NewReplayer(sys *model.System) (*Replayer, error) {
-	p := &program{subsystem: &subsystem{sys: sys, targets: []int{0}}, graph: newGraph(sys), cost: 1}
+	p := &program{subsystem: &subsystem{sys: sys, targets: []int{0}}, graph: newGraph(sys), eventCost: 1}
 	if err := p.addParts(); err != nil {
 		return nil, err
 	}
 	p.sets = model.Couplings(sys, sys.Targets)
 	for _, set := range p.sets {
 		for _, i := range set.Parts {
-			p.parts[i].coupled = true
+			p.parts[i].inSet = true
 		}
 	}
 	// A script names the members of a standby, so leave all entries nil: no standby merely counts its members.
@@ -105,8 +105,8 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 		r.settle()
 
 		const firstTarget = 0
-		answer := x.answers.of(x.currentRow(), firstTarget) // how well it serves requests now
-		span := Span{Start: x.now, Failing: answer.failingWithLostCalls(), ByFaults: answer.fails}
+		answer := x.answers.answerIn(x.currentRow(), firstTarget) // how well it serves requests now
+		span := Span{Start: x.now, Failing: answer.failingWithLostCalls(), ByFaults: answer.failingShare}
 		until := length
 		if len(steps) > 0 {
 			until = min(until, steps[0].Time)
@@ -157,13 +157,13 @@ func appendSpan(spans []Span, s Span) []Span {
 func (r *Replayer) begin(week float64) {
 	x := r.x
 	x.reset()
-	x.week = week
-	x.takeovers = x.takeovers[:0]
+	x.startInWeek = week
+	x.pendingFailovers = x.pendingFailovers[:0]
 	r.blocked = r.blocked[:0]
 	for i := range x.modules {
 		r.drawLeaders(int32(i))
 	}
-	for _, module := range x.timed {
+	for _, module := range x.timedModules {
 		x.startTimers(module)
 	}
 	if x.p.weekModule != model.None {
@@ -187,7 +187,7 @@ func (r *Replayer) drawLeaders(module int32) {
 			continue
 		}
 		leader := []int{x.stream.rng.IntN(len(n.Children))}
-		x.goTo(module, x.state(m.rule, set.WithHolders(x.details[m.state].joint, g, leader)))
+		x.goTo(module, x.stateID(m.rule, set.WithHolders(x.details[m.state].joint, g, leader)))
 	}
 }
 
@@ -288,7 +288,7 @@ func (r *Replayer) makeActive(module int32, local int) {
 	if next == nil {
 		return
 	}
-	x.goTo(module, x.state(m.rule, next))
+	x.goTo(module, x.stateID(m.rule, next))
 	if m.timed {
 		x.updateTimers(module, from, m.state, noClock)
 	}
@@ -299,15 +299,15 @@ func (r *Replayer) fireClock(module int32, clock int) {
 	x := r.x
 	m := &x.modules[module]
 	s := &x.states[m.state]
-	way := x.failureByClock(m.rule, m.state, int32(clock))
-	if way == noTransition {
-		way = x.transitionOf(s.firstOther, s.others, int32(clock))
+	transitionID := x.failureByClock(m.rule, m.state, int32(clock))
+	if transitionID == noTransition {
+		transitionID = x.transitionOf(s.firstRecovery, s.numRecoveries, int32(clock))
 	}
-	if way != noTransition {
-		x.fire(module, way)
+	if transitionID != noTransition {
+		x.fire(module, transitionID)
 		return
 	}
 	// A paused clock has no transition in the tables, so ask the rule for the next state.
 	next := x.tables[m.rule].next(x.details[m.state].joint, clock, x.drawChance)
-	x.change(module, x.state(m.rule, next), int32(clock))
+	x.applyChange(module, x.stateID(m.rule, next), int32(clock))
 }

@@ -28,7 +28,7 @@ import (
 // placementPlan. In the second case, restartFlows also returns that plan. It returns nil if there is no source, or more
 // than one.
 func (p *program) restartFlows() ([][]float64, *placementPlan) {
-	plans := p.placementPlans(branched)
+	plans := p.placementPlans(steadyBranches)
 	strata := &p.branching.strata
 	switch {
 	case len(plans) == 0 && strata.states != nil:
@@ -40,13 +40,13 @@ func (p *program) restartFlows() ([][]float64, *placementPlan) {
 }
 
 // needsRestarts reports whether a target may fail while its active members still depend on how the system started.
-// That is so if the expected number of outages in that time exceeds the small constant soonForgotten. It is also
+// That is so if the expected number of outages in that time exceeds the small constant negligibleStartError. It is also
 // assumed if planning found no outage to judge by.
 //
 // It returns false if restartFlows returns nil, if some component has only a probability of being up, or if the target
 // has no time to failure.
 func (p *program) needsRestarts(target int) bool {
-	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].hasMTTF || len(p.statics) > 0 {
+	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].hasMTTF || len(p.staticParts) > 0 {
 		return false
 	}
 	// The impacts are the results of the failures that planning tried out. They may include no outage.
@@ -54,7 +54,7 @@ func (p *program) needsRestarts(target int) bool {
 	worstRate := steadyRate * p.maxStartFactor(target) // with the least favorable active members
 	return slices.ContainsFunc(p.slowStarts, func(s slowStart) bool {
 		expectedOutages := worstRate * s.time // s.time is how long the start still matters
-		return worstRate == 0 || expectedOutages > soonForgotten
+		return worstRate == 0 || expectedOutages > negligibleStartError
 	})
 }
 
@@ -64,7 +64,7 @@ func (s *simulation) planRestarts() {
 	for _, steady := range slices.Clone(s.studies) {
 		// steady.lives is the study that simulates a new system until its first outage. If that takes too long, the
 		// branches give the time to failure instead.
-		if steady.kind != branched || steady.lives == nil {
+		if steady.kind != steadyBranches || steady.lives == nil {
 			continue
 		}
 		for t := range steady.totals {
@@ -86,10 +86,10 @@ func (x *process) runRestarts() {
 	if plan == nil {
 		b.strata = &x.p.branching.strata
 	} else {
-		// The plan was made with a smaller program, and its field inAlone numbers the standbys as nodes of that
+		// The plan was made with a smaller program, and its field aloneStandbys numbers the standbys as nodes of that
 		// program. These branches run in the whole program, so use a copy that has the whole program's numbers.
 		inWhole := *plan
-		inWhole.inAlone = plan.standbys
+		inWhole.aloneStandbys = plan.standbys
 		b.placements = &inWhole
 	}
 	sums := make([][]vector, len(planned))
@@ -98,7 +98,7 @@ func (x *process) runRestarts() {
 	survivals := make([][]flowWeights, len(planned))
 	for from := range planned {
 		if plan != nil {
-			x.active = plan.assignments(x.active[:0], plan.standbys, from)
+			x.startMembers = plan.assignments(x.startMembers[:0], plan.standbys, from)
 		}
 		survivals[from] = make([]flowWeights, len(x.sums))
 		b.survivals = survivals[from]
@@ -108,7 +108,7 @@ func (x *process) runRestarts() {
 	}
 	b.placements = nil
 	b.survivals = nil
-	x.active = x.active[:0]
+	x.startMembers = x.startMembers[:0]
 
 	// The results of treeWeights are only proportional to the steady-state probabilities. Dividing them by
 	// plannedTotal brings their sum near 1.
@@ -118,7 +118,7 @@ func (x *process) runRestarts() {
 		for from := range flows {
 			flows[from] = survivals[from][t][:]
 			if from > 0 { // an outage leads back to placement 0
-				flows[from][0] += sums[from][t][failures]
+				flows[from][0] += sums[from][t][firstOutageCount]
 			}
 			for to, flow := range flows[from] {
 				// Convert weights to rates. Branches can have negative weights, so a sum may be below 0.
@@ -139,7 +139,7 @@ func (s *study) restartPrecision(t int, confidence float64) float64 {
 		return 0
 	}
 	found := s.sample(t, confidence)
-	return found.precision(failures, found.rate(failures, span))
+	return found.precision(firstOutageCount, found.rate(firstOutageCount, timeToOutage))
 }
 
 // addTimeToFailure adds to f, as measure m, the time to failure that the study of branches s gives for target t. It
@@ -150,8 +150,8 @@ func (f *finding) addTimeToFailure(s *study, t int, m model.Measure, confidence 
 		return
 	}
 	found := s.restarts.sample(t, confidence)
-	e := found.rate(failures, span).mapDecreasing(inverse)
-	if e.side != twoSided || found.effectiveRuns(failures) < minFreshRuns { // too few outages
+	e := found.rate(firstOutageCount, timeToOutage).mapDecreasing(inverse)
+	if e.side != twoSided || found.effectiveRuns(firstOutageCount) < minFreshRuns { // too few outages
 		f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
 		return
 	}

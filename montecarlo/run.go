@@ -39,11 +39,11 @@ const (
 func (x *process) beginRun(start runStart) {
 	x.reset()
 	// Static parts have only a probability of being up. The weight corrects for any bias in drawing them.
-	x.weight = x.drawStaticStates(x.weighted)
+	x.staticsWeight = x.drawStaticStates(x.biasesStatics)
 	if start == fromSteadyState {
 		x.drawSteadyState()
 	} else {
-		for _, module := range x.timed {
+		for _, module := range x.timedModules {
 			x.startTimers(module)
 		}
 	}
@@ -51,11 +51,11 @@ func (x *process) beginRun(start runStart) {
 		x.startPeriod()
 	}
 	x.mergeTimers()
-	x.takeovers = x.takeovers[:0]
+	x.pendingFailovers = x.pendingFailovers[:0]
 	x.row = x.currentRow()
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
-		l.begin(x.answers.of(x.row, l.number))
+		l.begin(x.answers.answerIn(x.row, l.targetIndex))
 	}
 	if start == fromSteadyState && x.p.leadIn > 0 {
 		x.runLeadIn()
@@ -70,7 +70,7 @@ func (x *process) beginRun(start runStart) {
 // independent components draw their state and age directly.
 func (x *process) drawSteadyState() {
 	if x.p.weekly {
-		x.week = x.stream.Float64() * model.Week
+		x.startInWeek = x.stream.Float64() * model.Week
 	}
 	x.warmUp(x.p.everySet, mayEndBusy)
 	for i := range x.modules {
@@ -86,11 +86,11 @@ func (x *process) drawSteadyState() {
 // has a time to failure. A target that is already down gets a life of length 0.
 func (x *process) startLives() {
 	x.elapsed = 0
-	x.alive = 0
+	x.numAlive = 0
 	for t, l := range x.lives {
 		x.lives[t] = life{mortal: l.mortal, alive: l.mortal}
 		if l.mortal {
-			x.alive++
+			x.numAlive++
 		}
 	}
 	for _, t := range x.answers.rows[x.row].targets {
@@ -125,7 +125,7 @@ func (x *process) startStationary(module int32) {
 		// The joint state of a single component begins with the component's own state.
 		joint := x.tables[m.rule].start()
 		joint[0] = uint16(state)
-		x.goTo(module, x.state(m.rule, joint))
+		x.goTo(module, x.stateID(m.rule, joint))
 	}
 	if !m.timed {
 		return
@@ -136,9 +136,9 @@ func (x *process) startStationary(module int32) {
 	}
 	for _, s := range x.details[m.state].timers {
 		m.timers = append(m.timers, timer{
-			clock: s.clock,
-			wears: s.wears,
-			speed: s.speed,
+			clock:     s.clock,
+			isWearOut: s.isWearOut,
+			speed:     s.speed,
 			// Draw the time that is left, given the component's age.
 			expiry:    drawAged(s.Law, age, &x.stream) / s.speed,
 			remaining: math.Inf(1),
@@ -159,7 +159,7 @@ func (x *process) goTo(module, state int32) {
 // statistics of the run. It returns false if no event occurred within that time, or if the context has ended.
 func (x *process) advance(maxTime float64) bool {
 	x.rebaseIfDue()
-	began := x.week + x.origin + x.now // counted from the start of the week in which the run began
+	began := x.startInWeek + x.origin + x.now // counted from the start of the week in which the run began
 	var causes *division
 	if x.answers.causes != nil {
 		// A division says which causes are to blame for the failed requests of a state.
@@ -174,7 +174,7 @@ func (x *process) advance(maxTime float64) bool {
 		x.answers.causes.visited.spend(causes, x.lastStay)
 	}
 	if x.log != nil {
-		x.log.pass(x.lastStay)
+		x.log.addTime(x.lastStay)
 	}
 	if more {
 		x.observe()
@@ -186,15 +186,15 @@ func (x *process) advance(maxTime float64) bool {
 // x.row, the index of what the targets deliver in the current state, and the event log if there is one.
 func (x *process) observe() {
 	const weight = 1 // a plain run has no bias
-	x.countTakeovers(weight)
+	x.countFailovers(weight)
 	row := x.row
-	if x.visible || x.timeDependent {
+	if x.targetsMayDiffer || x.timeDependent {
 		row = x.currentRow()
-		x.visible = false
+		x.targetsMayDiffer = false
 	}
 	if row != x.row {
-		passage := x.answers.pass(x.row, row, weight)
-		for _, t := range passage.down {
+		passage := x.answers.countPassage(x.row, row, weight)
+		for _, t := range passage.goDown {
 			if x.lives[t].alive && x.p.sys.Targets[t].Hours == nil { // enterStay ends the lives of targets with hours
 				x.endLife(t, x.elapsed)
 			}
@@ -210,7 +210,7 @@ func (x *process) observe() {
 func (x *process) endLife(target int32, time float64) {
 	x.lives[target].alive = false
 	x.lives[target].time = time
-	x.alive--
+	x.numAlive--
 }
 
 // runFor continues the plain run for duration seconds.
@@ -218,7 +218,7 @@ func (x *process) runFor(duration float64) {
 	end := x.elapsed + duration
 	onlyTotals := x.log == nil && x.answers.ledgers == nil
 	switch {
-	case onlyTotals && len(x.timed) == 0:
+	case onlyTotals && len(x.timedModules) == 0:
 		x.runMemoryless(end)
 	case onlyTotals && x.p.branching.someAge:
 		x.runAging(end)
@@ -240,7 +240,7 @@ func (x *process) runMemoryless(end float64) {
 		recoveryRate, failureRate := x.totalRates(all)
 		multiple := x.stayLeft // the length of the stay, as a multiple of the mean holding time
 		x.stayLeft = 1
-		if !x.meanStays {
+		if !x.usesMeanStays {
 			multiple = x.stream.rng.ExpFloat64()
 		}
 		stay := multiple / (failureRate + recoveryRate)
@@ -259,35 +259,35 @@ func (x *process) runMemoryless(end float64) {
 		var module, transition int32
 		// Choose between a recovery and a failure by their rates. Only a perturbed module can recover.
 		if u := x.stream.Float64() * (failureRate + recoveryRate); u < recoveryRate {
-			module = x.away[0].module
-			if len(x.away) > 1 {
+			module = x.perturbed[0].module
+			if len(x.perturbed) > 1 {
 				module = x.drawRecovering(u)
 			}
 			s := &x.states[x.modules[module].state]
-			transition = x.drawTransition(s.firstOther, s.others)
+			transition = x.drawTransition(s.firstRecovery, s.numRecoveries)
 		} else {
 			module, transition = x.drawFailure(all, failureRate)
 		}
 		to := x.transitions[transition].to // negative if the next state is random or not yet known
 		// An expanded state has its transitions listed already.
-		if to >= 0 && x.modules[module].simple && x.states[to].expanded {
+		if to >= 0 && x.modules[module].hasNoSideEffects && x.states[to].expanded {
 			// This is all that fire would do.
 			x.events++
 			x.setState(module, to)
 		} else {
 			x.fire(module, transition)
 		}
-		if !x.visible { // the event cannot have affected a target
+		if !x.targetsMayDiffer { // the event cannot have affected a target
 			continue
 		}
 		// If the cache shows that this state has the same row as the previous one, and no failover has happened, there
 		// is nothing to record.
-		cached := a.slot(x.key)
-		sameRow := cached.key == x.key && cached.row == x.row+1
-		if !sameRow || len(x.takeovers) > 0 {
+		cached := a.cacheEntry(x.stateHash)
+		sameRow := cached.key == x.stateHash && cached.rowPlusOne == x.row+1
+		if !sameRow || len(x.pendingFailovers) > 0 {
 			x.observe()
 		}
-		x.visible = false
+		x.targetsMayDiffer = false
 	}
 }
 
@@ -295,22 +295,22 @@ func (x *process) runMemoryless(end float64) {
 // outage, which is the whole run if there was none, and the share of requests that fail at the end.
 func (x *process) finishRun() {
 	sums := x.sums
-	x.answers.add(sums)
+	x.answers.flushInto(sums)
 	for t := range sums {
 		l := &x.lives[t]
 		if l.alive {
 			l.time = x.elapsed
 		} else {
-			sums[t][failures] = 1
+			sums[t][firstOutageCount] = 1
 		}
-		sums[t][span] = l.time
+		sums[t][timeToOutage] = l.time
 	}
 	// Record the share of requests that fail at the end. It is multiplied by the length of the run, like the other
 	// statistics.
 	for _, t := range x.answers.rows[x.row].targets {
 		s := &sums[t.target]
-		s[ending] = t.rates[unserved] * s[length]
-		s[endingTransitLoss] = t.rates[transitLoss] * s[length]
+		s[unservedAtEnd] = t.rates[unservedTime] * s[simulatedTime]
+		s[transitLossAtEnd] = t.rates[transitLossTime] * s[simulatedTime]
 	}
 }
 
@@ -320,7 +320,7 @@ func (x *process) finishRun() {
 func (x *process) untilFailure(maxEvents int64) {
 	end := x.events + maxEvents
 	forever := false // nothing can happen anymore
-	for x.alive > 0 && x.events < end && !x.stopped {
+	for x.numAlive > 0 && x.events < end && !x.stopped {
 		if !x.advance(math.Inf(1)) {
 			forever = !x.stopped
 			break
@@ -334,9 +334,9 @@ func (x *process) untilFailure(maxEvents int64) {
 	x.finishRun()
 	for t := range x.sums {
 		s := &x.sums[t]
-		*s = vector{span: s[span], failures: s[failures]}
+		*s = vector{timeToOutage: s[timeToOutage], firstOutageCount: s[firstOutageCount]}
 		if forever && x.lives[t].alive {
-			s[endless] = 1
+			s[neverFails] = 1
 		}
 	}
 }
@@ -347,15 +347,15 @@ func (x *process) runWindows(windowLength float64, count int) {
 	// Draw the members of standbys that are active at the start. They pass to beginRun in x.startMembers.
 	x.drawPlacements()
 	x.beginRun(fromSteadyState)
-	x.active = x.active[:0]
+	x.startMembers = x.startMembers[:0]
 	for range count {
 		x.runFor(windowLength)
-		clear(x.window)
-		x.answers.add(x.window)
-		for t := range x.window {
-			w := &x.window[t]
+		clear(x.windowSums)
+		x.answers.flushInto(x.windowSums)
+		for t := range x.windowSums {
+			w := &x.windowSums[t]
 			x.log.downtimes[t] = append(x.log.downtimes[t], min(w.downtime(), windowLength))
-			x.log.outageCounts[t] = append(x.log.outageCounts[t], w[outages])
+			x.log.outageCounts[t] = append(x.log.outageCounts[t], w[outageCount])
 			x.sums[t].add(w, 1)
 		}
 	}
@@ -366,7 +366,7 @@ func (x *process) runWindows(windowLength float64, count int) {
 func (x *process) finishOutages(maxEvents int64) {
 	x.log.closed = true
 	end := x.events + maxEvents
-	for x.log.open > 0 && x.events < end {
+	for x.log.numOpen > 0 && x.events < end {
 		if !x.advance(math.Inf(1)) {
 			break
 		}

@@ -114,7 +114,7 @@ func newCauseLog(p *program) *causeLog {
 		d.healthy[t] = d.failing(int32(t))
 	}
 	for _, call := range d.table.lossy {
-		d.through[call] = own.nodes[call].through
+		d.through[call] = own.nodes[call].getsThrough
 		d.setCall(call, outOfCoalition)
 	}
 	return &causeLog{divider: d}
@@ -146,7 +146,7 @@ func (x *process) divisionOf(row int32) *division {
 		// needs is nil for a target whose causes are not wanted.
 		if lost := a.failingWithLostCalls(); lost > 0 && d.table.needs[a.target] != nil {
 			failing = true
-			asWhenHealthy := a.rates[unserved] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
+			asWhenHealthy := a.rates[unservedTime] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
 			callsOnly = callsOnly && asWhenHealthy
 		}
 	}
@@ -179,18 +179,18 @@ func (x *process) divisionOf(row int32) *division {
 // detailedKey returns a hash of the present state that tells identical replicas apart, and also states that differ
 // only in why a component is down.
 func (x *process) detailedKey() uint64 {
-	key := mix(x.key + mix(uint64(x.period)))
+	key := mix(x.stateHash + mix(uint64(x.period)))
 	// A buffer hides short outages of a dependency. Hash the share of failures that each one passes on.
 	for i := range x.p.buffers {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
 	// A perturbed module is recovering or has a changed failure rate.
-	for i := range x.away {
-		module := x.away[i].module
+	for i := range x.perturbed {
+		module := x.perturbed[i].module
 		key += hashJoint(module, x.details[x.modules[module].state].joint)
 	}
-	for _, module := range x.timed { // without a failure rate or a recovery rate, these are never perturbed
-		if m := &x.modules[module]; m.awayIndex == notPerturbed && m.state != m.initial {
+	for _, module := range x.timedModules { // without a failure rate or a recovery rate, these are never perturbed
+		if m := &x.modules[module]; m.perturbedIndex == notPerturbed && m.state != m.initial {
 			key += hashJoint(module, x.details[m.state].joint)
 		}
 	}
@@ -219,7 +219,7 @@ func (d *divider) divide(x *process, callsOnly bool) []charge {
 	}
 	var present []player
 	if !callsOnly {
-		present = x.failures()
+		present = x.presentFaults()
 	}
 	for _, call := range d.table.lossy {
 		present = append(present, callPlayer(call))
@@ -231,9 +231,9 @@ func (d *divider) divide(x *process, callsOnly bool) []charge {
 	return charges
 }
 
-// failures lists the modules that are not in their initial state, the recovery tails that are under way, and the failed
-// parts that have only a probability.
-func (x *process) failures() []player {
+// presentFaults lists the modules that are not in their initial state, the recovery tails that are under way, and the
+// failed parts that have only a probability.
+func (x *process) presentFaults() []player {
 	var all []player
 	for i := range x.modules {
 		if m := &x.modules[i]; m.state != m.initial {
@@ -246,7 +246,7 @@ func (x *process) failures() []player {
 			all = append(all, modulePlayer(b.module))
 		}
 	}
-	for _, part := range x.p.statics {
+	for _, part := range x.p.staticParts {
 		if x.staticCondition(part) != model.Up {
 			all = append(all, staticPlayer(int32(part)))
 		}
@@ -468,7 +468,7 @@ func (d *divider) set(x *process, p player, on bool) {
 	}
 	switch {
 	case module.deploys != model.None:
-		d.ev.setLiveDeploys(int(module.deploys), r.live(state))
+		d.ev.setLiveDeploys(int(module.deploys), r.countLiveDeploys(state))
 	case r.counted != nil:
 		d.ev.setGroup(r.counted.node, r.counted.outcome(state))
 	case module.part != model.None:
@@ -486,18 +486,18 @@ func (d *divider) set(x *process, p player, on bool) {
 // setCall lets a call fail at random if lossy is true, and always succeed otherwise.
 func (d *divider) setCall(call int32, lossy bool) {
 	node := &d.ev.g.nodes[call]
-	node.through = model.Prob{P: 1}
+	node.getsThrough = model.Prob{P: 1}
 	if lossy {
-		node.through = d.through[call]
+		node.getsThrough = d.through[call]
 	}
-	d.ev.mark(node.component)
+	d.ev.markDirty(node.component)
 }
 
 // failing returns the share of the requests to a target that fail in the evaluator's state.
 func (d *divider) failing(t int32) float64 {
 	d.ev.propagate()
-	d.ev.changed = d.ev.changed[:0]
-	v := &d.ev.nodes[d.ev.g.st.System.Targets[t].Node].value
+	d.ev.changedTargets = d.ev.changedTargets[:0]
+	v := &d.ev.nodes[d.ev.g.structure.System.Targets[t].Node].value
 	// These are the shares of requests with a wrong answer and with no answer.
 	return v.Wrong + v.None
 }
@@ -512,7 +512,7 @@ func (d *divider) chargeDemand(sys *model.System, t int32) []charge {
 	}
 	var charges []charge
 	total := 0.0
-	for _, n := range d.ev.g.loaded {
+	for _, n := range d.ev.g.nodesWithLoad {
 		// The graph has further nodes after those of sys. They are copies in which no call is lost.
 		if int(n) >= len(sys.Nodes) || !d.table.needs[t].Nodes[n] || !d.ev.overloaded(n) {
 			continue

@@ -169,7 +169,7 @@ func TestPile(t *testing.T) {
 	for i := range chunks {
 		var m moments
 		for range 1 + r.IntN(3) {
-			m.add(&vector{length: r.Float64(), downTime: r.Float64()})
+			m.add(&vector{simulatedTime: r.Float64(), downTime: r.Float64()})
 		}
 		chunks[i] = block{first: i, sums: []moments{m}}
 	}

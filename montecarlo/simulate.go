@@ -126,15 +126,9 @@ type Report struct {
 // if Options.Resume is not a state of this simulation.
 func Simulate(ctx context.Context, sys *model.System, opts Options) (*Report, error) {
 	s, chosen, err := prepare(ctx, sys, opts)
-	if err != nil && s != nil && errors.Is(err, ctx.Err()) { // ctx ended during planning
-		for _, t := range chosen {
-			s.findings[t].lacks(model.NoRunFinished, model.Availability)
-		}
-		s.studies = nil
-		r := s.conclude(chosen)
-		r.Partial = true
-		r.Converged = false
-		return r, nil
+	endedInPlanning := err != nil && s != nil && errors.Is(err, ctx.Err())
+	if endedInPlanning {
+		return s.reportWithoutRuns(chosen), nil
 	}
 	if err != nil {
 		return nil, err
@@ -153,6 +147,19 @@ func Simulate(ctx context.Context, sys *model.System, opts Options) (*Report, er
 	return r, nil
 }
 
+// reportWithoutRuns discards the studies of s, and returns a partial report which says that no run has finished for the
+// chosen targets.
+func (s *simulation) reportWithoutRuns(chosen []int) *Report {
+	for _, t := range chosen {
+		s.findings[t].markAbsent(model.NoRunFinished, model.Availability)
+	}
+	s.studies = nil
+	r := s.conclude(chosen)
+	r.Partial = true
+	r.Converged = false
+	return r
+}
+
 // prepare validates opts and plans a simulation without running it. It also returns the indexes of the targets to
 // report. If planning fails or ctx ends, s is returned together with the error.
 func prepare(ctx context.Context, sys *model.System, opts Options) (s *simulation, chosen []int, err error) {
@@ -168,7 +175,7 @@ func prepare(ctx context.Context, sys *model.System, opts Options) (s *simulatio
 		findings: make([]finding, len(sys.Targets)),
 	}
 	if opts.Measures == nil {
-		s.counted = sys.Counted(sys.Targets)
+		s.countsFailures = sys.Counted(sys.Targets)
 	}
 	for _, t := range chosen {
 		s.findings[t].Target = sys.Targets[t]
@@ -247,7 +254,8 @@ func check(sys *model.System, o *Options) ([]int, error) {
 		return nil, errors.New("causes of downtime cannot be saved or resumed")
 	// The sum is infinite if either value is.
 	case !(o.At > 0) || !(o.Horizon >= 0) || math.IsInf(o.At+o.Horizon, 1):
-		return nil, fmt.Errorf("the time and the horizon must be finite and above 0, got %g s and %g s", o.At, o.Horizon)
+		return nil, fmt.Errorf("the time and the horizon must be finite and above 0, got %g s and %g s",
+			o.At, o.Horizon)
 	}
 	var chosen []int
 	for i := range sys.Targets {
@@ -293,15 +301,15 @@ const (
 // A simulation holds the studies of all subsystems of a system, and their results.
 type simulation struct {
 	Options
-	system       *model.System
-	started      time.Time
-	lastProgress time.Time       // when Options.Progress was last called
-	lastSave     time.Time       // when Options.Save was last called
-	before       Progress        // the progress of the saved state that was resumed
-	spent        float64         // the effort of that saved state
-	findings     []finding       // by target of the system; those that are not chosen stay empty
-	counted      map[string]bool // the targets that report the measure Failures when Options.Measures is nil
-	studies      []*study
+	system         *model.System
+	started        time.Time
+	lastProgress   time.Time       // when Options.Progress was last called
+	lastSave       time.Time       // when Options.Save was last called
+	resumed        Progress        // the progress of the saved state that was resumed
+	resumedEffort  float64         // the effort of that saved state
+	findings       []finding       // by target of the system; those that are not chosen stay empty
+	countsFailures map[string]bool // the targets that report the measure Failures when Options.Measures is nil
+	studies        []*study
 
 	questions []*question // the requirements to decide; nil if measures are estimated instead
 }
@@ -348,20 +356,20 @@ func (s *simulation) planSubsystem(ctx context.Context, piece *subsystem) error 
 		return s.planQuestions(p, processes)
 	}
 	if piece.planned { // the downtime of announced maintenance needs just plain runs
-		s.addStudy(longRun, p, processes)
+		s.addStudy(steadyPlain, p, processes)
 		return nil
 	}
 	steadyState, err := s.planSteadyState(p, processes)
 	if err != nil {
 		return err
 	}
-	changesOverTime := p.data || slices.ContainsFunc(p.scopes, scope.changes)
+	changesOverTime := p.isStoreData || slices.ContainsFunc(p.scopes, scope.hasTimeMeasures)
 	if changesOverTime && s.wantsMissions() {
 		missions := s.addStudy(mission, p, processes)
 		missions.steadyState = steadyState
-		missions.end = s.At
-		if p.data { // data loss is always reported for a year
-			missions.end = model.Year
+		missions.duration = s.At
+		if p.isStoreData { // data loss is always reported for a year
+			missions.duration = model.Year
 		}
 	}
 	return nil
@@ -369,7 +377,7 @@ func (s *simulation) planSubsystem(ctx context.Context, piece *subsystem) error 
 
 // needsOnlyBranches reports whether it is certain that branches of the steady state will be the only study of p.
 func (s *simulation) needsOnlyBranches(p *program) bool {
-	if k, err := s.method(p); err != nil || k != branched {
+	if k, err := s.method(p); err != nil || k != steadyBranches {
 		return false
 	}
 	if s.questions != nil || s.Windows != nil {
@@ -382,19 +390,19 @@ func (s *simulation) needsOnlyBranches(p *program) bool {
 // Each study of the steady state gets one study of windows for each length in s.Windows. If it is regenerative and some
 // target has a time to failure, it also gets a study of lives. Programs for data or announced maintenance get none.
 func (s *simulation) planDistributions() {
-	for _, first := range slices.Clone(s.studies) {
-		p := first.program
-		if !first.kind.isSteadyState() || p.data || p.measuresPlannedDowntime() {
+	for _, steady := range slices.Clone(s.studies) {
+		p := steady.program
+		if !steady.kind.isSteadyState() || p.isStoreData || p.measuresPlannedDowntime() {
 			continue
 		}
 		// Regenerative branches all begin in the same state, so they give the mean time to failure without a study of
 		// lives. The distribution still needs such a study.
-		if first.regenerative && p.hasLifetime() {
-			lives := s.addStudy(lifetime, p, first.processes)
+		if steady.regenerative && p.hasLifetime() {
+			lives := s.addStudy(lifetime, p, steady.processes)
 			lives.distributionOnly = true
 		}
 		for _, length := range s.Windows {
-			study := s.addStudy(windows, p, first.processes)
+			study := s.addStudy(windows, p, steady.processes)
 			study.distributionOnly = true
 			study.setWindows(length)
 			for t, target := range p.targets {
@@ -431,12 +439,12 @@ func (s *simulation) planFreshBranches() {
 	for _, missions := range slices.Clone(s.studies) {
 		p := missions.program
 		steady := missions.steadyState // nil unless this is a study of missions
-		if steady == nil || steady.kind != branched || !p.needsFreshBranches(missions.end) {
+		if steady == nil || steady.kind != steadyBranches || !p.needsFreshBranches(missions.duration) {
 			continue
 		}
 		missions.fresh = s.addStudy(freshBranches, p, missions.processes)
 		missions.fresh.steadyState = steady
-		missions.fresh.end = missions.end
+		missions.fresh.duration = missions.duration
 	}
 }
 
@@ -458,9 +466,9 @@ func (s *simulation) warmedSets(p *program) []int {
 	switch {
 	case err != nil:
 		return nil
-	case k == longRun && p.data: // without branches, data is simulated only from a new system
+	case k == steadyPlain && p.isStoreData: // without branches, data is simulated only from a new system
 		return nil
-	case k == branched && (!s.windowed() || p.data): // only branches need the steady state
+	case k == steadyBranches && (!s.windowed() || p.isStoreData): // only branches need the steady state
 		return p.branching.sets
 	}
 	return p.everySet
@@ -468,25 +476,25 @@ func (s *simulation) warmedSets(p *program) []int {
 
 // planSteadyState adds the study of the steady state of p and returns it. It also adds a study of lives if the mean
 // time to failure needs one. For the data of a store without branches, it adds and returns only a study of lives.
-func (s *simulation) planSteadyState(p *program, processes []*process) (first *study, err error) {
+func (s *simulation) planSteadyState(p *program, processes []*process) (steady *study, err error) {
 	kind, err := s.method(p)
 	if err != nil {
 		return nil, err
 	}
-	if kind == longRun && p.data {
-		first = s.addStudy(lifetime, p, processes)
-		first.lifeEvents = dataLife
-		return first, nil
+	if kind == steadyPlain && p.isStoreData {
+		steady = s.addStudy(lifetime, p, processes)
+		steady.lifeEvents = dataLife
+		return steady, nil
 	}
-	first = s.addStudy(kind, p, processes)
-	s.planCauses(first)
+	steady = s.addStudy(kind, p, processes)
+	s.planCauses(steady)
 	// If every branch begins in the same state, the branches also give the mean time to failure.
-	first.regenerative = kind == branched && p.regenerative()
-	if !first.regenerative && p.hasLifetime() && s.wants(model.MTTF, model.MTTDL) {
-		first.lives = s.addStudy(lifetime, p, processes)
-		first.lives.fallback = kind == branched
+	steady.regenerative = kind == steadyBranches && p.regenerative()
+	if !steady.regenerative && p.hasLifetime() && s.wants(model.MTTF, model.MTTDL) {
+		steady.lives = s.addStudy(lifetime, p, processes)
+		steady.lives.hasFallback = kind == steadyBranches
 	}
-	return first, nil
+	return steady, nil
 }
 
 // addStudy appends a new study of kind k for program p to s.studies, and returns it. processes has a slot for each
@@ -504,15 +512,15 @@ func (s *simulation) addStudy(k kind, p *program, processes []*process) *study {
 		abandoned:  make([]bool, n),
 	}
 	for _, t := range p.sys.Targets {
-		wanted := s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures)
+		wanted := s.questions != nil || s.countsFailures[t.Name] || slices.Contains(s.Measures, model.Failures)
 		study.countsOutages = append(study.countsOutages, wanted)
 	}
-	if k == lifetime && s.Windows != nil && !p.data {
+	if k == lifetime && s.Windows != nil && !p.isStoreData {
 		study.records = make([]record, n) // for the individual observations that distributions need
 	}
-	if k == longRun {
-		study.end = p.horizon(s.Horizon)
-		study.anyLength = s.Horizon == 0
+	if k == steadyPlain {
+		study.duration = p.horizon(s.Horizon)
+		study.choseDuration = s.Horizon == 0
 	}
 	s.studies = append(s.studies, study)
 	return study
@@ -552,12 +560,12 @@ func (s *simulation) work(ctx context.Context) error {
 		defer cancel()
 	}
 	for ctx.Err() == nil {
-		next := s.next()
+		next := s.nextStudy()
 		if next == nil {
 			return nil
 		}
 		if !next.inStage() {
-			next.beginStage(s.stageOf(next))
+			next.beginStage(s.planNextStage(next))
 		}
 		next.runEvents = s.runEvents(next)
 		next.runStage(ctx, next.stage.batches, s.Seed, func() {
@@ -587,7 +595,7 @@ func (s *simulation) endStage(study *study) {
 	someTargetLeft := true
 	if study.kind == lifetime && study.runs == trialLives {
 		// The first lives are a trial of whether lives are short enough to simulate.
-		someTargetLeft = study.abandon()
+		someTargetLeft = study.abandonLongLived()
 	}
 	allDecided := s.judge(study)
 	study.done = allDecided || !someTargetLeft || s.hasEnoughRuns(study)
@@ -605,18 +613,18 @@ func (s *simulation) hasEnoughRuns(study *study) bool {
 // of the budget for each study, so that the runs that turn out to be too long take no more than the budget together.
 // The result is never below minRunEvents, unless it is 0.
 func (s *simulation) runEvents(study *study) int64 {
-	events := s.budget() / float64(len(s.studies)) / study.program.cost
+	events := s.budget() / float64(len(s.studies)) / study.program.eventCost
 	if events > math.MaxInt64/2 { // the budget is practically unlimited
 		return 0
 	}
 	return max(minRunEvents, int64(events))
 }
 
-// next returns the study to continue. A study with an unfinished stage comes first. Otherwise it picks the study that
-// is furthest behind its share of the effort. next returns nil if all studies are done, or if the budget is spent and
-// the study that it picks has had its first stage.
-func (s *simulation) next() *study {
-	var least *study
+// nextStudy returns the study to continue. A study with an unfinished stage comes first. Otherwise it picks the study
+// that is furthest behind its share of the effort. next returns nil if all studies are done, or if the budget is spent
+// and the study that it picks has had its first stage.
+func (s *simulation) nextStudy() *study {
+	var furthestBehind *study
 	for _, study := range s.studies {
 		if study.inStage() {
 			return study
@@ -624,19 +632,21 @@ func (s *simulation) next() *study {
 		if study.done {
 			continue
 		}
-		// A study with a higher divisor is due a smaller share of the effort.
-		if least == nil || study.effort()*study.effortDivisor() < least.effort()*least.effortDivisor() {
-			least = study
+		if furthestBehind == nil || study.weightedEffort() < furthestBehind.weightedEffort() {
+			furthestBehind = study
 		}
 	}
-	if least == nil {
+	if furthestBehind == nil {
 		return nil
 	}
-	if least.runs > 0 && s.effort() >= s.budget() {
+	if furthestBehind.runs > 0 && s.effort() >= s.budget() {
 		return nil
 	}
-	return least
+	return furthestBehind
 }
+
+// weightedEffort returns the effort of s so far, scaled up if s is due only a small share of the total.
+func (s *study) weightedEffort() float64 { return s.effort() * s.effortDivisor() }
 
 // effort returns the cost of all studies so far, in events of a small system.
 func (s *simulation) effort() float64 {
@@ -647,13 +657,14 @@ func (s *simulation) effort() float64 {
 	return total
 }
 
-// stageOf returns the number of runs in the next stage of the study next. The stage gets no more than that study's
-// share of the remaining budget. For the first stage of lives, stageOf also limits the events of each life.
+// planNextStage returns the number of runs in the next stage of the study next. The stage gets no more than that
+// study's share of the remaining budget. For the first stage of lives, planNextStage also limits the events of each
+// life.
 //
 // A first stage of lives has trialLives runs. Any other first stage has between minRuns and firstStage runs. Later
 // stages quadruple the total until it reaches firstStage, and then increase it by the fraction stageGrowth. No stage
 // goes beyond s.Runs. If there is neither a precision goal nor a requirement, the second stage has all remaining runs.
-func (s *simulation) stageOf(next *study) int {
+func (s *simulation) planNextStage(next *study) int {
 	share := s.budgetShare(next)
 	var n int
 	switch {
@@ -665,7 +676,7 @@ func (s *simulation) stageOf(next *study) int {
 	case next.kind == lifetime:
 		n = trialLives
 		// Shorten the lives so that all trial lives fit into share.
-		eventsPerLife := share / trialLives / next.program.cost
+		eventsPerLife := share / trialLives / next.program.eventCost
 		next.lifeEvents = max(minLifeEvents, int64(min(float64(next.lifeEvents), eventsPerLife)))
 	default:
 		// The first stage gets at most a quarter of the program's effort for first results.
@@ -701,7 +712,7 @@ func (s *simulation) reportProgress() {
 		return
 	}
 	s.lastProgress = time.Now()
-	p := Progress{Elapsed: time.Since(s.started), Before: s.before.Done}
+	p := Progress{Elapsed: time.Since(s.started), Before: s.resumed.Done}
 	for _, study := range s.studies {
 		p.Runs += study.runs
 		p.Events += study.events
@@ -709,13 +720,13 @@ func (s *simulation) reportProgress() {
 			p.Precision = max(p.Precision, study.shownPrecision(s.Confidence))
 		}
 	}
-	p.Speed = float64(p.Events-s.before.Events) / p.Elapsed.Seconds()
+	p.Speed = float64(p.Events-s.resumed.Events) / p.Elapsed.Seconds()
 	if s.Runs > 0 {
 		p.Done = float64(p.Runs) / float64(s.Runs*len(s.studies))
 	}
 	// Extrapolate from the time that the effort since the start, or since resuming, has taken.
 	effortLeft := min(s.effortToGoal(), s.budget()-s.effort())
-	timeLeft := float64(p.Elapsed) * effortLeft / (s.effort() - s.spent)
+	timeLeft := float64(p.Elapsed) * effortLeft / (s.effort() - s.resumedEffort)
 	if timeLeft < math.MaxInt64 { // false for +Inf and NaN
 		p.Left = time.Duration(timeLeft)
 	}
@@ -762,7 +773,7 @@ func (s *simulation) conclude(chosen []int) *Report {
 		}
 		if s.Until > 0 && study.decidesConvergence() {
 			// An abandoned target has no result, unless branches serve as a fallback.
-			coversAllTargets := study.fallback || !slices.Contains(study.abandoned, true)
+			coversAllTargets := study.hasFallback || !slices.Contains(study.abandoned, true)
 			r.Converged = r.Converged && study.precision(s.Confidence) <= s.Until && coversAllTargets
 		}
 		for t, target := range study.program.targets {

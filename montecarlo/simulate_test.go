@@ -110,7 +110,7 @@ func TestCut(t *testing.T) {
 	}
 	s.beginStage(20)
 	s.runStage(context.Background(), s.stage.batches, 1, func() {})
-	s.abandon()
+	s.abandonLongLived()
 	if !s.abandoned[0] || s.abandoned[1] {
 		t.Errorf("given up: got %v, want the first", s.abandoned)
 	}

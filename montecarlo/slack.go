@@ -86,11 +86,11 @@ func (p *program) planSlack() {
 		}
 		for _, child := range node.Children {
 			part := p.sys.Nodes[child].Part
-			p.modules[p.moduleOf[part]].counter = int32(firstGroupSlack + len(p.slack))
+			p.modules[p.moduleOf[part]].slackCounter = int32(firstGroupSlack + len(p.slack))
 			// Place is the enclosing failure domain, so this walks outward through the domains.
 			for domain := p.sys.Parts[part].Place; domain != model.None; domain = p.sys.Parts[domain].Place {
 				if module := p.moduleOf[domain]; module != model.None {
-					p.modules[module].counter = domainSlack
+					p.modules[module].slackCounter = domainSlack
 				}
 			}
 		}
@@ -113,13 +113,13 @@ func (p *program) hasSlack(node *model.Node) bool {
 		}
 	}
 	// Any further option may make the group fail although K members are up.
-	return setsOnly(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
+	return hasOnlyFields(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
 }
 
 // isPlainMember reports whether part is an independent component that only one node reads. Nothing but its failure
 // domains may take it down, and each of these must have a module or never fail.
 func (p *program) isPlainMember(part int) bool {
-	if p.parts[part].coupled || p.moduleOf[part] == model.None {
+	if p.parts[part].inSet || p.moduleOf[part] == model.None {
 		return false
 	}
 	// Exactly one leaf of the graph must represent the part, and no other part may go down with it.

@@ -34,7 +34,7 @@ func TestSlack(t *testing.T) {
 		for range 5000 {
 			before := x.events
 			x.step(&p.branching.all, math.Inf(1))
-			if !x.visible && x.events > before {
+			if !x.targetsMayDiffer && x.events > before {
 				skipped++
 			}
 			x.observe()

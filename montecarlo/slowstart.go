@@ -43,7 +43,7 @@ func (s *slowStart) compare(atStart, other []float64) {
 func (p *program) outageRates(impacts []impact) []float64 {
 	rates := make([]float64, len(p.sys.Targets))
 	for _, found := range impacts {
-		if found.figure == outages {
+		if found.stat == outageCount {
 			rates[found.target] += found.harm
 		}
 	}

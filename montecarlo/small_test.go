@@ -11,17 +11,17 @@ import (
 func TestQueue(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
-		var q queue
+		var q wearHeap
 		var times []float64
 		for i := range 1 + r.IntN(40) {
 			times = append(times, float64(r.IntN(20)))
-			q.push(entry{times[i], int32(i)})
+			q.push(wearEntry{times[i], int32(i)})
 		}
 		for range r.IntN(20) {
 			slices.Sort(times)
 			times[0] += float64(r.IntN(20))
 			q.pop()
-			q.push(entry{times[0], 0})
+			q.push(wearEntry{times[0], 0})
 		}
 		slices.Sort(times)
 		for _, want := range times {
@@ -133,15 +133,15 @@ func TestFewOutages(t *testing.T) {
 	var m moments
 	const runs = 1000000
 	var quiet, loud vector
-	quiet[length] = 1000 * hour / runs
-	loud[length] = 1000 * hour / runs
+	quiet[simulatedTime] = 1000 * hour / runs
+	loud[simulatedTime] = 1000 * hour / runs
 	loud[downTime] = hour
-	loud[outages] = 1
+	loud[outageCount] = 1
 	m.add(&loud)
 	for range runs - 1 {
 		m.add(&quiet)
 	}
-	s := sample{moments: &m, kind: longRun, confidence: 0.95}
+	s := sample{moments: &m, kind: steadyPlain, confidence: 0.95}
 	a := s.odds(downTime).mapDecreasing(complementOfOdds)
 	if math.Abs(a.low-0.9624) > 5e-5 || math.Abs(a.high-0.999974) > 1e-6 {
 		t.Errorf("got %g to %g, want 0.9624 to 0.999974", a.low, a.high)

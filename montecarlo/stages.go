@@ -150,9 +150,9 @@ func (s *study) processFor(ctx context.Context, worker int) *process {
 		}
 		x.answers.causes = x.causes
 	}
-	x.meanStays = s.meanStays()
+	x.usesMeanStays = s.meanStays()
 	// Only plain runs of the steady state draw the parts that have just a probability with a bias.
-	x.weighted = s.kind == longRun
+	x.biasesStatics = s.kind == steadyPlain
 	x.ctx = ctx
 	x.nextCheck = 0
 	x.stopped = ctx.Err() != nil
@@ -188,16 +188,16 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 			x.causes.divider.beginRun(mix(seed) + mix(uint64(run)))
 		}
 		if s.runEvents > 0 {
-			x.lastEvent = x.events + s.runEvents
+			x.eventLimit = x.events + s.runEvents
 		}
 		s.run(x)
 		// The process checks the limit only now and then, and not at the same events on every worker. Check it again
 		// here, so that the outcome does not depend on the worker.
-		if x.events > x.lastEvent {
+		if x.events > x.eventLimit {
 			c.overran = true
 			x.stopped = true
 		}
-		x.lastEvent = math.MaxInt64
+		x.eventLimit = math.MaxInt64
 		if s.kind == windows && !x.stopped {
 			x.finishOutages(s.lifeEvents)
 		}
@@ -220,7 +220,7 @@ func (s *study) collectRun(x *process, c *batch) {
 		if s.kind == windows {
 			c.records[t].addWindows(x.log, t, s.limits[t])
 		} else if s.records != nil && x.lives[t].mortal {
-			canNeverFail := x.sums[t][endless] > 0
+			canNeverFail := x.sums[t][neverFails] > 0
 			c.records[t].addLife(&x.lives[t], canNeverFail)
 		}
 	}

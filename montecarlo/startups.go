@@ -47,7 +47,7 @@ func (p *program) favorStartNeeds(first []float64) {
 	byDowntime := make([]float64, len(first))
 	for i, o := range p.initiators {
 		if o.canBeForced() && o.part != model.None && behind[o.part] {
-			byDowntime[i] = o.rate * o.stay
+			byDowntime[i] = o.rate * o.meanRecovery
 		}
 	}
 	total := sum(byDowntime)

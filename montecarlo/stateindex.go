@@ -19,8 +19,8 @@ type stateIndex struct {
 
 // An indexSlot is one slot of a stateIndex.
 type indexSlot struct {
-	hash  uint32
-	state int32 // 0 if the slot is empty
+	hash         uint32
+	statePlusOne int32 // 0 if the slot is empty
 }
 
 // hashState returns a hash of all words of s.
@@ -55,13 +55,13 @@ func (t *stateIndex) findOrAdd(s model.Joint, details []jointDetail) (state int3
 	hash := hashState(s)
 	mask := uint32(len(t.slots) - 1)
 	i := hash & mask
-	for ; t.slots[i].state != 0; i = (i + 1) & mask {
-		if slot := t.slots[i]; slot.hash == hash && slices.Equal(details[slot.state-1].joint, s) {
-			return slot.state - 1, true
+	for ; t.slots[i].statePlusOne != 0; i = (i + 1) & mask {
+		if slot := t.slots[i]; slot.hash == hash && slices.Equal(details[slot.statePlusOne-1].joint, s) {
+			return slot.statePlusOne - 1, true
 		}
 	}
 	state = int32(len(details))
-	t.slots[i] = indexSlot{hash: hash, state: state + 1}
+	t.slots[i] = indexSlot{hash: hash, statePlusOne: state + 1}
 	t.count++
 	if 2*t.count > len(t.slots) {
 		t.grow()
@@ -75,11 +75,11 @@ func (t *stateIndex) grow() {
 	t.slots = make([]indexSlot, 2*len(old))
 	mask := uint32(len(t.slots) - 1)
 	for _, slot := range old {
-		if slot.state == 0 {
+		if slot.statePlusOne == 0 {
 			continue
 		}
 		i := slot.hash & mask
-		for t.slots[i].state != 0 {
+		for t.slots[i].statePlusOne != 0 {
 			i = (i + 1) & mask
 		}
 		t.slots[i] = slot

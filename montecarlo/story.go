@@ -168,7 +168,11 @@ func (t *narrator) storyOf(x *process, run int) *model.Story {
 	}
 	for i, target := range t.program.sys.Targets {
 		sum := &x.sums[i]
-		s.Sums = append(s.Sums, model.StorySum{Target: target, Outages: int(sum[outages]), Downtime: sum.downtime()})
+		s.Sums = append(s.Sums, model.StorySum{
+			Target:   target,
+			Outages:  int(sum[outageCount]),
+			Downtime: sum.downtime(),
+		})
 	}
 	return s
 }

@@ -20,29 +20,29 @@ import (
 type kind uint8
 
 const (
-	branched      kind = iota // idle time in the steady state, and branches from it
-	longRun                   // a plain interval of the steady state
-	lifetime                  // a new system until every target has failed once
-	mission                   // a new system until a given time
-	windows                   // consecutive windows of the steady state, each with its own statistics
-	freshBranches             // a mission, and branches from it
-	restarts                  // branches from each placement of the active members, for the mttf
+	steadyBranches kind = iota // idle time in the steady state, and branches from it
+	steadyPlain                // a plain interval of the steady state
+	lifetime                   // a new system until every target has failed once
+	mission                    // a new system until a given time
+	windows                    // consecutive windows of the steady state, each with its own statistics
+	freshBranches              // a mission, and branches from it
+	restarts                   // branches from each placement of the active members, for the mttf
 )
 
 // method returns the name under which reports list k: "excursions" for steadyBranches and "plain" for steadyPlain. It
 // returns "" for the other kinds, which do not give the steady-state measures.
 func (k kind) method() string {
 	switch k {
-	case branched:
+	case steadyBranches:
 		return "excursions"
-	case longRun:
+	case steadyPlain:
 		return "plain"
 	}
 	return ""
 }
 
 // isSteadyState reports whether k is one of the two kinds of study that give the steady-state measures.
-func (k kind) isSteadyState() bool { return k == branched || k == longRun }
+func (k kind) isSteadyState() bool { return k == steadyBranches || k == steadyPlain }
 
 // auxiliary reports whether k is freshBranches or restarts, whose results are reported through another study.
 func (k kind) auxiliary() bool { return k == freshBranches || k == restarts }
@@ -57,19 +57,19 @@ type study struct {
 	wanted    []model.Measure // nil means all
 
 	// The shape of a run.
-	end           float64   // the length of a plain run or a mission, in seconds
-	anyLength     bool      // the simulator chose duration, because Options.Horizon is not set
+	duration      float64   // the length of a plain run or a mission, in seconds
+	choseDuration bool      // the simulator chose duration, because Options.Horizon is not set
 	lifeEvents    int64     // events after which a life is censored
 	runEvents     int64     // events after which a run is too long, and ends the study; 0 means no limit
 	windowLength  float64   // seconds
-	perRun        int       // windows in each run
+	windowsPerRun int       // windows in each run
 	limits        [][]limit // by target: the limits that the downtime of each window is compared with
 	countsOutages []bool    // by target: the number of outages in a mission is wanted
 
 	// The role of the study, and related studies of the same program. Each related study may be nil.
 	distributionOnly bool   // only distributions are taken from it
 	regenerative     bool   // its branches are regeneration cycles, so they also give the mttf
-	fallback         bool   // it is a study of lives, and branches give the mttf of the targets that it abandons
+	hasFallback      bool   // it is a study of lives, and branches give the mttf of the targets that it abandons
 	lives            *study // for a study of the steady state: the study of lives that gives the mttf
 	restarts         *study // for branches: the study that gives the mttf if the first active members matter
 	steadyState      *study // for missions and auxiliary studies
@@ -94,12 +94,12 @@ type study struct {
 	unwidened bool      // intervals show only the sampling error; see samplingPrecision
 }
 
-// abandon marks the targets whose lives are too long to simulate, judging by the first lives of the study. It reports
-// whether any target with a time to failure is left.
+// abandonLongLived marks the targets whose lives are too long to simulate, judging by the first lives of the study. It
+// reports whether any target with a time to failure is left.
 //
 // A target is abandoned if none of its lives has ended. If branches can give its mttf instead, it is also abandoned if
 // some life has not ended, or if lives take many events and the initial state hardly matters.
-func (s *study) abandon() bool {
+func (s *study) abandonLongLived() bool {
 	someLeft := false
 	for t := range s.totals {
 		if !s.program.scopes[t].hasMTTF {
@@ -108,13 +108,13 @@ func (s *study) abandon() bool {
 		found := &s.totals[t]
 		// nonzero counts the runs in which a statistic is not 0. A life has ended if the target has failed, or can
 		// never fail.
-		ended := found.nonzero[failures] + found.nonzero[endless]
+		ended := found.nonzero[firstOutageCount] + found.nonzero[neverFails]
 		someUnfinished := ended < int(found.runs)
-		meanLife := found.mean[span]
+		meanLife := found.mean[timeToOutage]
 		costly := s.effort() > longLives*found.runs
 		// mixingTime is the time in which the system forgets its start.
-		branchesSuffice := costly && s.program.mixingTime() < soonForgotten*meanLife
-		if s.fallback {
+		branchesSuffice := costly && s.program.mixingTime() < negligibleStartError*meanLife
+		if s.hasFallback {
 			s.abandoned[t] = ended == 0 || someUnfinished || branchesSuffice
 		} else {
 			s.abandoned[t] = ended == 0
@@ -139,19 +139,19 @@ func (s *study) hasOnlyLongRuns() bool { return s.done && s.runs == 0 }
 func (s *study) run(x *process) {
 	clear(x.sums)
 	switch s.kind {
-	case branched:
+	case steadyBranches:
 		x.runBranches()
-	case longRun:
+	case steadyPlain:
 		// The run may combine several placements.
-		x.overPlacements(longRun, func() {
+		x.overPlacements(steadyPlain, func() {
 			x.beginRun(fromSteadyState)
 			first := x.answers.causes.mark()
-			x.runFor(s.end)
+			x.runFor(s.duration)
 			x.finishRun()
 			// Correct for the biased draw of the parts that have only a probability. That also applies to the causes
 			// of downtime that were logged since the mark.
-			weigh(x.sums, x.weight)
-			x.answers.causes.weighSince(first, x.weight)
+			weigh(x.sums, x.staticsWeight)
+			x.answers.causes.weighSince(first, x.staticsWeight)
 		})
 	case mission:
 		x.beginRun(fromNewSystem)
@@ -165,30 +165,30 @@ func (s *study) run(x *process) {
 		x.beginRun(fromNewSystem)
 		maxEvents := s.lifeEvents
 		isTrialStage := s.stage.first == 0 && s.stage.runs == trialLives
-		if s.fallback && isTrialStage {
+		if s.hasFallback && isTrialStage {
 			maxEvents = min(maxEvents, trialEvents) // few events are enough to see that lives are long
 		}
 		x.untilFailure(maxEvents)
 	case windows:
-		x.runWindows(s.windowLength, s.perRun)
+		x.runWindows(s.windowLength, s.windowsPerRun)
 	}
 }
 
-// missionEnd returns the length of a mission, in seconds. That is s.end, or very slightly less if the program has
+// missionEnd returns the length of a mission, in seconds. That is s.duration, or very slightly less if the program has
 // scheduled maintenance, so that a round that begins at the very end is excluded.
 func (s *study) missionEnd() float64 {
 	if slices.ContainsFunc(s.program.sets, func(set *model.Coupled) bool { return len(set.Maintenances) > 0 }) {
 		// End a little earlier than the tolerance within which two times count as the same moment.
-		return s.end * (1 - 2*timeEpsilon)
+		return s.duration * (1 - 2*timeEpsilon)
 	}
-	return s.end
+	return s.duration
 }
 
 // meanStays reports whether each state counts with its mean holding time instead of a random one (discrete-time
 // conversion). That is possible if all distributions are exponential, nothing depends on hours or on the length of
 // outages, and only means over lives or over the steady state are wanted.
 func (s *study) meanStays() bool {
-	onlyMeans := (s.kind == lifetime && s.records == nil) || (s.kind == longRun && s.anyLength)
+	onlyMeans := (s.kind == lifetime && s.records == nil) || (s.kind == steadyPlain && s.choseDuration)
 	hasTimers := slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
 	return onlyMeans && !hasTimers && s.program.sys.Timeless()
 }
@@ -196,7 +196,7 @@ func (s *study) meanStays() bool {
 // effort returns the cost of the runs so far, in events of a small system. Setting up a run counts as one event for
 // each component.
 func (s *study) effort() float64 {
-	return float64(s.events)*s.program.cost + float64(s.runs)*float64(1+len(s.program.parts))
+	return float64(s.events)*s.program.eventCost + float64(s.runs)*float64(1+len(s.program.parts))
 }
 
 // sample returns the totals of target together with all that is needed to compute confidence intervals from them.
@@ -207,17 +207,17 @@ func (s *study) effort() float64 {
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
 	describesSteadyState := s.kind.isSteadyState() || s.kind == restarts
-	if describesSteadyState && s.program.spread != nil && !s.unwidened {
-		found.spread = s.program.spread[target]
+	if describesSteadyState && s.program.widening != nil && !s.unwidened {
+		found.widening = s.program.widening[target]
 	}
 	if (s.meanStays() || s.program.measuresPlannedDowntime()) && s.runs > 0 {
 		// With mean holding times, or where only announced maintenance counts, the runs may all be alike.
 		// Something that none of n lives or events has shown may still have a probability of about 3/n.
 		trials := found.runs
-		if s.kind == longRun {
+		if s.kind == steadyPlain {
 			trials += float64(s.events)
 		}
-		found.minHalfWidth = rounding + zeroCountBound(trials, confidence)
+		found.minHalfWidth = roundingMargin + zeroCountBound(trials, confidence)
 	}
 	if s.kind == lifetime && s.runs > 0 && !s.program.isClockwork() {
 		// Lives that all end at the same scheduled event show no variance, although a few would have ended much
@@ -225,13 +225,14 @@ func (s *study) sample(target int, confidence float64) sample {
 		found.minHalfWidth = max(found.minHalfWidth, zeroCountBound(found.runs, confidence))
 	}
 	switch s.kind {
-	case branched, freshBranches, restarts:
-		found.kind = branched
+	case steadyBranches, freshBranches, restarts:
+		found.kind = steadyBranches // the estimators treat all three as weighted sums of branches
 		found.idleSeconds = found.mean[idleSeconds]
 		// The branches of a run spread their first failures evenly over the kinds of failure, so nearly all runs may
 		// be alike. Allow for an outcome that none of the branches has shown.
-		found.minHalfWidth = rounding + zeroCountBound(found.runs*float64(s.program.branching.count), confidence)
-	case longRun, mission:
+		allBranches := found.runs * float64(s.program.branching.branchesPerRun)
+		found.minHalfWidth = roundingMargin + zeroCountBound(allBranches, confidence)
+	case steadyPlain, mission:
 		found.unobserved = s.unobservedPerRun(target, confidence)
 	}
 	return found
@@ -241,28 +242,29 @@ func (s *study) sample(target int, confidence float64) sample {
 // far have missed rare failures.
 func (s *study) unobservedPerRun(target int, confidence float64) vector {
 	m := &s.totals[target]
-	more := s.program.unobserved(target, m.runs*m.mean[length], confidence) // per second
+	more := s.program.unobserved(target, m.runs*m.mean[simulatedTime], confidence) // per second
 	// Convert each amount per second to an amount per run.
 	for f := range more {
-		if f == outages || f == completeOutages { // counts grow with the length of the run
-			more[f] *= m.mean[length]
+		if f == outageCount || f == completeOutageCount { // counts grow with the length of the run
+			more[f] *= m.mean[simulatedTime]
 		} else {
 			// The other statistics are lost time. Losing x seconds for each second of uptime takes the share x/(1+x)
 			// of the time that is not already lost.
-			more[f] *= (m.mean[length] - m.mean[f]) / (1 + more[f])
+			more[f] *= (m.mean[simulatedTime] - m.mean[f]) / (1 + more[f])
 		}
 	}
 	// The failed requests at the end of a run may be underestimated by as much as those during it.
-	more[ending] = more[unserved]
-	more[endingTransitLoss] = more[transitLoss]
+	more[unservedAtEnd] = more[unservedTime]
+	more[transitLossAtEnd] = more[transitLossTime]
 	return more
 }
 
 // Branches estimate the mttf if a life takes more than longLives events and the initial state hardly matters. It hardly
-// matters if the time in which the system forgets it (the mixing time) is below the fraction soonForgotten of a life.
+// matters if the time in which the system forgets it (the mixing time) is below the fraction negligibleStartError of a
+// life.
 const (
-	longLives     = 64
-	soonForgotten = 0.005
+	longLives            = 64
+	negligibleStartError = 0.005
 )
 
 // estimatesMTTF reports whether s, a study of branches, must give the mean time to failure of target because the study
@@ -282,7 +284,7 @@ func (s *study) effortDivisor() float64 {
 // converged. Missions, fresh branches and studies that only give distributions need not. A study of lives with a
 // fallback must do so only while it has not abandoned all targets that have a time to failure. All others must.
 func (s *study) decidesConvergence() bool {
-	if !s.fallback {
+	if !s.hasFallback {
 		return s.kind != mission && s.kind != freshBranches && !s.distributionOnly
 	}
 	// A study of lives with a fallback matters only while it still gives the mttf of some target.
@@ -340,26 +342,26 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 	switch {
 	case s.kind == windows:
 		return s.records[t].windowsHalfWidth(confidence)
-	case s.kind == mission && scope.changes():
+	case s.kind == mission && scope.hasTimeMeasures():
 		return found.missionHalfWidth(s.countsOutages[t])
 	case s.distributionOnly && scope.hasMTTF: // the distribution of the time to failure
 		return medianHalfWidth(int64(s.runs), confidence)
 	}
 	worst := 0.0
-	if s.kind.isSteadyState() && !s.program.data {
+	if s.kind.isSteadyState() && !s.program.isStoreData {
 		// The sample estimates the odds p/(1-p) of being down and of a failed request. Convert them to shares.
 		down := found.odds(downTime).mapIncreasing(shareOfOdds)
 		failed := found.failedOdds().mapIncreasing(shareOfOdds)
-		worst = max(found.precision(downTime, down), found.precision(unserved, failed))
+		worst = max(found.precision(downTime, down), found.precision(unservedTime, failed))
 	}
 	if !scope.hasMTTF {
 		return worst
 	}
 	switch {
-	case s.kind == branched && s.estimatesMTTF(t):
-		return max(worst, found.precision(failures, found.rate(failures, length)))
+	case s.kind == steadyBranches && s.estimatesMTTF(t):
+		return max(worst, found.precision(firstOutageCount, found.rate(firstOutageCount, simulatedTime)))
 	case s.kind == lifetime || s.regenerative:
-		return max(worst, found.precision(failures, found.meanLife()))
+		return max(worst, found.precision(firstOutageCount, found.meanLife()))
 	}
 	return worst
 }
@@ -379,18 +381,18 @@ func (r *record) windowsHalfWidth(confidence float64) float64 {
 func (s sample) missionHalfWidth(countsOutages bool) float64 {
 	worst := 0.0
 	if countsOutages {
-		number := s.countPerRun(outages)
+		number := s.countPerRun(outageCount)
 		// This half-width is absolute below one outage, and relative above.
 		worst = number.halfWidth() / max(1, number.value)
 	}
-	return max(worst, s.probability(failures).halfWidth(), s.failedAtEnd().halfWidth())
+	return max(worst, s.probability(firstOutageCount).halfWidth(), s.failedAtEnd().halfWidth())
 }
 
 // precisionOfWanted returns the largest relative half-width among the wanted measures of target t. It returns +Inf if
 // one of them has only a one-sided bound.
 func (s *study) precisionOfWanted(t int, confidence float64) float64 {
 	f := &finding{Result: model.Result{Target: s.program.sys.Targets[t]}}
-	f.addStudy(s, t, confidence, s.end)
+	f.addStudy(s, t, confidence, s.duration)
 	worst := 0.0
 	for _, v := range f.Values {
 		// Basis is the measure that m is derived from, such as the availability for a downtime.
@@ -417,22 +419,22 @@ func (s *study) expectedEffort() float64 {
 	b := &p.branching
 	events := 0.0
 	switch s.kind {
-	case longRun, mission:
-		events = p.eventRate() * s.end
+	case steadyPlain, mission:
+		events = p.eventRate() * s.duration
 	case windows:
-		events = p.eventRate() * s.windowLength * float64(s.perRun)
-	case branched:
+		events = p.eventRate() * s.windowLength * float64(s.windowsPerRun)
+	case steadyBranches:
 		// Each stratum (a choice of active members) has its own warm-up and branches.
-		events = (b.warmUpEvents + b.events*float64(b.count)) * float64(max(1, len(b.strata.states)))
+		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(max(1, len(b.strata.states)))
 	case freshBranches:
-		events = p.eventRate()*s.end + b.events*float64(b.count)
+		events = p.eventRate()*s.duration + b.eventsPerBranch*float64(b.branchesPerRun)
 	case restarts:
 		flows, _ := p.restartFlows()
-		events = (b.warmUpEvents + b.events*float64(b.count)) * float64(len(flows))
+		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(len(flows))
 	case lifetime:
 		events = float64(min(s.lifeEvents, trialEvents)) // most take less
 	}
-	if s.kind == longRun || s.kind == windows {
+	if s.kind == steadyPlain || s.kind == windows {
 		events += p.warmUpEvents
 	}
 	if s.kind.isSteadyState() {
@@ -440,5 +442,5 @@ func (s *study) expectedEffort() float64 {
 		count, weightEvents := p.placementCost(s.kind)
 		events = float64(count)*events + weightEvents
 	}
-	return events*p.cost + float64(1+len(p.parts))
+	return events*p.eventCost + float64(1+len(p.parts))
 }

@@ -10,13 +10,13 @@ import (
 // system or service whose results are reported. Nodes are the vertices of the dependency graph, and parts are the
 // components and failure domains at its leaves.
 type subsystem struct {
-	sys        *model.System
-	targets    []int   // by target of sys: its index in the whole system
-	data       bool    // it is the data of a store; see model.System.DataView
-	planned    bool    // it only estimates the requests that fail because of announced maintenance
-	ratesOnly  bool    // it only estimates how often standbys fail over
-	subsystems int     // the number of subsystems in the simulation
-	effort     float64 // the events that it may spend on its first results
+	sys         *model.System
+	targets     []int   // by target of sys: its index in the whole system
+	isStoreData bool    // it is the data of a store; see model.System.DataView
+	planned     bool    // it only estimates the requests that fail because of announced maintenance
+	ratesOnly   bool    // it only estimates how often standbys fail over
+	subsystems  int     // the number of subsystems in the simulation
+	effort      float64 // the events that it may spend on its first results
 
 	followsMembers bool // simulate each member of a standby, not only how many have failed (counted.go)
 }

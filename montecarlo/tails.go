@@ -95,7 +95,7 @@ func newTail(law dist.Law, longest float64, failures int) *tail {
 		if math.IsInf(sum(importance), 1) {
 			return nil
 		}
-		for level, share := range shares(importance) {
+		for level, share := range normalize(importance) {
 			t.shares[level] += share / float64(failures)
 		}
 	}

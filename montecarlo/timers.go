@@ -14,10 +14,10 @@ import (
 // from x.origin, which moves forward during a long run (see rebase). Most expiries also count from x.origin.
 //
 // The exception is a wear-out failure, which is a failure whose rate depends on age. Its expiry counts from the start
-// of the run, and it waits in x.wearQueue. x.timers lists the modules that have other timers.
+// of the run, and it waits in x.wearQueue. x.modulesWithTimers lists the modules that have other timers.
 type timer struct {
 	clock     int32
-	wears     bool    // it is a wear-out failure
+	isWearOut bool    // it is a wear-out failure
 	speed     float64 // how fast it runs: 1 normally, less for a warm spare, 0 while it is paused
 	expiry    float64 // when it fires; +Inf while it is paused
 	remaining float64 // the time left at speed 1, as of the last change of speed
@@ -70,12 +70,18 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 // Two cases differ in a branch, which is a sequence of forced failures in rare-event simulation. A heavy-tailed
 // recovery time is biased toward long times. A wear-out failure keeps an infinite time, because the branch forces it.
 func (x *process) startTimer(t *timer, s *stateTimer) {
-	*t = timer{clock: s.clock, wears: s.wears, expiry: math.Inf(1), remaining: math.Inf(1), since: x.origin + x.now}
+	*t = timer{
+		clock:     s.clock,
+		isWearOut: s.isWearOut,
+		expiry:    math.Inf(1),
+		remaining: math.Inf(1),
+		since:     x.origin + x.now,
+	}
 	if x.inBranch && s.tail != nil {
 		t.remaining = x.drawLong(s)
 		return
 	}
-	if x.inBranch && s.wears {
+	if x.inBranch && s.isWearOut {
 		return
 	}
 	t.remaining = s.Sample(x.stream.rng)
@@ -88,7 +94,7 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 		return
 	}
 	now := x.now
-	if t.wears {
+	if t.isWearOut {
 		now += x.origin
 		t.age += t.speed * (now - t.since)
 		t.since = now
@@ -123,34 +129,35 @@ func (x *process) workLeft(t *timer, now float64, shift *model.Shift) float64 {
 	return (shift.Hours.Until(at+t.expiry-now) - shift.Hours.Until(at)) * t.speed
 }
 
-// listTimers adds a module to x.timers if it has a timer other than a wear-out failure and is not listed yet.
+// listTimers adds a module to x.modulesWithTimers if it has a timer other than a wear-out failure and is not listed
+// yet.
 func (x *process) listTimers(module int32) {
 	m := &x.modules[module]
-	if !m.listed && slices.ContainsFunc(m.timers, func(t timer) bool { return !t.wears }) {
-		m.listed = true
-		x.timers = append(x.timers, module)
+	if !m.inTimerList && slices.ContainsFunc(m.timers, func(t timer) bool { return !t.isWearOut }) {
+		m.inTimerList = true
+		x.modulesWithTimers = append(x.modulesWithTimers, module)
 	}
 }
 
 // findNextExpiry sets x.nextExpiry to the earliest expiry of any timer other than a wear-out failure. It removes the
-// modules that have no such timer from x.timers.
+// modules that have no such timer from x.modulesWithTimers.
 func (x *process) findNextExpiry() {
 	x.nextExpiry = math.Inf(1)
-	kept := x.timers[:0]
-	for _, module := range x.timers {
+	kept := x.modulesWithTimers[:0]
+	for _, module := range x.modulesWithTimers {
 		m := &x.modules[module]
-		m.listed = false
+		m.inTimerList = false
 		for i := range m.timers {
-			if t := &m.timers[i]; !t.wears {
-				m.listed = true
+			if t := &m.timers[i]; !t.isWearOut {
+				m.inTimerList = true
 				x.nextExpiry = min(x.nextExpiry, t.expiry)
 			}
 		}
-		if m.listed {
+		if m.inTimerList {
 			kept = append(kept, module)
 		}
 	}
-	x.timers = kept
+	x.modulesWithTimers = kept
 }
 
 // scheduleWear puts the next wear-out failure of a module in x.wearQueue, if its time has changed.
@@ -158,14 +165,14 @@ func (x *process) scheduleWear(module int32) {
 	m := &x.modules[module]
 	next := math.Inf(1)
 	for i := range m.timers {
-		if t := &m.timers[i]; t.wears {
+		if t := &m.timers[i]; t.isWearOut {
 			next = min(next, t.expiry)
 		}
 	}
-	if next != m.wear {
-		m.wear = next
+	if next != m.nextWearOut {
+		m.nextWearOut = next
 		if !math.IsInf(next, 1) {
-			x.wearQueue.push(entry{time: next, module: module})
+			x.wearQueue.push(wearEntry{time: next, module: module})
 		}
 	}
 }
@@ -174,7 +181,7 @@ func (x *process) scheduleWear(module int32) {
 // discards outdated entries of the queue.
 func (x *process) nextWear() float64 {
 	// An entry is outdated if its module's next wear-out failure has changed since it was pushed.
-	for len(x.wearQueue) > 0 && x.modules[x.wearQueue[0].module].wear != x.wearQueue[0].time {
+	for len(x.wearQueue) > 0 && x.modules[x.wearQueue[0].module].nextWearOut != x.wearQueue[0].time {
 		x.wearQueue.pop()
 	}
 	return x.wearQueue.next() - x.origin
@@ -196,16 +203,16 @@ func (x *process) expireTimers() {
 // expireFirstTimer fires one timer that expires at x.nextExpiry. Depending on its module, that takes a transition,
 // starts the next period of the week, or ends a tolerated outage. It panics if there is no such timer.
 func (x *process) expireFirstTimer() {
-	for _, module := range x.timers {
+	for _, module := range x.modulesWithTimers {
 		m := &x.modules[module]
 		for i := range m.timers {
 			t := &m.timers[i]
-			if t.wears || t.expiry != x.nextExpiry {
+			if t.isWearOut || t.expiry != x.nextExpiry {
 				continue
 			}
 			if !x.tables[m.rule].onlyTimers() {
 				s := &x.states[m.state]
-				x.fire(module, x.transitionOf(s.firstScheduled(), s.scheduled, t.clock))
+				x.fire(module, x.transitionOf(s.firstScheduled(), s.numScheduled, t.clock))
 				return
 			}
 			// The module has no states. Its timer marks a change of load in the week, or the end of a tolerated
@@ -240,7 +247,7 @@ func (x *process) wearOut() {
 		return
 	}
 	for i := range m.timers {
-		if t := &m.timers[i]; t.wears && t.expiry == m.wear {
+		if t := &m.timers[i]; t.isWearOut && t.expiry == m.nextWearOut {
 			x.fire(module, x.transitionOf(first, count, t.clock))
 			return
 		}
@@ -264,10 +271,10 @@ func (x *process) rebase() {
 	if x.now == 0 {
 		return
 	}
-	for _, module := range x.timers {
+	for _, module := range x.modulesWithTimers {
 		m := &x.modules[module]
 		for i := range m.timers {
-			if t := &m.timers[i]; !t.wears {
+			if t := &m.timers[i]; !t.isWearOut {
 				t.expiry -= x.now
 				// A timer that is due within rounding error is due now.
 				if t.expiry <= timeEpsilon*x.now {

@@ -19,12 +19,12 @@ import (
 // A transition is the firing of a clock in a state. The failures of a state form one alias table, and its other
 // exponential transitions form another.
 type transition struct {
-	leave uint64 // with other, its column of the alias table; see column
-	rate  float64
-	other int32
-	clock int32
-	to    int32 // the index of the next state, or notAsked, or a reference to a fork if that state is random
-	wears bool  // it is a wear-out failure, which a plain run fires by its timer and not by its rate
+	aliasChance uint64 // with other, its column of the alias table; see column
+	rate        float64
+	alias       int32
+	clock       int32
+	to          int32 // the index of the next state, or notCalculated, or a reference to a fork if that state is random
+	isWearOut   bool  // it is a wear-out failure, which a plain run fires by its timer and not by its rate
 }
 
 // transitionBytes is the size of a transition.
@@ -35,23 +35,23 @@ const noTransition = -1
 
 // Special values of transition.to.
 const (
-	notAsked  int32 = -1 // the next state has not been calculated yet
-	firstFork int32 = -2 // the next state is random: firstFork-i refers to process.forks[i]
+	notCalculated int32 = -1 // the next state has not been calculated yet
+	firstFork     int32 = -2 // the next state is random: firstFork-i refers to process.forks[i]
 )
 
 // A draft holds the clocks of one state, sorted by kind, before they go into the tables. Each list is sorted by clock.
 type draft struct {
-	failures  []transition
-	others    []transition // the exponential transitions other than failures
-	scheduled []transition // timers, and the clocks that belong to other modules
-	timers    []stateTimer
-	busy      bool // a recovery is under way
+	failures   []transition
+	recoveries []transition // the exponential transitions other than failures
+	scheduled  []transition // timers, and the clocks that belong to other modules
+	timers     []stateTimer
+	busy       bool // a recovery is under way
 }
 
 // clear empties the lists of pending transitions in d, and keeps their memory.
 func (d *draft) clear() {
 	d.failures = d.failures[:0]
-	d.others = d.others[:0]
+	d.recoveries = d.recoveries[:0]
 	d.scheduled = d.scheduled[:0]
 	d.timers = d.timers[:0]
 	d.busy = false
@@ -111,7 +111,7 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 	healthySingle := t.isIndependentComponent() && joint[0] == 0 // state 0 is fully operational
 	for k := range clocks {
 		c := &clocks[k]
-		pending := transition{clock: int32(c.Clock), to: notAsked}
+		pending := transition{clock: int32(c.Clock), to: notCalculated}
 		if t.isSharedClock(c.Clock) { // the module of a shared failure domain fires it
 			d.scheduled = append(d.scheduled, pending)
 			continue
@@ -131,18 +131,18 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 		if needsTimer {
 			timer := x.newStateTimer(c, fails)
 			d.timers = append(d.timers, timer)
-			if !timer.wears {
+			if !timer.isWearOut {
 				d.scheduled = append(d.scheduled, pending)
 			}
 			// Some timers are also listed as failures with a rate, so that branches can force them.
-			pending.wears = timer.wears || healthySingle
-			if !pending.wears {
+			pending.isWearOut = timer.isWearOut || healthySingle
+			if !pending.isWearOut {
 				continue
 			}
 			if healthySingle {
 				// Its failure modes compete. The mean rate of mode k is the chance that it comes first, divided by the
 				// mean time to any failure.
-				pending.rate = t.first.Win[k] / t.first.Mean
+				pending.rate = t.failureRace.Win[k] / t.failureRace.Mean
 			}
 		}
 		if !(pending.rate > 0) { // the clock is paused
@@ -151,7 +151,7 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 		if fails {
 			d.failures = append(d.failures, pending)
 		} else {
-			d.others = append(d.others, pending)
+			d.recoveries = append(d.recoveries, pending)
 		}
 	}
 }
@@ -160,7 +160,7 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 func (x *process) newStateTimer(c *model.Running, isFailure bool) stateTimer {
 	timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
 	if isFailure {
-		timer.wears = x.hasUsableHazard(c.Law)
+		timer.isWearOut = x.hasUsableHazard(c.Law)
 	} else {
 		timer.tail = x.tailOf(c.Law)
 	}
@@ -183,23 +183,23 @@ func (x *process) expand(r, i int32) {
 	}
 	s.slackTaken = t.slackTaken(joint)
 	s.failureRate = totalRate(d.failures)
-	s.recoveryRate = totalRate(d.others)
-	isRare := func(recovery transition) bool { return recovery.rate < seldomWins*s.recoveryRate }
-	s.uneven = slices.ContainsFunc(d.others, isRare)
+	s.recoveryRate = totalRate(d.recoveries)
+	isRare := func(recovery transition) bool { return recovery.rate < rareWinChance*s.recoveryRate }
+	s.hasRareRecovery = slices.ContainsFunc(d.recoveries, isRare)
 	initialRate := x.states[t.initial].failureRate
 	if deficit := initialRate - s.failureRate; math.Abs(deficit) > 1e-12*initialRate { // more than rounding
 		s.rateDeficit = deficit
 	}
 
-	x.makeAlias(d.others)
+	x.makeAlias(d.recoveries)
 	s.firstFailure = notListed
-	s.failures = int32(len(d.failures))
-	s.firstOther = x.addTransitions(d.others)
-	s.others = int32(len(d.others))
+	s.numFailures = int32(len(d.failures))
+	s.firstRecovery = x.addTransitions(d.recoveries)
+	s.numRecoveries = int32(len(d.recoveries))
 	x.addTransitions(d.scheduled)
-	s.scheduled = int32(len(d.scheduled))
+	s.numScheduled = int32(len(d.scheduled))
 	// Listing a clock takes at most as long as an event, so the next check of the context is due sooner.
-	x.nextCheck -= int64(s.failures + s.others + s.scheduled)
+	x.nextCheck -= int64(s.numFailures + s.numRecoveries + s.numScheduled)
 }
 
 // notListed is the value of jointState.firstFailure until the failures of the state are needed.
@@ -213,7 +213,7 @@ func (x *process) failureRange(r, state int32) (first, count int32) {
 	if s.firstFailure == notListed {
 		x.listFailures(r, state)
 	}
-	return s.firstFailure, s.failures
+	return s.firstFailure, s.numFailures
 }
 
 // listFailures adds the failures of a state of rule r to x.transitions.
@@ -266,8 +266,8 @@ func (x *process) makeAlias(all []transition) {
 		x.rates = append(x.rates, all[i].rate)
 	}
 	for i, c := range x.aliases.build(x.rates) {
-		all[i].leave = c.leave
-		all[i].other = c.other
+		all[i].aliasChance = c.aliasChance
+		all[i].alias = c.alias
 	}
 }
 

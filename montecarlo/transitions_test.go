@@ -58,7 +58,7 @@ func sameDraft(a, b *draft) bool {
 	sameTimer := func(x, y stateTimer) bool { return reflect.DeepEqual(x, y) }
 	return a.busy == b.busy &&
 		slices.Equal(a.failures, b.failures) &&
-		slices.Equal(a.others, b.others) &&
+		slices.Equal(a.recoveries, b.recoveries) &&
 		slices.Equal(a.scheduled, b.scheduled) &&
 		slices.EqualFunc(a.timers, b.timers, sameTimer)
 }

@@ -51,9 +51,9 @@ func meanRepair(shift *model.Shift, length float64) float64 {
 	return mean
 }
 
-// timeOfWeek returns the seconds from the start of the week to the current moment. x.week is the time of the week at
-// which the run began, and x.origin+x.now is the time since then.
-func (x *process) timeOfWeek() float64 { return math.Mod(x.week+x.origin+x.now, model.Week) }
+// timeOfWeek returns the seconds from the start of the week to the current moment. x.startInWeek is the time of the
+// week at which the run began, and x.origin+x.now is the time since then.
+func (x *process) timeOfWeek() float64 { return math.Mod(x.startInWeek+x.origin+x.now, model.Week) }
 
 // startPeriod sets x.period to the period of the week that contains the current moment, and sets a timer for its end.
 func (x *process) startPeriod() {
@@ -92,8 +92,8 @@ func newPeriods(st *model.Structure) (all []period) {
 func (ev *evaluator) setPeriod(period int) {
 	if ev.period != period {
 		ev.period = period
-		for _, n := range ev.g.loaded {
-			ev.mark(ev.g.nodes[n].component)
+		for _, n := range ev.g.nodesWithLoad {
+			ev.markDirty(ev.g.nodes[n].component)
 		}
 	}
 }
@@ -102,25 +102,25 @@ func (ev *evaluator) setPeriod(period int) {
 // in the ledger, with all requests that have failed in it, once it has lasted long enough.
 type ledger struct {
 	*model.Target
-	number   int32         // the index of the target
-	busy     *model.Hours  // the times within both the target's hours and the hours of its Traffic
-	was      targetAnswer  // how well the target served requests in the last interval within its hours
-	lasts    float64       // the length of the current outage so far, in seconds
-	open     vector        // the statistics of that outage that are not entered yet
-	entered  vector        // the statistics that count
-	requests float64       // the entered time, weighted by traffic
-	charges  ledgerCharges // the failed requests by cause, likewise kept as open and entered
+	targetIndex  int32         // the index of the target
+	trafficHours *model.Hours  // the times within both the target's hours and the hours of its Traffic
+	was          targetAnswer  // how well the target served requests in the last interval within its hours
+	outageLength float64       // the length of the current outage so far, in seconds
+	open         vector        // the statistics of that outage that are not entered yet
+	entered      vector        // the statistics that count
+	requests     float64       // the entered time, weighted by traffic
+	charges      ledgerCharges // the failed requests by cause, likewise kept as open and entered
 }
 
 // newLedgers returns a ledger for each target of sys that has hours, varying traffic, or a minimum outage length.
 func newLedgers(sys *model.System) (all []ledger) {
 	for t := range sys.Targets {
-		l := ledger{Target: &sys.Targets[t], number: int32(t)}
+		l := ledger{Target: &sys.Targets[t], targetIndex: int32(t)}
 		if l.Timeless() {
 			continue
 		}
 		if l.Traffic != nil {
-			l.busy = commonHours(l.Hours, l.Traffic.Hours)
+			l.trafficHours = commonHours(l.Hours, l.Traffic.Hours)
 		}
 		all = append(all, l)
 	}
@@ -144,12 +144,12 @@ func commonHours(a, b *model.Hours) *model.Hours {
 func (l *ledger) begin(answer *targetAnswer) {
 	l.dropOpenOutage()
 	l.was = *answer
-	l.lasts = math.Inf(1) // an outage that is already under way counts as long enough
+	l.outageLength = math.Inf(1) // an outage that is already under way counts as long enough
 }
 
 // dropOpenOutage forgets the length of the current outage, and its statistics and charges that are not entered yet.
 func (l *ledger) dropOpenOutage() {
-	l.lasts = 0
+	l.outageLength = 0
 	l.open = vector{}
 	l.charges.open = l.charges.open[:0]
 }
@@ -178,37 +178,37 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	requests := time
 	if l.Traffic != nil {
 		// Within and Outside are the requests per second within and outside the hours of the traffic.
-		busyTime := timeWithin(l.busy, at, stay)
+		busyTime := timeWithin(l.trafficHours, at, stay)
 		requests = busyTime*l.Traffic.Within + max(0, time-busyTime)*l.Traffic.Outside
 	}
-	l.entered[length] += time
+	l.entered[simulatedTime] += time
 	l.requests += requests
 	// If the target was up, no outage is in progress. Drop what is left of one that was too short to count.
 	if l.was.up {
 		l.dropOpenOutage()
 	}
 	if l.was.up && !answer.up {
-		l.open[outages]++
+		l.open[outageCount]++
 	}
-	if !l.was.dead && answer.dead {
-		l.open[completeOutages]++
+	if !l.was.allFail && answer.allFail {
+		l.open[completeOutageCount]++
 	}
 	// Being down or degraded is weighted by time. Requests that fail are weighted by traffic.
 	weights := timeRates{
-		downTime:    time,
-		degraded:    time,
-		unserved:    requests,
-		wronged:     requests,
-		transitLoss: requests,
+		downTime:        time,
+		degradedTime:    time,
+		unservedTime:    requests,
+		wrongAnswerTime: requests,
+		transitLossTime: requests,
 	}
 	for f, weight := range weights {
 		l.open[f] += weight * answer.rates[f]
 	}
 	l.charges.add(causes, requests)
 	l.was = *answer
-	l.lasts += time
+	l.outageLength += time
 	// Over is the minimum length of an outage that counts, or 0. The factor allows for rounding.
-	longEnough := !answer.up && l.lasts > l.Over*(1+1e-9)
+	longEnough := !answer.up && l.outageLength > l.Over*(1+1e-9)
 	if l.Over == 0 || longEnough {
 		l.entered.add(&l.open, 1)
 		l.open = vector{}
@@ -222,13 +222,13 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 // together equal the counted time.
 func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
-		l.charges.close(causes, l.entered[length]/l.requests)
+		l.charges.close(causes, l.entered[simulatedTime]/l.requests)
 	}
 	// A ledger keeps only the statistics in this range of indexes, which are those that spend sets.
-	for f := length; f <= completeOutages; f++ {
-		countsRequests := f == unserved || f == wronged || f == transitLoss
+	for f := simulatedTime; f <= completeOutageCount; f++ {
+		countsRequests := f == unservedTime || f == wrongAnswerTime || f == transitLossTime
 		if countsRequests && l.requests > 0 {
-			l.entered[f] *= l.entered[length] / l.requests
+			l.entered[f] *= l.entered[simulatedTime] / l.requests
 		}
 		sums[f] = l.entered[f]
 	}
@@ -242,12 +242,12 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 func (x *process) enterStay(at float64, causes *division) {
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
-		wasDown := l.spend(x.answers.of(x.row, l.number), at, x.lastStay, causes)
-		if wasDown && x.lives[l.number].alive {
+		wasDown := l.spend(x.answers.answerIn(x.row, l.targetIndex), at, x.lastStay, causes)
+		if wasDown && x.lives[l.targetIndex].alive {
 			// The time to failure ends at the first moment of the interval that lies within the target's hours. To find
 			// it, borrow Shift.End: an on-call repair of length 0 would end at exactly that moment.
 			opens := (&model.Shift{Hours: l.Hours, OnCall: true}).End(at, 0)
-			x.endLife(l.number, x.elapsed-x.lastStay+opens-at)
+			x.endLife(l.targetIndex, x.elapsed-x.lastStay+opens-at)
 		}
 	}
 }

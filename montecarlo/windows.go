@@ -25,10 +25,10 @@ func (s *study) setWindows(length float64) {
 	s.windowLength = length
 	s.limits = make([][]limit, len(s.totals))
 	s.records = make([]record, len(s.totals))
-	s.perRun = 1
+	s.windowsPerRun = 1
 	if s.program.warmUpEvents > 0 {
 		warmUpWindows := math.Ceil(s.program.warmUpEvents / s.program.eventRate() / length)
-		s.perRun = int(max(1, min(warmUpWindows, maxWindowsPerRun)))
+		s.windowsPerRun = int(max(1, min(warmUpWindows, maxWindowsPerRun)))
 	}
 }
 
@@ -83,7 +83,7 @@ func (s *study) summarizeWindows(t int, target *model.Target, confidence float64
 	openTime := s.windowLength * target.Hours.Share() // the time within the target's opening hours
 	// The sample estimates the odds p/(1-p) that a request fails. The share p of the open time is the downtime.
 	meanDowntime := found.failedOdds().mapIncreasing(shareOfOdds).times(openTime)
-	meanOutages := found.rate(outages, length).times(openTime)
+	meanOutages := found.rate(outageCount, simulatedTime).times(openTime)
 	w := model.Windows{
 		Length:   s.windowLength,
 		Downtime: r.downtimes.distribution(meanDowntime, confidence, s.windowLength),
@@ -111,13 +111,13 @@ func (s *study) summarizeWindows(t int, target *model.Target, confidence float64
 func (f *finding) addLifetimes(s *study, t int, confidence float64) {
 	r := &s.records[t]
 	isEndless := func(b bin) bool { return math.IsInf(b.high, 1) }
-	if r.ended.count <= 0 || slices.ContainsFunc(r.cut.sorted(), isEndless) {
+	if r.ended.count <= 0 || slices.ContainsFunc(r.censored.sorted(), isEndless) {
 		return
 	}
-	numLives := r.ended.count + r.cut.count
+	numLives := r.ended.count + r.censored.count
 	mean := s.sample(t, confidence).meanLife()
-	spread := kaplanMeier(&r.ended, &r.cut).summarize(numLives, mean, confidence, math.Inf(1))
-	spread.Cut = int(r.cut.count)
+	spread := kaplanMeier(&r.ended, &r.censored).summarize(numLives, mean, confidence, math.Inf(1))
+	spread.Cut = int(r.censored.count)
 	f.Spread.FirstFailure = &spread
 }
 
@@ -136,7 +136,8 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 		return
 	}
 	// The mean length is the total downtime divided by the number of outages.
-	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), varianceOfCounts)
+	hits := found.effectiveRuns(outageCount)
+	mean := found.ratio(unitVector(downTime), unitVector(outageCount), hits, varianceOfCounts)
 	spread := r.outage.distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
@@ -177,7 +178,7 @@ type record struct {
 	outage       quantileSketch       // the length of each outage
 	causes       map[int32]causeCount // by subject: the number of a part, a service's deploys, a node or a shock
 	ended        quantileSketch       // the length of each life that ended
-	cut          quantileSketch       // the length of each life that was censored
+	censored     quantileSketch       // the length of each life that was censored
 }
 
 // A causeCount counts the outages that one component or group began, and those that it ended.
@@ -189,7 +190,7 @@ func (r *record) merge(other *record) {
 	r.outageCounts.merge(&other.outageCounts)
 	r.outage.merge(&other.outage)
 	r.ended.merge(&other.ended)
-	r.cut.merge(&other.cut)
+	r.censored.merge(&other.censored)
 	for i := range other.met {
 		if i == len(r.met) {
 			r.met = append(r.met, bin{})
@@ -197,12 +198,12 @@ func (r *record) merge(other *record) {
 		r.met[i].add(&other.met[i])
 	}
 	for subject, count := range other.causes {
-		r.add(subject, count)
+		r.addCauseCount(subject, count)
 	}
 }
 
-// add adds more to the counts of the outages that subject began and ended.
-func (r *record) add(subject int32, more causeCount) {
+// addCauseCount adds more to the counts of the outages that subject began and ended.
+func (r *record) addCauseCount(subject int32, more causeCount) {
 	if r.causes == nil {
 		r.causes = map[int32]causeCount{}
 	}
@@ -253,26 +254,26 @@ func (r *record) addWindows(log *eventLog, target int, limits []limit) {
 	log.lengths = log.lengths[:0]
 	for _, o := range log.done[target] {
 		log.lengths = append(log.lengths, o.duration)
-		r.add(o.beganBy, causeCount{begins: 1})
-		r.add(o.endedBy, causeCount{ends: 1})
+		r.addCauseCount(o.beganBy, causeCount{begins: 1})
+		r.addCauseCount(o.endedBy, causeCount{ends: 1})
 	}
 	// A begin of 0 or more means that an outage is still in progress.
 	if o := log.present[target]; o.begin >= 0 {
 		log.lengths = append(log.lengths, math.Inf(1))
-		r.add(o.beganBy, causeCount{begins: 1})
+		r.addCauseCount(o.beganBy, causeCount{begins: 1})
 	}
 	r.outage.add(log.lengths...)
 }
 
-// addLife adds the length of the life l to r.ended if the target has failed, and to the censored lives r.cut otherwise.
-// If endless is set, a target that is still alive can never fail, so its length is recorded as +Inf.
+// addLife adds the length of the life l to r.ended if the target has failed, and to the censored lives r.censored
+// otherwise. If endless is set, a target that is still alive can never fail, so its length is recorded as +Inf.
 func (r *record) addLife(l *life, endless bool) {
 	switch {
 	case !l.alive:
 		r.ended.add(l.time)
 	case endless:
-		r.cut.add(math.Inf(1))
+		r.censored.add(math.Inf(1))
 	default:
-		r.cut.add(l.time)
+		r.censored.add(l.time)
 	}
 }
