@@ -138,8 +138,8 @@ func compareSolved(t *testing.T, solved []model.Result, in *reference.Interprete
 	return compared
 }
 
-// compareInterval counts whether the simulated measure m of r has a confidence interval that contains want. It fails
-// the test if even an interval of twice the width would miss.
+// compareInterval counts whether the simulated measure m of r has a confidence interval that contains want. It fails the
+// test if even an interval of twice the width would miss.
 func (c *cascadeCounts) compareInterval(t *testing.T, r model.Result, m model.Measure, want model.Value) {
 	t.Helper()
 	got, known := r.Find(m)

@@ -265,7 +265,7 @@ func TestSetsOnly(t *testing.T) {
 		New []int
 	}
 	if !hasOnlyFields(&settings{Old: 1, New: []int{}}, "Old") || hasOnlyFields(&settings{New: []int{1}}, "Old") {
-		t.Error("setsOnly must accept an empty new field, and refuse one that is set")
+		t.Error("hasOnlyFields must accept an empty new field, and refuse one that is set")
 	}
 }
 

@@ -231,8 +231,8 @@ func (q *question) offer(v model.Verdict, from *study) {
 		}
 		return v.Value.High - v.Value.Low
 	}
-	isFromOtherStudy := q.source != nil && q.source != from // the present verdict
-	if !isFromOtherStudy || v.Status != model.Undecided || width(v) < width(q.verdict) {
+	replacesOtherStudy := q.source != nil && q.source != from
+	if !replacesOtherStudy || v.Status != model.Undecided || width(v) < width(q.verdict) {
 		q.verdict = v
 		q.source = from
 	}

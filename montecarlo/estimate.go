@@ -15,8 +15,7 @@ import (
 // A parameter named stat is such an index.
 //
 // Plain runs simulate events without any bias. Runs of the kind steadyBranches use rare-event simulation, so their
-// statistics are weighted sums. Such a run forces failures (branches) while the system is idle, with no recovery under
-// way.
+// statistics are weighted sums. Such a run forces failures (branches) while no recovery is under way (idle time).
 
 // An estimate is a number with its confidence interval. If nothing was observed, the value is only a confidence bound.
 type estimate struct {

@@ -153,8 +153,8 @@ standby site { east, west  detect 5m  switch 10m }`, repair))
 	}
 }
 
-// TestForcingsOfFailovers checks the branches that estimate how often a site of three databases fails over. They must
-// be forced to have the three failures that take one site down, but not the six that take both down.
+// TestForcingsOfFailovers checks the branches that estimate how often a site of three databases fails over. They must be
+// forced to have the three failures that take one site down, but not the six that take both down.
 func TestForcingsOfFailovers(t *testing.T) {
 	const db = "fails every 30d repair 1h"
 	s, _, err := prepare(t.Context(), Load(t, twoSites(db, db, 3)), Options{Method: Plain, Targets: []string{"site"}})

@@ -282,7 +282,7 @@ func (p *program) planLeadIn() {
 	p.warmUpEvents += p.leadIn * p.eventRate()
 }
 
-// longestBadDeploy returns the seconds for which a bad deploy practically never stays live.
+// longestBadDeploy returns a time in seconds that practically no bad deploy outlasts.
 func (p *program) longestBadDeploy() float64 {
 	const forgotten = 1e-9 // the probability that a step takes longer than its quantile
 	longest := 0.0

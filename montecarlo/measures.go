@@ -107,13 +107,13 @@ func (f *finding) addFirstFailure(s sample, m model.Measure) {
 // for the initial state.
 func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, target int) {
 	e := s.rate(firstOutageCount, simulatedTime).mapDecreasing(inverse)
-	// A new system differs from the steady state in two ways, each of which may cause a relative error. Its components
-	// are new, which matters for the mixing time. And the first members of its standbys are active, which changes the
+	// Ignoring that the system starts new may cause a relative error, which is estimated in two ways. The system
+	// remembers its start for the mixing time. And the first members of its standbys are active, which changes the
 	// outage rate by up to startFactor. That weighs most on the shortest life.
-	byAges := p.mixingTime() / e.value
+	byMixing := p.mixingTime() / e.value
 	shortestLife := e.value / p.maxStartFactor(target)
 	byMembers := p.startFactor(target, shortestLife) - 1
-	startError := max(byAges, byMembers)
+	startError := max(byMixing, byMembers)
 	e.low /= 1 + startError
 	e.high *= 1 + startError
 	f.add(m, e, s)

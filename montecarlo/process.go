@@ -260,16 +260,14 @@ func (x *process) applyChange(module, to, clock int32) {
 // saveUndo records the current state and timers of a module, so that rollBack can restore them. It does nothing outside
 // a branch.
 func (x *process) saveUndo(module int32) {
-	if !x.inBranch {
-		return
+	if m := &x.modules[module]; x.inBranch {
+		entry := undo{module: module, was: m.state, timers: noSavedTimers}
+		if m.timed {
+			entry.timers = int32(len(x.savedTimers))
+			x.savedTimers = append(x.savedTimers, m.timers...)
+		}
+		x.undos = append(x.undos, entry)
 	}
-	m := &x.modules[module]
-	record := undo{module: module, was: m.state, timers: noSavedTimers}
-	if m.timed {
-		record.timers = int32(len(x.savedTimers))
-		x.savedTimers = append(x.savedTimers, m.timers...)
-	}
-	x.undos = append(x.undos, record)
 }
 
 // setState puts a module, one of the system's state machines, in the state with the index to. It updates the summaries

@@ -11,17 +11,17 @@ import (
 	"nines/montecarlo"
 )
 
-// TestReducedServiceRestarts checks that each failover starts a full new period of reduced service, even if the
-// failover takes no time. Repairs are so short that a spare is always ready, so failovers are a Poisson process. The
-// service is reduced whenever the last one was less than the period ago.
+// TestReducedServiceRestarts checks that each failover starts a full new period of reduced service, even if the failover
+// takes no time. Repairs are so short that a spare is always ready, so failovers are a Poisson process. The service is
+// reduced whenever the last one was less than the period ago.
 func TestReducedServiceRestarts(t *testing.T) {
 	wantWithin(t, `component pg { fails every 10h repair 0.01s }
 		standby db { pg x 2  serves 40% for fixed(8h) }
 		system s = db`, 100, model.Unavailability, 0.6*(1-math.Exp(-0.8)))
 }
 
-// TestPlannedSwitchHasFullService checks that a failback or a switch for maintenance starts no reduced service, and
-// that it ends a period that is under way.
+// TestPlannedSwitchHasFullService checks that a failback or a switch for maintenance starts no reduced service, and that
+// it ends a period that is under way.
 func TestPlannedSwitchHasFullService(t *testing.T) {
 	// The period would last for a month, but the failback ends it as soon as the first member is repaired.
 	wantWithin(t, `component a { fails every 9d repair 1d }
@@ -36,9 +36,8 @@ func TestPlannedSwitchHasFullService(t *testing.T) {
 		system s = series(db, other)`, 200, model.Unavailability, 0.01)
 }
 
-// TestSolvedReducedService checks the solver against a formula, for two identical standbys in series beside an
-// unrelated service. It also checks that the downtime is charged to the reduced service, and not to the member under
-// repair.
+// TestSolvedReducedService checks the solver against a formula, for two identical standbys in series beside an unrelated
+// service. It also checks that the downtime is charged to the reduced service, and not to the member under repair.
 func TestSolvedReducedService(t *testing.T) {
 	sys := montecarlo.Load(t, `service unrelated { fails every 1y repair 1h }
 		component a[2] { fails every 90h repair 10h }

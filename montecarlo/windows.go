@@ -257,8 +257,7 @@ func (r *record) addWindows(log *eventLog, target int, limits []limit) {
 		r.addCauseCount(o.beganBy, causeCount{begins: 1})
 		r.addCauseCount(o.endedBy, causeCount{ends: 1})
 	}
-	// A begin of 0 or more means that an outage is still in progress.
-	if o := log.present[target]; o.begin >= 0 {
+	if o := &log.present[target]; o.isRecorded() { // an outage is still in progress
 		log.lengths = append(log.lengths, math.Inf(1))
 		r.addCauseCount(o.beganBy, causeCount{begins: 1})
 	}
