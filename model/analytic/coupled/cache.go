@@ -133,7 +133,7 @@ func (c *Chain) key(opts markov.Options) (key memo.Key, ok bool) {
 // The others refer to the whole system, and the extracted subsystem replaces them.
 var unkeyedFields = map[reflect.Type][]string{
 	reflect.TypeFor[model.System]():  {"Title", "Mission", "Params", "Targets", "Requirements"},
-	reflect.TypeFor[model.Coupled](): {"System", "Parts", "Groups", "Crews", "Shocks", "behaviour", "local"},
+	reflect.TypeFor[model.Coupled](): {"System", "Parts", "Groups", "Crews", "Shocks", "behaviour", "localIndex"},
 }
 
 // nameFields lists the fields in which otherwise identical groups differ.

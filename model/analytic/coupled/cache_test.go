@@ -1,6 +1,7 @@
 package coupled
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -106,5 +107,18 @@ func TestFreeFailuresAreLowerBound(t *testing.T) {
 	}
 	if informative < 3 {
 		t.Errorf("got a bound above 2 for %d chains, want at least 3", informative)
+	}
+}
+
+// TestIgnoredFieldsExist checks that the fields that a key leaves out have not been renamed.
+func TestIgnoredFieldsExist(t *testing.T) {
+	for _, table := range []map[reflect.Type][]string{unkeyedFields, nameFields} {
+		for owner, names := range table {
+			for _, name := range names {
+				if _, ok := owner.FieldByName(name); !ok {
+					t.Errorf("%v has no field %s", owner, name)
+				}
+			}
+		}
 	}
 }
