@@ -121,7 +121,8 @@ func (p *curvePlot) drawYearlyDowntimes(t *Theme) {
 
 // drawMark draws a dashed horizontal line with the mark's name at its right end, if the y axis can show the value.
 func (p *curvePlot) drawMark(t *Theme, m Mark) {
-	validX := p.chart.Lines[0].Points[0].X // any x will do, because only at.Y is used
+	drawn := slices.IndexFunc(p.chart.Lines, func(l Line) bool { return len(l.Points) > 0 })
+	validX := p.chart.Lines[drawn].Points[0].X // any x will do, because only at.Y is used
 	at, ok := p.point(validX, m.At)
 	if !ok {
 		return
