@@ -23,7 +23,7 @@ func aws() *provider {
 				role: workload, noun: "app", instance: "vm", settings: launchPaths, read: readAutoscalingGroup,
 			},
 			"aws_instance": {
-				role: workload, noun: "server", instance: "vm", machine: true,
+				role: workload, noun: "server", instance: "vm", isMachine: true,
 				settings: "user_data user_data_base64 launch_template", read: readMachines("availability_zone subnet_id"),
 			},
 			"aws_lambda_function": {
@@ -36,35 +36,35 @@ func aws() *provider {
 				role: store, title: "RDS", noun: "db", figure: "aws.rds.failover",
 				read: readRDS,
 				// Terraform appends the date and a counter to a prefix.
-				host: "{identifier}.*.rds.amazonaws.com {identifier_prefix}20*.rds.amazonaws.com",
+				hostTemplates: "{identifier}.*.rds.amazonaws.com {identifier_prefix}20*.rds.amazonaws.com",
 			},
 			"aws_rds_cluster": {
 				role: store, title: "Aurora", noun: "db", figure: "aws.aurora.failover",
 				read: readDatabaseCluster,
-				host: `{cluster_identifier}.cluster-*.rds.amazonaws.com
+				hostTemplates: `{cluster_identifier}.cluster-*.rds.amazonaws.com
 					{cluster_identifier_prefix}20*.cluster-*.rds.amazonaws.com`,
 			},
 			"aws_docdb_cluster": {
 				role: store, title: "DocumentDB", noun: "db", figure: "aws.aurora.failover",
-				host: "{cluster_identifier}.cluster-*.docdb.amazonaws.com", read: readDatabaseCluster,
+				hostTemplates: "{cluster_identifier}.cluster-*.docdb.amazonaws.com", read: readDatabaseCluster,
 			},
 			"aws_elasticache_replication_group": {
 				role: store, title: "ElastiCache", noun: "redis", figure: "aws.elasticache.failover",
-				read: readReplicationGroup,
-				host: "{replication_group_id}.*.cache.amazonaws.com clustercfg.{replication_group_id}.*.cache.amazonaws.com",
+				read:          readReplicationGroup,
+				hostTemplates: "{replication_group_id}.*.cache.amazonaws.com clustercfg.{replication_group_id}.*.cache.amazonaws.com",
 			},
 			"aws_elasticache_cluster": {
 				role: store, title: "ElastiCache", noun: "redis",
-				host: "{cluster_id}.*.cache.amazonaws.com", read: readCacheCluster,
+				hostTemplates: "{cluster_id}.*.cache.amazonaws.com", read: readCacheCluster,
 			},
 			"aws_mq_broker": {role: store, title: "Amazon MQ", noun: "broker", figure: "aws.mq.failover", read: readMQ},
 			"aws_opensearch_domain aws_elasticsearch_domain": {
 				role: store, title: "OpenSearch", noun: "search", figure: "elasticsearch.node-lost",
-				host: "*-{domain_name}-*.es.amazonaws.com", read: readOpenSearch,
+				hostTemplates: "*-{domain_name}-*.es.amazonaws.com", read: readOpenSearch,
 			},
 			"aws_msk_cluster": {
 				role: store, title: "MSK", noun: "kafka", figure: "kafka.broker-lost",
-				host: "{cluster_name}.*.kafka.*.amazonaws.com {-cluster_name}.*.kafka.*.amazonaws.com", read: readMSK,
+				hostTemplates: "{cluster_name}.*.kafka.*.amazonaws.com {-cluster_name}.*.kafka.*.amazonaws.com", read: readMSK,
 			},
 
 			"aws_dynamodb_table": {
@@ -153,12 +153,12 @@ func aws() *provider {
 			{types: "aws_sns_topic_subscription", from: "endpoint", to: "topic_arn"},
 		},
 		origins: []origin{
-			{types: "aws_route53_record", target: "alias.name records", rank: "failover_routing_policy.type"},
+			{types: "aws_route53_record", targetPath: "alias.name records", rankPath: "failover_routing_policy.type"},
 		},
-		secrets: "aws_secretsmanager_secret aws_ssm_parameter",
-		helpers: targetGroups + ` aws_appautoscaling_target aws_db_proxy aws_ecs_capacity_provider aws_eks_node_group
+		secretTypes: "aws_secretsmanager_secret aws_ssm_parameter",
+		helperTypes: targetGroups + ` aws_appautoscaling_target aws_db_proxy aws_ecs_capacity_provider aws_eks_node_group
 			aws_eks_fargate_profile aws_nat_gateway aws_service_discovery_service`,
-		unsupported: `aws_apprunner_service aws_ecs_express_gateway_service aws_elastic_beanstalk_environment
+		unsupportedTypes: `aws_apprunner_service aws_ecs_express_gateway_service aws_elastic_beanstalk_environment
 			aws_lightsail_container_service aws_lightsail_instance`,
 	}
 }
@@ -167,19 +167,19 @@ func aws() *provider {
 const launchPaths = "launch_template launch_configuration mixed_instances_policy.launch_template"
 
 // The functions below fill in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
+// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
 // n.assume records a guess for a warning. It takes the unknown values that forced the guess, and a clause in which
 // "%s" is the name of the node.
 
 // readTargetGroups sets the detection time of n from the fastest health check of the target groups and classic load
 // balancers that forward to it.
 func (n *node) readTargetGroups() {
-	const interval, checks = 30, 3                // the defaults of the provider
-	for _, group := range n.sources[n.resource] { // the resources that forward requests to n
+	const interval, checks = 30, 3                      // the defaults of the provider
+	for _, group := range n.forwardedFrom[n.resource] { // the resources that forward requests to n
 		if group.Type == "aws_elb" || slices.Contains(strings.Fields(targetGroups), group.Type) {
 			n.setDetection(
-				n.number(group, "health_check.interval", interval),
-				n.number(group, "health_check.unhealthy_threshold", checks))
+				n.numberOr(group, "health_check.interval", interval),
+				n.numberOr(group, "health_check.unhealthy_threshold", checks))
 		}
 	}
 }
@@ -187,32 +187,37 @@ func (n *node) readTargetGroups() {
 // readECS sets the number of tasks, the zones and the detection time of an ECS service. The health check of a
 // container counts like that of a target group.
 func readECS(n *node) {
-	n.setSize(n.resource, "desired_count", n.referring("aws_appautoscaling_target", "resource_id"), "min_capacity")
+	autoscalers := n.referring("aws_appautoscaling_target", "resource_id")
+	n.setScaledSize(n.resource, "desired_count", autoscalers, "min_capacity")
 	if strategy, _ := n.resource.Get("scheduling_strategy").Text(); strategy == "DAEMON" {
-		n.assume(nil, "%s runs one instance, although ECS starts one on each machine")
+		n.simplify("%s runs one instance, although ECS starts one on each machine")
 	}
 	n.setZones(n.members, "network_configuration.subnets")
 	n.readTargetGroups()
 	for _, definition := range referenced(n.resource, "task_definition") {
 		for _, container := range containersOf(definition.Get("container_definitions")) {
-			if !container.IsObject() { // the definitions are unknown
-				continue
-			}
-			checks := slices.Concat(container.Get("healthCheck").Items(), container.Get("health_check").Items())
-			for _, check := range checks {
-				if !check.IsObject() {
-					n.assume(check.Unknowns(), "the container of %s has a health check with the default settings")
-				}
-				// ECS checks every 30 seconds and allows 3 failures, unless the container says otherwise.
-				n.setDetection(numberOr(check.Get("interval"), 30), numberOr(check.Get("retries"), 3))
+			if container.IsObject() { // otherwise its definition is unknown
+				n.readContainerChecks(container)
 			}
 		}
 	}
 }
 
-// numberOr returns a value rounded down to a whole number. It returns the fallback unless the value is a known number
+// readContainerChecks passes the health checks of an ECS container on to n.setDetection.
+func (n *node) readContainerChecks(container tfconfig.Value) {
+	const interval, retries = 30, 3 // the defaults of ECS
+	checks := slices.Concat(container.Get("healthCheck").Items(), container.Get("health_check").Items())
+	for _, check := range checks {
+		if !check.IsObject() {
+			n.assume(check.Unknowns(), "the container of %s has a health check with the default settings")
+		}
+		n.setDetection(positiveOr(check.Get("interval"), interval), positiveOr(check.Get("retries"), retries))
+	}
+}
+
+// positiveOr returns a value rounded down to a whole number. It returns the fallback unless the value is a known number
 // above 0 and below a million.
-func numberOr(value tfconfig.Value, fallback int) int {
+func positiveOr(value tfconfig.Value, fallback int) int {
 	if number, known := value.Number(); known && number > 0 && number < 1e6 {
 		return int(number)
 	}
@@ -225,8 +230,9 @@ func containersOf(definitions tfconfig.Value) []tfconfig.Value {
 	var list []tfconfig.Value
 	for _, container := range definitions.Decoded().Items() {
 		essential, _ := container.Get("essential").Text()
-		image := container.Get("image").Spell("x") // with an arbitrary letter for each unknown part
-		if essential != "false" && topology.SoftwareOf("", image).LeftOut == "" {
+		image := container.Get("image").Spell("x") // the text, with an arbitrary letter for each unknown part
+		isTool := topology.SoftwareOf("" /* service */, image).LeftOut != ""
+		if essential != "false" && !isTool {
 			list = append(list, container)
 		}
 	}
@@ -237,22 +243,28 @@ func containersOf(definitions tfconfig.Value) []tfconfig.Value {
 // replaces a hung machine only if it uses the health check of the load balancer. A group that hosts the containers of
 // ECS or EKS is left out of the model.
 func readAutoscalingGroup(n *node) {
-	n.setSize(n.resource, "min_size", nil, "") // no separate autoscaler overrides this size
+	n.setSize(n.resource, "min_size")
 	n.setZones(n.members, "vpc_zone_identifier availability_zones")
 	n.readTargetGroups()
-	if !strings.Contains(n.text(n.resource, "health_check_type", "EC2"), "ELB") {
+	if !strings.Contains(n.textOr(n.resource, "health_check_type", "EC2"), "ELB") {
 		n.Recovery = topology.UnlessHung
 	}
-	hostsContainers := len(n.referring("aws_ecs_capacity_provider", "auto_scaling_group_provider")) > 0
-	for _, template := range referenced(n.resource, launchPaths) {
-		script := template.Get("user_data").Spell("")
-		if strings.Contains(script, "ECS_CLUSTER") || strings.Contains(script, "/etc/eks/") {
-			hostsContainers = true
-		}
-	}
-	if hostsContainers {
+	if n.hostsContainers() {
 		n.leftOut = topology.Cluster
 	}
+}
+
+// hostsContainers reports whether the machines of the Auto Scaling group n belong to a cluster of ECS or EKS.
+func (n *node) hostsContainers() bool {
+	isCapacityProvider := len(n.referring("aws_ecs_capacity_provider", "auto_scaling_group_provider")) > 0
+	joinsCluster := false
+	for _, template := range referenced(n.resource, launchPaths) {
+		script := template.Get("user_data").Spell("") // the known parts of the startup script
+		if strings.Contains(script, "ECS_CLUSTER") || strings.Contains(script, "/etc/eks/") {
+			joinsCluster = true
+		}
+	}
+	return isCapacityProvider || joinsCluster
 }
 
 // readEKS reads the zones of an EKS cluster from its node groups, or else from its own subnets.
@@ -266,8 +278,10 @@ func readEKS(n *node) {
 
 // readRDS gives an RDS instance a standby in a second zone if it has multi_az. It leaves out a read replica.
 func readRDS(n *node) {
-	n.leaveOutReplica(isSet(n.resource, "replicate_source_db"))
-	if n.flag(n.resource, "multi_az") {
+	if isSet(n.resource, "replicate_source_db") {
+		n.leftOut = readReplica
+	}
+	if n.isTrue(n.resource, "multi_az") {
 		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }
@@ -275,7 +289,9 @@ func readRDS(n *node) {
 // readDatabaseCluster makes a cluster of Aurora or DocumentDB a primary with standbys, with one member for each of its
 // instance resources. A Multi-AZ cluster of RDS always has three members in three zones. A read replica is left out.
 func readDatabaseCluster(n *node) {
-	n.leaveOutReplica(isSet(n.resource, "replication_source_identifier"))
+	if isSet(n.resource, "replication_source_identifier") {
+		n.leftOut = readReplica
+	}
 	if isSet(n.resource, "db_cluster_instance_class") { // only a Multi-AZ cluster of RDS has this argument
 		n.Title = "RDS"
 		n.Figure = "aws.rds.cluster-failover" // the key of its failover time in the catalog of published figures
@@ -283,7 +299,7 @@ func readDatabaseCluster(n *node) {
 		return
 	}
 	instances := n.referring(n.resource.Type+"_instance", "cluster_identifier")
-	zones := n.multiZone("db_subnet_group_name")
+	zones := n.zonesAtLeastTwo("db_subnet_group_name")
 	// If every instance names a known zone, count those zones instead of the zones of the subnet group.
 	isUnpinned := func(r *tfconfig.Resource) bool { return !isSet(r, "availability_zone") }
 	pinned := zonesOf(instances, "availability_zone")
@@ -292,12 +308,13 @@ func readDatabaseCluster(n *node) {
 	}
 	n.setStandby(len(instances), zones)
 	if mode, _ := n.resource.Get("engine_mode").Text(); len(instances) == 0 && mode != "serverless" {
-		n.assume(nil, "%s has one instance, although the files declare none")
+		n.simplify("%s has one instance, although the files declare none")
 	}
-	// Doubts lists the unknown values that decide whether a resource exists. If the instances have more of them than
-	// the cluster, their own count or for_each is unknown.
-	if len(instances) > 0 && len(instances[0].Doubts) > len(n.resource.Doubts) {
-		n.assume(instances[0].Doubts, fmt.Sprintf("the number of instances of %%s is %d", len(instances)))
+	// Doubts lists the unknown values that decide whether a resource exists. If an instance has more doubts than the
+	// cluster, the count or for_each of the instances is unknown.
+	isCountUnknown := len(instances) > 0 && len(instances[0].Doubts) > len(n.resource.Doubts)
+	if isCountUnknown {
+		n.assume(instances[0].Doubts, "the number of instances of %s is "+fmt.Sprint(len(instances)))
 	}
 }
 
@@ -307,36 +324,40 @@ func readReplicationGroup(n *node) {
 	r := n.resource
 	// Any of these arguments can give the number of nodes in a shard. A number of replicas excludes the primary.
 	nodes := max(
-		n.number(r, "num_cache_clusters", 1),
-		n.number(r, "number_cache_clusters", 1),
-		1+n.number(r, "replicas_per_node_group", 0),
-		1+n.number(r, "cluster_mode.replicas_per_node_group", 0))
-	if max(n.number(r, "num_node_groups", 1), n.number(r, "cluster_mode.num_node_groups", 1)) > 1 {
-		n.assume(nil, "each request needs only one shard of %s")
+		n.numberOr(r, "num_cache_clusters", 1),
+		n.numberOr(r, "number_cache_clusters", 1),
+		1+n.numberOr(r, "replicas_per_node_group", 0),
+		1+n.numberOr(r, "cluster_mode.replicas_per_node_group", 0))
+	shards := max(n.numberOr(r, "num_node_groups", 1), n.numberOr(r, "cluster_mode.num_node_groups", 1))
+	if shards > 1 {
+		n.simplify("each request needs only one shard of %s")
 	}
 	if nodes == 1 {
 		return
 	}
 	switch {
-	case !n.flag(r, "automatic_failover_enabled"):
+	case !n.isTrue(r, "automatic_failover_enabled"):
 		n.Remark = fmt.Sprintf("no automatic failover, so only the primary of its %d nodes counts", nodes)
-	case n.flag(r, "multi_az_enabled"):
-		n.setStandby(nodes, n.multiZone("preferred_cache_cluster_azs subnet_group_name"))
+	case n.isTrue(r, "multi_az_enabled"):
+		n.setStandby(nodes, n.zonesAtLeastTwo("preferred_cache_cluster_azs subnet_group_name"))
 	default:
-		n.setStandby(nodes, len(zonesOf(n.members, "preferred_cache_cluster_azs availability_zones").names))
+		pinned := zonesOf(n.members, "preferred_cache_cluster_azs availability_zones")
+		n.setStandby(nodes, len(pinned.names))
 	}
 }
 
 // readCacheCluster leaves out an ElastiCache cluster that is a member of a replication group. Any other cluster stays
 // a single instance, because it has no failover.
 func readCacheCluster(n *node) {
-	n.leaveOutReplica(isSet(n.resource, "replication_group_id"))
+	if isSet(n.resource, "replication_group_id") {
+		n.leftOut = readReplica
+	}
 }
 
 // readMQ sets the redundancy of an Amazon MQ broker from its deployment mode: a primary and a standby in two zones, a
 // quorum of three in three zones, or else a single instance.
 func readMQ(n *node) {
-	switch n.text(n.resource, "deployment_mode", "SINGLE_INSTANCE") {
+	switch n.textOr(n.resource, "deployment_mode", "SINGLE_INSTANCE") {
 	case "ACTIVE_STANDBY_MULTI_AZ":
 		n.setStandby(2 /* instances */, 2 /* zones */)
 	case "CLUSTER_MULTI_AZ":
@@ -348,13 +369,13 @@ func readMQ(n *node) {
 // nodes. A domain with a single data node is a single instance, even if it has dedicated masters.
 func readOpenSearch(n *node) {
 	r := n.resource
-	members := n.number(r, "cluster_config.instance_count", 1)
+	members := n.numberOr(r, "cluster_config.instance_count", 1)
 	zones := 1
-	if n.flag(r, "cluster_config.zone_awareness_enabled") {
-		zones = n.number(r, "cluster_config.zone_awareness_config.availability_zone_count", 2)
+	if n.isTrue(r, "cluster_config.zone_awareness_enabled") {
+		zones = n.numberOr(r, "cluster_config.zone_awareness_config.availability_zone_count", 2)
 	}
-	if members > 1 && n.flag(r, "cluster_config.dedicated_master_enabled") {
-		members = n.number(r, "cluster_config.dedicated_master_count", 3)
+	if members > 1 && n.isTrue(r, "cluster_config.dedicated_master_enabled") {
+		members = n.numberOr(r, "cluster_config.dedicated_master_count", 3)
 	}
 	n.setQuorum(members, zones)
 }
@@ -362,5 +383,6 @@ func readOpenSearch(n *node) {
 // readMSK makes the brokers of a Kafka cluster a primary with standbys in at least two zones. That models one
 // partition, whose leader fails over to another broker.
 func readMSK(n *node) {
-	n.setStandby(n.number(n.resource, "number_of_broker_nodes", 2), n.multiZone("broker_node_group_info.client_subnets"))
+	brokers := n.numberOr(n.resource, "number_of_broker_nodes", 2)
+	n.setStandby(brokers, n.zonesAtLeastTwo("broker_node_group_info.client_subnets"))
 }

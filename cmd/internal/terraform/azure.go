@@ -18,7 +18,7 @@ func azure() *provider {
 		kinds: map[string]kind{
 			"azurerm_linux_web_app azurerm_windows_web_app azurerm_app_service": {
 				role: workload, noun: "app", instance: "worker", settings: appSettings,
-				host: "{name}.azurewebsites.net", read: readWebApp,
+				hostTemplates: "{name}.azurewebsites.net", read: readWebApp,
 			},
 			"azurerm_container_app": {
 				role: workload, noun: "app", instance: "task", settings: "template.container.env secret",
@@ -29,21 +29,21 @@ func azure() *provider {
 			},
 			"azurerm_linux_function_app azurerm_windows_function_app azurerm_function_app": {
 				role: function, title: "Azure Functions", noun: "function", figure: "azure.functions",
-				settings: appSettings, host: "{name}.azurewebsites.net",
+				settings: appSettings, hostTemplates: "{name}.azurewebsites.net",
 			},
 			"azurerm_kubernetes_cluster": {role: cluster, title: "AKS", noun: "aks", read: readAKS},
 
 			"azurerm_postgresql_flexible_server": {
 				role: store, title: "PostgreSQL", noun: "db", figure: "azure.postgres.failover",
-				host: "{name}.postgres.database.azure.com", read: readFlexibleServer,
+				hostTemplates: "{name}.postgres.database.azure.com", read: readFlexibleServer,
 			},
 			"azurerm_mysql_flexible_server": {
 				role: store, title: "MySQL", noun: "db", figure: "azure.mysql.failover",
-				host: "{name}.mysql.database.azure.com", read: readFlexibleServer,
+				hostTemplates: "{name}.mysql.database.azure.com", read: readFlexibleServer,
 			},
 			"azurerm_redis_cache": {
 				role: store, title: "Redis", noun: "redis", figure: "azure.redis.failover",
-				host: "{name}.redis.cache.windows.net", read: readAzureRedis,
+				hostTemplates: "{name}.redis.cache.windows.net", read: readAzureRedis,
 			},
 
 			"azurerm_mssql_database": {
@@ -52,19 +52,19 @@ func azure() *provider {
 			},
 			"azurerm_cosmosdb_account": {
 				role: hosted, title: "Cosmos DB", noun: "db", figure: "azure.cosmos",
-				host: "{name}.documents.azure.com {name}.*.cosmos.azure.com",
-				read: figureIf("multiple_write_locations_enabled", "azure.cosmos.multi-write"),
+				hostTemplates: "{name}.documents.azure.com {name}.*.cosmos.azure.com",
+				read:          figureIf("multiple_write_locations_enabled", "azure.cosmos.multi-write"),
 			},
 			"azurerm_key_vault": {
-				role: hosted, title: "Key Vault", noun: "vault", figure: "azure.key-vault", host: "{name}.vault.azure.net",
+				role: hosted, title: "Key Vault", noun: "vault", figure: "azure.key-vault", hostTemplates: "{name}.vault.azure.net",
 			},
 			"azurerm_servicebus_namespace": {
 				role: hosted, title: "Service Bus", noun: "bus", figure: "azure.service-bus",
-				host: "{name}.servicebus.windows.net",
+				hostTemplates: "{name}.servicebus.windows.net",
 			},
 			"azurerm_storage_account": {
 				role: hosted, title: "Azure Storage", noun: "storage", figure: "azure.storage",
-				host: "{name}.*.core.windows.net",
+				hostTemplates: "{name}.*.core.windows.net",
 			},
 
 			"azurerm_cdn_frontdoor_profile": {role: gateway, title: "Front Door", noun: "edge", figure: "azure.front-door"},
@@ -94,25 +94,25 @@ func azure() *provider {
 			{types: "azurerm_dns_cname_record azurerm_private_dns_cname_record", to: "record"},
 		},
 		origins: []origin{{
-			types: "azurerm_cdn_frontdoor_origin", group: "cdn_frontdoor_origin_group_id",
-			gateway: "cdn_frontdoor_profile_id", target: "host_name", rank: "priority",
+			types: "azurerm_cdn_frontdoor_origin", groupPath: "cdn_frontdoor_origin_group_id",
+			gatewayPath: "cdn_frontdoor_profile_id", targetPath: "host_name", rankPath: "priority",
 		}},
-		secrets: "azurerm_key_vault_secret",
-		helpers: "azurerm_monitor_autoscale_setting azurerm_kubernetes_cluster_node_pool",
-		unsupported: `azurerm_container_group azurerm_function_app_flex_consumption azurerm_linux_virtual_machine
+		secretTypes: "azurerm_key_vault_secret",
+		helperTypes: "azurerm_monitor_autoscale_setting azurerm_kubernetes_cluster_node_pool",
+		unsupportedTypes: `azurerm_container_group azurerm_function_app_flex_consumption azurerm_linux_virtual_machine
 			azurerm_orchestrated_virtual_machine_scale_set azurerm_spring_cloud_app azurerm_windows_virtual_machine`,
 	}
 }
 
 // The functions below fill in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
+// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
 // n.assume records a guess for a warning, in which "%s" is the name of the node.
 
 // setAzureSize sets the number of instances of a workload to the minimum of the autoscale setting of r. Without such a
 // setting, it uses the number that r has at the path.
 func (n *node) setAzureSize(r *tfconfig.Resource, path string) {
 	autoscalers := n.referringTo(r, "azurerm_monitor_autoscale_setting", "target_resource_id")
-	n.setSize(r, path, autoscalers, "profile.capacity.minimum")
+	n.setScaledSize(r, path, autoscalers, "profile.capacity.minimum")
 }
 
 // readWebApp sets the size, the zones and the detection time of an app of App Service, which runs on all workers of
@@ -130,12 +130,14 @@ func readWebApp(n *node) {
 	} else {
 		n.setAzureSize(plan, "worker_count")
 	}
-	if n.flag(plan, "zone_balancing_enabled") || n.flag(plan, "zone_redundant") {
+	if n.isTrue(plan, "zone_balancing_enabled") || n.isTrue(plan, "zone_redundant") {
 		n.Zones = azureZones
 	}
 	if isSet(r, "site_config.health_check_path") {
-		const interval, defaultMinutes = 60, 10 // App Service checks once a minute
-		n.setDetection(interval, n.number(r, "site_config.health_check_eviction_time_in_min", defaultMinutes))
+		// App Service checks once a minute, so the minutes until eviction are also the number of failed checks.
+		const intervalSeconds, defaultMinutes = 60, 10
+		checks := n.numberOr(r, "site_config.health_check_eviction_time_in_min", defaultMinutes)
+		n.setDetection(intervalSeconds, checks)
 	}
 }
 
@@ -143,16 +145,16 @@ func readWebApp(n *node) {
 // its environment, and its detection time from its liveness probe.
 func readContainerApp(n *node) {
 	r := n.resource
-	n.setSize(r, "template.min_replicas", nil, "") // no separate autoscaler overrides this size
+	n.setSize(r, "template.min_replicas")
 	for _, environment := range referenced(r, "container_app_environment_id") {
 		n.Region = regionOf(environment)
-		if n.flag(environment, "zone_redundancy_enabled") {
+		if n.isTrue(environment, "zone_redundancy_enabled") {
 			n.Zones = azureZones
 		}
 	}
 	if probe := "template.container.liveness_probe"; isSet(r, probe) {
 		// By default, the probe runs every 10 seconds and must fail 3 times.
-		n.setDetection(n.number(r, probe+".interval_seconds", 10), n.number(r, probe+".failure_count_threshold", 3))
+		n.setDetection(n.numberOr(r, probe+".interval_seconds", 10), n.numberOr(r, probe+".failure_count_threshold", 3))
 	}
 }
 
@@ -171,7 +173,9 @@ func readAKS(n *node) {
 		pools = n.members
 	}
 	const paths = "zones availability_zones default_node_pool.zones default_node_pool.availability_zones"
-	if z := zonesOf(pools, paths); len(z.names) > 0 || z.unknown != nil {
+	z := zonesOf(pools, paths)
+	listsZones := len(z.names) > 0 || z.unknown != nil
+	if listsZones { // a cluster that lists no zones stays in one zone
 		n.setZones(pools, paths)
 	}
 }
@@ -179,9 +183,10 @@ func readAKS(n *node) {
 // readFlexibleServer gives a flexible server of PostgreSQL or MySQL a standby if it has high availability. The mode
 // decides whether the standby is in the same zone or in another. A read replica is left out.
 func readFlexibleServer(n *node) {
-	mode, _ := n.resource.Get("create_mode").Text()
-	n.leaveOutReplica(mode == "Replica")
-	switch n.text(n.resource, "high_availability.mode", "") {
+	if mode, _ := n.resource.Get("create_mode").Text(); mode == "Replica" {
+		n.leftOut = readReplica
+	}
+	switch n.textOr(n.resource, "high_availability.mode", "") {
 	case "ZoneRedundant":
 		n.setStandby(2 /* instances */, 2 /* zones */)
 	case "SameZone":
@@ -191,7 +196,7 @@ func readFlexibleServer(n *node) {
 
 // readAzureRedis gives a cache of Azure Cache for Redis a standby, unless its tier is Basic.
 func readAzureRedis(n *node) {
-	if n.text(n.resource, "sku_name", "Basic") != "Basic" {
+	if n.textOr(n.resource, "sku_name", "Basic") != "Basic" {
 		n.setStandby(2 /* instances */, len(zonesOf(n.members, "zones").names))
 	}
 }

@@ -22,43 +22,43 @@ type call struct {
 	callee *node
 }
 
-// addCall records that n needs callee, and marks callee as called. A doubt that is not empty says why the call may not
-// exist. A certain call replaces a doubtful one. A call to n itself is ignored.
+// noDoubt is the doubt of a call that certainly exists.
+const noDoubt = ""
+
+// callsPerStep is the number of calls that can be searched for one step of the work limit.
+const callsPerStep = 10
+
+// addCall records that n needs callee, and marks callee as called. doubt says why the call may not exist, or is
+// noDoubt. A certain call replaces a doubtful one. A call to n itself is ignored.
 func (n *node) addCall(callee *node, doubt string) {
-	// Charge the search of n.calls below to the work limit of the import, at one step for ten comparisons.
-	if callee == n || !n.config.Spend(len(n.calls)/10) {
+	if callee == n || !n.config.Spend(len(n.calls)/callsPerStep) {
 		return
 	}
 	callee.called = true
 	i := slices.IndexFunc(n.calls, func(c call) bool { return c.callee == callee })
 	if i < 0 {
 		n.calls = append(n.calls, call{Call: topology.Call{Doubt: doubt}, callee: callee})
-	} else if doubt == "" {
-		n.calls[i].Doubt = ""
+	} else if doubt == noDoubt {
+		n.calls[i].Doubt = noDoubt
 	}
 }
 
 // findCalls finds the dependencies of all services in their settings, their sources of events and their permissions.
 func (im *importer) findCalls() {
-	consumed := im.graphOf(func(p *provider) []link { return p.consumers }) // by resource: its sources of events
-	// Events for an alias or a URL of a Lambda function are consumed by the function itself.
-	for _, r := range im.ofTypes("aws_lambda_alias aws_lambda_function_url") {
-		for _, n := range im.reach(im.forwards, r) {
-			consumed[n.resource] = append(consumed[n.resource], consumed[r]...)
-		}
-	}
+	eventSources := im.eventSources()
 	for _, n := range slices.Clone(im.nodes) { // a scan can add nodes
 		if !n.runsCode() || n.leftOut != "" {
 			continue
 		}
 		s := &scan{node: n, visited: map[*tfconfig.Resource]bool{}}
 		for _, r := range n.members {
-			s.readResource(r, "")
+			s.readResource(r, noName)
 		}
-		for _, queue := range im.reach(im.forwards, consumed[n.resource]...) {
-			n.addCall(queue, "")
+		for _, queue := range im.reach(im.forwards, eventSources[n.resource]...) {
+			n.addCall(queue, noDoubt)
 		}
-		for _, callee := range im.reach(im.grants, im.grants[n.resource]...) {
+		permitted := im.reach(im.grants, im.grants[n.resource]...) // the nodes that the roles and policies of n name
+		for _, callee := range permitted {
 			if callee.kind.role == hosted || callee.kind.role == store {
 				n.addCall(callee, "only a permission suggests this dependency")
 			}
@@ -67,11 +67,33 @@ func (im *importer) findCalls() {
 	// A service without dependencies is plausible behind another service, but rarely at the top of a system. Warn
 	// about it there.
 	for _, n := range im.nodes {
-		isDependency := func(c call) bool { return c.callee == nil || c.callee.kind.role != gateway }
-		if n.runsCode() && !n.called && !n.hasUnresolved && !slices.ContainsFunc(n.calls, isDependency) {
-			n.assume(nil, "%s calls nothing, as its settings show no address")
+		isTopService := n.runsCode() && !n.called
+		if isTopService && !n.hasUnresolved && n.callsOnlyGateways() {
+			n.simplify("%s calls nothing, as its settings show no address")
 		}
 	}
+}
+
+// eventSources returns the queues, topics and streams from which each resource takes its work.
+func (im *importer) eventSources() graph {
+	sources := im.graphOf(func(p *provider) []link { return p.consumers })
+	// Events for an alias or a URL of a Lambda function are consumed by the function itself.
+	for _, alias := range im.ofTypes("aws_lambda_alias aws_lambda_function_url") {
+		for _, lambda := range im.reach(im.forwards, alias) {
+			sources[lambda.resource] = append(sources[lambda.resource], sources[alias]...)
+		}
+	}
+	return sources
+}
+
+// callsOnlyGateways reports whether n has no dependencies other than gateways, such as its load balancer.
+func (n *node) callsOnlyGateways() bool {
+	for _, c := range n.calls {
+		if c.callee == nil || c.callee.kind.role != gateway {
+			return false
+		}
+	}
+	return true
 }
 
 // A scan searches the settings of one node for its dependencies.
@@ -82,18 +104,21 @@ type scan struct {
 	inScript bool // the setting that is being read is a startup script
 }
 
+// noName is the name of a setting that has none, such as a startup script or the whole environment of a container.
+const noName = ""
+
 // scriptPaths lists the settings that are startup scripts.
 var scriptPaths = strings.Fields("custom_data metadata_startup_script part.content user_data user_data_base64")
 
 // readResource searches the settings of r, such as environment variables, for addresses, and adds them as dependencies
-// of the scanned service. name is the setting that refers to r, or "". It reports whether any setting was resolved,
-// which means that its destination is known or that it needs none. Each resource is read only once.
+// of the scanned service. name is the setting that refers to r, or noName. It reports whether any setting was
+// resolved, which means that its destination is known or that it needs none. Each resource is read only once.
 func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
-	if found, done := s.visited[r]; done {
-		return found
+	if resolved, done := s.visited[r]; done {
+		return resolved
 	}
 	s.visited[r] = false // ends a cycle
-	found := false
+	resolved := false
 	for path := range strings.FieldsSeq(kindOf(r.Type).settings) {
 		values := []tfconfig.Value{r.Get(path)}
 		if path == "container_definitions" {
@@ -102,12 +127,12 @@ func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
 		wasInScript := s.inScript
 		s.inScript = wasInScript || slices.Contains(scriptPaths, path)
 		for _, value := range values {
-			found = s.read(name, value) || found
+			resolved = s.readValue(name, value) || resolved
 		}
 		s.inScript = wasInScript
 	}
-	s.visited[r] = found
-	return found
+	s.visited[r] = resolved
+	return resolved
 }
 
 // containerSettings returns the environment, the secrets and the command of each container that an ECS task needs. For
@@ -125,19 +150,19 @@ func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
 	return settings
 }
 
-// read searches value for addresses, and adds them as dependencies of the scanned service. value is one setting with
-// the given name, or a collection of settings. read reports whether any setting was resolved, which means that its
+// readValue searches value for addresses, and adds them as dependencies of the scanned service. value is one setting with
+// the given name, or a collection of settings. It reports whether any setting was resolved, which means that its
 // destination is known or that it needs none.
-func (s *scan) read(name string, value tfconfig.Value) bool {
-	found := false
+func (s *scan) readValue(name string, value tfconfig.Value) bool {
+	resolved := false
 	for _, item := range value.Decoded().Items() {
 		if item.IsObject() {
-			found = s.readObject(item) || found
+			resolved = s.readObject(item) || resolved
 		} else {
-			found = s.readText(name, item) || found
+			resolved = s.readText(name, item) || resolved
 		}
 	}
-	return found
+	return resolved
 }
 
 // readObject adds the addresses in an object as dependencies of the scanned service. The object is either one setting,
@@ -146,22 +171,22 @@ func (s *scan) read(name string, value tfconfig.Value) bool {
 func (s *scan) readObject(object tfconfig.Value) bool {
 	name, hasName := object.Get("name").Text()
 	isOneSetting := hasName && hasValueField(object)
-	found := false
+	resolved := false
 	if !isOneSetting {
 		for key, field := range object.Fields() {
-			found = s.readSetting(key, field) || found
+			resolved = s.readSetting(key, field) || resolved
 		}
-		return found
+		return resolved
 	}
 	for key, field := range object.Fields() {
 		if key != "name" && key != "type" {
-			found = s.read(name, field) || found
+			resolved = s.readValue(name, field) || resolved
 		}
 	}
-	if !found {
+	if !resolved {
 		s.reportUnresolved(name, object)
 	}
-	return found
+	return resolved
 }
 
 // hasValueField reports whether an object has one of the fields that give the value of a named setting.
@@ -178,36 +203,47 @@ func hasValueField(setting tfconfig.Value) bool {
 // setting was resolved, which means that its destination is known or that it needs none. If an unresolved setting is
 // named like an address, it records the assumption that the setting adds no dependency.
 func (s *scan) readSetting(name string, value tfconfig.Value) bool {
-	found := s.read(name, value)
-	if !found && value.IsSet() {
+	resolved := s.readValue(name, value)
+	if !resolved && value.IsSet() {
 		s.reportUnresolved(name, value)
 	}
-	return found
+	return resolved
 }
 
 // reportUnresolved handles a setting whose destination is unknown. If the setting is named like an address, it records
 // the assumption that the setting adds no dependency to the scanned service. Otherwise it does nothing.
 func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
-	// With a dummy value, only the name of the setting decides the result. Ask means that it is used for requests.
-	addresses := topology.Addresses(name, "any-host")
-	if len(addresses) > 0 && addresses[0].For == topology.Ask && addresses[0].Certain && !isNotAddress(name) {
+	address, ok := probeAddress(name, "any-host")
+	isHardDependency := ok && address.For == topology.Ask && address.Certain // Ask means that requests use it
+	if isHardDependency && !isNotAddress(name) {
 		s.ignoreSetting(name, value.Unknowns())
 	}
+}
+
+// probeAddress shows what the name of a setting alone says about its value. It returns the address that the setting
+// would have with dummyValue as its value, and false if the setting would have none.
+func probeAddress(name, dummyValue string) (topology.Address, bool) {
+	addresses := topology.Addresses(name, dummyValue)
+	if len(addresses) == 0 {
+		return topology.Address{}, false
+	}
+	return addresses[0], true
 }
 
 // ignoreSetting records the assumption that the named setting, which holds an address, adds no dependency to the
 // scanned service. causes are the unknown values that would decide that.
 func (s *scan) ignoreSetting(name string, causes []tfconfig.Ref) {
 	s.hasUnresolved = true
-	s.assume(causes, "the setting "+strings.ReplaceAll(name, "%", "%%")+" adds no dependency to %s")
+	escapedName := strings.ReplaceAll(name, "%", "%%") // the claim is a format string
+	s.assume(causes, "the setting "+escapedName+" adds no dependency to %s")
 }
 
 // These words classify the name of a setting or of an attribute.
 var (
 	// credentialWords end the name of a value that is about a dependency, but is not its address.
 	credentialWords = strings.Fields("pass passwd password port pwd region user username")
-	// sideWords mark a value that no request needs.
-	sideWords = strings.Fields(`appinsights applicationinsights backup backups dlq kms log logs role security`)
+	// notForRequestsWords mark a value that no request needs.
+	notForRequestsWords = strings.Fields(`appinsights applicationinsights backup backups dlq kms log logs role security`)
 	// addressWords end the name of an attribute that is the address of its resource.
 	addressWords = strings.Fields("address endpoint endpoints fqdn host hostname uri url")
 )
@@ -218,10 +254,14 @@ func isNotAddress(name string) bool {
 	if len(words) > 0 && slices.Contains(credentialWords, words[len(words)-1]) {
 		return true
 	}
-	// With a dummy URL, only the name of the setting decides the result. Ask means that it is used for requests.
-	addresses := topology.Addresses(name, "http://any-host")
-	return len(addresses) == 0 || addresses[0].For != topology.Ask ||
-		slices.ContainsFunc(words, func(word string) bool { return slices.Contains(sideWords, word) })
+	address, ok := probeAddress(name, "http://any-host")
+	isForRequests := ok && address.For == topology.Ask
+	return !isForRequests || containsAny(words, notForRequestsWords)
+}
+
+// containsAny reports whether at least one of the words is among the wanted words.
+func containsAny(words, wanted []string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
 // readText adds dependencies to the scanned service for the resources and hosts that the text of the named setting
@@ -233,26 +273,27 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	}
 	text := value.Spell(placeholder) // the text, with a fixed word in place of each unknown part
 	refs := value.Refs()
-	// A text without references counts as resolved, unless it is an ARN or a reference to a secret.
-	found := len(refs) == 0 && !strings.HasPrefix(text, "arn:") && !strings.HasPrefix(text, "@Microsoft.KeyVault")
+	// A text without references counts as resolved, unless it names something that must be looked up.
+	needsLookup := strings.HasPrefix(text, "arn:") || strings.HasPrefix(text, "@Microsoft.KeyVault")
+	resolved := len(refs) == 0 && !needsLookup
 	// First follow the references to resources, except those to credentials and the like.
 	for _, ref := range refs {
-		if ref.Resource != nil && !isNotAddress(ref.Attribute) && !strings.Contains(ref.Attribute, "master_user_secret") {
-			found = s.follow(name, ref, map[*tfconfig.Resource]bool{}) || found
+		if mayBeAddress(ref) {
+			resolved = s.follow(name, ref, map[*tfconfig.Resource]bool{}) || resolved
 		}
 	}
 	// Then look for a resource whose name the text repeats.
 	if store := s.storeNamed(name, value); store != nil {
-		s.addCall(store, "")
+		s.addCall(store, noDoubt)
 	}
 	if secret := s.secretNamed(name, value); secret != nil {
-		found = s.follow(name, tfconfig.Ref{Resource: secret}, map[*tfconfig.Resource]bool{}) || found
+		resolved = s.follow(name, tfconfig.Ref{Resource: secret}, map[*tfconfig.Resource]bool{}) || resolved
 	}
 	// If a whole collection of settings is unknown, record an assumption. A value that a plan leaves to the provider
-	// does not count, because the user did not set it.
+	// does not count, because the user did not set it. Such a value refers to a resource, but to no attribute.
 	isProvidersChoice := len(refs) == 1 && refs[0].Resource != nil && refs[0].Attribute == ""
-	isUnknownCollection := name == "" && len(refs) > 0 && value.Spell("") == "" // no name and no known text
-	if !found && isUnknownCollection && !isProvidersChoice {
+	isUnknownCollection := name == noName && len(refs) > 0 && value.Spell("") == "" // it has no known text
+	if !resolved && isUnknownCollection && !isProvidersChoice {
 		s.hasUnresolved = true
 		s.assume(value.Unknowns(), "the unknown settings of %s add no dependency")
 	}
@@ -261,21 +302,27 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if !s.config.Spend(len(text) / bytesPerStep) {
 		return false
 	}
-	return s.readHosts(name, text, len(refs) > 0, found)
+	return s.readHosts(name, text, len(refs) > 0, resolved)
+}
+
+// mayBeAddress reports whether ref is an attribute of a resource that could be the address of a hard dependency.
+func mayBeAddress(ref tfconfig.Ref) bool {
+	isCredential := strings.Contains(ref.Attribute, "master_user_secret")
+	return ref.Resource != nil && !isNotAddress(ref.Attribute) && !isCredential
 }
 
 // readHosts adds the hosts in the text of the named setting as dependencies of the scanned service. hasRefs says
-// whether the text is derived from references to other resources. found says whether the setting is already resolved.
+// whether the text is derived from references to other resources. resolved says whether the setting is resolved.
 // readHosts returns true if it was, or if a host was recognized.
-func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
-	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == ""
+func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
+	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == noName
 	for _, a := range topology.Addresses(name, text) {
 		if a.For != topology.Ask { // the host is not used for requests
 			continue
 		}
-		if resources := s.resolve(a.Host); resources != nil {
+		if resources := s.resolveHost(a.Host); resources != nil {
 			s.callNodes(name, s.reach(s.forwards, resources...))
-			found = true
+			resolved = true
 			continue
 		}
 		// The files do not declare the host, so it counts only if it is fully known and certainly an address.
@@ -285,14 +332,16 @@ func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
 		if isScript && topology.Managed(a.Host) == "" { // in a script, only the hosts of cloud services count
 			continue
 		}
-		// The known name of a resource, as in `host = aws_db_instance.main.identifier`, is not an outside host.
-		mayNameResource := hasRefs && (found || !strings.Contains(a.Host, "."))
+		// The text may be the name of a resource, as in `host = aws_db_instance.main.identifier`, and not an outside
+		// host. That is likely if it comes from a reference, and is either resolved already or has no domain.
+		hasDomain := strings.Contains(a.Host, ".")
+		mayNameResource := hasRefs && (resolved || !hasDomain)
 		if !mayNameResource {
 			s.callHost(name, a)
 		}
-		found = true
+		resolved = true
 	}
-	return found
+	return resolved
 }
 
 // follow adds what ref, a Terraform reference in the named setting, leads to as a dependency of the scanned service.
@@ -305,46 +354,64 @@ func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource
 	}
 	seen[r] = true
 	switch {
-	case s.nodeOf[r] != nil:
+	case s.nodeOf[r] != nil: // r can appear in the model
 		s.callNodes(name, []*node{s.nodeOf[r]})
 		return true
-	case kindOf(r.Type).settings != "":
+	case kindOf(r.Type).settings != "": // r carries further settings, as a secret does
 		return s.readResource(r, name)
-	case s.forwards[r] != nil:
-		found := false
+	case s.forwards[r] != nil: // r passes requests on, as a DNS record does
+		resolved := false
 		for _, next := range s.forwards[r] {
-			found = s.follow(name, tfconfig.Ref{Resource: next}, seen) || found
+			resolved = s.follow(name, tfconfig.Ref{Resource: next}, seen) || resolved
 		}
-		return found
+		return resolved
 	}
-	// A data source for a product or a database stands for one that is managed elsewhere.
-	if k := kindOf(strings.TrimPrefix(r.Type, "data.")); k.role == hosted || k.role == store {
-		if k.role == store { // its redundancy is unknown, so model it by an SLA, like a hosted product
-			k = kind{role: hosted, title: k.title, noun: k.noun}
-		}
-		n := s.newNode(r, k)
-		if k.figure == "" { // the catalog has no SLA for it
-			n.assume(nil, "%s has a typical SLA, because it is managed elsewhere")
-		}
-		s.addCall(n, "")
-		return true
+	callee := s.addForDataSource(r)
+	if callee == nil {
+		callee = s.addForUnknownType(name, ref)
 	}
-	// A resource of a type that the tables lack is a dependency if the setting holds its address.
+	if callee == nil {
+		return false
+	}
+	s.addCall(callee, noDoubt)
+	return true
+}
+
+// addForDataSource adds and returns a node for r, if r is the data source of a hosted product or a database that is
+// managed elsewhere. Otherwise it returns nil.
+func (im *importer) addForDataSource(r *tfconfig.Resource) *node {
+	k := kindOf(strings.TrimPrefix(r.Type, "data."))
+	if k.role != hosted && k.role != store {
+		return nil
+	}
+	if k.role == store { // its redundancy is unknown, so model it by an SLA, like a hosted product
+		k = kind{role: hosted, title: k.title, noun: k.noun}
+	}
+	n := im.newNode(r, k)
+	if k.figure == "" { // the catalog has no SLA for it
+		n.simplify("%s has a typical SLA, because it is managed elsewhere")
+	}
+	return n
+}
+
+// addForUnknownType adds and returns a node for the resource of ref, whose type the tables lack, if ref is an address
+// that the named setting uses to call it. Otherwise it returns nil.
+func (im *importer) addForUnknownType(name string, ref tfconfig.Ref) *node {
+	r := ref.Resource
 	words := topology.Words(ref.Attribute)
 	isAddress := len(words) > 0 && slices.Contains(addressWords, words[len(words)-1])
 	canBeCalled := !strings.HasPrefix(r.Type, "data.") && !slices.Contains(neverCalled, r.Type)
-	if isAddress && canBeCalled && !isOwnAddress(name) {
-		n := s.newNode(r, kind{role: hosted, title: r.Type, noun: "external"})
-		if r.Type == tfconfig.UnreadModule {
-			n.Title = ""
-			n.assume(nil, "%s has a typical SLA, because its module was not read")
-		} else {
-			n.assume(nil, "%s has a typical SLA, because nines does not know the type "+r.Type)
-		}
-		s.addCall(n, "")
-		return true
+	if !isAddress || !canBeCalled || isOwnAddress(name) {
+		return nil
 	}
-	return false
+	n := im.newNode(r, kind{role: hosted, title: r.Type, noun: "external"})
+	if r.Type == tfconfig.UnreadModule {
+		n.Title = ""
+		n.simplify("%s has a typical SLA, because its module was not read")
+	} else {
+		n.simplify("%s has a typical SLA, because nines does not know the type " + r.Type)
+	}
+	return n
 }
 
 // neverCalled lists the types of resources that have an address, but that no request needs.
@@ -352,9 +419,8 @@ var neverCalled = strings.Fields("aws_ecr_repository aws_prometheus_workspace az
 
 // isOwnAddress reports whether the name of a setting suggests that it holds the address of the program itself.
 func isOwnAddress(name string) bool {
-	// With a dummy URL, only the name of the setting decides whether the address is certainly a dependency.
-	addresses := topology.Addresses(name, "http://any-host")
-	return len(addresses) > 0 && !addresses[0].Certain
+	address, ok := probeAddress(name, "http://any-host")
+	return ok && !address.Certain // Certain means that the address is certainly a dependency
 }
 
 // callNodes adds calls for the named setting, which holds the address of the nodes. The address of a gateway stands for
@@ -364,20 +430,14 @@ func isOwnAddress(name string) bool {
 // CART_URL is after "cart", only those are called. In any other case, an address that leads to the caller itself is its
 // own URL, and adds no call.
 func (s *scan) callNodes(name string, nodes []*node) {
-	targets := s.behind(nodes)
-	words := topology.Words(name)
-	var named []*node // the other targets that the setting is named after
-	for _, target := range targets {
-		isNamed := func(word string) bool { return slices.Contains(words, word) }
-		if target != s.node && slices.ContainsFunc(topology.Words(target.shortName()), isNamed) {
-			named = append(named, target)
-		}
-	}
-	doubt := ""
+	targets := s.pastGateways(nodes)
+	doubt := noDoubt
+	var named []*node
 	if len(targets) > 1 {
 		doubt = "the address in " + name + " leads to several services"
+		named = s.namedAfter(name, targets)
 	}
-	if len(named) > 0 && len(targets) > 1 {
+	if len(named) > 0 {
 		targets = named
 	} else if slices.Contains(targets, s.node) {
 		return
@@ -398,6 +458,18 @@ func (s *scan) callNodes(name string, nodes []*node) {
 	}
 }
 
+// namedAfter returns the targets whose names share a word with the name of a setting, except the scanned service.
+func (s *scan) namedAfter(name string, targets []*node) []*node {
+	words := topology.Words(name)
+	var named []*node
+	for _, target := range targets {
+		if target != s.node && containsAny(topology.Words(target.shortName()), words) {
+			named = append(named, target)
+		}
+	}
+	return named
+}
+
 // routesTo reports whether n is a router in front of another node.
 func (n *node) routesTo(other *node) bool {
 	return slices.ContainsFunc(n.routes, func(r route) bool { return slices.Contains(r.targets, other) })
@@ -407,17 +479,17 @@ func (n *node) routesTo(other *node) bool {
 // without a dot is never printed, because it could be a secret that only looks like a host.
 func (s *scan) callHost(name string, a topology.Address) {
 	if !strings.Contains(a.Host, ".") {
-		s.ignoreSetting(name, []tfconfig.Ref{{Name: "its host"}})
+		s.ignoreSetting(name, []tfconfig.Ref{{Name: "its host"}}) // the warning says "its host is unknown"
 		return
 	}
 	if software := a.Software(); software != "" {
-		s.addCall(s.outsideStore(a.Host, software), "")
+		s.addCall(s.addOutsideStore(a.Host, software), noDoubt)
 		return
 	}
 	if slices.ContainsFunc(s.calls, func(c call) bool { return c.To == a.Host }) {
 		return
 	}
-	if !s.config.Spend(len(s.calls) / 10) { // the work of the search above
+	if !s.config.Spend(len(s.calls) / callsPerStep) { // the work of the search above
 		return
 	}
 	c := topology.Call{To: a.Host, Source: name}
@@ -427,9 +499,9 @@ func (s *scan) callHost(name string, a topology.Address) {
 	s.calls = append(s.calls, call{Call: c})
 }
 
-// outsideStore adds and returns a node for a data store that the files only give the host name of. Later uses of the
+// addOutsideStore adds and returns a node for a data store that the files only give the host name of. Later uses of the
 // host resolve to that node.
-func (im *importer) outsideStore(host, software string) *node {
+func (im *importer) addOutsideStore(host, software string) *node {
 	name, _, _ := strings.Cut(host, ".")
 	r := im.config.Outside(name)
 	n := im.newNode(r, kind{role: hosted, title: software, noun: "external"})

@@ -27,6 +27,10 @@ func (n *node) assume(causes []tfconfig.Ref, claim string) {
 	}
 }
 
+// simplify records an assumption about n that the import makes on purpose, and that no unknown value would decide. In
+// claim, "%s" represents the name of n.
+func (n *node) simplify(claim string) { n.assume(nil, claim) }
+
 // isSet reports whether the files give r a block or a value that is not empty at a path. An unknown value counts,
 // unless it is one that a plan leaves to the provider.
 func isSet(r *tfconfig.Resource, path string) bool {
@@ -37,54 +41,68 @@ func isSet(r *tfconfig.Resource, path string) bool {
 	return value.IsObject() || (hasText && !chosenByProvider)
 }
 
-// text returns the text of r at a path, or the fallback if it is not set or unknown. If it is unknown, text also
+// textOr returns the text of r at a path, or the fallback if it is not set or unknown. If it is unknown, it also
 // records an assumption about n.
-func (n *node) text(r *tfconfig.Resource, path, fallback string) string {
+func (n *node) textOr(r *tfconfig.Resource, path, fallback string) string {
 	value := r.Get(path)
 	if text, known := value.Text(); known && text != "" {
 		return text
 	}
-	if isSet(r, path) {
-		if fallback == "" {
-			n.assume(value.Unknowns(), fmt.Sprintf("%%s has no `%s`", path))
-		} else {
-			n.assume(value.Unknowns(), fmt.Sprintf("`%s` of %%s is %s", path, fallback))
-		}
-	}
+	n.assumeIfUnknown(r, path, value, fallback)
 	return fallback
 }
 
-// flag reports whether the bool of r at a path is known to be true. If it is unknown, flag records the assumption that
+// assumeIfUnknown is called when value, the argument of r at a path, cannot be used. If the files do set the argument,
+// it records the assumption that the argument equals fallback, or that it is absent if fallback is "".
+func (n *node) assumeIfUnknown(r *tfconfig.Resource, path string, value tfconfig.Value, fallback string) {
+	if !isSet(r, path) {
+		return
+	}
+	if fallback == "" {
+		n.assume(value.Unknowns(), "%s has no `"+path+"`")
+	} else {
+		n.assume(value.Unknowns(), "`"+path+"` of %s is "+fallback)
+	}
+}
+
+// isTrue reports whether the bool of r at a path is known to be true. If it is unknown, it records the assumption that
 // it is false.
-func (n *node) flag(r *tfconfig.Resource, path string) bool {
+func (n *node) isTrue(r *tfconfig.Resource, path string) bool {
 	value := r.Get(path)
 	truth, known := value.Bool()
-	if !known && isSet(r, path) {
-		n.assume(value.Unknowns(), fmt.Sprintf("`%s` of %%s is false", path))
+	if !known {
+		n.assumeIfUnknown(r, path, value, "false")
 	}
 	return truth
 }
 
-// number returns the whole number of r at a path, limited to the range from 0 to a million. It returns the fallback if
-// the number is not set or unknown. If it is unknown, number also records an assumption about n.
-func (n *node) number(r *tfconfig.Resource, path string, fallback int) int {
+// numberOr returns the whole number of r at a path, limited to the range from 0 to a million. It returns the fallback if
+// the number is not set or unknown. If it is unknown, it also records an assumption about n.
+func (n *node) numberOr(r *tfconfig.Resource, path string, fallback int) int {
 	if number, known := r.Get(path).Number(); known {
 		return int(max(0, min(number, 1e6)))
 	}
-	n.text(r, path, fmt.Sprint(fallback)) // only to record the assumption
+	n.textOr(r, path, fmt.Sprint(fallback)) // only to record the assumption
 	return fallback
 }
 
-// setSize sets the number of instances of a workload to the number that r has at the path. If there are autoscalers,
-// it uses the number that the first has at minimumPath instead. A missing size or a size of 0 becomes 1.
-func (n *node) setSize(r *tfconfig.Resource, path string, autoscalers []*tfconfig.Resource, minimumPath string) {
-	if len(autoscalers) > 0 {
-		r, path = autoscalers[0], minimumPath
-	}
-	n.Instances = n.number(r, path, 1)
+// setSize sets the number of instances of a workload to the number that r has at the path. A missing size or a size of
+// 0 becomes 1.
+func (n *node) setSize(r *tfconfig.Resource, path string) {
+	n.Instances = n.numberOr(r, path, 1)
 	if n.Instances == 0 {
 		n.Instances = 1
-		n.assume(nil, "%s runs one instance, although it can scale to zero")
+		n.simplify("%s runs one instance, although it can scale to zero")
+	}
+}
+
+// setScaledSize is like setSize, but if there are autoscalers, the size is the number that the first autoscaler has at
+// minimumPath.
+func (n *node) setScaledSize(r *tfconfig.Resource, path string, autoscalers []*tfconfig.Resource, minimumPath string) {
+	if len(autoscalers) > 0 {
+		n.setSize(autoscalers[0], minimumPath)
+	} else {
+		n.setSize(r, path)
 	}
 }
 
@@ -141,7 +159,6 @@ type zoneSet struct {
 // add adds the zones of the items of a value. Each is the name of a zone, a subnet or a group of subnets. depth is the
 // number of references that have been followed to reach the value.
 func (z *zoneSet) add(value tfconfig.Value, depth int) {
-	const maxDepth = 3 // a group, its subnets and their zones
 	for _, item := range value.Items() {
 		text, known := item.Text()
 		refs := item.Refs()
@@ -157,18 +174,24 @@ func (z *zoneSet) add(value tfconfig.Value, depth int) {
 			}
 			continue
 		}
-		// Follow each reference to a subnet or a group of subnets, at the first of its zonePaths that is set.
 		for _, ref := range refs {
-			paths := zonePaths[typeOf(ref.Resource)]
-			at := slices.IndexFunc(paths, func(path string) bool { return isSet(ref.Resource, path) })
-			if at < 0 || depth == maxDepth {
-				z.unknown = append(z.unknown, ref)
-				continue
-			}
-			z.unknown = append(z.unknown, ref.Resource.Doubts...)
-			z.add(ref.Resource.Get(paths[at]), depth+1)
+			z.follow(ref, depth)
 		}
 	}
+}
+
+// follow adds the zones of the subnet or the group of subnets that ref refers to. It records any other reference as
+// unknown. depth is the number of references that have been followed to reach ref.
+func (z *zoneSet) follow(ref tfconfig.Ref, depth int) {
+	const maxDepth = 3 // a group, its subnets and their zones
+	paths := zonePaths[typeOf(ref.Resource)]
+	firstSet := slices.IndexFunc(paths, func(path string) bool { return isSet(ref.Resource, path) })
+	if firstSet < 0 || depth == maxDepth {
+		z.unknown = append(z.unknown, ref)
+		return
+	}
+	z.unknown = append(z.unknown, ref.Resource.Doubts...) // the unknown values that decide whether the subnet exists
+	z.add(ref.Resource.Get(paths[firstSet]), depth+1)
 }
 
 // zoneLetter returns the last letter of the name of a zone whose region is unknown, as in "${var.region}a". It returns
@@ -209,7 +232,7 @@ func zonesOf(resources []*tfconfig.Resource, paths string) zoneSet {
 	for _, r := range resources {
 		for path := range strings.FieldsSeq(paths) {
 			if isSet(r, path) {
-				z.add(r.Get(path), 0)
+				z.add(r.Get(path), 0 /* depth */)
 				break
 			}
 		}
@@ -231,9 +254,9 @@ func (n *node) setZones(resources []*tfconfig.Resource, paths string) {
 	}
 }
 
-// multiZone returns the number of zones at the paths of n, for a product that the provider runs in at least two. The
+// zonesAtLeastTwo returns the number of zones at the paths of n, for a product that the provider runs in at least two. The
 // result is 2 if the files show fewer, or if any zone is unknown.
-func (n *node) multiZone(paths string) int {
+func (n *node) zonesAtLeastTwo(paths string) int {
 	z := zonesOf(n.members, paths)
 	if z.unknown != nil {
 		return 2
@@ -244,18 +267,15 @@ func (n *node) multiZone(paths string) int {
 // setDetection records a health check that fails after a number of checks at an interval in seconds. The fastest health
 // check counts.
 func (n *node) setDetection(interval, checks int) {
-	if seconds := float64(interval * checks); seconds > 0 && (n.Detect == 0 || seconds < n.Detect) {
+	seconds := float64(interval * checks)
+	isFirstCheck := n.Detect == 0
+	if seconds > 0 && (isFirstCheck || seconds < n.Detect) {
 		n.Detect = seconds
 	}
 }
 
-// leaveOutReplica leaves n out of the model if isReplica is true, because there is no automatic failover to a read
-// replica.
-func (n *node) leaveOutReplica(isReplica bool) {
-	if isReplica {
-		n.leftOut = "a read replica, which does not take over automatically"
-	}
-}
+// readReplica is the reason for leaving a read replica out of the model.
+const readReplica = "a read replica, which does not take over automatically"
 
 // figureIf returns a function that reads a resource into its node (kind.read). figure is a key in the catalog of
 // published SLAs. The node gets that key if the resource has a block at the path, or a known value other than false.
@@ -263,7 +283,7 @@ func figureIf(path, figure string) func(*node) {
 	return func(n *node) {
 		if n.resource.Get(path).IsObject() {
 			n.Figure = figure
-		} else if text := n.text(n.resource, path, ""); text != "" && text != "false" {
+		} else if text := n.textOr(n.resource, path, ""); text != "" && text != "false" {
 			n.Figure = figure
 		}
 	}

@@ -48,12 +48,12 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 }
 
 // originGroupKey returns a key that is the same for r and the origins (destinations of traffic) that can replace it.
-// The key is the resource that r refers to at the path o.group. For a DNS record with a routing policy, it is the
+// The key is the resource that r refers to at the path o.groupPath. For a DNS record with a routing policy, it is the
 // record's name and type. The result is nil if r is in no group.
 func originGroupKey(o origin, r *tfconfig.Resource) any {
-	// o.group is the argument in which an origin refers to the resource for its group. DNS records have none.
-	if o.group != "" {
-		if owners := referenced(r, o.group); len(owners) > 0 {
+	// o.groupPath is the argument in which an origin refers to the resource for its group. DNS records have none.
+	if o.groupPath != "" {
+		if owners := referenced(r, o.groupPath); len(owners) > 0 {
 			return owners[0]
 		}
 		return nil
@@ -69,45 +69,70 @@ func originGroupKey(o origin, r *tfconfig.Resource) any {
 // The router has a route for each origin that is switched on and leads to a node. With fewer than two routes, it adds
 // no router, and lets the group's gateways forward to the origin instead.
 func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
-	// The owner is the resource of the group. For DNS records, o.group is "", and referenced returns the record itself.
-	owner := referenced(group[0], o.group)[0]
+	owner := group[0] // the resource that represents the group; for DNS records, it is the first record
 	var gateways []*tfconfig.Resource
-	if o.group != "" {
-		gateways = referenced(owner, o.gateway)
+	if o.groupPath != "" {
+		owner = referenced(group[0], o.groupPath)[0]
+		gateways = referenced(owner, o.gatewayPath)
 	}
-	var origins []*tfconfig.Resource // those that are switched on and lead to something in the files
-	var routes []route
-	for _, r := range group {
-		enabled, _ := r.Get("enabled").Text()
-		weight, _ := r.Get("weighted_routing_policy.weight").Text()
-		targets := im.behind(im.reach(im.forwards, referenced(r, o.target)...))
-		if enabled != "false" && weight != "0" && len(targets) > 0 {
-			origins = append(origins, r)
-			routes = append(routes, route{rank: rankOf(r.Get(o.rank)), targets: targets})
-		}
-	}
+	routes, origins := im.usableRoutes(o, group)
 	if len(routes) < 2 {
 		for _, r := range origins {
 			for _, g := range gateways {
-				im.forwards[g] = append(im.forwards[g], referenced(r, o.target)...)
+				im.forwards[g] = append(im.forwards[g], referenced(r, o.targetPath)...)
 			}
 		}
 		return
 	}
-	n := im.newNode(owner, kind{role: router, noun: "site"})
-	n.Region = "" // a router belongs to no region
-	n.routes = routes
-	for i, r := range origins {
+	n := im.newRouter(owner)
+	n.setRoutes(routes)
+	for _, r := range origins {
 		im.nodeOf[r] = n
-		if rank := r.Get(o.rank); !rank.IsKnown() {
+		if rank := r.Get(o.rankPath); !rank.IsKnown() {
 			n.assume(rank.Unknowns(), "the origins of %s have the same priority")
 		}
-		for _, target := range routes[i].targets {
-			target.called = true // keeps the target in the model
+	}
+	for _, g := range im.reach(graph{}, gateways...) { // in an empty graph, reach finds only the gateways' own nodes
+		n.needGateway(g)
+	}
+}
+
+// usableRoutes returns the origins in a group that are switched on and lead to a node, and a route for each of them.
+func (im *importer) usableRoutes(o origin, group []*tfconfig.Resource) (routes []route, origins []*tfconfig.Resource) {
+	for _, r := range group {
+		enabled, _ := r.Get("enabled").Text()
+		weight, _ := r.Get("weighted_routing_policy.weight").Text()
+		targets := im.servingNodes(referenced(r, o.targetPath))
+		if enabled != "false" && weight != "0" && len(targets) > 0 {
+			origins = append(origins, r)
+			routes = append(routes, route{rank: rankOf(r.Get(o.rankPath)), targets: targets})
 		}
 	}
-	for _, g := range im.reach(nil, gateways...) { // without a graph, reach returns the gateways' own nodes
-		n.needGateway(g)
+	return routes, origins
+}
+
+// newRouter adds and returns a router without routes, as the node of r. A router belongs to no region.
+func (im *importer) newRouter(r *tfconfig.Resource) *node {
+	n := im.newNode(r, kind{role: router, noun: "site"})
+	n.Region = ""
+	return n
+}
+
+// newRouterBehind adds and returns a router that shares its resource with the gateway g. In im.nodeOf, that resource
+// still maps to g.
+func (im *importer) newRouterBehind(g *node) *node {
+	n := im.newRouter(g.resource)
+	im.nodeOf[g.resource] = g
+	return n
+}
+
+// setRoutes gives the router n its routes, and marks their targets as called, which keeps them in the model.
+func (n *node) setRoutes(routes []route) {
+	n.routes = routes
+	for _, route := range routes {
+		for _, target := range route.targets {
+			target.called = true
+		}
 	}
 }
 
@@ -117,11 +142,16 @@ func rankOf(priority tfconfig.Value) int {
 	if text, _ := priority.Text(); text == "SECONDARY" {
 		return 2
 	}
-	return numberOr(priority, 1)
+	return positiveOr(priority, 1)
 }
 
-// behind returns the nodes with each gateway replaced by the nodes that it finally leads to.
-func (im *importer) behind(nodes []*node) []*node {
+// servingNodes returns the nodes that finally serve a request to any of the resources. It looks past gateways.
+func (im *importer) servingNodes(resources []*tfconfig.Resource) []*node {
+	return im.pastGateways(im.reach(im.forwards, resources...))
+}
+
+// pastGateways returns the nodes with each gateway replaced by the nodes that it finally leads to.
+func (im *importer) pastGateways(nodes []*node) []*node {
 	var targets []*node
 	seen := map[*node]bool{}
 	queue := slices.Clone(nodes)
@@ -147,38 +177,41 @@ func (n *node) runsCode() bool { return n.kind.role == workload || n.kind.role =
 // connectGateways makes each service depend on the gateways in front of it. If a gateway leads to something other than
 // a service, such as a bucket with a website, it adds a router for that.
 func (im *importer) connectGateways() {
-	for _, g := range slices.Clone(im.nodes) {
-		if g.kind.role != gateway {
+	for _, n := range slices.Clone(im.nodes) { // connectGateway can add nodes
+		if n.kind.role == gateway {
+			im.connectGateway(n)
+		}
+	}
+}
+
+// connectGateway makes the services and routers behind g depend on g. Its other targets, such as buckets, cannot have
+// dependencies. One router, the site, depends on them and on g.
+func (im *importer) connectGateway(g *node) {
+	targets := im.pastGateways([]*node{g})
+	var site *node
+	for _, target := range targets {
+		if target.resource == g.resource { // g already has a router, for one of its origin groups
+			site = target
+			break
+		}
+	}
+	for _, target := range targets {
+		if target.runsCode() || target.kind.role == router {
+			target.needGateway(g)
 			continue
 		}
-		targets := im.behind([]*node{g})
-		var site *node // the router that needs the targets that run no code
-		for _, target := range targets {
-			if target.resource == g.resource { // the gateway already has a router, for one of its origin groups
-				site = target
-				break
-			}
+		if site == nil {
+			site = im.newRouterBehind(g)
+			site.needGateway(g)
 		}
-		for _, target := range targets {
-			if target.runsCode() || target.kind.role == router {
-				target.needGateway(g)
-				continue
-			}
-			if site == nil {
-				site = im.newNode(g.resource, kind{role: router, noun: "site"})
-				site.Region = ""
-				site.needGateway(g)
-				im.nodeOf[g.resource] = g // undo newNode's change: the resource must still map to the gateway
-			}
-			site.addCall(target, "")
-		}
+		site.addCall(target, noDoubt)
 	}
 }
 
 // needGateway makes n depend on a gateway in front of it. The first gateway that is not internal becomes the entry
 // through which users reach n.
 func (n *node) needGateway(g *node) {
-	n.addCall(g, "")
+	n.addCall(g, noDoubt)
 	if internal, _ := g.resource.Get("internal").Text(); internal != "true" && n.entry == nil {
 		n.entry = g
 	}

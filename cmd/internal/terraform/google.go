@@ -22,7 +22,7 @@ func google() *provider {
 				role: workload, noun: "app", instance: "vm", settings: "version.instance_template", read: readInstanceGroup,
 			},
 			"google_compute_instance": {
-				role: workload, noun: "server", instance: "vm", machine: true,
+				role: workload, noun: "server", instance: "vm", isMachine: true,
 				settings: startup, read: readMachines("zone"),
 			},
 			"google_cloud_run_service google_cloud_run_v2_service": {
@@ -37,7 +37,7 @@ func google() *provider {
 
 			"google_sql_database_instance": {
 				role: store, title: "Cloud SQL", noun: "db", figure: "gcp.cloudsql.failover",
-				host: "*:{name}", read: readCloudSQL,
+				hostTemplates: "*:{name}", read: readCloudSQL,
 			},
 			"google_redis_instance": {
 				role: store, title: "Memorystore", noun: "redis", figure: "gcp.memorystore.failover", read: readMemorystore,
@@ -85,26 +85,27 @@ func google() *provider {
 				to:    "event_trigger.resource event_trigger.pubsub_topic",
 			},
 		},
-		secrets:     "google_secret_manager_secret",
-		helpers:     "google_compute_autoscaler google_compute_region_autoscaler google_container_node_pool",
-		unsupported: "google_app_engine_flexible_app_version google_app_engine_standard_app_version",
+		secretTypes:      "google_secret_manager_secret",
+		helperTypes:      "google_compute_autoscaler google_compute_region_autoscaler google_container_node_pool",
+		unsupportedTypes: "google_app_engine_flexible_app_version google_app_engine_standard_app_version",
 	}
 }
 
 // isGoogleZone reports whether a location is a zone, such as "europe-north1-a", as opposed to a region.
 func isGoogleZone(location string) bool {
-	return strings.Count(location, "-") == 2 && strings.LastIndexByte(location, '-') == len(location)-2
+	endsInOneLetter := strings.LastIndexByte(location, '-') == len(location)-len("-a")
+	return strings.Count(location, "-") == 2 && endsInOneLetter
 }
 
 // Each function below fills in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.text and n.number read an argument, with a default.
+// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
 
 // readInstanceGroup sets the size and the zones of a managed instance group, and its detection time from the health
 // check for auto-healing. A regional group that lists no zones has 3 (googleZones).
 func readInstanceGroup(n *node) {
 	r := n.resource
 	autoscalers := n.referring("google_compute_autoscaler google_compute_region_autoscaler", "target")
-	n.setSize(r, "target_size", autoscalers, "autoscaling_policy.min_replicas")
+	n.setScaledSize(r, "target_size", autoscalers, "autoscaling_policy.min_replicas")
 	if isSet(r, "distribution_policy_zones") {
 		n.setZones(n.members, "distribution_policy_zones")
 	} else if r.Type == "google_compute_region_instance_group_manager" {
@@ -112,7 +113,7 @@ func readInstanceGroup(n *node) {
 	}
 	for _, check := range referenced(r, "auto_healing_policies.health_check") {
 		const interval, checks = 5, 2 // the defaults of the provider
-		n.setDetection(n.number(check, "check_interval_sec", interval), n.number(check, "unhealthy_threshold", checks))
+		n.setDetection(n.numberOr(check, "check_interval_sec", interval), n.numberOr(check, "unhealthy_threshold", checks))
 	}
 }
 
@@ -132,7 +133,7 @@ func readGKE(n *node) {
 	switch {
 	case len(z.names) > 0:
 		n.Zones = len(z.names)
-	case known:
+	case known: // the location is a region
 		n.Zones = googleZones
 	default: // the location is unknown, so let setZones guess the number of zones and record that assumption
 		n.setZones(n.members, "location")
@@ -141,15 +142,17 @@ func readGKE(n *node) {
 
 // readCloudSQL gives a regional instance of Cloud SQL a standby in a second zone. It leaves out a read replica.
 func readCloudSQL(n *node) {
-	n.leaveOutReplica(isSet(n.resource, "master_instance_name"))
-	if n.text(n.resource, "settings.availability_type", "ZONAL") == "REGIONAL" {
+	if isSet(n.resource, "master_instance_name") {
+		n.leftOut = readReplica
+	}
+	if n.textOr(n.resource, "settings.availability_type", "ZONAL") == "REGIONAL" {
 		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }
 
 // readMemorystore gives an instance of Memorystore for Redis a standby in a second zone if its tier is STANDARD_HA.
 func readMemorystore(n *node) {
-	if n.text(n.resource, "tier", "BASIC") == "STANDARD_HA" {
+	if n.textOr(n.resource, "tier", "BASIC") == "STANDARD_HA" {
 		n.setStandby(2 /* instances */, 2 /* zones */)
 	}
 }

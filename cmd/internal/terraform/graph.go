@@ -88,7 +88,7 @@ func nameOf(r *tfconfig.Resource) string {
 }
 
 // referring returns the resources of the types that refer to n at a path. If none does, it returns those that repeat
-// the name of n there, alone or after a slash.
+// the name of n there, alone or after a slash. For example, resource_id = "service/shop/web" names the service "web".
 func (n *node) referring(types, path string) []*tfconfig.Resource {
 	list := n.referringTo(n.resource, types, path)
 	name := nameOf(n.resource)
@@ -106,7 +106,7 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 	return list
 }
 
-// referringTo returns the resources of the types that refer to r at a path.
+// referringTo returns the resources of the types that refer to r at a path. It caches them for all values of r at once.
 func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfconfig.Resource {
 	l := link{types: types, from: path} // without `to`, the link leads from r back to each resource that refers to it
 	if im.referrers[l] == nil {
@@ -133,7 +133,7 @@ func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 			queue = append(queue, g[r]...)
 			continue
 		}
-		const comparisonsPerStep = 100
+		const comparisonsPerStep = 100 // converts the search in nodes to steps of the work limit
 		if !slices.Contains(nodes, n) && im.config.Spend(len(nodes)/comparisonsPerStep) {
 			nodes = append(nodes, n)
 		}

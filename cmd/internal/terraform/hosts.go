@@ -18,16 +18,21 @@ const placeholder = "x0unknown0x"
 
 // recordName returns the full name of a DNS record, in lower case and without a final dot.
 func recordName(r *tfconfig.Resource) string {
-	spell := func(v tfconfig.Value) string { return strings.ToLower(strings.TrimSuffix(v.Spell(placeholder), ".")) }
-	name := spell(r.Get("name"))
-	zone := spell(r.Get("zone_name"))
+	name := dnsName(r.Get("name"))
+	zone := dnsName(r.Get("zone_name"))
 	for _, owner := range referenced(r, "zone_id namespace_id dns_config.namespace_id") {
-		zone = spell(owner.Get("name"))
+		zone = dnsName(owner.Get("name"))
 	}
-	if zone == "" || strings.HasSuffix("."+name, "."+zone) {
+	includesZone := name == zone || strings.HasSuffix(name, "."+zone)
+	if zone == "" || includesZone {
 		return name
 	}
-	return strings.TrimPrefix(name+"."+zone, ".")
+	return strings.TrimPrefix(name+"."+zone, ".") // a record without a name is the zone itself
+}
+
+// dnsName returns the text of v in lower case and without a final dot, with placeholder for each unknown part.
+func dnsName(v tfconfig.Value) string {
+	return strings.ToLower(strings.TrimSuffix(v.Spell(placeholder), "."))
 }
 
 // dnsRecords lists the types of resources that declare a host name, for recordName.
@@ -38,42 +43,49 @@ const dnsRecords = `aws_route53_record aws_service_discovery_service azurerm_dns
 // declare. It skips names that are entirely unknown, and DNS records that lead to no node.
 func (im *importer) readHostNames() {
 	im.hosts = map[string][]*tfconfig.Resource{}
-	add := func(host string, r *tfconfig.Resource) {
-		knownPart := strings.Trim(strings.ReplaceAll(host, placeholder, ""), ".-")
-		if knownPart != "" {
-			im.hosts[host] = append(im.hosts[host], r)
-		}
-	}
 	for _, r := range im.ofTypes(dnsRecords) {
 		if len(im.reach(im.forwards, r)) > 0 {
-			add(recordName(r), r)
+			im.addHost(recordName(r), r)
 		}
 	}
 	for _, r := range im.ofTypes("aws_ecs_service") {
 		for _, service := range r.Get("service_connect_configuration.service").Items() {
-			for _, name := range []string{"client_alias.dns_name", "discovery_name", "port_name"} {
-				if service.Get(name).IsSet() {
-					add(strings.ToLower(service.Get(name).Spell(placeholder)), r)
-					break
-				}
-			}
+			im.addHost(serviceConnectName(service), r)
 		}
 	}
 	for _, r := range im.ofTypes("aws_db_proxy") {
 		if name := nameOf(r); name != "" {
-			add(strings.ToLower(name)+".proxy-"+placeholder+".rds.amazonaws.com", r)
+			im.addHost(strings.ToLower(name)+".proxy-"+placeholder+".rds.amazonaws.com", r)
 		}
 	}
 	for _, r := range im.ofTypes("azurerm_container_app") {
-		add(r.Get("name").Spell(placeholder), r)
+		im.addHost(r.Get("name").Spell(placeholder), r)
 	}
+}
+
+// addHost records that a host name leads to r, unless the name is empty or entirely unknown.
+func (im *importer) addHost(host string, r *tfconfig.Resource) {
+	knownPart := strings.Trim(strings.ReplaceAll(host, placeholder, ""), ".-")
+	if knownPart != "" {
+		im.hosts[host] = append(im.hosts[host], r)
+	}
+}
+
+// serviceConnectName returns the host name of a service block of ECS Service Connect, or "" if it has none.
+func serviceConnectName(service tfconfig.Value) string {
+	for _, argument := range []string{"client_alias.dns_name", "discovery_name", "port_name"} {
+		if service.Get(argument).IsSet() {
+			return strings.ToLower(service.Get(argument).Spell(placeholder))
+		}
+	}
+	return ""
 }
 
 // hostPatterns returns the patterns of the host names that the provider gives n. It has none if the name of n is not
 // known at all.
 func (n *node) hostPatterns() []string {
 	var patterns []string
-	for template := range strings.FieldsSeq(n.kind.host) {
+	for template := range strings.FieldsSeq(n.kind.hostTemplates) {
 		// A template looks like "{name}.vault.azure.net". The braces hold the argument of the resource whose value goes
 		// there. With a leading hyphen, as in "{-name}", the value loses its hyphens. Its unknown parts become "*".
 		before, rest, _ := strings.Cut(template, "{")
@@ -83,7 +95,8 @@ func (n *node) hostPatterns() []string {
 		if dropsHyphens {
 			name = strings.ReplaceAll(name, "-", "")
 		}
-		if strings.Trim(name, "*-") != "" && isHostPattern(name) {
+		hasKnownPart := strings.Trim(name, "*-") != ""
+		if hasKnownPart && isHostPattern(name) {
 			patterns = append(patterns, before+name+after)
 		}
 	}
@@ -95,12 +108,13 @@ func isHostPattern(text string) bool {
 	return strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789-_.*") == ""
 }
 
-// resolve returns the resources that a host name leads to, or nil if the files do not declare it.
-func (im *importer) resolve(host string) []*tfconfig.Resource {
+// resolveHost returns the resources that a host name leads to, or nil if the files do not declare it.
+func (im *importer) resolveHost(host string) []*tfconfig.Resource {
 	if list := im.hosts[host]; list != nil {
 		return list
 	}
-	// Service Connect adds the name of the namespace, which is often declared elsewhere.
+	// Callers of Service Connect append a namespace, as in "cart.shop.local". That namespace is often declared
+	// elsewhere, so look up a local host by its first label alone.
 	name, domain, _ := strings.Cut(host, ".")
 	isLocal := strings.HasSuffix(host, ".local") || strings.HasSuffix(host, ".internal") || domain == placeholder
 	if list := im.hosts[name]; list != nil && isLocal {
@@ -130,7 +144,7 @@ func (im *importer) hostsByNode() map[*node][]string {
 		hosts[n] = n.hostPatterns()
 	}
 	for _, host := range slices.Sorted(maps.Keys(im.hosts)) {
-		targets := im.behind(im.reach(im.forwards, im.hosts[host]...)) // looks past gateways, such as load balancers
+		targets := im.servingNodes(im.hosts[host])
 		pattern := strings.ReplaceAll(host, placeholder, "*")
 		if len(targets) == 1 && strings.Contains(host, ".") && isHostPattern(pattern) {
 			hosts[targets[0]] = append(hosts[targets[0]], pattern)

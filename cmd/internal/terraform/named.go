@@ -23,12 +23,7 @@ func (im *importer) storeNamed(setting string, value tfconfig.Value) *node {
 		return nil
 	}
 	if im.byName == nil {
-		im.byName = map[string][]*node{}
-		for _, n := range im.nodes {
-			if n.kind.role == hosted {
-				im.byName[nameOf(n.resource)] = append(im.byName[nameOf(n.resource)], n)
-			}
-		}
+		im.byName = im.hostedByName()
 	}
 	for _, n := range im.byName[text] {
 		if im.config.Spend(1) && slices.Contains(words, n.kind.noun) { // Spend enforces the work limit of the import
@@ -38,12 +33,27 @@ func (im *importer) storeNamed(setting string, value tfconfig.Value) *node {
 	return nil
 }
 
+// hostedByName returns the nodes of the hosted products, by their names in the cloud.
+func (im *importer) hostedByName() map[string][]*node {
+	byName := map[string][]*node{}
+	for _, n := range im.nodes {
+		if n.kind.role == hosted {
+			byName[nameOf(n.resource)] = append(byName[nameOf(n.resource)], n)
+		}
+	}
+	return byName
+}
+
 // secretReference captures the name that follows one of these prefixes:
 //   - "arn:...:parameter/" or "arn:...:secret:" on AWS
 //   - "@Microsoft.KeyVault(...SecretName=" or "@Microsoft.KeyVault(.../secrets/" on Azure
 var secretReference = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:arn:.*?:(?:parameter/|secret:)|@Microsoft\.KeyVault\(.*(?:SecretName=|/secrets/))` +
-		`([\w./-]+)`)
+	const (
+		awsPrefix   = `arn:.*?:(?:parameter/|secret:)`
+		azurePrefix = `@Microsoft\.KeyVault\(.*(?:SecretName=|/secrets/)`
+		name        = `([\w./-]+)`
+	)
+	return regexp.MustCompile(`^(?:` + awsPrefix + `|` + azurePrefix + `)` + name)
 })
 
 // secretWords mark a setting whose value is the name of a parameter or a secret.
@@ -53,20 +63,27 @@ var secretWords = strings.Fields("key param parameter secret ssm")
 // be a path or an ARN, unless the name of the setting shows that it is about a secret.
 func (im *importer) secretNamed(setting string, value tfconfig.Value) *tfconfig.Resource {
 	if im.secrets == nil {
-		im.secrets = map[string]*tfconfig.Resource{}
-		for _, p := range providers() {
-			for _, r := range im.ofTypes(p.secrets) {
-				im.secrets[strings.Trim(nameOf(r), "/")] = r
-			}
-		}
-		delete(im.secrets, "")
+		im.secrets = im.secretsByName()
 	}
 	name := value.Spell(placeholder) // the text, with a fixed word in place of each unknown part
-	isAboutSecret := func(word string) bool { return slices.Contains(secretWords, word) }
+	isPath := strings.Contains(name, "/")
 	if match := secretReference().FindStringSubmatch(name); match != nil {
 		name = match[1]
-	} else if !strings.Contains(name, "/") && !slices.ContainsFunc(topology.Words(setting), isAboutSecret) {
+	} else if !isPath && !containsAny(topology.Words(setting), secretWords) {
 		return nil
 	}
 	return im.secrets[strings.Trim(name, "/")]
+}
+
+// secretsByName returns the parameters and secrets with a known name, by that name without outer slashes.
+func (im *importer) secretsByName() map[string]*tfconfig.Resource {
+	byName := map[string]*tfconfig.Resource{}
+	for _, p := range providers() {
+		for _, r := range im.ofTypes(p.secretTypes) {
+			if name := strings.Trim(nameOf(r), "/"); name != "" {
+				byName[name] = r
+			}
+		}
+	}
+	return byName
 }

@@ -15,33 +15,20 @@ import (
 // genericNames are the names that say nothing about a resource or a module.
 var genericNames = strings.Fields("_ default example main resource self this")
 
-// namesIn returns the meaningful names in the Terraform address of n, from the outermost module to the resource. It
+// meaningfulNames returns the meaningful names in the Terraform address of n, from the outermost module to the resource. It
 // skips generic names and those that the authors of a downloaded module chose. For example, the address
 // module.site["north"].aws_instance.web[1] gives "north" and "web-2".
 //
 // The for_each key of a module replaces its name. An index appears only from the second instance on, so that raising a
 // count renames nothing.
-func (n *node) namesIn() []string {
+func (n *node) meaningfulNames() []string {
 	var names []string
-	path := n.resource.Path
-	for i, step := range path {
-		var words []string
-		isLast := i == len(path)-1
-		isModule := !isLast || n.resource.Type == tfconfig.UnreadModule
-		keyReplacesName := isModule && step.Key != ""
-		// A name is foreign if the authors of a downloaded module chose it.
-		isMeaningful := !step.Foreign && !slices.Contains(genericNames, step.Name)
-		if isMeaningful && !keyReplacesName {
-			words = append(words, step.Name)
+	for i, step := range n.resource.Path {
+		if name := n.stepName(i); name != "" {
+			names = append(names, name)
 		}
-		// Machines that share a node have different keys, so none of their keys can name it.
-		if step.Key != "" && (!isLast || len(n.members) == 1) {
-			words = append(words, step.Key)
-		}
-		if words != nil {
-			names = append(names, strings.Join(words, "-"))
-		}
-		if step.Key == "" && step.Index > 0 {
+		isLaterInstance := step.Key == "" && step.Index > 0 // of a block with count
+		if isLaterInstance {
 			if names == nil {
 				names = []string{n.kind.noun}
 			}
@@ -51,10 +38,33 @@ func (n *node) namesIn() []string {
 	return names
 }
 
+// stepName returns the meaningful name and the for_each key of step i in the Terraform address of n, joined by a hyphen.
+// It returns "" if the step has neither.
+func (n *node) stepName(i int) string {
+	step := n.resource.Path[i]
+	isLast := i == len(n.resource.Path)-1
+	isModule := !isLast || n.resource.Type == tfconfig.UnreadModule
+	hasKey := step.Key != ""
+	keyReplacesName := isModule && hasKey
+	// A name is foreign if the authors of a downloaded module chose it.
+	isMeaningful := !step.Foreign && !slices.Contains(genericNames, step.Name)
+	// Machines that share a node have different keys, so none of their keys can name it.
+	sharesNode := isLast && len(n.members) > 1
+
+	var words []string
+	if isMeaningful && !keyReplacesName {
+		words = append(words, step.Name)
+	}
+	if hasKey && !sharesNode {
+		words = append(words, step.Key)
+	}
+	return strings.Join(words, "-")
+}
+
 // shortName returns the name that n gets in the model if no other node wants it. That is the last meaningful name in
 // its Terraform address, or else the noun for its kind of resource.
 func (n *node) shortName() string {
-	if names := n.namesIn(); len(names) > 0 {
+	if names := n.meaningfulNames(); len(names) > 0 {
 		return names[len(names)-1]
 	}
 	return n.kind.noun
@@ -66,7 +76,7 @@ const candidateCount = 5
 // candidates returns the possible names of n in the model, in order of preference. For a database at
 // module.shop.aws_db_instance.orders, they are "orders", "shop", "orders-db", "shop-orders" and "shop-db".
 func (n *node) candidates() [candidateCount]string {
-	names := n.namesIn()
+	names := n.meaningfulNames()
 	short := n.shortName()
 	module := short
 	if len(names) > 1 {
@@ -101,17 +111,7 @@ func (im *importer) assignNames() {
 			}
 		}
 		for round := range candidateCount {
-			wanted := map[string]int{}
-			for _, n := range unnamed {
-				wanted[n.candidates()[round]]++
-			}
-			for _, n := range unnamed {
-				if name := n.candidates()[round]; wanted[name] == 1 && !taken[name] {
-					n.Name = name
-					taken[name] = true
-				}
-			}
-			unnamed = slices.DeleteFunc(unnamed, func(n *node) bool { return n.Name != "" })
+			unnamed = grantCandidates(unnamed, round, taken)
 		}
 		for _, n := range unnamed {
 			n.Name = n.shortName()
@@ -122,4 +122,20 @@ func (im *importer) assignNames() {
 			taken[n.Name] = true
 		}
 	}
+}
+
+// grantCandidates gives each node its candidate name for a round, unless that name is taken or several nodes want it.
+// It adds the new names to taken, and returns the nodes that still have no name. It overwrites the slice nodes.
+func grantCandidates(nodes []*node, round int, taken map[string]bool) []*node {
+	requests := map[string]int{}
+	for _, n := range nodes {
+		requests[n.candidates()[round]]++
+	}
+	for _, n := range nodes {
+		if name := n.candidates()[round]; requests[name] == 1 && !taken[name] {
+			n.Name = name
+			taken[name] = true
+		}
+	}
+	return slices.DeleteFunc(nodes, func(n *node) bool { return n.Name != "" })
 }

@@ -23,13 +23,13 @@ type importer struct {
 	nodes     []*node                         // in file order
 	nodeOf    map[*tfconfig.Resource]*node
 
-	forwards  graph                           // where a request to each resource goes next
-	sources   graph                           // the inverse of forwards
-	grants    graph                           // what each resource has permissions for
-	hosts     map[string][]*tfconfig.Resource // the resources that each declared host name leads to
-	byName    map[string][]*node              // a cache for storeNamed
-	secrets   map[string]*tfconfig.Resource   // a cache for secretNamed
-	referrers map[link]graph                  // a cache for referringTo
+	forwards      graph                           // where a request to each resource goes next
+	forwardedFrom graph                           // the inverse of forwards
+	grants        graph                           // what each resource has permissions for
+	hosts         map[string][]*tfconfig.Resource // the resources that each declared host name leads to
+	byName        map[string][]*node              // a cache for storeNamed
+	secrets       map[string]*tfconfig.Resource   // a cache for secretNamed
+	referrers     map[link]graph                  // a cache for referringTo
 }
 
 // A node is a resource that can appear in the model. Machines that back each other up share one node.
@@ -64,7 +64,7 @@ func Import(config *tfconfig.Config) (*topology.Cloud, []model.Diagnostic) {
 	}
 	im.forwards = im.graphOf(func(p *provider) []link { return p.forwards })
 	im.grants = im.graphOf(func(p *provider) []link { return p.grants })
-	im.sources = im.forwards.inverse(all)
+	im.forwardedFrom = im.forwards.inverse(all)
 	im.addNodes(all)
 	im.addRouters()
 	im.addOriginGroups()
@@ -111,23 +111,26 @@ func (im *importer) addNodes(all []*tfconfig.Resource) {
 		if n.kind.read != nil {
 			n.kind.read(n)
 		}
-		if n.kind.role == cluster && hasCluster {
-			n.leftOut = "only the first Kubernetes cluster is modeled"
+		if n.kind.role == cluster {
+			if hasCluster {
+				n.leftOut = "only the first Kubernetes cluster is modeled"
+			}
+			hasCluster = true
 		}
-		hasCluster = hasCluster || n.kind.role == cluster
 		n.limitSize()
 	}
 }
 
 // groupOf returns a key that is the same for machines that back each other up. Those are the machines behind one
-// target group or load balancer, and otherwise the instances of one block with count.
+// target group or load balancer, and otherwise the instances of one block with count. Other resources are their own key.
 func (im *importer) groupOf(r *tfconfig.Resource, k kind) any {
-	if !k.machine {
+	if !k.isMachine {
 		return r
 	}
-	for _, source := range im.sources[r] {
+	for _, source := range im.forwardedFrom[r] {
 		if source.Type == "aws_lb_target_group" || source.Type == "aws_alb_target_group" || source.Type == "aws_elb" {
-			return "behind " + source.Block() + source.Path[len(source.Path)-1].String()
+			instance := source.Path[len(source.Path)-1] // has the index or key, which Block omits
+			return "behind " + source.Block() + instance.String()
 		}
 	}
 	if step := r.Path[len(r.Path)-1]; step.Repeated && step.Key == "" { // repeated by count, not by for_each
@@ -168,17 +171,20 @@ const regionByVariable = "var-"
 // region, it is named after that variable. Any other unknown region is "".
 func regionOf(r *tfconfig.Resource) string {
 	isGoogle := strings.HasPrefix(r.Type, "google_")
-	places := []tfconfig.Value{r.Get("region"), r.Get("location"), r.ProviderRegion()}
+	places := []tfconfig.Value{r.Get("region"), r.Get("location")} // in order of precedence
+	providerRegion := r.ProviderRegion()
 	if isGoogle {
-		places = slices.Insert(places, len(places)-1, r.Get("zone")) // the zone precedes the provider's region
+		places = append(places, r.Get("zone"))
 	}
+	places = append(places, providerRegion)
 	for _, place := range places {
 		region, known := place.Text()
 		if isGoogle && isGoogleZone(region) {
 			region = region[:len(region)-len("-a")]
 		}
 		// Google's locations such as "EU" and "global" are not regions.
-		if known && (!isGoogle || strings.Contains(region, "-")) {
+		isRegion := !isGoogle || strings.Contains(region, "-")
+		if known && isRegion {
 			return strings.ToLower(strings.ReplaceAll(region, " ", ""))
 		}
 	}
@@ -216,7 +222,7 @@ func (im *importer) checkRegions() {
 		if variable, ok := strings.CutPrefix(n.Region, regionByVariable); ok {
 			n.assume([]tfconfig.Ref{{Name: "var." + variable}}, "the region of %s differs from the others")
 		} else if n.Region == "" {
-			n.assume(nil, "everything whose region is unknown, such as %s, is in the first region")
+			n.simplify("everything whose region is unknown, such as %s, is in the first region")
 		}
 	}
 }

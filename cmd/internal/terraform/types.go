@@ -12,15 +12,15 @@ import (
 // A provider holds the tables for the resource types of one cloud. In all tables, a path is a dotted name of an
 // argument, such as "settings.tier". Several paths or types in one string are separated by spaces.
 type provider struct {
-	kinds     map[string]kind // by resource type
-	forwards  []link          // a request to the first resource goes on to the second
-	grants    []link          // the first resource has the permissions of the second, or may use it
-	consumers []link          // the first resource takes its work from the second
-	origins   []origin
-	secrets   string // the types of parameters and secrets, which a setting can refer to by their names
-	helpers   string // further types that the functions in kind.read look for
-	// unsupported lists types that run the team's code, but that nines cannot model. They get a warning.
-	unsupported string
+	kinds       map[string]kind // by resource type
+	forwards    []link          // a request to the link's `from` goes on to its `to`
+	grants      []link          // the link's `from` has the permissions of its `to`, or may use it
+	consumers   []link          // the link's `from` takes its work from its `to`
+	origins     []origin
+	secretTypes string // the types of parameters and secrets, which a setting can refer to by their names
+	helperTypes string // further types that the functions in kind.read look for
+	// unsupportedTypes lists types that run the team's code, but that nines cannot model. They get a warning.
+	unsupportedTypes string
 }
 
 // providers returns the tables that say how to model the Terraform resource types of AWS, Azure, Google Cloud and
@@ -31,7 +31,7 @@ func providers() []*provider { return []*provider{aws(), azure(), google(), kube
 // stateful sets as unsupported.
 func kubernetes() *provider {
 	return &provider{
-		unsupported: `kubernetes_deployment kubernetes_deployment_v1 kubernetes_stateful_set kubernetes_stateful_set_v1`,
+		unsupportedTypes: `kubernetes_deployment kubernetes_deployment_v1 kubernetes_stateful_set kubernetes_stateful_set_v1`,
 	}
 }
 
@@ -63,20 +63,20 @@ var partKinds = map[role]topology.PartKind{
 
 // A kind describes a type of resource.
 type kind struct {
-	role     role
-	title    string // the product, as reports show it
-	noun     string // the name in the model, if the resource has a generic name such as "main"
-	figure   string // a key in the catalog of published figures: the failover time of a store, or else the SLA
-	shared   bool   // all resources of this product in a region fail together, like the queues of SQS
-	instance string // what an instance of a workload is called: "task", "vm" or "worker"
-	machine  bool   // each resource is a single machine, so that several of them can form one workload
+	role      role
+	title     string // the product, as reports show it
+	noun      string // the name in the model, if the resource has a generic name such as "main"
+	figure    string // a key in the catalog of published figures: the failover time of a store, or else the SLA
+	shared    bool   // all resources of this product in a region fail together, like the queues of SQS
+	instance  string // what an instance of a workload is called: "task", "vm" or "worker"
+	isMachine bool   // each resource is a single machine, so that several of them can form one workload
 
 	// settings lists the paths at which the program that runs in a workload or a function gets addresses. For a
 	// resource without a role, such as a secret, these are read if a setting refers to the resource.
 	settings string
-	// host lists the patterns of the resource's host names. The path between braces is replaced by its value. A hyphen
+	// hostTemplates lists the patterns of the resource's host names. The path between braces is replaced by its value. A hyphen
 	// before the path removes all hyphens from that value.
-	host string
+	hostTemplates string
 	// read sets the node's instances, zones and other facts, or is nil if the columns above are enough.
 	read func(*node)
 }
@@ -88,11 +88,11 @@ type link struct{ types, from, to string }
 
 // An origin is a type of resource that names one of several places to which users can be sent.
 type origin struct {
-	types   string
-	group   string // the path that refers to the group of alternatives; "" for a DNS record, whose name is the group
-	gateway string // the path, in the group, that refers to the gateway; "" if the group is the gateway
-	target  string // the path that refers to the place
-	rank    string // the path of its priority; lower ranks are preferred
+	types       string
+	groupPath   string // the path that refers to the group of alternatives; "" for a DNS record, whose name is the group
+	gatewayPath string // the path, in the group, that refers to the gateway; "" if the group is the gateway
+	targetPath  string // the path that refers to the place
+	rankPath    string // the path of its priority; lower ranks are preferred
 }
 
 // allKinds holds the kinds of all providers, by single resource type.
@@ -101,17 +101,17 @@ var allKinds map[string]kind
 // wantedTypes holds the resource types that appear in any table.
 var wantedTypes map[string]bool
 
-// indexTypes fills allKinds and wantedTypes.
-var indexTypes sync.Once
+// indexOnce makes sure that indexTypes fills allKinds and wantedTypes before their first use.
+var indexOnce sync.Once
 
-// index fills two globals from the tables of all cloud providers. allKinds says how each resource type is modeled,
+// indexTypes fills two globals from the tables of all cloud providers. allKinds says how each resource type is modeled,
 // and wantedTypes is the set of resource types that the import reads. They cannot have initializers, because the
 // tables refer to functions that use them.
-func index() {
+func indexTypes() {
 	allKinds = map[string]kind{}
 	wantedTypes = map[string]bool{tfconfig.UnreadModule: true}
 	for _, p := range providers() {
-		types := strings.Fields(p.helpers + " " + p.secrets + " " + p.unsupported)
+		types := strings.Fields(p.helperTypes + " " + p.secretTypes + " " + p.unsupportedTypes)
 		for names, k := range p.kinds {
 			for name := range strings.FieldsSeq(names) {
 				allKinds[name] = k
@@ -133,12 +133,12 @@ func index() {
 // kindOf returns how a Terraform resource type is modeled: its role, such as workload or data store, and how to read
 // its settings. It returns the zero kind if no cloud provider's table lists the type.
 func kindOf(resourceType string) kind {
-	indexTypes.Do(index)
+	indexOnce.Do(indexTypes)
 	return allKinds[resourceType]
 }
 
 // isWanted reports whether the import reads a Terraform resource type, because some cloud provider's table lists it.
 func isWanted(resourceType string) bool {
-	indexTypes.Do(index)
+	indexOnce.Do(indexTypes)
 	return wantedTypes[resourceType]
 }

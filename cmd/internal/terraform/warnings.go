@@ -31,7 +31,7 @@ func (im *importer) warnings(cloud *topology.Cloud) []model.Diagnostic {
 			"The model is probably missing dependencies: the files show no calls to %s.",
 			listOf(namesOf(uncalled), ", ", " or "))
 	}
-	for _, n := range im.modeled() {
+	for _, n := range im.modeledNodes() {
 		if n.kind.role == cluster {
 			problems.Report(model.Note, "N241", n.resource.Pos,
 				"Unless the model has them already, add them with `nines import kubernetes FOLDER --update MODEL`.",
@@ -41,75 +41,83 @@ func (im *importer) warnings(cloud *topology.Cloud) []model.Diagnostic {
 	return problems.Diagnostics
 }
 
-// modeled returns the nodes that appear in the generated model.
-func (im *importer) modeled() []*node {
+// modeledNodes returns the nodes that appear in the generated model.
+func (im *importer) modeledNodes() []*node {
 	return slices.DeleteFunc(slices.Clone(im.nodes), func(n *node) bool { return !n.isInModel() })
 }
 
 // reportVariables gives one warning for all assumptions that the value of a variable would decide, and adds them to
 // cloud.Assumed.
 func (im *importer) reportVariables(problems *model.Problems, cloud *topology.Cloud) {
-	var variables, claims []string
-	var at model.Pos
-	for _, n := range im.modeled() {
+	var variables []string
+	var claims claimList
+	for _, n := range im.modeledNodes() {
 		for _, a := range n.assumptions {
 			if names := variablesIn(a.causes); len(names) > 0 {
 				claim := fmt.Sprintf(a.claim, n.Name)
 				variables = append(variables, names...)
-				claims = append(claims, claim)
-				cloud.Assumed = append(cloud.Assumed, claim+", because "+noValue(names))
-				at = cmp.Or(at, n.resource.Pos)
+				claims.add(claim, n.resource)
+				cloud.Assumed = append(cloud.Assumed, claim+", because "+noValueText(names))
 			}
 		}
 	}
-	if claims != nil {
-		problems.Report(model.Warning, "W191", at,
+	if claims.texts != nil {
+		problems.Report(model.Warning, "W191", claims.at,
 			"Give the values of your environment with `--var-file FILE` or `--var "+variables[0]+"=VALUE`.",
 			"The model may be wrong: %s, so the import assumed that %s.",
-			noValue(lists.Unique(variables)), listOf(claims, "; ", "; and "))
+			noValueText(lists.Unique(variables)), listOf(claims.texts, "; ", "; and "))
 	}
+}
+
+// A claimList collects the assumptions that one warning lists.
+type claimList struct {
+	texts []string
+	at    model.Pos // where the warning points: the position of the first resource that has one
+}
+
+// add appends a claim about the resource r.
+func (l *claimList) add(claim string, r *tfconfig.Resource) {
+	l.texts = append(l.texts, claim)
+	l.at = cmp.Or(l.at, r.Pos)
 }
 
 // reportAssumptions gives one warning for the assumptions that no variable would decide, and adds them to
 // cloud.Assumed. Besides the assumptions of the nodes, it lists two kinds of resource that the model leaves out: hosted
 // databases that nothing calls, and resources of an unsupported type.
 func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.Cloud) {
-	var claims []string
-	var at model.Pos
-	for _, n := range im.modeled() {
+	var claims claimList
+	for _, n := range im.modeledNodes() {
 		for _, a := range n.assumptions {
 			if len(variablesIn(a.causes)) > 0 {
 				continue
 			}
 			claim := fmt.Sprintf(a.claim, n.Name)
-			if cause := describe(a.causes); cause != "" {
+			if cause := describeCause(a.causes); cause != "" {
 				claim += ", because " + cause
 			}
-			claims = append(claims, claim)
-			at = cmp.Or(at, n.resource.Pos)
+			claims.add(claim, n.resource)
 		}
 	}
 	hasCode := slices.ContainsFunc(im.nodes, (*node).runsCode)
 	for _, n := range im.nodes {
 		// A bucket or a queue is often not meant for requests, but a database usually is.
-		if hasCode && n.kind.role == hosted && n.kind.noun == "db" && !n.isInModel() {
-			claims = append(claims, "no request needs "+n.resource.Block()+", as no service has its address")
-			at = cmp.Or(at, n.resource.Pos)
+		isHostedDatabase := n.kind.role == hosted && n.kind.noun == "db"
+		if hasCode && isHostedDatabase && !n.isInModel() {
+			claims.add("no request needs "+n.resource.Block()+", as no service has its address", n.resource)
 		}
 	}
 	for _, p := range providers() {
-		for _, r := range im.ofTypes(p.unsupported) {
+		for _, r := range im.ofTypes(p.unsupportedTypes) {
 			if im.nodeOf[r] == nil {
-				claims = append(claims, "no request needs "+r.Block()+", whose type nines cannot model")
-				at = cmp.Or(at, r.Pos)
+				claims.add("no request needs "+r.Block()+", whose type nines cannot model", r)
 			}
 		}
 	}
-	if claims != nil {
-		cloud.Assumed = append(cloud.Assumed, claims...)
-		problems.Report(model.Warning, "W191", at,
+	if claims.texts != nil {
+		cloud.Assumed = append(cloud.Assumed, claims.texts...)
+		problems.Report(model.Warning, "W191", claims.at,
 			"Correct the model where that is wrong, then delete its [assumed] comments.",
-			"The model may be wrong: the import assumed that %s.", listOf(lists.Unique(claims), "; ", "; and "))
+			"The model may be wrong: the import assumed that %s.", listOf(lists.Unique(claims.texts), "; ", "; and "))
 	}
 }
 
@@ -135,16 +143,18 @@ func (im *importer) reportModules(problems *model.Problems, cloud *topology.Clou
 func variablesIn(refs []tfconfig.Ref) []string {
 	var names []string
 	for _, ref := range refs {
-		if name, ok := strings.CutPrefix(ref.Name, "var."); ok || name == tfconfig.Workspace {
+		if name, isVariable := strings.CutPrefix(ref.Name, "var."); isVariable {
 			names = append(names, name)
+		} else if ref.Name == tfconfig.Workspace { // --var can also set the workspace
+			names = append(names, ref.Name)
 		}
 	}
 	return lists.Unique(names)
 }
 
-// noValue returns text for a warning, such as "the variable `a` has no value" or "the variables `a` and `b` have no
+// noValueText returns text for a warning, such as "the variable `a` has no value" or "the variables `a` and `b` have no
 // value".
-func noValue(variables []string) string {
+func noValueText(variables []string) string {
 	var quoted []string
 	for _, name := range variables {
 		quoted = append(quoted, "`"+name+"`")
@@ -155,9 +165,9 @@ func noValue(variables []string) string {
 	return "the variables " + listOf(quoted, ", ", " and ") + " have no value"
 }
 
-// describe returns text for a warning that says why a value is unknown, such as "var.size is unknown". It uses the
+// describeCause returns text for a warning that says why a value is unknown, such as "var.size is unknown". It uses the
 // first of causes that has a name or is an attribute of a resource, and returns "" if there is none.
-func describe(causes []tfconfig.Ref) string {
+func describeCause(causes []tfconfig.Ref) string {
 	for _, ref := range causes {
 		switch {
 		case strings.HasPrefix(ref.Name, "local."):
@@ -174,9 +184,9 @@ func describe(causes []tfconfig.Ref) string {
 // listOf joins items with a separator, and puts lastSeparator before the last. Of more than four items, it shows three
 // and counts the rest, as in "a, b, c and 5 more". There must be at least one item.
 func listOf(items []string, separator, lastSeparator string) string {
-	const most = 4
-	if len(items) > most {
-		items = append(slices.Clone(items[:most-1]), fmt.Sprintf("%d more", len(items)-most+1))
+	const maxItems, shown = 4, 3
+	if len(items) > maxItems {
+		items = append(slices.Clone(items[:shown]), fmt.Sprintf("%d more", len(items)-shown))
 	}
 	last := len(items) - 1
 	if last == 0 {
@@ -195,7 +205,7 @@ func (im *importer) unreadModules() []*tfconfig.Resource {
 	var list []*tfconfig.Resource
 	for _, r := range im.resources[tfconfig.UnreadModule] {
 		words := topology.Words(r.Get("source").Spell(""))
-		isSupport := slices.ContainsFunc(words, func(word string) bool { return slices.Contains(supportWords, word) })
+		isSupport := containsAny(words, supportWords)
 		if !isSupport || im.nodeOf[r] != nil || mayRunCode(r) {
 			list = append(list, r)
 		}

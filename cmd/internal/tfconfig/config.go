@@ -42,20 +42,20 @@ type Config struct {
 	// VarFiles lists the files that gave values to variables, in the order in which they were applied.
 	VarFiles []string
 
-	source    Source
-	root      *module            // nil for a plan
-	planned   []*Resource        // the resources of a plan
-	folders   map[string]*folder // the parsed modules, by path
-	installed map[string]string  // the folders that `terraform init` downloaded, by the key of the module call
-	given     map[string]any     // the values of the root module's variables, from files and flags
+	source        Source
+	root          *module            // nil for a plan
+	planned       []*Resource        // the resources of a plan
+	folders       map[string]*folder // the parsed modules, by path
+	installed     map[string]string  // the folders that `terraform init` downloaded, by the key of the module call
+	rootVariables map[string]any     // the values of the root module's variables, from files and flags
 
 	refs   []Ref       // the meaning of each token
 	tokens map[Ref]int // the inverse of refs
 
-	steps     int       // the work so far, limited by MaxSteps
-	instances int       // the instances so far, limited by MaxInstances
-	depth     int       // the current nesting of expressions, limited by maxDepth
-	current   hcl.Range // the expression or block that is being evaluated, for the error about a limit
+	steps        int       // the work so far, limited by MaxSteps
+	instances    int       // the instances so far, limited by MaxInstances
+	depth        int       // the current nesting of expressions, limited by maxDepth
+	currentRange hcl.Range // the expression or block that is being evaluated, for the error about a limit
 }
 
 // A Source says where to find a configuration.
@@ -68,10 +68,10 @@ type Source struct {
 // newConfig returns an empty configuration.
 func newConfig() *Config {
 	return &Config{
-		folders: map[string]*folder{},
-		given:   map[string]any{},
-		refs:    []Ref{{}}, // the token for a value of unknown origin
-		tokens:  map[Ref]int{{}: 0},
+		folders:       map[string]*folder{},
+		rootVariables: map[string]any{},
+		refs:          []Ref{{}}, // the token for a value of unknown origin
+		tokens:        map[Ref]int{{}: 0},
 	}
 }
 
@@ -127,7 +127,7 @@ const tooLargeHelp = "Import a smaller root module, or use variables to switch p
 func (c *Config) Spend(steps int) bool {
 	c.steps += min(steps, MaxSteps+1) // the cap prevents an overflow
 	if c.steps > MaxSteps {
-		c.fail(codeTooLarge, c.current, tooLargeHelp,
+		c.fail(codeTooLarge, c.currentRange, tooLargeHelp,
 			"The configuration is too large: evaluating it takes more than %d million steps.", MaxSteps/1_000_000)
 	}
 	return c.Err == nil
@@ -146,3 +146,6 @@ func (c *Config) addInstances(n int, at hcl.Range) bool {
 
 // noRange is the position of an error that belongs to no place in a file.
 var noRange hcl.Range
+
+// noFileName is the file name for parsing a text that has none, such as a template or the value of a flag.
+const noFileName = ""

@@ -21,7 +21,7 @@ func (c *Config) encodeJSON(value any) string {
 
 // fingerprint returns a text that is the same for equal values. It is the JSON text of the value without origin tokens.
 func (c *Config) fingerprint(value any) string {
-	return without(c.encodeJSON(value), isOrigin)
+	return withoutOrigins(c.encodeJSON(value))
 }
 
 // toJSON converts a value to the types of package json. A value that JSON cannot hold, such as a resource, becomes a
@@ -63,7 +63,7 @@ func (c *Config) decodeJSON(text string) any {
 }
 
 // quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts quotes around each run of unknown
-// tokens, and removes origin tokens.
+// tokens, and removes origin tokens. If ? is an unknown token, {"port": ?} becomes {"port": "?"}.
 func quoteBareTokens(text string) string {
 	var repaired strings.Builder
 	inString := false
@@ -71,7 +71,9 @@ func quoteBareTokens(text string) string {
 	pending := ""                  // the unknown tokens that were just read outside of a string
 	for _, r := range text + " " { // the space flushes the tokens at the very end
 		if !inString && isToken(r) {
-			pending += without(string(r), isOrigin)
+			if isUnknown(r) {
+				pending += string(r)
+			}
 			continue
 		}
 		if pending != "" {
@@ -108,7 +110,7 @@ func (c *Config) fromJSON(decoded any) any {
 	case int:
 		return float64(v)
 	case float64:
-		return c.settle(finite(v)) // an infinity or NaN becomes unknown
+		return c.orUnknown(finite(v)) // an infinity or NaN becomes unknown
 	case []any:
 		items := make([]any, len(v))
 		for i, item := range v {
@@ -118,7 +120,7 @@ func (c *Config) fromJSON(decoded any) any {
 	case map[string]any:
 		fields := object{}
 		for name, field := range v {
-			fields[without(name, isOrigin)] = c.fromJSON(field)
+			fields[withoutOrigins(name)] = c.fromJSON(field)
 		}
 		return fields
 	case map[any]any:

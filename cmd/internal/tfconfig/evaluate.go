@@ -16,10 +16,10 @@ import (
 //   - An unknown value is a string with tokens, which are special characters that say what the value depends on.
 //     c.unknown makes one from its operands.
 //   - A failure is the result of an invalid operation. Terraform's function try can catch it.
-//   - A value of the type `more` is an item of a collection that stands for an unknown number of further items. An
+//   - A value of the type moreItems is an item of a collection that stands for an unknown number of further items. An
 //     object holds it under moreKey.
 //
-// c.settle converts the last two to unknown values. c.Spend counts work, and returns false if evaluation must stop.
+// c.orUnknown converts the last two to unknown values. c.Spend counts work, and returns false if evaluation must stop.
 
 // A scope gives the names in an expression their values.
 type scope struct {
@@ -45,10 +45,10 @@ func (s scope) with(name string, value any) scope {
 	return scope{module: s.module, bindings: &binding{name: name, value: value, outer: s.bindings}}
 }
 
-// name returns the value of the first part of a dotted name. If s binds the name, as it does for `each` or the
+// lookUp returns the value of the first part of a dotted name. If s binds the name, as it does for `each` or the
 // variable of a `for`, that is the innermost bound value. Otherwise it is the name itself as a namespace, such as
 // "var".
-func (s scope) name(name string) any {
+func (s scope) lookUp(name string) any {
 	for b := s.bindings; b != nil; b = b.outer {
 		if b.name == name {
 			return b.value
@@ -57,25 +57,25 @@ func (s scope) name(name string) any {
 	return namespace(name)
 }
 
-// value evaluates an expression. If that fails, the result is unknown.
-func (s scope) value(e hclsyntax.Expression) any {
-	return s.module.config.settle(s.evaluate(e))
+// evaluateOrUnknown evaluates an expression. If that fails, the result is unknown.
+func (s scope) evaluateOrUnknown(e hclsyntax.Expression) any {
+	return s.module.config.orUnknown(s.evaluate(e))
 }
 
-// argument evaluates the attribute or the nested blocks of b that have a name. It returns nil if there are none.
-func (s scope) argument(b *block, name string) any {
+// evaluateArgument evaluates the attribute or the nested blocks of b that have a name. It returns nil if there are none.
+func (s scope) evaluateArgument(b *block, name string) any {
 	if e := b.attributes[name]; e != nil {
-		return s.value(e)
+		return s.evaluateOrUnknown(e)
 	}
 	var blocks []any
 	for _, inner := range b.blocks {
-		if inner.argument() != name {
+		if inner.argumentName() != name {
 			continue
 		}
 		if inner.isDynamic() {
 			blocks = append(blocks, s.dynamicBlocks(inner)...)
 		} else {
-			blocks = append(blocks, s.body(inner))
+			blocks = append(blocks, s.evaluateBody(inner))
 		}
 	}
 	if blocks == nil {
@@ -84,22 +84,22 @@ func (s scope) argument(b *block, name string) any {
 	return blocks
 }
 
-// body evaluates all attributes and nested blocks of b.
-func (s scope) body(b *block) object {
+// evaluateBody evaluates all attributes and nested blocks of b.
+func (s scope) evaluateBody(b *block) object {
 	fields := object{}
 	for _, name := range slices.Sorted(maps.Keys(b.attributes)) {
-		fields[name] = s.argument(b, name)
+		fields[name] = s.evaluateArgument(b, name)
 	}
 	for _, inner := range b.blocks {
-		if _, done := fields[inner.argument()]; !done {
-			fields[inner.argument()] = s.argument(b, inner.argument())
+		if _, done := fields[inner.argumentName()]; !done {
+			fields[inner.argumentName()] = s.evaluateArgument(b, inner.argumentName())
 		}
 	}
 	return fields
 }
 
 // dynamicBlocks evaluates the blocks that the dynamic block b generates, one for each entry of its for_each. Unknown
-// entries give a value of the type `more`.
+// entries give a value of the type moreItems.
 func (s scope) dynamicBlocks(b *block) []any {
 	c := s.module.config
 	iterator := literalText(b.attributes["iterator"])
@@ -107,17 +107,17 @@ func (s scope) dynamicBlocks(b *block) []any {
 		iterator = b.labels[0]
 	}
 	var blocks []any
-	for _, e := range c.entriesOrUnknown(s.argument(b, "for_each")) {
-		for _, content := range b.blocks {
-			inner := s.with(iterator, object{"key": c.settle(e.key), "value": c.settle(e.value)})
-			var value any = inner.body(content)
+	for _, e := range c.entriesOrUnknown(s.evaluateArgument(b, "for_each")) {
+		for _, content := range b.blocks { // the block named `content`, which is the template
+			inner := s.with(iterator, object{"key": c.orUnknown(e.key), "value": c.orUnknown(e.value)})
+			var generated any = inner.evaluateBody(content)
 			if isMore(e.value) {
-				value = more(c.unknown(e.value, value))
+				generated = moreItems(c.unknown(e.value, generated))
 			}
 			if !c.Spend(1) {
 				return nil
 			}
-			blocks = append(blocks, value)
+			blocks = append(blocks, generated)
 		}
 	}
 	return blocks
@@ -147,11 +147,11 @@ func entriesOf(collection any) []entry {
 }
 
 // entriesOrUnknown returns the keys and values of a list, a set or an object. An unknown collection gives one entry
-// whose key and value have the type `more`. Other values give nil.
+// whose key and value have the type moreItems. Other values give nil.
 func (c *Config) entriesOrUnknown(collection any) []entry {
 	switch collection.(type) {
 	case string, *Resource, *module: // an unknown value is a string; the attributes of the other two cannot be listed
-		rest := more(c.unknown(collection))
+		rest := moreItems(c.unknown(collection))
 		return []entry{{key: rest, value: rest}}
 	}
 	entries := entriesOf(collection)
@@ -164,16 +164,17 @@ func (c *Config) entriesOrUnknown(collection any) []entry {
 func (s scope) evaluate(e hclsyntax.Expression) any {
 	c := s.module.config
 	if c.depth >= maxDepth {
-		c.failTooDeep(c.current)
+		c.failTooDeep(c.currentRange)
 	}
 	if !c.Spend(1) {
 		return unknownValue
 	}
-	// Finding the range of a chain of operators takes time, so only these two kinds of expression keep the position.
+	// Remember the position for errors about limits. Finding the range of a chain of operators takes time, so do this
+	// only for names and function calls.
 	switch e.(type) {
 	case *hclsyntax.ScopeTraversalExpr, *hclsyntax.FunctionCallExpr:
 		if !s.module.folder.isStandIn { // a position in a built-in module would not help the user
-			c.current = e.Range()
+			c.currentRange = e.Range()
 		}
 	}
 	c.depth++
@@ -200,26 +201,26 @@ func (s scope) evaluateByKind(e hclsyntax.Expression) any {
 	case *hclsyntax.TemplateJoinExpr:
 		return s.module.config.concatenate(s.evaluate(e.Tuple))
 	case *hclsyntax.ScopeTraversalExpr:
-		return s.traverse(s.name(e.Traversal.RootName()), e.Traversal[1:])
+		return s.traverse(s.lookUp(e.Traversal.RootName()), e.Traversal[1:])
 	case *hclsyntax.RelativeTraversalExpr:
 		return s.traverse(s.evaluate(e.Source), e.Traversal)
 	case *hclsyntax.IndexExpr:
 		return s.index(s.evaluate(e.Collection), s.evaluate(e.Key))
 	case *hclsyntax.AnonSymbolExpr:
-		return s.name(splatItem)
+		return s.lookUp(splatItem)
 	case *hclsyntax.SplatExpr:
 		return s.splat(e)
 	case *hclsyntax.TupleConsExpr:
 		return s.evaluateAll(e.Exprs)
 	case *hclsyntax.ObjectConsExpr:
-		return s.object(e)
+		return s.objectLiteral(e)
 	case *hclsyntax.ObjectConsKeyExpr:
 		if name := hcl.ExprAsKeyword(e.Wrapped); name != "" && !e.ForceNonLiteral {
 			return name
 		}
 		return s.evaluate(e.Wrapped)
 	case *hclsyntax.ForExpr:
-		return s.comprehension(e)
+		return s.forExpression(e)
 	case *hclsyntax.ConditionalExpr:
 		return s.conditional(e)
 	case *hclsyntax.UnaryOpExpr:
@@ -244,9 +245,9 @@ func (s scope) evaluateAll(expressions []hclsyntax.Expression) any {
 	return values
 }
 
-// undecided returns the result of an operation whose operands do not have the types that it needs. That result is
+// unknownOrFailure returns the result of an operation whose operands do not have the types that it needs. That result is
 // unknown if an operand is, and a failure otherwise.
-func (c *Config) undecided(operands ...any) any {
+func (c *Config) unknownOrFailure(operands ...any) any {
 	if slices.ContainsFunc(operands, isFailure) || c.isKnown(operands) {
 		return failure(c.tokensIn(operands))
 	}
@@ -300,7 +301,7 @@ func (s scope) index(collection, key any) any {
 	}
 	if fields, ok := collection.(object); ok {
 		if value, present := fields[name]; present {
-			return c.settle(value)
+			return c.orUnknown(value)
 		}
 	}
 	if isUnknownText(name) {
@@ -308,36 +309,45 @@ func (s scope) index(collection, key any) any {
 	}
 	switch v := collection.(type) {
 	case namespace:
-		return s.member(v, name)
+		return s.lookUpIn(v, name)
 	case *Resource:
 		return v.attribute(name)
 	case *module:
 		return v.output(name)
-	case object:
-		if v[moreKey] != nil {
+	case object: // it lacks the field
+		if v[moreKey] != nil { // it may be among the unknown fields
 			return c.unknown(v[moreKey])
 		}
 		if name == "0" { // JSON writes a nested block as an object, but expressions index it like a list
 			return v
 		}
 	case []any:
-		i, ok := numberOf(key)
-		rest := slices.IndexFunc(v, isMore) // from this position on, the items are unknown
-		c.Spend(len(v) / bytesPerStep)
-		if ok && rest >= 0 && i >= float64(rest) {
-			return c.unknown(v[rest:])
-		}
-		if ok && i >= 0 && i < float64(len(v)) {
-			return v[int(i)]
-		}
+		return c.listItem(v, key)
 	}
 	return failure("")
 }
 
-// member returns the value of a name in a namespace, such as "size" in "var". The value of a name in "data" is another
+// listItem returns the item of a list at the index key, or a failure if there is none. If the list has a placeholder
+// for unknown items, every item from that position on is unknown.
+func (c *Config) listItem(list []any, key any) any {
+	c.Spend(len(list) / bytesPerStep) // for the search below
+	i, ok := numberOf(key)
+	if !ok {
+		return failure("")
+	}
+	if placeholder := slices.IndexFunc(list, isMore); placeholder >= 0 && i >= float64(placeholder) {
+		return c.unknown(list[placeholder:])
+	}
+	if i >= 0 && i < float64(len(list)) {
+		return list[int(i)]
+	}
+	return failure("")
+}
+
+// lookUpIn returns the value of a name in a namespace, such as "size" in "var". The value of a name in "data" is another
 // namespace, such as "data.aws_subnet". A name in "path" gives the folder of this module or of the root module. The
 // workspace is unknown unless an input sets it. Any other name is looked up in the module, and fails if undeclared.
-func (s scope) member(in namespace, name string) any {
+func (s scope) lookUpIn(in namespace, name string) any {
 	c := s.module.config
 	address := string(in) + "." + name
 	switch {
@@ -347,10 +357,10 @@ func (s scope) member(in namespace, name string) any {
 		return rootPrefix + s.module.folder.path
 	case in == "path":
 		return rootPrefix + c.source.Root
-	case address == Workspace && c.given[Workspace] != nil:
-		return c.given[Workspace]
+	case address == Workspace && c.rootVariables[Workspace] != nil:
+		return c.rootVariables[Workspace]
 	case address == Workspace:
-		return c.token(firstUnknown, Ref{Name: Workspace})
+		return c.unknownToken(Ref{Name: Workspace})
 	}
 	return s.module.lookUp(address)
 }
@@ -381,9 +391,9 @@ func (s scope) splat(e *hclsyntax.SplatExpr) any {
 	return results
 }
 
-// object evaluates an expression such as { name = "web" }. The result is a failure if a value fails, or if a key is not
+// objectLiteral evaluates an expression such as { name = "web" }. The result is a failure if a value fails, or if a key is not
 // a string, a number or a bool.
-func (s scope) object(e *hclsyntax.ObjectConsExpr) any {
+func (s scope) objectLiteral(e *hclsyntax.ObjectConsExpr) any {
 	fields := object{}
 	failed := false
 	for _, item := range e.Items {
@@ -397,19 +407,20 @@ func (s scope) object(e *hclsyntax.ObjectConsExpr) any {
 	return fields
 }
 
-// comprehension evaluates a `for` expression to a list or an object. An item whose condition is unknown is kept. The
-// result then also has an item of the type `more`, to show that its size is uncertain.
-func (s scope) comprehension(e *hclsyntax.ForExpr) any {
+// forExpression evaluates a `for` expression to a list or an object. An item whose condition is unknown is kept. The
+// result then also has an item of the type moreItems, to show that its size is uncertain.
+func (s scope) forExpression(e *hclsyntax.ForExpr) any {
 	c := s.module.config
 	collection := s.evaluate(e.CollExpr)
 	if collection == nil || isFailure(collection) {
 		return failure(c.tokensIn(collection))
 	}
-	list := []any{}
-	fields := object{}
-	var rest []any // what the unknown items are derived from
+	list := []any{}    // the result of [for ...]
+	fields := object{} // the result of {for ...}
+	buildsList := e.KeyExpr == nil
+	var uncertain []any // the unknown values on which the size of the result depends
 	for _, item := range c.entriesOrUnknown(collection) {
-		inner := s.with(e.KeyVar, c.settle(item.key)).with(e.ValVar, c.settle(item.value))
+		inner := s.with(e.KeyVar, c.orUnknown(item.key)).with(e.ValVar, c.orUnknown(item.value))
 		if e.CondExpr != nil {
 			condition := inner.evaluate(e.CondExpr)
 			keep, known := boolOf(condition)
@@ -420,7 +431,7 @@ func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 				continue
 			}
 			if !known {
-				rest = append(rest, condition)
+				uncertain = append(uncertain, condition)
 			}
 		}
 		value := inner.evaluate(e.ValExpr)
@@ -428,11 +439,11 @@ func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 		case isFailure(value) || c.Err != nil:
 			return value
 		case isMore(item.value):
-			rest = append(rest, item.value, value)
-		case e.KeyExpr == nil:
+			uncertain = append(uncertain, item.value, value)
+		case buildsList:
 			list = append(list, value)
 		default:
-			key, _ := keyOf(inner.value(e.KeyExpr))
+			key, _ := keyOf(inner.evaluateOrUnknown(e.KeyExpr))
 			if e.Group { // with `...` after the value, each key collects a list of values
 				group, _ := fields[key].([]any)
 				value = append(group, value)
@@ -440,11 +451,11 @@ func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 			fields[key] = value
 		}
 	}
-	if rest != nil {
-		list = append(list, more(c.unknown(rest)))
-		fields[moreKey] = more(c.unknown(rest))
+	if uncertain != nil {
+		list = append(list, moreItems(c.unknown(uncertain)))
+		fields[moreKey] = moreItems(c.unknown(uncertain))
 	}
-	if e.KeyExpr == nil {
+	if buildsList {
 		return list
 	}
 	return fields
@@ -454,19 +465,21 @@ func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 func (s scope) conditional(e *hclsyntax.ConditionalExpr) any {
 	c := s.module.config
 	condition := s.evaluate(e.Condition)
-	if truth, known := boolOf(condition); known && truth {
-		return s.evaluate(e.TrueResult)
-	} else if known {
+	if truth, known := boolOf(condition); known {
+		if truth {
+			return s.evaluate(e.TrueResult)
+		}
 		return s.evaluate(e.FalseResult)
 	}
 	if isFailure(condition) {
 		return condition
 	}
-	a, b := s.value(e.TrueResult), s.value(e.FalseResult)
-	if c.equal(a, b) == true { // equal can also return an unknown value
-		return a
+	ifTrue := s.evaluateOrUnknown(e.TrueResult)
+	ifFalse := s.evaluateOrUnknown(e.FalseResult)
+	if same, known := c.equal(ifTrue, ifFalse).(bool); known && same {
+		return ifTrue
 	}
-	return c.unknown(condition, a, b)
+	return c.unknown(condition, ifTrue, ifFalse)
 }
 
 // unary evaluates !a and -a. The result is unknown if a is, and a failure if a has the wrong type.
@@ -478,7 +491,7 @@ func (s scope) unary(e *hclsyntax.UnaryOpExpr) any {
 	if n, ok := numberOf(operand); ok && e.Op == hclsyntax.OpNegate {
 		return -n
 	}
-	return s.module.config.undecided(operand)
+	return s.module.config.unknownOrFailure(operand)
 }
 
 // binary evaluates an operator with two operands. An unknown operand makes the result unknown, unless the rest decides
@@ -491,21 +504,22 @@ func (s scope) binary(e *hclsyntax.BinaryOpExpr) any {
 	left := s.evaluate(e.LHS)
 	right := s.evaluate(e.RHS)
 	// A comparison such as length(x) > 0 can be decided if x is unknown, but certainly not empty.
-	comparesWithZero := e.Op.Type == cty.Bool && right == 0.0
+	isComparison := e.Op.Type == cty.Bool
+	comparesWithZero := isComparison && right == 0.0
 	if comparesWithZero && isUnknownText(left) && s.isLengthOfNonEmpty(e.LHS) {
 		left = 1.0 // any positive length compares with 0 in the same way
 	}
 	if e.Op == hclsyntax.OpEqual || e.Op == hclsyntax.OpNotEqual {
 		result := c.equal(left, right)
-		if same, known := result.(bool); known {
-			return same == (e.Op == hclsyntax.OpEqual)
+		if same, known := result.(bool); known && e.Op == hclsyntax.OpNotEqual {
+			return !same
 		}
 		return result
 	}
 	a, aKnown := numberOf(left)
 	b, bKnown := numberOf(right)
 	if !aKnown || !bKnown {
-		return c.undecided(left, right)
+		return c.unknownOrFailure(left, right)
 	}
 	return arithmetic(e.Op, a, b)
 }
@@ -526,7 +540,7 @@ func (s scope) logical(e *hclsyntax.BinaryOpExpr) any {
 	if aKnown && bKnown {
 		return !decisive
 	}
-	return s.module.config.undecided(left, right)
+	return s.module.config.unknownOrFailure(left, right)
 }
 
 // isLengthOfNonEmpty reports whether an expression is the length of a text that is unknown, but certainly not empty.
@@ -536,7 +550,7 @@ func (s scope) isLengthOfNonEmpty(e hclsyntax.Expression) bool {
 		return false
 	}
 	text, ok := s.evaluate(call.Args[0]).(string)
-	return ok && s.module.config.isPresent(text)
+	return ok && s.module.config.isCertainlyNonEmpty(text)
 }
 
 // arithmetic applies an arithmetic or ordering operator. It fails if the result is not a finite number.
@@ -580,18 +594,18 @@ func (c *Config) equal(a, b any) any {
 	if isFailure(a) || isFailure(b) {
 		return failure(c.tokensIn(a, b))
 	}
-	// Move null or "" to a, so that one case below covers both orders.
-	if b == nil || b == "" {
+	// Move null or "" to a, so that the code below covers both orders.
+	if isNullOrEmpty(b) {
 		a, b = b, a
 	}
-	if a == nil || a == "" { // this comparison can be decided for many values that are partly unknown
+	if isNullOrEmpty(a) {
 		text, isText := b.(string)
 		switch {
-		case !isText:
+		case !isText: // b is null, a number, a bool or a collection
 			return a == nil && b == nil
 		case !isUnknownText(text):
-			return a == without(text, isOrigin)
-		case c.isPresent(text): // certainly neither null nor empty
+			return a == withoutOrigins(text)
+		case c.isCertainlyNonEmpty(text): // b is partly unknown, but certainly neither null nor empty
 			return false
 		}
 	}
@@ -600,3 +614,6 @@ func (c *Config) equal(a, b any) any {
 	}
 	return c.fingerprint(a) == c.fingerprint(b)
 }
+
+// isNullOrEmpty reports whether a value is null or the empty string.
+func isNullOrEmpty(value any) bool { return value == nil || value == "" }

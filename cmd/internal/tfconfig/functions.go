@@ -14,33 +14,36 @@ import (
 // stdlib of go-cty provides the others. See library.go.
 //
 // An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
-// is the result of an invalid operation. A value of the type `more` stands for an unknown number of further items in a
+// is the result of an invalid operation. A value of the type moreItems stands for an unknown number of further items in a
 // collection, and an object has it under moreKey. See value.go and token.go.
 //
-// c.settle turns a failure or a `more` into an unknown value. c.undecided returns an unknown value if one of its
+// c.orUnknown turns a failure or a moreItems into an unknown value. c.unknownOrFailure returns an unknown value if one of its
 // arguments is unknown, and otherwise a failure. c.Spend counts work, and returns false if evaluation must stop.
 
 // call evaluates a call of a Terraform function. The result is a failure if the arguments do not fit, or if one of them
 // fails outside try and can. It is unknown if unknown arguments leave it open, or if the function is not supported.
 func (s scope) call(e *hclsyntax.FunctionCallExpr) any {
 	c := s.module.config
-	if e.Name == "try" || e.Name == "can" {
-		return s.try(e)
+	switch e.Name {
+	case "try":
+		return s.try(e.Args)
+	case "can":
+		return s.can(e.Args)
 	}
 	evaluated := s.evaluateAll(e.Args)
 	args, ok := evaluated.([]any)
 	if !ok {
-		return evaluated
+		return evaluated // a failure
 	}
 	if e.ExpandFinal && len(args) > 0 { // as in max(list...)
 		last := len(args) - 1
 		items, isList := itemsOf(args[last])
 		if !isList {
-			return c.undecided(args...)
+			return c.unknownOrFailure(args...)
 		}
 		args = slices.Clip(args[:last])
 		for _, item := range items {
-			args = append(args, c.settle(item))
+			args = append(args, c.orUnknown(item))
 		}
 	}
 	if f, ok := library[e.Name]; ok {
@@ -54,7 +57,7 @@ func (s scope) call(e *hclsyntax.FunctionCallExpr) any {
 	}
 	result, ok := s.builtIn(e.Name, args)
 	if !ok {
-		return c.undecided(args...)
+		return c.unknownOrFailure(args...)
 	}
 	return result
 }
@@ -68,22 +71,32 @@ func withoutArguments(name string) any {
 	return unknownValue
 }
 
-// try evaluates a call of try or can. For try, it returns the first argument that does not fail, or else a failure.
-// For can, it returns whether the argument does not fail, or an unknown value if that cannot be decided.
-func (s scope) try(e *hclsyntax.FunctionCallExpr) any {
-	for _, arg := range e.Args {
-		value := s.evaluate(arg)
-		if e.Name == "can" {
-			if isUnknownText(value) && !s.module.config.isPresent(value.(string)) { // nothing shows that it exists
-				return value
-			}
-			return !isFailure(value)
-		}
-		if !isFailure(value) {
+// try evaluates a call of Terraform's try. It returns the first argument that does not fail, or else a failure.
+func (s scope) try(args []hclsyntax.Expression) any {
+	for _, arg := range args {
+		if value := s.evaluate(arg); !isFailure(value) {
 			return value
 		}
 	}
 	return failure("")
+}
+
+// can evaluates a call of Terraform's can. It returns whether the first argument evaluates without failing, or an
+// unknown value if that cannot be decided.
+func (s scope) can(args []hclsyntax.Expression) any {
+	if len(args) == 0 {
+		return failure("")
+	}
+	value := s.evaluate(args[0])
+	if s.module.config.mayBeEmpty(value) { // nothing shows that it exists
+		return value
+	}
+	return !isFailure(value)
+}
+
+// mayBeEmpty reports whether a value is unknown, and could turn out to be null or empty.
+func (c *Config) mayBeEmpty(value any) bool {
+	return isUnknownText(value) && !c.isCertainlyNonEmpty(value.(string))
 }
 
 // builtIn calls one of the Terraform functions that this package implements itself, such as merge, lookup or
@@ -112,52 +125,47 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	case "tobool":
 		return boolOf(first)
 	case "merge":
-		return c.merge(args)
+		return c.merge(args), true
 	case "concat":
 		return c.concat(args)
 	case "coalesce", "coalescelist":
 		return c.coalesce(args)
-	case "lookup":
+	case "lookup": // lookup(map, key, default)
 		value := s.index(first, second)
-		if isFailure(value) && len(args) > 2 && first != nil {
+		hasDefault := len(args) > 2
+		if isFailure(value) && hasDefault && first != nil {
 			return args[2], true
 		}
 		return value, true
 	case "length":
 		return lengthOf(first)
-	case "keys", "values":
-		return keysOrValues(first, name == "keys")
+	case "keys":
+		return keysOf(first)
+	case "values":
+		return valuesOf(first)
 	case "jsonencode", "yamlencode": // JSON is also YAML
 		return c.encodeJSON(first), true
-	case "jsondecode", "yamldecode":
-		text, ok := first.(string)
-		whollyUnknown := isUnknownText(text) && without(text, isToken) == ""
-		if !ok || whollyUnknown {
-			return nil, false
-		}
-		if name == "yamldecode" {
-			return c.decodeYAML(text), true
-		}
-		return c.decodeJSON(text), true
+	case "jsondecode":
+		return decodeWith(c.decodeJSON, first)
+	case "yamldecode":
+		return decodeWith(c.decodeYAML, first)
 	case "file", "filebase64":
 		return c.fileContent(first), true
 	case "fileexists":
 		content := c.fileContent(first)
-		return !isFailure(content), !isUnknownText(content) // whether it exists, and whether that is known
+		exists := !isFailure(content)
+		return exists, !isUnknownText(content)
 	case "templatefile":
-		return s.render(c.fileContent(first), second), true
+		return s.renderTemplate(c.fileContent(first), second), true
 	case "templatestring":
-		return s.render(first, second), true
-	case "startswith", "endswith", "strcontains":
-		a, _ := keyOf(first)
-		b, _ := keyOf(second)
-		test := map[string]func(a, b string) bool{
-			"startswith":  strings.HasPrefix,
-			"endswith":    strings.HasSuffix,
-			"strcontains": strings.Contains,
-		}
-		return test[name](a, b), c.isKnown(args)
-	case "cidrsubnets": // only the number of subnets matters
+		return s.renderTemplate(first, second), true
+	case "startswith":
+		return testTexts(strings.HasPrefix, first, second), c.isKnown(args)
+	case "endswith":
+		return testTexts(strings.HasSuffix, first, second), c.isKnown(args)
+	case "strcontains":
+		return testTexts(strings.Contains, first, second), c.isKnown(args)
+	case "cidrsubnets": // one subnet for each argument after the prefix; only their number matters
 		return slices.Repeat([]any{unknownValue}, len(args)-1), true
 	}
 	if f := listFunctions[name]; f != nil {
@@ -172,9 +180,26 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	return c.unknown(args), true
 }
 
+// decodeWith applies decode to a value. It returns false if the value is not a string, or has no known part.
+func decodeWith(decode func(text string) any, value any) (any, bool) {
+	text, ok := value.(string)
+	whollyUnknown := isUnknownText(text) && knownPart(text) == ""
+	if !ok || whollyUnknown {
+		return nil, false
+	}
+	return decode(text), true
+}
+
+// testTexts applies a test to the texts of a and b. A value that has no text counts as "".
+func testTexts(test func(a, b string) bool, a, b any) bool {
+	textA, _ := keyOf(a)
+	textB, _ := keyOf(b)
+	return test(textA, textB)
+}
+
 // merge implements Terraform's merge: it joins objects, and later fields win. Unknown arguments leave a placeholder
-// under moreKey, which shows that the result may have further fields. The second result is always true.
-func (c *Config) merge(args []any) (any, bool) {
+// under moreKey, which shows that the result may have further fields.
+func (c *Config) merge(args []any) object {
 	merged := object{}
 	for _, arg := range args {
 		fields, ok := arg.(object)
@@ -182,23 +207,24 @@ func (c *Config) merge(args []any) (any, bool) {
 			fields = object{moreKey: arg}
 		}
 		c.Spend(len(fields))
-		rest := merged[moreKey] // Copy may overwrite the tokens of earlier unknown arguments
+		// Copy may overwrite the placeholder of earlier unknown arguments, so save it and combine it with the new one.
+		earlierUnknowns := merged[moreKey]
 		maps.Copy(merged, fields)
 		if merged[moreKey] != nil {
-			merged[moreKey] = more(c.unknown(rest, merged[moreKey]))
+			merged[moreKey] = moreItems(c.unknown(earlierUnknowns, merged[moreKey]))
 		}
 	}
-	return merged, true
+	return merged
 }
 
-// concat joins lists. An unknown argument becomes one item of the type `more`. It returns false if any other argument
+// concat joins lists. An unknown argument becomes one item of the type moreItems. It returns false if any other argument
 // is not a list.
 func (c *Config) concat(args []any) (any, bool) {
 	joined := []any{}
 	for _, arg := range args {
 		items, ok := itemsOf(arg)
 		if isUnknownText(arg) {
-			items = []any{more(arg.(string))}
+			items = []any{moreItems(arg.(string))}
 		} else if !ok {
 			return nil, false
 		}
@@ -214,11 +240,11 @@ func (c *Config) concat(args []any) (any, bool) {
 // The result is unknown if an unknown argument that could be empty comes first.
 func (c *Config) coalesce(args []any) (any, bool) {
 	for i, arg := range args {
-		if isUnknownText(arg) && !c.isPresent(arg.(string)) {
+		if c.mayBeEmpty(arg) {
 			return c.unknown(args[i:]), true
 		}
 		items, isList := itemsOf(arg)
-		isEmpty := arg == nil || arg == "" || (isList && len(items) == 0)
+		isEmpty := isNullOrEmpty(arg) || (isList && len(items) == 0)
 		if !isEmpty {
 			return arg, true
 		}
@@ -231,7 +257,7 @@ func (c *Config) coalesce(args []any) (any, bool) {
 func lengthOf(value any) (any, bool) {
 	switch v := value.(type) {
 	case string:
-		return float64(len([]rune(without(v, isOrigin)))), !isUnknownText(v)
+		return float64(len([]rune(withoutOrigins(v)))), !isUnknownText(v)
 	case object:
 		return float64(len(v)), v[moreKey] == nil
 	}
@@ -239,19 +265,29 @@ func lengthOf(value any) (any, bool) {
 	return float64(len(items)), ok && !slices.ContainsFunc(items, isMore)
 }
 
-// keysOrValues returns the keys of an object if keys is true, and otherwise its values, in the order of the keys. It
-// returns false if the value is not an object.
-func keysOrValues(value any, keys bool) (any, bool) {
-	list := []any{}
-	_, ok := value.(object)
+// keysOf returns the keys of an object in order, and false for any other value. A placeholder for unknown fields
+// becomes a placeholder for unknown keys.
+func keysOf(value any) (any, bool) {
+	keys := []any{}
 	for _, e := range entriesOf(value) {
-		if keys && !isMore(e.value) { // unknown further fields stay a placeholder in both lists
-			list = append(list, e.key)
+		if isMore(e.value) {
+			keys = append(keys, e.value)
 		} else {
-			list = append(list, e.value)
+			keys = append(keys, e.key)
 		}
 	}
-	return list, ok
+	_, isObject := value.(object)
+	return keys, isObject
+}
+
+// valuesOf returns the values of an object in the order of their keys, and false for any other value.
+func valuesOf(value any) (any, bool) {
+	values := []any{}
+	for _, e := range entriesOf(value) {
+		values = append(values, e.value)
+	}
+	_, isObject := value.(object)
+	return values, isObject
 }
 
 // listFunctions holds the functions whose first argument is a list or a set. Each gets its items and the other
@@ -262,19 +298,19 @@ var listFunctions = map[string]func(c *Config, items, args []any) (any, bool){
 	"distinct": func(c *Config, items, _ []any) (any, bool) { return c.distinct(items), true },
 	"flatten":  func(c *Config, items, _ []any) (any, bool) { return c.flatten([]any{}, items), true },
 	"compact": func(_ *Config, items, _ []any) (any, bool) {
-		return slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil || item == "" }), true
+		return slices.DeleteFunc(slices.Clone(items), isNullOrEmpty), true
 	},
 	"one": func(c *Config, items, _ []any) (any, bool) {
 		if len(items) == 0 {
 			return nil, true
 		}
-		return c.settle(items[0]), len(items) == 1
+		return c.orUnknown(items[0]), len(items) == 1
 	},
-	"alltrue":  func(_ *Config, items, _ []any) (any, bool) { return decide(items, false) },
-	"anytrue":  func(_ *Config, items, _ []any) (any, bool) { return decide(items, true) },
+	"alltrue":  func(_ *Config, items, _ []any) (any, bool) { return allTrue(items) },
+	"anytrue":  func(_ *Config, items, _ []any) (any, bool) { return anyTrue(items) },
 	"contains": (*Config).contains,
 	"element":  (*Config).element,
-	"index":    (*Config).position,
+	"index":    (*Config).indexOf,
 	"slice":    (*Config).slice,
 	"sum":      (*Config).sum,
 	"zipmap":   (*Config).zipmap,
@@ -319,19 +355,26 @@ func (c *Config) flatten(list, items []any) []any {
 	return list
 }
 
-// decide implements anytrue, for which true is decisive, and alltrue, for which false is. It returns the decisive
-// value if any item has it, and otherwise its opposite. The second result is false if unknown items leave the answer
-// open.
-func decide(items []any, decisive bool) (any, bool) {
+// anyTrue returns whether some item is true. known is false if unknown items leave the answer open.
+func anyTrue(items []any) (result, known bool) { return hasBool(items, true) }
+
+// allTrue returns whether no item is false. known is false if unknown items leave the answer open.
+func allTrue(items []any) (result, known bool) {
+	hasFalse, known := hasBool(items, false)
+	return !hasFalse, known
+}
+
+// hasBool returns whether some item is the wanted bool. known is false if none is, but an unknown item could be.
+func hasBool(items []any, wanted bool) (found, known bool) {
 	allKnown := true
 	for _, item := range items {
-		truth, known := boolOf(item)
-		if known && truth == decisive {
-			return decisive, true
+		truth, isBool := boolOf(item)
+		if isBool && truth == wanted {
+			return true, true
 		}
-		allKnown = allKnown && known
+		allKnown = allKnown && isBool
 	}
-	return !decisive, allKnown
+	return false, allKnown
 }
 
 // contains returns whether an item equals the single argument. The second result is false if that cannot be decided.
@@ -341,13 +384,13 @@ func (c *Config) contains(items, args []any) (any, bool) {
 	}
 	var comparisons []any
 	for _, item := range items {
-		comparisons = append(comparisons, c.equal(c.settle(item), args[0]))
+		comparisons = append(comparisons, c.equal(c.orUnknown(item), args[0]))
 	}
-	return decide(comparisons, true) // like anytrue
+	return anyTrue(comparisons)
 }
 
-// position returns the index of the first item that equals the single argument, and false if there is none.
-func (c *Config) position(items, args []any) (any, bool) {
+// indexOf returns the index of the first item that equals the single argument, and false if there is none.
+func (c *Config) indexOf(items, args []any) (any, bool) {
 	for i, item := range items {
 		if len(args) == 1 && c.fingerprint(item) == c.fingerprint(args[0]) {
 			return float64(i), true
@@ -359,9 +402,10 @@ func (c *Config) position(items, args []any) (any, bool) {
 // indexes converts the arguments to whole numbers that are not negative. It returns false unless there are exactly n
 // arguments and all of them convert.
 func indexes(args []any, n int) ([]int, bool) {
+	const limit = 1 << 31 // smaller numbers fit into an int on every platform
 	var list []int
 	for _, arg := range args {
-		if number, ok := numberOf(arg); ok && number >= 0 && number < 1<<31 {
+		if number, ok := numberOf(arg); ok && number >= 0 && number < limit {
 			list = append(list, int(number))
 		}
 	}
@@ -381,11 +425,15 @@ func (c *Config) element(items, args []any) (any, bool) {
 // slice returns a copy of the items from the index args[0] up to, but not including, args[1]. It returns false if the
 // indexes are not a valid range.
 func (c *Config) slice(items, args []any) (any, bool) {
-	at, ok := indexes(args, 2)
-	if !ok || at[0] > at[1] || at[1] > len(items) {
+	bounds, ok := indexes(args, 2)
+	if !ok {
 		return nil, false
 	}
-	return slices.Clone(items[at[0]:at[1]]), true
+	start, end := bounds[0], bounds[1]
+	if start > end || end > len(items) {
+		return nil, false
+	}
+	return slices.Clone(items[start:end]), true
 }
 
 // sum adds up the items. It returns false if one of them is not a known number.
@@ -417,7 +465,7 @@ func (c *Config) zipmap(items, args []any) (any, bool) {
 		if !ok {
 			return nil, false
 		}
-		fields[key] = c.settle(values[i])
+		fields[key] = c.orUnknown(values[i])
 	}
 	return fields, true
 }
@@ -430,7 +478,7 @@ const rootPrefix = "/repository/"
 func (c *Config) fileContent(name any) any {
 	file, ok := keyOf(name)
 	if !ok || isUnknownText(file) {
-		return c.undecided(name)
+		return c.unknownOrFailure(name)
 	}
 	file, fromRoot := strings.CutPrefix(file, rootPrefix)
 	if !fromRoot && !path.IsAbs(file) { // Source.FS refuses an absolute path
@@ -443,22 +491,22 @@ func (c *Config) fileContent(name any) any {
 	return string(text)
 }
 
-// render evaluates the text of a template with the fields of an object as its variables. The result is a failure if
+// renderTemplate evaluates the text of a template with the fields of an object as its variables. The result is a failure if
 // the template is not valid, and unknown if its text is.
-func (s scope) render(template, variables any) any {
+func (s scope) renderTemplate(template, variables any) any {
 	c := s.module.config
 	text, isText := template.(string)
 	fields, isObject := variables.(object)
-	const stepsPerByte = 1 // parsing is much slower than copying
 	fits := isText && (isObject || variables == nil)
 	if !fits || isUnknownText(text) {
-		return c.undecided(template, variables)
+		return c.unknownOrFailure(template, variables)
 	}
 	// Give up on a text that is too long or too deeply nested.
-	if !c.Spend(stepsPerByte*len(text)) || !c.checkNesting("", []byte(text), hclsyntax.LexTemplate) {
-		return c.undecided(template, variables)
+	const stepsPerByte = 1 // parsing is much slower than copying
+	if !c.Spend(stepsPerByte*len(text)) || !c.checkNesting(noFileName, []byte(text), hclsyntax.LexTemplate) {
+		return c.unknownOrFailure(template, variables)
 	}
-	e, problems := hclsyntax.ParseTemplate([]byte(text), "", hcl.InitialPos)
+	e, problems := hclsyntax.ParseTemplate([]byte(text), noFileName, hcl.InitialPos)
 	if problems.HasErrors() {
 		return failure(c.tokensIn(variables))
 	}
@@ -466,9 +514,9 @@ func (s scope) render(template, variables any) any {
 	for name, value := range fields {
 		inside = inside.with(name, value)
 	}
-	at := c.current // positions in the template have no file name, so restore this one afterward
+	at := c.currentRange // positions in the template have no file name, so restore this one afterward
 	result := inside.evaluate(e)
-	c.current = at
+	c.currentRange = at
 	if isFailure(result) {
 		return failure(c.tokensIn(variables))
 	}

@@ -12,10 +12,13 @@ import (
 // This file converts Terraform's JSON syntax to the form of the native syntax. JSON does not distinguish nested blocks
 // from objects, so they become objects. Value.Get treats both alike.
 
-// These constants tell jsonExpression how to read strings.
+// A stringSyntax says how jsonExpression reads strings.
+type stringSyntax int
+
+// These are the ways to read strings.
 const (
-	literalStrings  = false // "${x}" is plain text
-	templateStrings = true  // "${x}" is an interpolation
+	literalStrings  stringSyntax = iota // "${x}" is plain text
+	templateStrings                     // "${x}" is an interpolation
 )
 
 // parseJSON parses a file in the JSON syntax. The properties of a configuration file, such as main.tf.json,
@@ -32,8 +35,8 @@ func (c *Config) parseJSON(name string, text []byte) *block {
 	for _, p := range properties(root) {
 		if !IsConfigFile(filepath.Base(name)) {
 			file.attributes[p.name] = c.jsonExpression(p.value, literalStrings)
-		} else if labels, matters := labelCounts[p.name]; matters { // labels is how many labels such a block has
-			file.blocks = append(file.blocks, c.jsonBlocks(p, nil, p.name, labels)...)
+		} else if labelCount, matters := labelCounts[p.name]; matters {
+			file.blocks = append(file.blocks, c.jsonBlocks(p, labelCount)...)
 		}
 	}
 	return file
@@ -69,13 +72,20 @@ func properties(e hcl.Expression) []property {
 	return list
 }
 
-// jsonBlocks converts the value of p to blocks of a kind, one for each object in it. labels are the labels found so
-// far, and missing is the number still to come. Each missing label is a key in one more level of nested objects.
-func (c *Config) jsonBlocks(p property, labels []string, kind string, missing int) []*block {
+// jsonBlocks converts the value of p to blocks of the kind p.name, which have labelCount labels. Each label is a key in
+// one more level of nested objects, as in "resource": {"aws_lb": {"door": {...}}}.
+func (c *Config) jsonBlocks(p property, labelCount int) []*block {
+	return c.labeledBlocks(p.name, p, nil, labelCount)
+}
+
+// labeledBlocks converts the value of p to blocks of a kind, one for each object in it. labels are the labels that
+// lead to p, and missing is the number still to come.
+func (c *Config) labeledBlocks(kind string, p property, labels []string, missing int) []*block {
 	var blocks []*block
 	if missing > 0 {
 		for _, inner := range properties(p.value) {
-			blocks = append(blocks, c.jsonBlocks(inner, append(slices.Clone(labels), inner.name), kind, missing-1)...)
+			innerLabels := append(slices.Clone(labels), inner.name)
+			blocks = append(blocks, c.labeledBlocks(kind, inner, innerLabels, missing-1)...)
 		}
 		return blocks
 	}
@@ -104,10 +114,10 @@ func (c *Config) addJSONArgument(b *block, p property) {
 	case b.kind == "locals":
 		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)
 	case p.name == "dynamic":
-		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 1)...) // a dynamic block has one label
+		b.blocks = append(b.blocks, c.jsonBlocks(p, 1 /* label */)...)
 	case (b.isDynamic() && p.name == "content") || hasDynamic(p.value):
-		// Only blocks can contain dynamic blocks, so these objects must become blocks too. They have no labels.
-		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 0)...)
+		// Only blocks can contain dynamic blocks, so these objects must become blocks too.
+		b.blocks = append(b.blocks, c.jsonBlocks(p, 0 /* labels */)...)
 	default:
 		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)
 	}
@@ -118,13 +128,12 @@ func hasDynamic(e hcl.Expression) bool {
 	return slices.ContainsFunc(properties(e), func(p property) bool { return p.name == "dynamic" || hasDynamic(p.value) })
 }
 
-// jsonExpression converts a JSON value to an expression. If templates is true, its strings may have interpolations.
-// Otherwise they are literal text.
-func (c *Config) jsonExpression(e hcl.Expression, templates bool) hclsyntax.Expression {
+// jsonExpression converts a JSON value to an expression. syntax says whether its strings may have interpolations.
+func (c *Config) jsonExpression(e hcl.Expression, syntax stringSyntax) hclsyntax.Expression {
 	if items, problems := hcl.ExprList(e); !problems.HasErrors() {
 		list := &hclsyntax.TupleConsExpr{SrcRange: e.Range()}
 		for _, item := range items {
-			list.Exprs = append(list.Exprs, c.jsonExpression(item, templates))
+			list.Exprs = append(list.Exprs, c.jsonExpression(item, syntax))
 		}
 		return list
 	}
@@ -132,16 +141,16 @@ func (c *Config) jsonExpression(e hcl.Expression, templates bool) hclsyntax.Expr
 		fields := &hclsyntax.ObjectConsExpr{SrcRange: e.Range()}
 		for _, pair := range pairs {
 			fields.Items = append(fields.Items, hclsyntax.ObjectConsItem{
-				KeyExpr:   c.jsonExpression(pair.Key, templates),
-				ValueExpr: c.jsonExpression(pair.Value, templates),
+				KeyExpr:   c.jsonExpression(pair.Key, syntax),
+				ValueExpr: c.jsonExpression(pair.Value, syntax),
 			})
 		}
 		return fields
 	}
-	value, _ := e.Value(nil)
+	value, _ := e.Value(nil) // without a context, HCL reads a string as literal text
 	text, isText := fromCty(value).(string)
 	at := e.Range()
-	if isText && templates && c.checkNesting(at.Filename, []byte(text), hclsyntax.LexTemplate) {
+	if isText && syntax == templateStrings && c.checkNesting(at.Filename, []byte(text), hclsyntax.LexTemplate) {
 		template, problems := hclsyntax.ParseTemplate([]byte(text), at.Filename, at.Start)
 		if c.checkSyntax(problems) {
 			return template

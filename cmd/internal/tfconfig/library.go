@@ -13,7 +13,7 @@ import (
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 )
 
-// A failure is the result of an invalid operation. c.undecided returns an unknown value if one of its arguments is
+// A failure is the result of an invalid operation. c.unknownOrFailure returns an unknown value if one of its arguments is
 // unknown, and otherwise a failure. c.Spend counts work in steps, and returns false if evaluation must stop.
 
 // A libraryFunction is a function of Terraform that go-cty provides.
@@ -67,10 +67,11 @@ var replaceFunction = function.New(&function.Spec{
 	Params: stdlib.ReplaceFunc.Params(),
 	Type:   function.StaticReturnType(cty.String),
 	Impl: func(args []cty.Value, _ cty.Type) (cty.Value, error) {
-		if pattern := args[1].AsString(); len(pattern) > 1 && pattern[0] == '/' && strings.HasSuffix(pattern, "/") {
-			return stdlib.RegexReplace(args[0], cty.StringVal(pattern[1:len(pattern)-1]), args[2])
+		text, pattern, replacement := args[0], args[1], args[2]
+		if p := pattern.AsString(); len(p) > 1 && strings.HasPrefix(p, "/") && strings.HasSuffix(p, "/") {
+			return stdlib.RegexReplace(text, cty.StringVal(p[1:len(p)-1]), replacement)
 		}
-		return stdlib.Replace(args[0], args[1], args[2])
+		return stdlib.Replace(text, pattern, replacement)
 	},
 })
 
@@ -80,59 +81,86 @@ var hugeWidth = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile
 // callLibrary converts the arguments, calls a function of go-cty, and converts its result. The result is unknown if
 // the function needs known arguments and one is unknown, or if it would be too large. Wrong arguments give a failure.
 func (c *Config) callLibrary(f libraryFunction, args []any) any {
-	const stepsPerItem = 10 // go-cty takes about as long for an item as this package takes for ten steps
 	if !f.keepsTokens && !c.isKnown(args) {
 		return c.unknown(args)
 	}
+	converted, ok := c.convertArguments(f, args)
+	if !ok {
+		return c.unknownOrFailure(args...)
+	}
+	if !c.Spend(f.estimateWork(args)) {
+		return c.unknown(args)
+	}
+	// Refuse a format with a width such as %9999d. The functions that take a format are variadic.
+	isVariadic := f.VarParam() != nil
+	if isVariadic && hugeWidth().MatchString(firstText(args)) {
+		return c.unknown(args)
+	}
+	value, err := f.Call(converted)
+	if err != nil {
+		return c.unknownOrFailure(args...)
+	}
+	result := fromCty(value)
+	if text, ok := result.(string); ok && !f.keepsTokens {
+		result = text + c.tokensIn(args) // put back the origin tokens, which toCty has removed
+	}
+	c.spendOnSize(result)
+	return result
+}
+
+// convertArguments converts args to the types of the parameters of f. It returns false if an argument does not fit, or
+// if there are too many.
+func (c *Config) convertArguments(f libraryFunction, args []any) ([]cty.Value, bool) {
 	params := f.Params()
 	converted := make([]cty.Value, len(args))
-	size := 1    // an upper bound for the number of items or characters in the result
-	longest := 1 // the most items in any argument
 	for i, arg := range args {
-		param := f.VarParam()
+		param := f.VarParam() // nil unless f is variadic
 		if i < len(params) {
 			param = &params[i]
 		}
 		value, ok := c.toCty(arg, f.keepsTokens)
 		if !ok || param == nil {
-			return c.undecided(args...)
+			return nil, false
 		}
 		value, err := convert.Convert(value, param.Type)
 		if err != nil {
-			return c.undecided(args...)
+			return nil, false
 		}
 		converted[i] = value
+	}
+	return converted, true
+}
+
+// estimateWork returns the number of steps that a call of f with these arguments may take.
+func (f libraryFunction) estimateWork(args []any) int {
+	const (
+		stepsPerItem = 10 // go-cty takes about as long for an item as this package takes for ten steps
+		bytesPerItem = 4  // this much text counts as one item
+	)
+	longest := 1 // the most items in any argument
+	product := 1 // of the sizes of the arguments, if f multiplies them
+	for _, arg := range args {
 		items, _ := itemsOf(arg)
 		text, _ := arg.(string)
 		longest = max(longest, len(items))
-		if f.multiplies { // four bytes of text count as one item, and the cap prevents an overflow
-			size = min(MaxSteps+1, size*max(1, len(items), len(text)/4))
+		if f.multiplies {
+			size := max(1, len(items), len(text)/bytesPerItem)
+			product = min(MaxSteps+1, product*size) // the cap prevents an overflow
 		}
 	}
-	// The first argument of join and formatlist is repeated for each item.
-	pattern := ""
-	if len(args) > 0 {
-		pattern, _ = args[0].(string)
-	}
-	// Charge the estimated work before the call.
-	work := stepsPerItem*max(size, longest) + longest*len(pattern)/bytesPerStep
-	if !c.Spend(work) {
-		return c.unknown(args)
-	}
-	// Refuse a format with a width such as %9999d. The functions that take a format are variadic.
-	if f.VarParam() != nil && hugeWidth().MatchString(pattern) {
-		return c.unknown(args)
-	}
-	value, err := f.Call(converted)
-	if err != nil {
-		return c.undecided(args...)
-	}
-	result := fromCty(value)
-	if text, ok := result.(string); ok && !f.keepsTokens {
-		result = text + c.tokensIn(args) // put back the origin tokens
-	}
-	c.isKnown(result) // called only because it visits the whole result, which counts its size as work
-	return result
+	repeatedBytes := longest * len(firstText(args)) // join and formatlist repeat their first argument for each item
+	return stepsPerItem*max(product, longest) + repeatedBytes/bytesPerStep
+}
+
+// firstText returns the first argument if it is a string, and otherwise "".
+func firstText(args []any) string {
+	text, _ := firstOf(args).(string)
+	return text
+}
+
+// spendOnSize counts the size of a value as work.
+func (c *Config) spendOnSize(value any) {
+	c.tokensIn(value) // visits every part of the value, and spends steps on each
 }
 
 // toCty converts a value for go-cty, and returns false if it has no equivalent there. Origin tokens, the special
@@ -150,7 +178,7 @@ func (c *Config) toCty(value any, keepTokens bool) (cty.Value, bool) {
 		return cty.NumberFloatVal(v), true
 	case string:
 		if !keepTokens {
-			v = without(v, isOrigin)
+			v = withoutOrigins(v)
 		}
 		return cty.StringVal(v), c.Spend(len(v) / bytesPerStep)
 	case object:

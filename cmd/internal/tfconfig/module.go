@@ -3,7 +3,6 @@ package tfconfig
 import (
 	"embed"
 	"encoding/json"
-	"math"
 	"path"
 	"slices"
 	"strings"
@@ -17,11 +16,11 @@ import (
 // A module is one instance of a module. If the source of a common registry module is not available, a small built-in
 // module replaces it. That is called a stand-in; see standIns.
 type module struct {
-	config *Config
-	folder *folder
-	caller *instance // nil for the root module
-	key    string    // the names of the calls that lead to it, such as "app.db"
-	remote bool      // it is, or is part of, a module that was downloaded or that has a stand-in
+	config   *Config
+	folder   *folder
+	caller   *instance // nil for the root module
+	callPath string    // the names of the calls that lead to it, such as "app.db"
+	remote   bool      // it is, or is part of, a module that was downloaded or that has a stand-in
 
 	values map[string]*memoized // variables, locals, outputs, resources and module calls, by address
 }
@@ -70,11 +69,11 @@ func (m *module) lookUp(address string) any {
 		case kind == "var":
 			return m.variable(name)
 		case kind == "local" && m.folder.locals[name] != nil:
-			return scope{module: m}.value(m.folder.locals[name])
+			return scope{module: m}.evaluateOrUnknown(m.folder.locals[name])
 		case b == nil:
 			return failure("")
 		case kind == "output":
-			return scope{module: m}.argument(b, "value")
+			return scope{module: m}.evaluateArgument(b, "value")
 		}
 		return m.instantiate(b)
 	})
@@ -92,7 +91,7 @@ func (m *module) output(name string) any {
 			continue
 		}
 		if list := instancesIn(m.lookUp(b.address())); len(list) > 0 {
-			return m.config.token(firstUnknown, Ref{Resource: list[0].(*Resource), Attribute: name})
+			return m.config.unknownToken(Ref{Resource: list[0].(*Resource), Attribute: name})
 		}
 	}
 	return nil
@@ -106,9 +105,10 @@ func (m *module) instantiate(b *block) any {
 	for _, in := range m.expand(b) {
 		var value any
 		if b.kind == "module" {
-			value = m.call(in)
+			value = m.loadCalled(in)
 		} else {
-			value = m.newResource(in, strings.TrimSuffix(b.address(), "."+b.labels[1]))
+			resourceType := strings.TrimSuffix(b.address(), "."+b.name()) // such as "aws_lb" or "data.aws_subnet"
+			value = m.newResource(in, resourceType)
 		}
 		list = append(list, value)
 		byKey[in.key] = value
@@ -151,19 +151,13 @@ func (m *module) expand(b *block) []*instance {
 		outerPath = m.caller.path
 		doubts = m.caller.doubts
 	}
-	entries := []entry{{}} // a block without count or for_each has one instance
 	count, forEach := b.attributes["count"], b.attributes["for_each"]
-	var unknown any // the value that makes the number of instances unknown, or nil
+	entries := make([]entry, 1) // one for each instance; a block without count or for_each has one instance
+	var unknown any             // the value that makes the number of instances unknown, or nil
 	if forEach != nil {
-		entries, unknown = c.forEachEntries(inside.value(forEach))
+		entries, unknown = c.forEachEntries(inside.evaluateOrUnknown(forEach))
 	} else if count != nil {
-		value := inside.value(count)
-		if n, known := numberOf(value); known {
-			// One entry above the limit is enough to make addInstances fail.
-			entries = make([]entry, int(math.Min(math.Max(n, 0), MaxInstances+1)))
-		} else {
-			unknown = c.unknown(value)
-		}
+		entries, unknown = c.countEntries(inside.evaluateOrUnknown(count))
 	}
 	if !c.addInstances(len(entries), b.at) {
 		return nil
@@ -173,11 +167,11 @@ func (m *module) expand(b *block) []*instance {
 	var list []*instance
 	for i, e := range entries {
 		in := &instance{block: b, scope: inside, doubts: doubts}
-		step := Step{Name: b.labels[len(b.labels)-1], Index: i, Repeated: count != nil || forEach != nil, Foreign: m.remote}
+		step := Step{Name: b.name(), Index: i, Repeated: count != nil || forEach != nil, Foreign: m.remote}
 		if forEach != nil {
 			in.key, _ = keyOf(e.key)
 			in.scope = inside.with("each", object{"key": e.key, "value": e.value})
-			step.Key = without(in.key, isToken)
+			step.Key = knownPart(in.key)
 		} else if count != nil {
 			in.scope = inside.with("count", object{"index": float64(i)})
 		}
@@ -187,6 +181,17 @@ func (m *module) expand(b *block) []*instance {
 	return list
 }
 
+// countEntries returns one empty entry for each instance of a block with the given count. If the count is not a known
+// number, it returns a single entry, and the unknown value that the count depends on.
+func (c *Config) countEntries(count any) (entries []entry, unknown any) {
+	n, known := numberOf(count)
+	if !known {
+		return make([]entry, 1), c.unknown(count)
+	}
+	// One entry above the limit is enough to make addInstances fail.
+	return make([]entry, int(min(max(n, 0), MaxInstances+1))), nil
+}
+
 // forEachEntries returns the known keys and values of the for_each of a resource or a module call. If there may be
 // further entries, unknown is the value that they depend on, and otherwise nil. A collection that is entirely unknown
 // gets a single entry, whose key and value are unknown.
@@ -194,8 +199,8 @@ func (c *Config) forEachEntries(collection any) (entries []entry, unknown any) {
 	if items, isList := itemsOf(collection); isList {
 		collection = c.toSet(items)
 	} else if _, isObject := collection.(object); !isObject && collection != nil {
-		// The whole collection is unknown. An item of the type `more` stands for any number of items.
-		collection = []any{more(c.unknown(collection))}
+		// The whole collection is unknown. An item of the type moreItems stands for any number of items.
+		collection = []any{moreItems(c.unknown(collection))}
 	}
 	for _, e := range entriesOf(collection) {
 		if isMore(e.value) {
@@ -228,26 +233,30 @@ func (m *module) newResource(in *instance, resourceType string) *Resource {
 	}
 }
 
-// call returns the *module for an instance of a module call. It reads the module from a local path, from the download
+// loadCalled returns the *module for an instance of a module call. It reads the module from a local path, from the download
 // of `terraform init`, or else from a built-in stand-in. If there is none of these, it returns a *Resource of the type
 // UnreadModule. It also does so, and records an error, if modules are nested too deeply.
-func (m *module) call(in *instance) any {
+func (m *module) loadCalled(in *instance) any {
 	c := m.config
 	if len(in.path) > maxModules {
 		c.fail(codeTooLarge, in.block.at, "Check whether a module calls itself.",
 			"The configuration is too large: its modules are nested more than %d levels deep.", maxModules)
 		return m.newResource(in, UnreadModule)
 	}
-	called := &module{config: c, caller: in, key: strings.TrimPrefix(m.key+"."+in.block.labels[0], "."), remote: true}
+	called := &module{
+		config:   c,
+		caller:   in,
+		callPath: strings.TrimPrefix(m.callPath+"."+in.block.name(), "."), // the key of the root module is ""
+		remote:   true,
+	}
 	source := strings.ReplaceAll(literalText(in.block.attributes["source"]), `\`, "/")
 	isLocal := source == "." || source == ".." || strings.HasPrefix(source, "./") || strings.HasPrefix(source, "../")
-	switch {
-	case isLocal:
+	if isLocal {
 		called.folder = c.readFolder(path.Join(m.folder.path, source), in.block.at)
 		called.remote = m.remote
-	case c.installed[called.key+" "+normalSource(source)] != "":
-		called.folder = c.readFolder(c.installed[called.key+" "+normalSource(source)], in.block.at)
-	default:
+	} else if downloaded := c.installed[installedKey(called.callPath, source)]; downloaded != "" {
+		called.folder = c.readFolder(downloaded, in.block.at)
+	} else {
 		called.folder = c.standIn(registryName(source))
 	}
 	if called.folder == nil {
@@ -260,14 +269,14 @@ func (m *module) call(in *instance) any {
 // may have the argument `inputs`, an object with a field for each variable. If that object is unknown, so is the value.
 func (in *instance) input(name string) (any, bool) {
 	if e := in.block.attributes["inputs"]; e != nil && in.scope.module.folder.isStandIn {
-		all := in.scope.value(e)
+		all := in.scope.evaluateOrUnknown(e)
 		if fields, ok := all.(object); ok {
 			return fields[name], fields[name] != nil
 		}
 		return all, true
 	}
 	if e := in.block.attributes[name]; e != nil {
-		return in.scope.value(e), true
+		return in.scope.evaluateOrUnknown(e), true
 	}
 	return nil, false
 }
@@ -301,19 +310,21 @@ func (m *module) resources(wanted func(resourceType string) bool) []*Resource {
 // the search continues in the calling modules, following their `providers` arguments. It returns nil if none does.
 func (m *module) providerRegion(provider string) any {
 	if b := m.folder.byAddress["provider."+provider]; b != nil && b.attributes["region"] != nil {
-		return scope{module: m}.argument(b, "region")
+		return scope{module: m}.evaluateArgument(b, "region")
 	}
 	if m.caller == nil {
 		return nil
 	}
+	outer := m.caller.scope.module
+	// A call can pass a provider under another name, as in providers = { aws = aws.west }.
 	if passed, ok := m.caller.block.attributes["providers"].(*hclsyntax.ObjectConsExpr); ok {
 		for _, item := range passed.Items {
 			if literalText(item.KeyExpr) == provider {
-				return m.caller.scope.module.providerRegion(literalText(item.ValueExpr))
+				return outer.providerRegion(literalText(item.ValueExpr))
 			}
 		}
 	}
-	return m.caller.scope.module.providerRegion(provider)
+	return outer.providerRegion(provider)
 }
 
 // readInstalled reads the list of the modules that `terraform init` has downloaded, if there is one.
@@ -327,10 +338,14 @@ func (c *Config) readInstalled() {
 		return
 	}
 	for _, m := range manifest.Modules {
-		// The source is part of the key, so that a download is ignored once the call has another source.
-		c.installed[m.Key+" "+normalSource(m.Source)] = path.Join(c.source.Root, strings.ReplaceAll(m.Dir, `\`, "/"))
+		dir := strings.ReplaceAll(m.Dir, `\`, "/")
+		c.installed[installedKey(m.Key, m.Source)] = path.Join(c.source.Root, dir)
 	}
 }
+
+// installedKey returns the key in Config.installed for a module call such as "app.db". The source is part of the key,
+// so that a download is ignored once the call has another source.
+func installedKey(call, source string) string { return call + " " + normalSource(source) }
 
 // standIns holds small modules that replace the common modules of terraform-aws-modules. Each has only the resources
 // and arguments that matter for availability. Its variables need no declaration, and are null if the call omits them.
@@ -343,7 +358,8 @@ var standIns embed.FS
 // "terraform-aws-modules/ecs/aws//modules/service" is ecs-service.tf.
 func (c *Config) standIn(source string) *folder {
 	name, ok := strings.CutPrefix(source, "terraform-aws-modules/")
-	name = strings.TrimSuffix(strings.Replace(name, "/aws//modules/", "-", 1), "/aws")
+	name = strings.Replace(name, "/aws//modules/", "-", 1) // "ecs/aws//modules/service" becomes "ecs-service"
+	name = strings.TrimSuffix(name, "/aws")                // "rds/aws" becomes "rds"
 	file := "registry/" + name + ".tf"
 	text, err := standIns.ReadFile(file)
 	if !ok || err != nil {
@@ -352,7 +368,7 @@ func (c *Config) standIn(source string) *folder {
 	if c.folders[source] == nil {
 		f := newFolder(c.source.Root)
 		f.isStandIn = true
-		c.declare(f, c.parse(file, text), false /* not an override file */)
+		c.declare(f, c.parse(file, text), ordinaryFile)
 		c.folders[source] = f
 	}
 	return c.folders[source]

@@ -45,6 +45,9 @@ var labelCounts = map[string]int{
 	"variable": 1,
 }
 
+// name returns the last label of a resource, a data source or a module call, such as "door" for aws_lb.door.
+func (b *block) name() string { return b.labels[len(b.labels)-1] }
+
 // address returns the name of a top-level block, such as "aws_lb.door", "variable.size" or "provider.aws.west".
 func (b *block) address() string {
 	if b.kind == "resource" {
@@ -82,8 +85,9 @@ func literalText(e hclsyntax.Expression) string {
 	return ""
 }
 
-// splitName splits the name of a file into its stem, an extension such as ".tf", and ".json" or "".
-func splitName(name string) (stem, extension, json string) {
+// splitName splits the name of a file. For example, "main.tf.json" gives "main", ".tf" and ".json". For a file in the
+// native syntax, jsonSuffix is "".
+func splitName(name string) (stem, extension, jsonSuffix string) {
 	native := strings.TrimSuffix(name, ".json")
 	extension = path.Ext(native)
 	return strings.TrimSuffix(native, extension), extension, name[len(native):]
@@ -103,8 +107,8 @@ func configFiles(entries []fs.DirEntry) []string {
 	}
 	var names []string
 	for _, entry := range entries {
-		stem, extension, json := splitName(entry.Name())
-		isReplaced := extension != ".tofu" && isConfig[stem+".tofu"+json]
+		stem, extension, jsonSuffix := splitName(entry.Name())
+		isReplaced := extension != ".tofu" && isConfig[stem+".tofu"+jsonSuffix]
 		if isConfig[entry.Name()] && !isReplaced {
 			names = append(names, entry.Name())
 		}
@@ -112,11 +116,22 @@ func configFiles(entries []fs.DirEntry) []string {
 	return names
 }
 
-// isOverride reports whether a file of a module changes the blocks of the other files. That is the case if its name,
-// without extensions, is "override" or ends in "_override".
-func isOverride(name string) bool {
+// A fileKind says whether a file of a module declares blocks, or changes the blocks of the other files.
+type fileKind int
+
+// These are the kinds of file.
+const (
+	ordinaryFile fileKind = iota
+	overrideFile
+)
+
+// fileKindOf returns overrideFile if the name of a file, without extensions, is "override" or ends in "_override".
+func fileKindOf(name string) fileKind {
 	stem, _, _ := splitName(name)
-	return strings.HasSuffix("_"+stem, "_override")
+	if stem == "override" || strings.HasSuffix(stem, "_override") {
+		return overrideFile
+	}
+	return ordinaryFile
 }
 
 // newFolder returns an empty folder, which will hold the declarations of the Terraform module at path.
@@ -139,21 +154,21 @@ func (c *Config) readFolder(dir string, call hcl.Range) *folder {
 			"Cannot read the module in %s: it is outside the repository.", c.source.Name(dir))
 	} else if err != nil {
 		c.fail(codeInvalid, call, "Check the path of the module.",
-			"Cannot read the module in %s: %v.", c.source.Name(dir), reason(err))
+			"Cannot read the module in %s: %v.", c.source.Name(dir), causeOf(err))
 	}
 	// Read the ordinary files first, and then the override files that change them.
-	for _, overrides := range []bool{false, true} {
+	for _, kind := range []fileKind{ordinaryFile, overrideFile} {
 		for _, name := range configFiles(entries) {
-			if isOverride(name) == overrides {
-				c.declare(f, c.parseFile(path.Join(dir, name), call), overrides)
+			if fileKindOf(name) == kind {
+				c.declare(f, c.parseFile(path.Join(dir, name), call), kind)
 			}
 		}
 	}
 	return f
 }
 
-// reason returns the cause of an error about a file, without the name of the file.
-func reason(err error) error {
+// causeOf returns the cause of an error about a file, without the name of the file.
+func causeOf(err error) error {
 	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
 		return pathError.Err
 	}
@@ -166,7 +181,7 @@ func (c *Config) readFile(file string) ([]byte, error) {
 	info, err := fs.Stat(c.source.FS, file)
 	switch {
 	case err != nil:
-		return nil, reason(err)
+		return nil, causeOf(err)
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is not a regular file")
 	case info.Size() > MaxFileSize:
@@ -175,7 +190,7 @@ func (c *Config) readFile(file string) ([]byte, error) {
 	data, err := fs.ReadFile(c.source.FS, file)
 	c.Spend(len(data) / bytesPerStep) // count the file against the work limit
 	text, _ := textfile.Read(data)
-	return textfile.FromWindows(text), reason(err)
+	return textfile.FromWindows(text), causeOf(err)
 }
 
 // parseFile reads and parses a file. If it cannot be read, the error is reported at the position of the call.
@@ -215,8 +230,9 @@ func (c *Config) checkSyntax(problems hcl.Diagnostics) bool {
 			at = *p.Subject
 		}
 		// The detail is left out because it may quote a secret.
+		summary := strings.ToLower(p.Summary[:1]) + p.Summary[1:]
 		c.fail(codeInvalid, at, "Fix the syntax. `terraform validate` explains the error in more detail.",
-			"This is not valid Terraform: %s.", strings.TrimSuffix(strings.ToLower(p.Summary[:1])+p.Summary[1:], "."))
+			"This is not valid Terraform: %s.", strings.TrimSuffix(summary, "."))
 	}
 	return c.Err == nil
 }
@@ -281,26 +297,27 @@ func blockOf(native *hclsyntax.Block) *block {
 	return b
 }
 
-// declare adds the blocks of a file to the module f, and ignores the kinds of block that the import does not need. If
-// overrides is set, the file is an override file, whose blocks change those that are already there. In any other file,
-// a block that is declared twice is an error. So is a block with the wrong number of labels.
-func (c *Config) declare(f *folder, file *block, overrides bool) {
+// declare adds the blocks of a file to the module f, and ignores the kinds of block that the import does not need. The
+// blocks of an override file change those that are already there. In an ordinary file, a block that is declared twice
+// is an error. In any file, so is a block with the wrong number of labels.
+func (c *Config) declare(f *folder, file *block, kind fileKind) {
 	for _, b := range file.blocks {
-		labels, matters := labelCounts[b.kind]
-		earlier := f.byAddress[b.address()]
+		labelCount, matters := labelCounts[b.kind]
 		if !matters {
 			continue
 		}
+		earlier := f.byAddress[b.address()]
 		switch {
-		case len(b.labels) != labels:
+		case len(b.labels) != labelCount:
+			inWords := []string{"no label", "one label", "two labels"}
 			c.fail(codeInvalid, b.at, "Fix the header of the block.",
-				"A `%s` block must have %s.", b.kind, [...]string{"no label", "one label", "two labels"}[labels])
+				"A `%s` block must have %s.", b.kind, inWords[labelCount])
 		case b.kind == "locals":
 			maps.Copy(f.locals, b.attributes)
 		case earlier == nil:
 			f.byAddress[b.address()] = b
 			f.blocks = append(f.blocks, b)
-		case overrides:
+		case kind == overrideFile:
 			earlier.override(b)
 		default:
 			c.fail(codeInvalid, b.at, "Rename or delete one of the two blocks.",
@@ -313,7 +330,7 @@ func (c *Config) declare(f *folder, file *block, overrides bool) {
 func (b *block) override(with *block) {
 	maps.Copy(b.attributes, with.attributes)
 	for _, inner := range with.blocks {
-		b.blocks = slices.DeleteFunc(b.blocks, func(old *block) bool { return old.argument() == inner.argument() })
+		b.blocks = slices.DeleteFunc(b.blocks, func(old *block) bool { return old.argumentName() == inner.argumentName() })
 	}
 	b.blocks = append(b.blocks, with.blocks...)
 }
@@ -321,9 +338,9 @@ func (b *block) override(with *block) {
 // isDynamic reports whether a nested block generates other blocks.
 func (b *block) isDynamic() bool { return b.kind == "dynamic" && len(b.labels) == 1 }
 
-// argument returns the name under which a nested block appears in the value of the block around it. That is the label
+// argumentName returns the name under which a nested block appears in the value of the block around it. That is the label
 // of a dynamic block, and the kind of any other block.
-func (b *block) argument() string {
+func (b *block) argumentName() string {
 	if b.isDynamic() {
 		return b.labels[0]
 	}

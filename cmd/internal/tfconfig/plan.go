@@ -41,17 +41,17 @@ type plan struct {
 		Providers map[string]struct {
 			Expressions map[string]any `json:"expressions"`
 		} `json:"provider_config"`
-		Root *plannedCode `json:"root_module"`
+		Root *jsonModuleCode `json:"root_module"`
 	} `json:"configuration"`
 }
 
 // stateValues holds the resources of a plan or of the state before it.
 type stateValues struct {
-	Root plannedModule `json:"root_module"`
+	Root jsonModule `json:"root_module"`
 }
 
-// A plannedModule is the JSON form of the resources of one instance of a module.
-type plannedModule struct {
+// A jsonModule is the JSON form of the resources of one instance of a module.
+type jsonModule struct {
 	Address   string `json:"address"`
 	Resources []struct {
 		Mode   string         `json:"mode"`
@@ -60,12 +60,12 @@ type plannedModule struct {
 		Index  any            `json:"index"`
 		Values map[string]any `json:"values"`
 	} `json:"resources"`
-	Children []plannedModule `json:"child_modules"`
+	Children []jsonModule `json:"child_modules"`
 }
 
-// plannedCode is what a plan keeps of the source of a module. An expression is reduced to a constant or to a list of
+// jsonModuleCode is what a plan keeps of the source of a module. An expression is reduced to a constant or to a list of
 // the names that it refers to.
-type plannedCode struct {
+type jsonModuleCode struct {
 	Resources []struct {
 		Address     string         `json:"address"`
 		Provider    string         `json:"provider_config_key"`
@@ -75,9 +75,9 @@ type plannedCode struct {
 		Expression any `json:"expression"`
 	} `json:"outputs"`
 	Calls map[string]*struct {
-		Source      string         `json:"source"`
-		Expressions map[string]any `json:"expressions"`
-		Module      *plannedCode   `json:"module"`
+		Source      string          `json:"source"`
+		Expressions map[string]any  `json:"expressions"`
+		Module      *jsonModuleCode `json:"module"`
 	} `json:"module_calls"`
 }
 
@@ -85,9 +85,9 @@ type plannedCode struct {
 type planModule struct {
 	address   string
 	path      []Step
-	remote    bool           // it is, or is part of, a module whose source is not a local path
-	code      *plannedCode   // never nil
-	inputs    map[string]any // the expressions of its call, by the name of the variable
+	remote    bool            // it is, or is part of, a module whose source is not a local path
+	code      *jsonModuleCode // never nil
+	inputs    map[string]any  // the expressions of its call, by the name of the variable
 	parent    *planModule
 	children  map[string][]*planModule // by the name of the call
 	resources map[string][]*Resource   // by the address of the block in the module
@@ -96,49 +96,61 @@ type planModule struct {
 // A planReader converts a plan to resources.
 type planReader struct {
 	*Config
-	plan     plan
-	file     string
-	modules  []*planModule
-	byName   map[string]*planModule // by address
-	seen     map[string]bool        // the addresses of the resources so far
-	byValue  map[string][]Ref       // the attributes that identify a resource, by their values
-	resolved map[planName]string    // the results of resolve
+	plan      plan
+	file      string
+	modules   []*planModule
+	byAddress map[string]*planModule // by address
+	seen      map[string]bool        // the addresses of the resources so far
+	byValue   map[string][]Ref       // the attributes that identify a resource, by their values
+	resolved  map[planName]string    // the results of resolve
 }
 
 // A planName is a name in an expression of a plan.
 type planName struct {
-	in   *planModule
-	name string
-	step Step // the instance that the expression belongs to; set only if it uses count.index or each.key
+	module *planModule
+	name   string
+	step   Step // the instance that the expression belongs to; set only if it uses count.index or each.key
 }
 
 // LoadPlan reads the JSON form of a plan, and records which resources its values refer to. The name of the file is
 // used only in diagnostics. Errors are reported in the Err of the result.
 func LoadPlan(file string, text []byte) *Config {
 	p := &planReader{
-		Config:   newConfig(),
-		file:     file,
-		byName:   map[string]*planModule{},
-		seen:     map[string]bool{},
-		byValue:  map[string][]Ref{},
-		resolved: map[planName]string{},
+		Config:    newConfig(),
+		file:      file,
+		byAddress: map[string]*planModule{},
+		seen:      map[string]bool{},
+		byValue:   map[string][]Ref{},
+		resolved:  map[planName]string{},
 	}
-	p.current = hcl.Range{Filename: file}
+	p.currentRange = hcl.Range{Filename: file}
+	if !p.decode(text) {
+		return p.Config
+	}
+	p.addModule(p.plan.PlannedValues.Root, nil /* parent */, allResources)
+	// The data sources that were read during the plan are only in the prior state.
+	p.addModule(p.plan.PriorState.Values.Root, nil /* parent */, onlyDataSources)
+	p.addTokens()
+	return p.Config
+}
+
+// decode fills p.plan from JSON text. It records an error and returns false if the text is not a plan.
+func (p *planReader) decode(text []byte) bool {
 	const help = "Create the file with `terraform plan -out tfplan && terraform show -json tfplan > plan.json`."
 	err := json.Unmarshal(text, &p.plan)
 	if syntaxError, ok := errors.AsType[*json.SyntaxError](err); ok {
-		p.current.Start = hcl.Pos{Line: 1 + bytes.Count(text[:max(0, syntaxError.Offset-1)], []byte("\n")), Column: 1}
-		p.fail(codeInvalid, p.current, help, "%s is not valid JSON, so it cannot be read as a plan.", file)
+		beforeError := text[:max(0, syntaxError.Offset-1)]
+		p.currentRange.Start = hcl.Pos{Line: 1 + bytes.Count(beforeError, []byte("\n")), Column: 1}
+		p.fail(codeInvalid, p.currentRange, help, "%s is not valid JSON, so it cannot be read as a plan.", p.file)
 	} else if err != nil || p.plan.PlannedValues == nil {
-		p.fail(codeInvalid, noRange, help, "%s is not a Terraform plan: it has no valid `planned_values`.", file)
+		p.fail(codeInvalid, noRange, help, "%s is not a Terraform plan: it has no valid `planned_values`.", p.file)
 	}
-	if p.Err != nil {
-		return p.Config
-	}
-	const allResources, onlyData = false, true
-	p.addModule(p.plan.PlannedValues.Root, nil, allResources)
-	p.addModule(p.plan.PriorState.Values.Root, nil, onlyData) // the data sources that were read during the plan
-	unknowns := map[string]any{}
+	return p.Err == nil
+}
+
+// addTokens marks where the values of all resources come from, and sets the regions of their providers.
+func (p *planReader) addTokens() {
+	unknowns := map[string]any{} // by the address of a resource: which of its values are unknown
 	for _, change := range p.plan.ResourceChanges {
 		unknowns[change.Address] = change.Change.AfterUnknown
 	}
@@ -158,7 +170,6 @@ func LoadPlan(file string, text []byte) *Config {
 	for _, r := range p.planned {
 		r.planned, _ = p.addUnknowns(r, r.planned, unknowns[addressOf(r)]).(object)
 	}
-	return p.Config
 }
 
 // addressOf returns the address of an instance as a plan writes it.
@@ -167,37 +178,51 @@ func addressOf(r *Resource) string {
 	return strings.TrimSuffix(r.Block(), last.Name) + last.String()
 }
 
-// namePart matches one part of a dotted name, such as `app["web"]` or `web[0]`. The pattern has three pieces:
-//   - The name, which is captured. It has no dots, brackets or quotes.
-//   - An optional index in brackets, which is also captured. It is a number, or a quoted string with escapes.
-//   - Any further indexes, which are skipped.
+// namePart matches one part of a dotted name, such as `app["web"]` or `web[0]`. It captures the name and the first
+// index, if there is one.
 var namePart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`([^.\[\]"]+)(?:\[(\d+|"(?:\\.|[^"\\])*")\])?(?:\[[^\]]*\])*`)
+	const (
+		name           = `([^.\[\]"]+)`      // no dots, brackets or quotes
+		quoted         = `"(?:\\.|[^"\\])*"` // a string, which may have escapes
+		firstIndex     = `(?:\[(\d+|` + quoted + `)\])?`
+		furtherIndexes = `(?:\[[^\]]*\])*`
+	)
+	return regexp.MustCompile(name + firstIndex + furtherIndexes)
 })
 
 // stepsOf splits a name such as `module.app["web"].url` into its parts.
 func stepsOf(name string) []Step {
 	var steps []Step
-	for _, m := range namePart().FindAllStringSubmatch(name, -1) {
-		step := Step{Name: m[1], Repeated: m[2] != ""}
-		// The index in m[2] is either a number or a quoted key, so at most one of these conversions succeeds.
-		step.Index, _ = strconv.Atoi(m[2])
-		step.Key, _ = strconv.Unquote(m[2])
+	for _, match := range namePart().FindAllStringSubmatch(name, -1) {
+		partName, index := match[1], match[2]
+		step := Step{Name: partName, Repeated: index != ""}
+		// The index is either a number or a quoted key, so at most one of these conversions succeeds.
+		step.Index, _ = strconv.Atoi(index)
+		step.Key, _ = strconv.Unquote(index)
 		steps = append(steps, step)
 	}
 	return steps
 }
 
+// A resourceFilter says which resources addModule adds.
+type resourceFilter int
+
+// These are the filters.
+const (
+	allResources resourceFilter = iota
+	onlyDataSources
+)
+
 // addModule adds the resources of a module and of its children to p.planned, and indexes their addresses and IDs. It
-// skips resources that have been added before. If onlyData is true, it adds only data sources.
-func (p *planReader) addModule(values plannedModule, parent *planModule, onlyData bool) {
-	m := p.byName[values.Address]
+// skips resources that have been added before.
+func (p *planReader) addModule(values jsonModule, parent *planModule, filter resourceFilter) {
+	m := p.byAddress[values.Address]
 	if m == nil {
 		m = p.newModule(values.Address, parent)
 	}
 	for _, v := range values.Resources {
 		step := Step{Name: v.Name, Repeated: v.Index != nil, Foreign: m.remote}
-		step.Key, _ = v.Index.(string)
+		step.Key, _ = v.Index.(string) // the index is a string for for_each, and a number for count
 		if index, ok := v.Index.(float64); ok {
 			step.Index = int(index)
 		}
@@ -210,20 +235,22 @@ func (p *planReader) addModule(values plannedModule, parent *planModule, onlyDat
 		if v.Mode == "data" {
 			r.Type = "data." + v.Type
 		}
-		if (onlyData && v.Mode != "data") || p.seen[addressOf(r)] {
+		isFilteredOut := filter == onlyDataSources && v.Mode != "data"
+		if isFilteredOut || p.seen[addressOf(r)] {
 			continue
 		}
-		if !p.addInstances(1, p.current) { // the plan exceeds a limit
+		if !p.addInstances(1, p.currentRange) { // the plan exceeds a limit
 			continue
 		}
 		p.seen[addressOf(r)] = true
 		r.planned, _ = p.fromJSON(v.Values).(object)
 		p.planned = append(p.planned, r)
-		m.resources[r.Type+"."+v.Name] = append(m.resources[r.Type+"."+v.Name], r)
+		blockAddress := r.Type + "." + v.Name
+		m.resources[blockAddress] = append(m.resources[blockAddress], r)
 		p.indexValues(r)
 	}
 	for _, child := range values.Children {
-		p.addModule(child, m, onlyData)
+		p.addModule(child, m, filter)
 	}
 }
 
@@ -241,7 +268,7 @@ func (p *planReader) newModule(address string, parent *planModule) *planModule {
 		step := steps[len(steps)-1]
 		step.Foreign = parent.remote
 		m.path = append(slices.Clone(parent.path), step)
-		m.code = nil
+		m.code = nil // replace the code of the root module
 		if call := parent.code.Calls[step.Name]; call != nil {
 			m.code = call.Module
 			m.inputs = call.Expressions
@@ -250,10 +277,10 @@ func (p *planReader) newModule(address string, parent *planModule) *planModule {
 		parent.children[step.Name] = append(parent.children[step.Name], m)
 	}
 	if m.code == nil {
-		m.code = &plannedCode{}
+		m.code = &jsonModuleCode{}
 	}
 	p.modules = append(p.modules, m)
-	p.byName[address] = m
+	p.byAddress[address] = m
 	return m
 }
 
@@ -296,14 +323,7 @@ func (p *planReader) addOrigins(r *Resource, value any) any {
 			return v
 		}
 		for _, pattern := range wordPatterns() {
-			v = pattern.ReplaceAllStringFunc(v, func(word string) string {
-				for _, ref := range p.byValue[without(word, isToken)] {
-					if ref.Resource != r && p.Spend(1) {
-						word += p.token(firstOrigin, ref)
-					}
-				}
-				return word
-			})
+			v = pattern.ReplaceAllStringFunc(v, func(word string) string { return word + p.originsOf(word, r) })
 		}
 		return v
 	case []any:
@@ -318,13 +338,24 @@ func (p *planReader) addOrigins(r *Resource, value any) any {
 	return value
 }
 
+// originsOf returns an origin token for each resource other than self that a word identifies, such as by its ARN.
+func (p *planReader) originsOf(word string, self *Resource) string {
+	origins := ""
+	for _, ref := range p.byValue[knownPart(word)] {
+		if ref.Resource != self && p.Spend(1) {
+			origins += p.originToken(ref)
+		}
+	}
+	return origins
+}
+
 // addUnknowns returns value, a planned value of r, with an unknown token in each null that the plan marks as unknown.
 // marks has the same shape as value, and is true in those places. Lists and objects are changed in place.
 func (p *planReader) addUnknowns(r *Resource, value, marks any) any {
 	switch m := marks.(type) {
 	case bool:
 		if m && value == nil {
-			return p.token(firstUnknown, Ref{Resource: r})
+			return p.unknownToken(Ref{Resource: r})
 		}
 	case []any:
 		items, _ := value.([]any)
@@ -351,7 +382,8 @@ func referencesOf(expression any) (names []string, isExpression bool) {
 	for _, item := range list {
 		name, _ := item.(string)
 		// A prefix follows its longer name, as in "aws_lb.door.arn", "aws_lb.door".
-		if !strings.HasPrefix(previous, name+".") && !strings.HasPrefix(previous, name+"[") {
+		isPrefix := strings.HasPrefix(previous, name+".") || strings.HasPrefix(previous, name+"[")
+		if !isPrefix {
 			names = append(names, name)
 		}
 		previous = name
@@ -366,7 +398,7 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 		return p.withTokens(value, p.resolveAll(m, names, r.Path[len(r.Path)-1]))
 	}
 	switch e := expression.(type) {
-	case map[string]any:
+	case map[string]any: // a block
 		fields, ok := value.(object)
 		if !ok && value != nil {
 			return value
@@ -378,16 +410,11 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 			fields[name] = p.addReferences(m, r, fields[name], e[name])
 		}
 		return fields
-	case []any:
+	case []any: // a list of blocks
 		items, _ := value.([]any)
 		for i, blockExpression := range e {
-			// The plan sorts some lists of blocks, so find a block by its name. Failing that, use the block at the same
-			// position, or else add one.
-			at := slices.IndexFunc(items, func(item any) bool { return hasSameName(item, blockExpression) })
-			if at < 0 && i < len(items) {
-				at = i
-			} else if at < 0 {
-				at = len(items)
+			at := matchingBlock(items, blockExpression, i)
+			if at == len(items) {
 				items = append(items, nil)
 			}
 			p.Spend(len(items))
@@ -396,6 +423,16 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 		return items
 	}
 	return value
+}
+
+// matchingBlock returns the index of the block of values that belongs to the block of expressions at a position. The
+// plan sorts some lists of blocks, so it first looks for a block with the same name. Failing that, it returns the same
+// position, or len(values) if there is no block there.
+func matchingBlock(values []any, expressions any, position int) int {
+	if i := slices.IndexFunc(values, func(block any) bool { return hasSameName(block, expressions) }); i >= 0 {
+		return i
+	}
+	return min(position, len(values))
 }
 
 // hasSameName reports whether a block of values and a block of expressions have the same constant as their name.
@@ -416,7 +453,7 @@ func (p *planReader) withTokens(value any, tokens string) any {
 	origins := "" // the same tokens as origins, for the resources among them
 	for _, token := range tokens {
 		if ref := p.refOf(token); ref.Resource != nil {
-			origins += p.token(firstOrigin, ref)
+			origins += p.originToken(ref)
 		}
 	}
 	switch v := value.(type) {
@@ -463,7 +500,7 @@ func (p *planReader) resolveAll(m *planModule, names []string, step Step) string
 	}
 	var tokens []any
 	for _, name := range names {
-		key := planName{in: m, name: name, step: step}
+		key := planName{module: m, name: name, step: step}
 		if _, done := p.resolved[key]; !done && p.Spend(1) {
 			p.resolved[key] = "" // ends a cycle
 			p.resolved[key] = p.resolve(key)
@@ -485,29 +522,32 @@ func (p *planReader) resolve(n planName) string {
 	if len(steps) < 2 {
 		return ""
 	}
+	kind := steps[0].Name // "local", "var", "module" or a resource type
+	named := steps[1]     // the name, with any index or key
 	attribute := ""
 	if len(steps) > 2 {
 		attribute = steps[2].Name
 	}
 	tokens := ""
-	switch kind, name := steps[0].Name, steps[1].Name; kind {
+	switch kind {
 	case "local":
-		return p.token(firstUnknown, Ref{Name: "local." + name})
+		return p.unknownToken(Ref{Name: "local." + named.Name})
 	case "var":
-		if len(n.in.path) > 0 { // not the root module, so look at what the caller passes
-			names, _ := referencesOf(n.in.inputs[name])
-			return p.resolveAll(n.in.parent, names, n.in.path[len(n.in.path)-1])
+		if len(n.module.path) > 0 { // not the root module, so look at what the caller passes
+			names, _ := referencesOf(n.module.inputs[named.Name])
+			call := n.module.path[len(n.module.path)-1]
+			return p.resolveAll(n.module.parent, names, call)
 		}
 	case "module":
 		pathOf := func(m *planModule) []Step { return m.path }
-		for _, called := range selectInstances(n.in.children[name], pathOf, steps[1], n.step) {
+		for _, called := range selectInstances(n.module.children[named.Name], pathOf, named, n.step) {
 			names, _ := referencesOf(called.code.Outputs[attribute].Expression)
 			tokens += p.resolveAll(called, names, Step{})
 		}
 	default:
 		pathOf := func(r *Resource) []Step { return r.Path }
-		for _, r := range selectInstances(n.in.resources[kind+"."+name], pathOf, steps[1], n.step) {
-			tokens += p.token(firstUnknown, Ref{Resource: r, Attribute: attribute})
+		for _, r := range selectInstances(n.module.resources[kind+"."+named.Name], pathOf, named, n.step) {
+			tokens += p.unknownToken(Ref{Resource: r, Attribute: attribute})
 		}
 	}
 	return tokens

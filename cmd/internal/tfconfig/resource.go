@@ -88,7 +88,7 @@ func (r *Resource) argument(name string) any {
 	if r.values == nil {
 		r.values = map[string]*memoized{}
 	}
-	return remember(r.values, name, func() any { return r.scope.argument(r.block, name) })
+	return remember(r.values, name, func() any { return r.scope.evaluateArgument(r.block, name) })
 }
 
 // identifiers lists the arguments that name a resource, so that other resources can use them to refer to it.
@@ -105,11 +105,11 @@ func (r *Resource) attribute(name string) any {
 	}
 	value := r.argument(name)
 	if value == nil || r.Type == UnreadModule {
-		return c.token(firstUnknown, Ref{Resource: r, Attribute: name})
+		return c.unknownToken(Ref{Resource: r, Attribute: name})
 	}
 	if text, ok := value.(string); ok && slices.Contains(identifiers, name) {
 		// A name that is derived from the name of another resource does not refer to that other resource.
-		return without(text, isOrigin) + c.token(firstOrigin, Ref{Resource: r, Attribute: name})
+		return withoutOrigins(text) + c.originToken(Ref{Resource: r, Attribute: name})
 	}
 	return value
 }
@@ -123,8 +123,8 @@ func (r *Resource) builtInAttribute(name string) any {
 	case "data.aws_region.name", "data.aws_region.region", "data.aws_region.id":
 		return r.ProviderRegion().first()
 	case "data.template_file.rendered":
-		// settle turns a template that fails into an unknown value.
-		return r.config.settle(r.scope.render(r.argument("template"), r.argument("vars")))
+		// orUnknown turns a template that fails into an unknown value.
+		return r.config.orUnknown(r.scope.renderTemplate(r.argument("template"), r.argument("vars")))
 	}
 	return nil
 }

@@ -6,10 +6,15 @@ import (
 	"sync"
 )
 
-// sourcePrefix matches the start of a module's source that only says how to reach it. Its four optional parts are a
-// download method ("git::"), a scheme ("ssh://"), a user ("git@") and the host of a default registry.
+// sourcePrefix matches the start of a module's source that only says how to reach it. All of its parts are optional.
 var sourcePrefix = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(\w+::)?(\w+://)?([^/]*@)?(registry\.terraform\.io/|registry\.opentofu\.org/)?`)
+	const (
+		method   = `(\w+::)?`  // "git::"
+		scheme   = `(\w+://)?` // "ssh://"
+		user     = `([^/]*@)?` // "git@"
+		registry = `(registry\.terraform\.io/|registry\.opentofu\.org/)?`
+	)
+	return regexp.MustCompile(`^` + method + scheme + user + registry)
 })
 
 // normalSource returns one spelling for all ways to write the source of a remote module. `terraform get` records a

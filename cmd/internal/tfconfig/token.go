@@ -29,15 +29,20 @@ type Ref struct {
 	Name      string // such as "var.stage" or "local.url", if Resource is nil
 }
 
-// token returns the private-use character that stands for ref inside strings, and assigns one on first use. first is
-// firstUnknown for a token that replaces an unknown value, or firstOrigin for one that marks where a known value
-// comes from. If no tokens are left, it records an error and returns unknownValue.
+// unknownToken returns the token that replaces the unknown value of ref in a string.
+func (c *Config) unknownToken(ref Ref) string { return c.token(firstUnknown, ref) }
+
+// originToken returns the token that follows a known value in a string, to mark that it comes from ref.
+func (c *Config) originToken(ref Ref) string { return c.token(firstOrigin, ref) }
+
+// token returns the character for ref in the plane that begins at first. ref has the same offset in both planes, which
+// is assigned on first use. If no offsets are left, token records an error and returns unknownValue.
 func (c *Config) token(first rune, ref Ref) string {
 	i, known := c.tokens[ref]
 	if !known {
 		i = len(c.refs)
 		if i >= maxTokens {
-			c.fail(codeTooLarge, c.current, tooLargeHelp,
+			c.fail(codeTooLarge, c.currentRange, tooLargeHelp,
 				"The configuration is too large: it refers to more than %d different attributes.", maxTokens)
 			return unknownValue
 		}
@@ -50,7 +55,10 @@ func (c *Config) token(first rune, ref Ref) string {
 // refOf returns the resource attribute or named value that a token, a private-use character, stands for. It returns
 // the zero Ref for a character that was never assigned, which a file may itself contain.
 func (c *Config) refOf(token rune) Ref {
-	i := int(token-firstUnknown) % (firstOrigin - firstUnknown) // the offset within either plane
+	i := int(token - firstUnknown)
+	if isOrigin(token) {
+		i = int(token - firstOrigin)
+	}
 	if i >= len(c.refs) {
 		return Ref{}
 	}
@@ -78,50 +86,65 @@ func without(text string, drop func(rune) bool) string {
 	}, text)
 }
 
+// withoutOrigins returns text without its origin tokens. Its unknown tokens remain.
+func withoutOrigins(text string) string { return without(text, isOrigin) }
+
+// knownPart returns text without any tokens.
+func knownPart(text string) string { return without(text, isToken) }
+
 // tokensIn returns the distinct tokens anywhere in the values as one string, in a fixed order. A resource or a module
 // among the values counts as an unknown token.
 func (c *Config) tokensIn(values ...any) string {
-	var tokens []rune
-	seen := map[rune]bool{}
-	add := func(text string) {
-		c.Spend(len(text) / bytesPerStep) // count the text against the work limit
-		for _, r := range text {
-			if isToken(r) && !seen[r] {
-				seen[r] = true
-				tokens = append(tokens, r)
-			}
+	collector := tokenCollector{config: c, seen: map[rune]bool{}}
+	collector.visit(values)
+	return string(collector.tokens)
+}
+
+// A tokenCollector gathers the distinct tokens in values, and counts that as work.
+type tokenCollector struct {
+	config *Config
+	tokens []rune // in order of their first appearance
+	seen   map[rune]bool
+}
+
+// visit adds the tokens in a value and in all its parts.
+func (t *tokenCollector) visit(value any) {
+	if !t.config.Spend(1) {
+		return
+	}
+	switch v := value.(type) {
+	case string:
+		t.addText(v)
+	case failure: // the result of an invalid operation
+		t.addText(string(v))
+	case moreItems: // a placeholder for an unknown number of items
+		t.addText(string(v))
+	case *Resource:
+		t.addText(t.config.unknownToken(Ref{Resource: v}))
+	case *module:
+		t.addText(unknownValue)
+	case object:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			t.addText(key)
+			t.visit(v[key])
+		}
+	default:
+		items, _ := itemsOf(value)
+		for _, item := range items {
+			t.visit(item)
 		}
 	}
-	var visit func(value any)
-	visit = func(value any) {
-		if !c.Spend(1) {
-			return
-		}
-		switch v := value.(type) {
-		case string:
-			add(v)
-		case failure: // the result of an invalid operation
-			add(string(v))
-		case more: // a placeholder for an unknown number of items
-			add(string(v))
-		case *Resource:
-			add(c.token(firstUnknown, Ref{Resource: v}))
-		case *module:
-			add(unknownValue)
-		case object:
-			for _, key := range slices.Sorted(maps.Keys(v)) {
-				add(key)
-				visit(v[key])
-			}
-		default:
-			items, _ := itemsOf(value)
-			for _, item := range items {
-				visit(item)
-			}
+}
+
+// addText adds the tokens in a text.
+func (t *tokenCollector) addText(text string) {
+	t.config.Spend(len(text) / bytesPerStep)
+	for _, r := range text {
+		if isToken(r) && !t.seen[r] {
+			t.seen[r] = true
+			t.tokens = append(t.tokens, r)
 		}
 	}
-	visit(values)
-	return string(tokens)
 }
 
 // unknown returns an unknown value, as the result of an operation that cannot be carried out on the values. The
@@ -141,10 +164,10 @@ func isUnknownText(value any) bool {
 	return ok && strings.ContainsFunc(text, isUnknown)
 }
 
-// isPresent reports whether a partly unknown text is certainly neither null nor empty. That is the case if it has a
+// isCertainlyNonEmpty reports whether a partly unknown text is certainly neither null nor empty. That is the case if it has a
 // known part, or if every token in it stands for a resource or an attribute of one.
-func (c *Config) isPresent(text string) bool {
-	if without(text, isToken) != "" {
+func (c *Config) isCertainlyNonEmpty(text string) bool {
+	if knownPart(text) != "" {
 		return true
 	}
 	for _, r := range text {

@@ -21,12 +21,12 @@ type (
 	// Otherwise it becomes an unknown value. It holds the tokens of the operands.
 	failure string
 
-	// A value of the type `more` is a placeholder in a list or an object. It stands for an unknown number of further
+	// A value of the type moreItems is a placeholder in a list or an object. It stands for an unknown number of further
 	// items, and holds their tokens.
-	more string
+	moreItems string
 )
 
-// moreKey is the key under which an object holds its placeholder of the type `more`.
+// moreKey is the key under which an object holds its placeholder of the type moreItems.
 const moreKey = unknownValue
 
 // itemsOf returns the items of a list or a set, and false for any other value.
@@ -42,7 +42,7 @@ func itemsOf(value any) ([]any, bool) {
 
 // isMore reports whether a value stands for an unknown number of items.
 func isMore(value any) bool {
-	_, ok := value.(more)
+	_, ok := value.(moreItems)
 	return ok
 }
 
@@ -52,9 +52,9 @@ func isFailure(value any) bool {
 	return ok
 }
 
-// settle converts two kinds of value to an ordinary unknown value: a failure, which results from an invalid
-// operation, and a placeholder for an unknown number of items (the type more). It returns any other value unchanged.
-func (c *Config) settle(value any) any {
+// orUnknown converts two kinds of value to an ordinary unknown value: a failure, which results from an invalid
+// operation, and a placeholder for an unknown number of items (moreItems). It returns any other value unchanged.
+func (c *Config) orUnknown(value any) any {
 	if isFailure(value) || isMore(value) {
 		return c.unknown(value)
 	}
@@ -78,7 +78,7 @@ func textOf(value any) (string, bool) {
 // keyOf converts a string, a number or a bool to the key of an object.
 func keyOf(value any) (string, bool) {
 	text, ok := textOf(value)
-	return without(text, isOrigin), ok
+	return withoutOrigins(text), ok
 }
 
 // numberOf converts a number, or a string that spells one, to a number.
@@ -88,14 +88,19 @@ func numberOf(value any) (float64, bool) {
 	}
 	text, _ := keyOf(value)
 	n, err := strconv.ParseFloat(text, 64)
-	return n, err == nil && !strings.ContainsAny(text, "nN") // Go also accepts "NaN" and "Inf"
+	isNaNOrInf := strings.ContainsAny(text, "nN") // ParseFloat accepts these words, and no finite number has an n
+	return n, err == nil && !isNaNOrInf
 }
 
 // boolOf converts a bool, or a string that spells one, to a bool. Like Terraform, it accepts "1" and "0".
 func boolOf(value any) (truth, ok bool) {
-	text, _ := keyOf(value)
-	truth = text == "true" || text == "1"
-	return truth, truth || text == "false" || text == "0"
+	switch text, _ := keyOf(value); text {
+	case "true", "1":
+		return true, true
+	case "false", "0":
+		return false, true
+	}
+	return false, false
 }
 
 // A Value is what Get found at a path. Because blocks can repeat, it is a list of any number of items. Nested lists
@@ -116,7 +121,7 @@ func (v *Value) add(value any) {
 		}
 		return
 	}
-	v.items = append(v.items, v.config.settle(value))
+	v.items = append(v.items, v.config.orUnknown(value))
 }
 
 // Get returns the values at a path of names that are separated by dots, such as "settings.tier". Where the path runs
@@ -206,7 +211,7 @@ func (v Value) Fields() iter.Seq2[string, Value] {
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			field := Value{config: v.config}
 			field.add(fields[name])
-			if !yield(without(name, isToken), field) {
+			if !yield(knownPart(name), field) {
 				return
 			}
 		}

@@ -42,7 +42,7 @@ func (c *Config) readInputs(inputs []Input) {
 		case input.File != "":
 			c.applyFile(input.File, c.parse(input.File, textfile.FromWindows(input.Text)))
 		case input.Variable == Workspace:
-			c.given[Workspace] = string(input.Text)
+			c.rootVariables[Workspace] = string(input.Text)
 		default:
 			c.applyVariable(input.Variable, input.Text)
 		}
@@ -60,7 +60,7 @@ func (c *Config) applyFile(name string, file *block) {
 	for _, variable := range slices.Sorted(maps.Keys(file.attributes)) {
 		if e := file.attributes[variable]; c.root.folder.byAddress["variable."+variable] != nil {
 			// A scope evaluates expressions with the names of a module.
-			c.give(variable, scope{module: c.root}.value(e), e.Range())
+			c.setRootVariable(variable, scope{module: c.root}.evaluateOrUnknown(e), e.Range())
 		}
 	}
 }
@@ -75,30 +75,30 @@ func (c *Config) applyVariable(name string, text []byte) {
 		return
 	}
 	var value any = string(text)
-	declared, _ := typeOf(declaration)
+	declared, _ := declaredType(declaration)
 	isExpression := declaration.attributes["type"] != nil && !declared.IsPrimitiveType()
-	if isExpression && c.checkNesting("", text, hclsyntax.LexConfig) {
-		if e, problems := hclsyntax.ParseExpression(text, "", hcl.InitialPos); !problems.HasErrors() {
-			value = scope{module: c.root}.value(e)
+	if isExpression && c.checkNesting(noFileName, text, hclsyntax.LexConfig) {
+		if e, problems := hclsyntax.ParseExpression(text, noFileName, hcl.InitialPos); !problems.HasErrors() {
+			value = scope{module: c.root}.evaluateOrUnknown(e)
 		}
 	}
-	c.give(name, value, declaration.at)
+	c.setRootVariable(name, value, declaration.at)
 }
 
-// give sets a declared variable of the root module. It records an error if the value is partly unknown or does not fit
+// setRootVariable sets a declared variable of the root module. It records an error if the value is partly unknown or does not fit
 // the variable's type.
-func (c *Config) give(name string, value any, at hcl.Range) {
-	declared, defaults := typeOf(c.root.folder.byAddress["variable."+name])
+func (c *Config) setRootVariable(name string, value any, at hcl.Range) {
+	declared, defaults := declaredType(c.root.folder.byAddress["variable."+name])
 	if _, ok := c.convert(value, declared, defaults); !ok || !c.isKnown(value) {
 		c.fail(codeInvalid, at, fmt.Sprintf("Give a constant of the type %s.", declared.FriendlyNameForConstraint()),
 			"The value that was given for the variable `%s` does not fit its type.", name)
 	}
-	c.given[name] = value
+	c.rootVariables[name] = value
 }
 
-// typeOf returns the type of a variable, and the defaults of its optional attributes, which may be nil. If the type is
+// declaredType returns the type of a variable, and the defaults of its optional attributes, which may be nil. If the type is
 // missing or invalid, it returns the type that accepts any value.
-func typeOf(variable *block) (cty.Type, *typeexpr.Defaults) {
+func declaredType(variable *block) (cty.Type, *typeexpr.Defaults) {
 	if e := variable.attributes["type"]; e != nil {
 		if declared, defaults, problems := typeexpr.TypeConstraintWithDefaults(e); !problems.HasErrors() {
 			return declared, defaults
@@ -112,7 +112,7 @@ func typeOf(variable *block) (cty.Type, *typeexpr.Defaults) {
 // special character that stands for an unknown value.
 func (m *module) variable(name string) any {
 	c := m.config
-	value, given := c.given[name]
+	value, given := c.rootVariables[name]
 	if m.caller != nil {
 		value, given = m.caller.input(name)
 	}
@@ -125,17 +125,17 @@ func (m *module) variable(name string) any {
 	}
 	inside := scope{module: m}
 	// With nullable = false, a null selects the default.
-	if e := declaration.attributes["nullable"]; e != nil && value == nil && inside.value(e) == false {
+	if e := declaration.attributes["nullable"]; e != nil && value == nil && inside.evaluateOrUnknown(e) == false {
 		given = false
 	}
 	if !given {
 		e := declaration.attributes["default"]
 		if e == nil {
-			return c.token(firstUnknown, Ref{Name: "var." + name})
+			return c.unknownToken(Ref{Name: "var." + name})
 		}
-		value = inside.value(e)
+		value = inside.evaluateOrUnknown(e)
 	}
-	declared, defaults := typeOf(declaration)
+	declared, defaults := declaredType(declaration)
 	value, _ = c.convert(value, declared, defaults)
 	return value
 }
@@ -143,8 +143,8 @@ func (m *module) variable(name string) any {
 // convert converts a value to a type, and fills in optional attributes. If some part does not fit, it leaves that part
 // as it is and returns false.
 func (c *Config) convert(value any, to cty.Type, defaults *typeexpr.Defaults) (any, bool) {
-	// Null and unknown values fit every type. Spend returns false if the evaluation must stop.
-	if value == nil || to == cty.DynamicPseudoType || isUnknownText(value) || isMore(value) || !c.Spend(1) {
+	fitsAsItIs := value == nil || isUnknownText(value) || isMore(value) || to == cty.DynamicPseudoType
+	if fitsAsItIs || !c.Spend(1) { // Spend returns false if the evaluation must stop
 		return value, true
 	}
 	if defaults == nil {
@@ -174,14 +174,16 @@ func (c *Config) convert(value any, to cty.Type, defaults *typeexpr.Defaults) (a
 	return converted, true
 }
 
+// elementKey is the key in typeexpr.Defaults.Children for the defaults of the items of a list, a set or a map.
+const elementKey = ""
+
 // convertItems converts each item to the element type of to, and returns them as a list or, if to is a set type, as a
 // set. The second result reports whether all items fit.
 func (c *Config) convertItems(items []any, to cty.Type, defaults *typeexpr.Defaults) (any, bool) {
 	converted := make([]any, len(items))
 	allFit := true
-	// Package typeexpr keeps the defaults for the items of a collection under the key "".
 	for i, item := range items {
-		value, fits := c.convert(item, to.ElementType(), defaults.Children[""])
+		value, fits := c.convert(item, to.ElementType(), defaults.Children[elementKey])
 		converted[i] = value
 		allFit = allFit && fits
 	}
@@ -199,7 +201,7 @@ func (c *Config) convertFields(fields object, to cty.Type, defaults *typeexpr.De
 	allFit := true
 	if to.IsMapType() {
 		for key, field := range fields {
-			value, fits := c.convert(field, to.ElementType(), defaults.Children[""])
+			value, fits := c.convert(field, to.ElementType(), defaults.Children[elementKey])
 			converted[key] = value
 			allFit = allFit && fits
 		}
@@ -208,14 +210,15 @@ func (c *Config) convertFields(fields object, to cty.Type, defaults *typeexpr.De
 	for name, fieldType := range to.AttributeTypes() {
 		field, present := fields[name]
 		if !present && fields[moreKey] != nil { // the object has further, unknown fields, and this may be one of them
-			field = c.settle(fields[moreKey])
+			field = c.orUnknown(fields[moreKey])
 		}
 		if fallback, has := defaults.DefaultValues[name]; has && field == nil {
 			field = fromCty(fallback)
 		}
 		value, fits := c.convert(field, fieldType, defaults.Children[name])
 		converted[name] = value
-		allFit = allFit && fits && (present || to.AttributeOptional(name))
+		isMissing := !present && !to.AttributeOptional(name)
+		allFit = allFit && fits && !isMissing
 	}
 	return converted, allFit
 }
