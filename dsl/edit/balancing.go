@@ -12,7 +12,7 @@ func (t *Text) poolEdits(change model.Change, members *syntax.Members, check *sy
 	retry syntax.Count) []model.Edit {
 	switch {
 	case change == model.HalfCheck && check != nil:
-		return t.scaled(half, check.Every)
+		return t.scaleEdits(half, check.Every)
 	case change == model.Retry && retry == nil:
 		return insert(members.EndPos, " retry 1")
 	case change == model.Retry:

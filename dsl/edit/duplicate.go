@@ -17,12 +17,12 @@ var errNoFiles = errors.New("other files are not read")
 
 // A use is a place where an expression names a component.
 type use struct {
-	name       syntax.Segment // the segment of the reference that names the component
-	listed     bool           // it is a member of a `k of` or `any of` list
-	plain      bool           // any expression may replace it
-	switchOnly bool           // it is needed only for the failovers of a standby
-	inNetwork  bool           // it is a node of a network, which must be a single component
-	timed      bool           // it is called with a timeout
+	name            syntax.Segment // the segment of the reference that names the component
+	inRedundantList bool           // it is a member of a `k of` or `any of` list
+	replaceable     bool           // any expression may replace it
+	forFailoverOnly bool           // it is needed only for the failovers of a standby
+	inNetwork       bool           // it is a node of a network, which must be a single component
+	hasTimeout      bool           // it is called with a timeout
 }
 
 // duplicate returns the edits that add a replica of a single component.
@@ -30,16 +30,20 @@ type use struct {
 // If t.Takeover gives a failover time, the two replicas form a standby group. That requires that the component has a
 // repair time and that the edited model loads. Otherwise both replicas are active.
 func (t *Text) duplicate(c *syntax.Component) []model.Edit {
-	if t.Takeover != "" && slices.ContainsFunc(c.Clauses, hasRepairTime) {
+	if t.Takeover != bothActive && slices.ContainsFunc(c.Clauses, hasRepairTime) {
 		edits := t.pairEdits(c, t.Takeover)
 		if sys := t.Load(edits); sys != nil {
+			// Keep the system, because the caller will probably load the same edits next.
 			t.checkedEdits = edits
-			t.checked = sys
+			t.checkedSystem = sys
 			return edits
 		}
 	}
-	return t.pairEdits(c, "")
+	return t.pairEdits(c, bothActive)
 }
+
+// bothActive is the failover time of a pair of replicas that needs no failover.
+const bothActive = ""
 
 // hasRepairTime reports whether c is a `fails` or `availability` clause that states how long a repair takes.
 func hasRepairTime(c syntax.Clause) bool {
@@ -53,7 +57,7 @@ func hasRepairTime(c syntax.Clause) bool {
 }
 
 // pairEdits returns the edits that replace a component by a pair of replicas. The argument takeover is a failover time,
-// which makes the pair a standby group. If it is "", both replicas are active. The result is nil if the component is
+// which makes the pair a standby group. It may also be bothActive. The result is nil if the component is
 // unused or is a node of a network.
 //
 // A component that appears only in lists such as `any of db, cache` becomes the array db[2]. Otherwise the pair
@@ -65,45 +69,29 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 		return nil
 	}
 	uses := t.uses(name)
-	if everyUse(uses, func(u use) bool { return u.switchOnly }) {
-		takeover = ""
-	}
-	place := ""
-	// If the component is in one member of an array of domains, such as zone[1], spread the pair over the array.
-	if c.Place != nil && c.Place.Path[len(c.Place.Path)-1].Index != nil {
-		place = " in " + t.arrayOf(c.Place)
-	}
-	pair := fmt.Sprintf("any of %s x 2%s", c.Name.Text, place)
-	switch {
-	case len(uses) == 0 || slices.ContainsFunc(uses, func(u use) bool { return u.inNetwork }):
+	if len(uses) == 0 || slices.ContainsFunc(uses, func(u use) bool { return u.inNetwork }) {
 		return nil
-	case c.More == nil && everyUse(uses, func(u use) bool { return u.listed }):
-		// The statement declares no other component, and every use is in a group.
-		edits := insert(c.Name.EndPos, "[2]")
-		if place != "" {
-			edits = append(edits, model.Edit{At: c.Place.Span.ModelPos(), Text: strings.TrimPrefix(place, " in ")})
-		}
-		return edits
-	case len(uses) == 1 && uses[0].plain && takeover == "": // the pair fits into the only use
-		return []model.Edit{{At: uses[0].name.Span.ModelPos(), Text: pair}}
 	}
-	pairName := c.Name.Text + "-pair"
-	for i := 2; t.index().Taken(name, pairName) != nil; i++ {
-		pairName = fmt.Sprintf("%s-pair%d", c.Name.Text, i)
+	declaredAlone := c.More == nil // unlike in `component a, b { ... }`
+	if declaredAlone && everyUse(uses, func(u use) bool { return u.inRedundantList }) {
+		// `db in zone[1]` becomes `db[2] in zone`.
+		return append(insert(c.Name.EndPos, "[2]"), t.replaceByArray(c.Place)...)
 	}
-	declaration := fmt.Sprintf("let %s = %s", pairName, pair)
-	if takeover != "" {
-		declaration = fmt.Sprintf("standby %s { %s x 2%s hot switch %s }", pairName, c.Name.Text, place, takeover)
-	} else if slices.ContainsFunc(uses, func(u use) bool { return u.timed }) {
-		// A timeout needs a latency, and only a pool has the latency of its members.
-		declaration = fmt.Sprintf("pool %s { %s x 2%s retry 1 }", pairName, c.Name.Text, place)
+
+	if everyUse(uses, func(u use) bool { return u.forFailoverOnly }) {
+		takeover = bothActive
 	}
-	end := "\n"
-	if bytes.Contains(t.files[c.Pos.Filename], []byte("\r\n")) {
-		end = "\r\n"
+	replicas := c.Name.Text + " x 2"
+	// If the component is in one member of an array of domains, such as zone[1], spread the pair over the array.
+	if isArrayMember(c.Place) {
+		replicas += " in " + t.arrayOf(c.Place)
 	}
-	// Declare the pair on the line above the component, and restore the component's indentation.
-	edits := insert(c.Pos, declaration+end+strings.Repeat(" ", c.Pos.Column-1))
+	if len(uses) == 1 && uses[0].replaceable && takeover == bothActive { // the pair fits into the only use
+		return []model.Edit{{At: uses[0].name.Span.ModelPos(), Text: "any of " + replicas}}
+	}
+
+	pairName := t.unusedPairName(c, name)
+	edits := t.insertLineAbove(c.Pos, pairDeclaration(pairName, replicas, takeover, uses))
 	for _, u := range uses {
 		at := u.name.Span.ModelPos()
 		at.EndLine = at.Line
@@ -111,6 +99,40 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 		edits = append(edits, model.Edit{At: at, Text: pairName})
 	}
 	return edits
+}
+
+// unusedPairName returns a name for a pair of the component c that is not taken yet, such as db-pair or db-pair2. name
+// is the entry of c in the index.
+func (t *Text) unusedPairName(c *syntax.Component, name *dsl.Name) string {
+	pairName := c.Name.Text + "-pair"
+	for i := 2; t.index().Taken(name, pairName) != nil; i++ {
+		pairName = fmt.Sprintf("%s-pair%d", c.Name.Text, i)
+	}
+	return pairName
+}
+
+// pairDeclaration returns the statement that gives a name to two replicas, which are written like `db x 2 in zone`.
+// takeover is their failover time, or bothActive. uses are the places that will refer to the pair.
+func pairDeclaration(name, replicas, takeover string, uses []use) string {
+	if takeover != bothActive {
+		return fmt.Sprintf("standby %s { %s hot switch %s }", name, replicas, takeover)
+	}
+	if slices.ContainsFunc(uses, func(u use) bool { return u.hasTimeout }) {
+		// A timeout needs a latency, and only a pool has the latency of its members.
+		return fmt.Sprintf("pool %s { %s retry 1 }", name, replicas)
+	}
+	return fmt.Sprintf("let %s = any of %s", name, replicas)
+}
+
+// insertLineAbove returns the edit that inserts a line above the statement that starts at the given position. It keeps
+// the line endings of the file and the indentation of the statement.
+func (t *Text) insertLineAbove(at syntax.Position, line string) []model.Edit {
+	lineEnd := "\n"
+	if bytes.Contains(t.files[at.Filename], []byte("\r\n")) {
+		lineEnd = "\r\n"
+	}
+	indentation := strings.Repeat(" ", at.Column-1)
+	return insert(at, line+lineEnd+indentation)
 }
 
 // everyUse reports whether all uses satisfy f.
@@ -159,22 +181,27 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 			f.visitStatements(s.Inside)
 		case *syntax.Service:
 			f.visitStatements(s.Inside)
-			for _, c := range s.Clauses {
-				switch c := c.(type) {
-				case *syntax.Needs:
-					for _, n := range c.Items {
-						f.mark(use{plain: n.Via == nil}, n.X)
-					}
-				case *syntax.Calls:
-					f.mark(use{timed: c.Timeout != nil}, c.X)
-				}
-			}
+			f.markDependencies(s)
 		case *syntax.Standby:
-			f.mark(use{plain: true, switchOnly: true}, s.Needs...)
+			f.mark(use{replaceable: true, forFailoverOnly: true}, s.Needs...)
 		case *syntax.System:
-			f.mark(use{plain: true}, s.Value)
+			f.mark(use{replaceable: true}, s.Value)
 		}
 		syntax.Structures(s, f.visitExpr)
+	}
+}
+
+// markDependencies notes in f.context the references that stand directly after `needs` or `calls` in a service.
+func (f *useFinder) markDependencies(service *syntax.Service) {
+	for _, c := range service.Clauses {
+		switch c := c.(type) {
+		case *syntax.Needs:
+			for _, need := range c.Items {
+				f.mark(use{replaceable: need.Via == nil}, need.X)
+			}
+		case *syntax.Calls:
+			f.mark(use{hasTimeout: c.Timeout != nil}, c.X)
+		}
 	}
 }
 
@@ -184,11 +211,12 @@ func (f *useFinder) visitExpr(x syntax.Expr) {
 	switch x := x.(type) {
 	case *syntax.Members:
 		// `all of` is a series, so its items are plain uses and not members of a redundant list.
-		f.mark(use{listed: x.Word != "all", plain: x.Word == "all"}, x.List...)
+		isSeries := x.Word == "all"
+		f.mark(use{inRedundantList: !isSeries, replaceable: isSeries}, x.List...)
 	case *syntax.Series:
-		f.mark(use{plain: true}, x.Items...)
+		f.mark(use{replaceable: true}, x.Items...)
 	case *syntax.Parallel:
-		f.mark(use{plain: true}, x.Items...)
+		f.mark(use{replaceable: true}, x.Items...)
 	case *syntax.Reaches:
 		f.mark(use{inNetwork: true}, x.From, x.To)
 	case *syntax.Ref:
@@ -197,7 +225,7 @@ func (f *useFinder) visitExpr(x syntax.Expr) {
 		}
 		u := f.context[x]
 		u.name = x.Path[len(x.Path)-1]
-		u.plain = u.plain && len(x.Path) == 1 // an expression cannot follow a dot, as in `eu.db`
+		u.replaceable = u.replaceable && len(x.Path) == 1 // an expression cannot follow a dot, as in `eu.db`
 		f.found = append(f.found, u)
 	}
 }

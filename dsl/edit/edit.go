@@ -30,19 +30,19 @@ type Text struct {
 	parser dsl.Parser // for the edited versions of the main file
 
 	// parseFiles sets these.
-	at       map[start]syntax.Node    // by position: the statements and clauses that can be changed
-	bad      map[start]bool           // the positions where a param is used as the share of bad deploys
-	votes    map[*syntax.Members]bool // the groups that need a majority, whatever their size
-	trees    []*syntax.File           // of all files
-	main     *syntax.File             // the tree of the main file
-	services []*syntax.Service        // of all files
+	nodeAt        map[start]syntax.Node    // by position: the statements and clauses that can be changed
+	badShareUses  map[start]bool           // the positions where a param is used as the share of bad deploys
+	needsMajority map[*syntax.Members]bool // the groups that need a majority, whatever their size
+	trees         []*syntax.File           // of all files
+	main          *syntax.File             // the tree of the main file
+	services      []*syntax.Service        // of all files
 
-	hard  []dependency // the hard dependencies of all services; nil until dependencies is called
-	names *dsl.Index   // nil until index is called
+	hardDependencies []dependency // the hard dependencies of all services; nil until dependencies is called
+	names            *dsl.Index   // nil until index is called
 
 	// The system that was last loaded only to check some edits. Load is usually asked for the same edits next.
-	checkedEdits []model.Edit
-	checked      *model.System
+	checkedEdits  []model.Edit
+	checkedSystem *model.System
 }
 
 // A start is the position where something begins in a file.
@@ -67,8 +67,8 @@ func New(name string, src []byte, opts dsl.Options) *Text {
 // Some edits, such as those that add a standby, are loaded when they are made, to check them. If Load gets the edits
 // that were checked last, it returns the system from that check. It does so only once.
 func (t *Text) Load(edits []model.Edit) *model.System {
-	if sys := t.checked; sys != nil && slices.Equal(edits, t.checkedEdits) {
-		t.checked = nil // the caller may change it
+	if sys := t.checkedSystem; sys != nil && slices.Equal(edits, t.checkedEdits) {
+		t.checkedSystem = nil // The caller may change the system, so it must not be returned twice.
 		return sys
 	}
 	changed := t.Apply(edits)
@@ -118,9 +118,7 @@ func (t *Text) Apply(edits []model.Edit) map[string][]byte {
 // the loaded model.System, such as the position of a component, a failure mode or a group. The result is nil if the
 // text cannot express the change.
 func (t *Text) Edits(change model.Change, places []model.Pos) []model.Edit {
-	if t.at == nil {
-		t.parseFiles()
-	}
+	t.parseFiles()
 	var edits []model.Edit
 	for _, place := range places {
 		for _, e := range t.editsAt(change, place) {
@@ -134,62 +132,47 @@ func (t *Text) Edits(change model.Change, places []model.Pos) []model.Edit {
 
 // editsAt returns the edits that apply a change to the declaration at one place, or nil if the change does not apply.
 func (t *Text) editsAt(change model.Change, place model.Pos) []model.Edit {
-	n := t.at[startOf(place)]
+	n := t.nodeAt[startOf(place)]
 	switch change {
 	case model.Optional, model.Tolerate:
 		return t.softenAt(change, place)
 	case model.SpreadOut:
 		return t.spreadOut(n)
 	}
-	return t.edits(change, n)
+	return t.editsOfNode(change, n)
 }
 
-// edits returns the edits that make a change to the syntax node n, or nil if n cannot be changed.
+// editsOfNode returns the edits that make a change to the syntax node n, or nil if n cannot be changed.
 // Each kind of node handles a few values of change specially. For all other values it makes its default change.
 // The default for a failure, deploy, standby or quorum is to halve the time to recover. The default for a group, crew
 // or component is to add a member, and the default for a call is to add a retry.
-func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
+func (t *Text) editsOfNode(change model.Change, n syntax.Node) []model.Edit {
 	switch n := n.(type) {
 	case *syntax.Fails:
 		if change == model.HalfDetect {
-			return t.scaled(half, n.Detect)
+			return t.scaleEdits(half, n.Detect)
 		}
-		return t.scaled(half, n.Repair)
+		return t.scaleEdits(half, n.Repair)
 	case *syntax.Need:
-		return t.scaled(half, n.Recovers)
+		return t.scaleEdits(half, n.Recovers)
 	case *syntax.ColdStart:
-		return t.scaled(half, n.Takes)
+		return t.scaleEdits(half, n.Takes)
 	case *syntax.Serves:
-		return t.scaled(half, n.For)
+		return t.scaleEdits(half, n.For)
 	case *syntax.Partition:
-		return t.scaled(half, n.Repair)
+		return t.scaleEdits(half, n.Repair)
 	case *syntax.Shock:
-		return t.scaled(half, n.Repair)
+		return t.scaleEdits(half, n.Repair)
 	case *syntax.Deploys:
-		switch change {
-		case model.HalfDetect:
-			return t.scaled(half, n.Detect)
-		case model.HalfBad:
-			return t.scaled(half, t.badShareSource(n.Bad)...)
-		}
-		return t.scaled(half, n.Rollback)
+		return t.deployEdits(change, n)
 	case *syntax.Standby:
-		switch change {
-		case model.Capacity: // the capacity is declared with the members
-			return nil
-		case model.HalfFailed:
-			return t.halveFailedFailovers(n)
-		}
-		if n.Check != nil {
-			return t.scaled(half, n.Check.Every, n.Switch)
-		}
-		return t.scaled(half, n.Detect, n.Switch)
+		return t.standbyEdits(change, n)
 	case *syntax.Pool:
 		return t.poolEdits(change, n.Members, n.Check, n.Retry)
 	case *syntax.Runs:
 		return t.poolEdits(change, n.Members, n.Check, n.Retry)
 	case *syntax.Quorum:
-		return t.scaled(half, n.Elect)
+		return t.scaleEdits(half, n.Elect)
 	case *syntax.Maintenance:
 		return t.maintenanceEdits(change, n)
 	case *syntax.Crew:
@@ -204,19 +187,53 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 	case *syntax.Members:
 		return t.membersEdits(change, n)
 	case *syntax.Component:
-		switch {
-		case change == model.Capacity:
-			return t.removeCapacity(n.Clauses)
-		case change == model.TwoMore:
-			return t.addToCount(n.Size, 2)
-		case n.Size != nil:
-			return t.addToCount(n.Size, 1)
-		}
-		return t.duplicate(n)
+		return t.componentEdits(change, n)
 	case *syntax.Service:
 		return t.removeCapacity(n.Clauses)
 	}
 	return nil
+}
+
+// deployEdits returns the edits that halve one property of bad deploys. That is the time to detect them for
+// model.HalfDetect, their share of all deploys for model.HalfBad, and the time to roll back for any other change.
+func (t *Text) deployEdits(change model.Change, n *syntax.Deploys) []model.Edit {
+	switch change {
+	case model.HalfDetect:
+		return t.scaleEdits(half, n.Detect)
+	case model.HalfBad:
+		return t.scaleEdits(half, t.badShareSource(n.Bad)...)
+	}
+	return t.scaleEdits(half, n.Rollback)
+}
+
+// standbyEdits returns the edits that make a change to a standby group. model.HalfFailed halves the share of failovers
+// that fail, and model.Capacity gives nil. Any other change halves the times to detect a failure and to switch over.
+func (t *Text) standbyEdits(change model.Change, n *syntax.Standby) []model.Edit {
+	switch change {
+	case model.Capacity: // the capacity is declared with the members
+		return nil
+	case model.HalfFailed:
+		return t.halveFailedFailovers(n)
+	}
+	if n.Check != nil { // The interval of the health check sets the detection time.
+		return t.scaleEdits(half, n.Check.Every, n.Switch)
+	}
+	return t.scaleEdits(half, n.Detect, n.Switch)
+}
+
+// componentEdits returns the edits that make a change to a component. model.Capacity deletes its capacity limit, and
+// model.TwoMore adds two elements to an array of components. Any other change adds one replica.
+func (t *Text) componentEdits(change model.Change, n *syntax.Component) []model.Edit {
+	switch change {
+	case model.Capacity:
+		return t.removeCapacity(n.Clauses)
+	case model.TwoMore:
+		return t.addToCount(n.Size, 2)
+	}
+	if isArray := n.Size != nil; isArray {
+		return t.addToCount(n.Size, 1)
+	}
+	return t.duplicate(n)
 }
 
 // membersEdits returns the edits that make a change to replicas such as `2 of pod x 3`, or nil if the change does not
@@ -225,20 +242,18 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 func (t *Text) membersEdits(change model.Change, n *syntax.Members) []model.Edit {
 	switch {
 	case change == model.Capacity: // the capacity is declared with the component
-		return t.edits(change, t.declarationOf(n.Part))
+		return t.editsOfNode(change, t.declarationOf(n.Part))
 	case change == model.TwoMore: // two more members let a majority survive one more failure
-		if !t.votes[n] {
+		if !t.needsMajority[n] {
 			return nil
 		}
 		return t.addToCount(n.Size, 2)
 	case n.Word == "all": // `all of pod x 1` becomes `any of pod x 2`
-		keyword := syntax.Span{Pos: n.Pos, EndPos: n.Pos}
-		keyword.EndPos.Column += len("all")
 		required := "any"
-		if n.Size != nil && t.text(n.Size) != "1" { // `all of pod x 3` becomes `3 of pod x 4`
-			required = t.text(n.Size)
+		if n.Size != nil && t.sourceOf(n.Size) != "1" { // `all of pod x 3` becomes `3 of pod x 4`
+			required = t.sourceOf(n.Size)
 		}
-		return append(t.addToCount(n.Size, 1), model.Edit{At: keyword.ModelPos(), Text: required})
+		return append(t.addToCount(n.Size, 1), replaceKeyword(n.Pos, "all", required))
 	}
 	return t.addToCount(n.Size, 1)
 }
@@ -253,17 +268,17 @@ func (t *Text) membersEdits(change model.Change, n *syntax.Members) []model.Edit
 func (t *Text) maintenanceEdits(change model.Change, n *syntax.Maintenance) []model.Edit {
 	switch change {
 	case model.HalfRepair:
-		return t.scaled(half, n.For)
+		return t.scaleEdits(half, n.For)
 	case model.HalfOften:
 		return t.halfAsOften(n)
 	case model.Singly:
-		if n.Together != nil { // delete `N at a time`, so that one component is taken out at a time
-			return []model.Edit{{At: n.Together.Span.ModelPos()}}
+		if n.Together != nil { // Without `N at a time`, one component is taken out at a time.
+			return remove(n.Together.Span)
 		}
 	case model.Careful:
 		for _, m := range n.Manner {
-			if m.Word == "anyway" { // delete it, so that the maintenance waits while another replica is down
-				return []model.Edit{{At: m.Span.ModelPos()}}
+			if m.Word == "anyway" { // Without it, the maintenance waits while another replica is down.
+				return remove(m.Span)
 			}
 		}
 	}
@@ -272,18 +287,21 @@ func (t *Text) maintenanceEdits(change model.Change, n *syntax.Maintenance) []mo
 
 // removeCapacity returns the edit that deletes the `capacity` among some clauses, or nil if there is none.
 func (t *Text) removeCapacity(clauses []syntax.Clause) []model.Edit {
-	// An edit without Text is a deletion.
 	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
-		return []model.Edit{{At: c.Span.ModelPos()}}
+		return remove(c.Span)
 	}
 	return nil
 }
 
-// parseFiles parses all files of the model, and records where the things are that can be changed.
+// parseFiles parses all files of the model, and records the positions of the statements and clauses that can be
+// changed. Only the first call has any effect.
 func (t *Text) parseFiles() {
-	t.at = map[start]syntax.Node{}
-	t.bad = map[start]bool{}
-	t.votes = map[*syntax.Members]bool{}
+	if t.nodeAt != nil {
+		return
+	}
+	t.nodeAt = map[start]syntax.Node{}
+	t.badShareUses = map[start]bool{}
+	t.needsMajority = map[*syntax.Members]bool{}
 	t.index() // adds the used files to t.files
 	for _, name := range slices.Sorted(maps.Keys(t.files)) {
 		if strings.HasSuffix(name, ".nines") || name == t.name {
@@ -297,26 +315,26 @@ func (t *Text) parseFiles() {
 	}
 }
 
-// record stores the syntax node n in t.at, with the start of the given span as its key. If n is a `deploys` clause
-// whose share of bad deploys is a param, it also adds the position of that name to t.bad.
+// record stores the syntax node n in t.nodeAt, with the start of the given span as its key. If n is a `deploys` clause
+// whose share of bad deploys is a param, it also adds the position of that name to t.badShareUses.
 func (t *Text) record(at syntax.Span, n syntax.Node) {
-	t.at[startOf(at.ModelPos())] = n
+	t.nodeAt[startOf(at.ModelPos())] = n
 	if d, ok := n.(*syntax.Deploys); ok {
 		if name, ok := d.Bad.(*syntax.Name); ok {
-			t.bad[startOf(name.Span.ModelPos())] = true
+			t.badShareUses[startOf(name.Span.ModelPos())] = true
 		}
 	}
 }
 
-// recordStatements stores in t.at, by position, the statements, clauses and replica lists that a fix can change. It
+// recordStatements stores in t.nodeAt, by position, the statements, clauses and replica lists that a fix can change. It
 // includes the statements nested in failure domains and services. It also appends each service to t.services, and
-// notes in t.votes which replica lists need a majority.
+// notes in t.needsMajority which replica lists need a majority.
 func (t *Text) recordStatements(list []syntax.Statement) {
 	for _, s := range list {
 		syntax.Structures(s, func(x syntax.Expr) {
 			if m, ok := x.(*syntax.Members); ok && m.Size != nil { // replicas, as in `K of pod x Size`
 				t.record(m.Span, m)
-				t.votes[m] = needsMajority(m, s)
+				t.needsMajority[m] = needsMajority(m, s)
 			}
 		})
 		_, groupClauses := syntax.Group(s)
@@ -374,8 +392,8 @@ func needsMajority(m *syntax.Members, s syntax.Statement) bool {
 	return isQuorum && m.K == nil
 }
 
-// recordClauses stores in t.at, by position, the clauses in list that a fix can change, such as `fails`, `deploys` and
-// `runs`. It includes the clauses of network links. Of a `needs` clause, it stores only the items with a recovery
+// recordClauses stores in t.nodeAt, by position, the clauses in list that a fix can change, such as `fails`, `deploys`
+// and `runs`. It includes the clauses of network links. Of a `needs` clause, it stores only the items with a recovery
 // time.
 func (t *Text) recordClauses(list []syntax.Clause) {
 	for _, c := range list {
@@ -412,8 +430,20 @@ func insert(at syntax.Position, text string) []model.Edit {
 	return []model.Edit{{At: syntax.Span{Pos: at, EndPos: at}.ModelPos(), Text: text}}
 }
 
-// text returns the source text of n.
-func (t *Text) text(n syntax.Node) string {
+// remove returns the edit that deletes the text in a span.
+func remove(at syntax.Span) []model.Edit {
+	return []model.Edit{{At: at.ModelPos(), Text: ""}}
+}
+
+// replaceKeyword returns the edit that replaces the keyword that starts at a position.
+func replaceKeyword(at syntax.Position, keyword, replacement string) model.Edit {
+	span := syntax.Span{Pos: at, EndPos: at}
+	span.EndPos.Column += len(keyword)
+	return model.Edit{At: span.ModelPos(), Text: replacement}
+}
+
+// sourceOf returns the source text of n.
+func (t *Text) sourceOf(n syntax.Node) string {
 	at := n.Extent()
 	return string(t.files[at.Pos.Filename][at.Pos.Offset:at.EndPos.Offset])
 }

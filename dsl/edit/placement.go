@@ -30,17 +30,22 @@ func (t *Text) spreadOut(n syntax.Node) []model.Edit {
 // replaceByArray returns the edit that replaces place, a member of an array of failure domains, by the array. It
 // returns nil if place is nil or has no index.
 func (t *Text) replaceByArray(place *syntax.Ref) []model.Edit {
-	if place == nil || place.Path[len(place.Path)-1].Index == nil {
+	if !isArrayMember(place) {
 		return nil
 	}
 	return []model.Edit{{At: place.Span.ModelPos(), Text: t.arrayOf(place)}}
 }
 
+// isArrayMember reports whether ref ends in an index, as `eu.zone[2]` does. ref may be nil.
+func isArrayMember(ref *syntax.Ref) bool {
+	return ref != nil && ref.Path[len(ref.Path)-1].Index != nil
+}
+
 // arrayOf returns the text of a reference without its last index: "eu.zone" for `eu.zone[2]`.
 func (t *Text) arrayOf(ref *syntax.Ref) string {
 	last := ref.Path[len(ref.Path)-1]
-	// Keep the text before the last segment, and add that segment's name.
-	return t.text(ref)[:last.Pos.Offset-ref.Pos.Offset] + last.Text
+	prefixLength := last.Pos.Offset - ref.Pos.Offset // of "eu."
+	return t.sourceOf(ref)[:prefixLength] + last.Text
 }
 
 // declarationOf returns the statement that declares the name in ref. It returns nil if the name is unknown, or if it is
@@ -50,5 +55,5 @@ func (t *Text) declarationOf(ref *syntax.Ref) syntax.Node {
 	if name == nil {
 		return nil
 	}
-	return t.at[startOf(name.Places[0])] // the first place of a name is its declaration
+	return t.nodeAt[startOf(name.Places[0])] // the first place of a name is its declaration
 }

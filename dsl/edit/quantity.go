@@ -23,29 +23,29 @@ var (
 	double = factor{by: big.NewRat(2, 1), written: " * 2"}
 )
 
-// scaled returns the edits that multiply some times or shares by a factor. It skips those that are nil. The result is
-// nil if one of them is a detector or a distribution that is read from a file.
-func (t *Text) scaled(f factor, times ...syntax.Quantity) []model.Edit {
+// scaleEdits returns the edits that multiply some times or shares by a factor. It skips those that are nil. The result
+// is nil if one of them is a detector or a distribution that is read from a file.
+func (t *Text) scaleEdits(f factor, times ...syntax.Quantity) []model.Edit {
 	var edits []model.Edit
 	for _, q := range times {
 		switch q := q.(type) {
-		case nil:
+		case nil: // an option that the model leaves out
 		case *syntax.Inspections: // periodic tests, with an interval and a first time
-			edits = append(edits, t.scaled(f, q.Every, q.From)...)
+			edits = append(edits, t.scaleEdits(f, q.Every, q.From)...)
 		case *syntax.Law: // a probability distribution
 			for i, a := range q.Args {
 				if a.File != nil {
 					return nil // the durations come from a file
 				}
 				if isTimeArgument(q, i) {
-					edits = append(edits, t.scaled(f, a.Value)...)
+					edits = append(edits, t.scaleEdits(f, a.Value)...)
 				}
 			}
 		default:
 			if t.isDetector(q) { // a detector has no single time to change
 				return nil
 			}
-			edits = append(edits, model.Edit{At: q.Extent().ModelPos(), Text: t.product(q, f)})
+			edits = append(edits, model.Edit{At: q.Extent().ModelPos(), Text: t.scaledText(q, f)})
 		}
 	}
 	return edits
@@ -54,33 +54,47 @@ func (t *Text) scaled(f factor, times ...syntax.Quantity) []model.Edit {
 // isTimeArgument reports whether the argument with index i of a distribution is a time.
 func isTimeArgument(distribution *syntax.Law, i int) bool {
 	if label := distribution.Args[i].Label; label != nil {
-		return !slices.Contains(shapes, label.Text)
+		return !slices.Contains(shapeParameters, label.Text)
 	}
 	isStageCount := i == 0 && distribution.Name.Text == "erlang"
 	return !isStageCount
 }
 
-// shapes are the parameters of distributions that are not times.
-var shapes = []string{"shape", "cv", "sigma"}
+// shapeParameters are the parameters of distributions that are not times.
+var shapeParameters = []string{"shape", "cv", "sigma"}
 
-// literal matches a duration with one unit, or a percentage, such as "1.5h" or "2%". Its groups are the number and the
-// unit.
-var literal = regexp.MustCompile(`^(\d+(?:\.\d+)?)([a-z]+|%)$`)
+// literalPattern matches a duration with one unit, or a percentage, such as "1.5h" or "2%". Its groups are the number
+// and the unit.
+var literalPattern = regexp.MustCompile(`^(\d+(?:\.\d+)?)([a-z]+|%)$`)
 
-// product returns the text of q times a factor. It simplifies literals, so that half of 1h is 30m.
+// parseLiteral splits a duration with one unit, or a percentage, into its number and its unit. ok is false for any
+// other text.
+func parseLiteral(text string) (number *big.Rat, unit string, ok bool) {
+	groups := literalPattern.FindStringSubmatch(text)
+	if groups == nil {
+		return nil, "", false
+	}
+	number, _ = new(big.Rat).SetString(groups[1])
+	return number, groups[2], true
+}
+
+// formatPercent writes a number of percent with as many decimal places as it needs to be exact, such as "0.25%".
+func formatPercent(percent *big.Rat) string {
+	places, _ := percent.FloatPrec()
+	return percent.FloatString(places) + "%"
+}
+
+// scaledText returns the text of q times a factor. It simplifies literals, so that half of 1h is 30m.
 // If the product is not a percentage or a whole number of a unit, it appends the factor instead, as in "mttr / 2".
-func (t *Text) product(q syntax.Quantity, f factor) string {
-	text := t.text(q)
-	if m := literal.FindStringSubmatch(text); m != nil {
-		number, unit := m[1], m[2]
-		value, _ := new(big.Rat).SetString(number)
+func (t *Text) scaledText(q syntax.Quantity, f factor) string {
+	text := t.sourceOf(q)
+	if value, unit, isLiteral := parseLiteral(text); isLiteral {
 		value.Mul(value, f.by)
 		if value.IsInt() {
 			return value.RatString() + unit
 		}
 		if unit == "%" {
-			digits, _ := value.FloatPrec() // the decimal places that show it exactly
-			return value.FloatString(digits) + unit
+			return formatPercent(value)
 		}
 		// A value below 1 may be a whole number of the next smaller unit.
 		if smaller, ratio := smallerUnit(unit); smaller != "" && value.Cmp(big.NewRat(1, 1)) < 0 {
@@ -96,20 +110,22 @@ func (t *Text) product(q syntax.Quantity, f factor) string {
 	return text + f.written
 }
 
-// smallerUnit returns the next smaller unit of time, and how many of these make up the given unit. It returns "" if there
-// is none.
+// smallerUnit returns the next smaller unit of time, and how many of these make up the given unit. It returns "" if
+// there is none.
 func smallerUnit(unit string) (smaller string, ratio *big.Rat) {
-	list := []string{"ms", "s", "m", "h", "d", "w"}
-	// worth returns the exact size of a unit.
-	worth := func(name string) *big.Rat {
-		i := slices.IndexFunc(syntax.Units, func(u syntax.Unit) bool { return u.Name == name })
-		return syntax.Units[i].Worth()
-	}
-	i := slices.Index(list, unit)
+	ascending := []string{"ms", "s", "m", "h", "d", "w"}
+	i := slices.Index(ascending, unit)
 	if i <= 0 {
 		return "", nil
 	}
-	return list[i-1], new(big.Rat).Quo(worth(unit), worth(list[i-1]))
+	smaller = ascending[i-1]
+	return smaller, new(big.Rat).Quo(unitSize(unit), unitSize(smaller))
+}
+
+// unitSize returns the exact size of the named unit, which must exist.
+func unitSize(name string) *big.Rat {
+	i := slices.IndexFunc(syntax.Units, func(u syntax.Unit) bool { return u.Name == name })
+	return syntax.Units[i].Worth()
 }
 
 // badShareSource returns the quantities to edit in order to change bad, the share of deploys that are bad. If that
@@ -125,14 +141,14 @@ func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 		return []syntax.Quantity{bad}
 	}
 	// The first place of a name is its declaration. A param that Options.Set overrides cannot be changed there.
-	p, isParam := t.at[startOf(name.Places[0])].(*syntax.Param)
+	p, isParam := t.nodeAt[startOf(name.Places[0])].(*syntax.Param)
 	_, overridden := t.opts.Set[name.Full]
 	if !isParam || overridden {
 		return []syntax.Quantity{bad}
 	}
 	// Every other occurrence must be a share of bad deploys, not a scenario's setting or part of another quantity.
 	for _, place := range name.Places[1:] {
-		if !t.bad[startOf(place)] {
+		if !t.badShareUses[startOf(place)] {
 			return []syntax.Quantity{bad}
 		}
 	}
@@ -148,7 +164,7 @@ func (t *Text) addToCount(n syntax.Count, by int) []model.Edit {
 	if n == nil {
 		return nil
 	}
-	text := t.text(n)
+	text := t.sourceOf(n)
 	if i, err := strconv.Atoi(text); err == nil {
 		text = strconv.Itoa(i + by)
 	} else {
@@ -178,16 +194,16 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 		}
 		return insert(at.Pos, "every 2w ")
 	}
-	// The parser turns a rate such as `3/y` into the period 1 / (3/y), and gives the whole quotient the source span of
-	// its divisor.
+	// The parser turns a rate such as `3/y` into the period 1 / (3/y), whose divisor Y is the rate. Nobody wrote the
+	// "1 /", so such a quotient has the same source span as its divisor.
 	inverse, isBinary := m.Every.(*syntax.Binary)
 	writtenAsRate := isBinary && inverse.Y.Extent() == at
 	if !writtenAsRate {
-		return t.scaled(double, m.Every)
+		return t.scaleEdits(double, m.Every)
 	}
-	period := "2 / (" + t.text(inverse) + ")" // the source text is the rate, so this gives `2 / (3/y)`
+	period := "2 / (" + t.sourceOf(inverse) + ")" // the source text is the rate, so this gives `2 / (3/y)`
 	// A rate of one per unit has a simpler form: `1/w` becomes `every 2w`.
-	if rate, ok := inverse.Y.(*syntax.Per); ok && rate.Count == "" && t.text(rate.X) == "1" {
+	if rate, ok := inverse.Y.(*syntax.Per); ok && rate.Count == "" && t.sourceOf(rate.X) == "1" {
 		period = "2" + rate.Unit.Text
 	}
 	return []model.Edit{{At: at.ModelPos(), Text: "every " + period}}
@@ -198,21 +214,19 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 func (t *Text) halveFailedFailovers(s *syntax.Standby) []model.Edit {
 	for _, clause := range s.Clauses {
 		if clause.Share != nil {
-			return t.scaled(half, clause.Share)
+			return t.scaleEdits(half, clause.Share)
 		}
 	}
 	if s.Succeeds == nil {
 		return nil
 	}
 	// Move the share that succeeds halfway to 100%.
-	old := t.text(s.Succeeds)
+	old := t.sourceOf(s.Succeeds)
 	text := "(100% + " + old + ") / 2"
-	if m := literal.FindStringSubmatch(old); m != nil && m[2] == "%" {
-		percent, _ := new(big.Rat).SetString(m[1])
+	if percent, unit, isLiteral := parseLiteral(old); isLiteral && unit == "%" {
 		percent.Add(percent, big.NewRat(100, 1))
 		percent.Mul(percent, half.by)
-		digits, _ := percent.FloatPrec()
-		text = percent.FloatString(digits) + "%"
+		text = formatPercent(percent)
 	}
 	return []model.Edit{{At: s.Succeeds.Extent().ModelPos(), Text: text}}
 }

@@ -11,9 +11,7 @@ import (
 // It skips a scenario that sets a param inside a domain or another file, or a param that Options.Set overrides. It
 // returns nil if Options.Scenario selects a scenario.
 func (t *Text) Scenarios() (list []model.Improvement) {
-	if t.at == nil { // the files have not been parsed yet
-		t.parseFiles()
-	}
+	t.parseFiles()
 	if t.opts.Scenario != "" {
 		return nil
 	}
@@ -33,19 +31,25 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 	return list
 }
 
-// settingEdits returns the edits that write the values of settings into the declarations of their params. It returns nil
-// if a setting names a param that the given map lacks.
+// settingEdits returns the edits that write the values of settings into the declarations of their params. It returns
+// nil if a setting names a param that the given map lacks.
 func (t *Text) settingEdits(settings []*syntax.Setting, params map[string]*syntax.Param) (edits []model.Edit) {
 	for _, s := range settings {
-		p := params[t.text(s.Param)]
+		p := params[t.sourceOf(s.Param)]
 		if p == nil {
 			return nil
 		}
-		at := p.Value.Extent()
-		if p.Range != nil { // the new value also replaces the range of uncertainty
-			at.EndPos = p.Range.EndPos
-		}
-		edits = append(edits, model.Edit{At: at.ModelPos(), Text: t.text(s.Value)})
+		edits = append(edits, model.Edit{At: valueAndRange(p).ModelPos(), Text: t.sourceOf(s.Value)})
 	}
 	return edits
+}
+
+// valueAndRange returns the span of the value of a param, together with its range of uncertainty if it has one. A
+// setting replaces both.
+func valueAndRange(p *syntax.Param) syntax.Span {
+	span := p.Value.Extent()
+	if p.Range != nil {
+		span.EndPos = p.Range.EndPos
+	}
+	return span
 }

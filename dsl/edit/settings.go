@@ -74,16 +74,12 @@ func writeSetting(name string, source []byte, s setting) []byte {
 		}
 	}
 	for _, p := range syntax.OfType[*syntax.Param](file.Statements) {
-		if p.Name.Text != s.param {
-			continue
+		if p.Name.Text == s.param {
+			return replace(valueAndRange(p))
 		}
-		at := p.Value.Extent()
-		if p.Range != nil { // a param that is set has no range
-			at.EndPos = p.Range.EndPos
-		}
-		return replace(at)
 	}
-	return []byte(strings.TrimRight(string(source), "\n") + "\nset " + s.param + " = " + s.value + "\n")
+	statement := "set " + s.param + " = " + s.value
+	return []byte(strings.TrimRight(string(source), "\n") + "\n" + statement + "\n")
 }
 
 // textIn returns the text of a node that was parsed from source.

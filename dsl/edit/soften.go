@@ -69,36 +69,38 @@ type dependency struct {
 // These are the items of `needs` and `calls`, except those that are optional or needed only `to start`. The list is
 // cached.
 func (t *Text) dependencies() []dependency {
-	if t.at == nil { // the files have not been parsed yet
-		t.parseFiles()
-	}
-	if t.hard != nil {
-		return t.hard
-	}
-	add := func(x syntax.Expr, d dependency) {
-		ref, isName := x.(*syntax.Ref)
-		if !isName {
-			return
-		}
-		d.ref = ref
-		d.name = t.resolve(ref)
-		if d.name != nil {
-			t.hard = append(t.hard, d)
-		}
+	t.parseFiles()
+	if t.hardDependencies != nil {
+		return t.hardDependencies
 	}
 	for _, service := range t.services {
 		for _, clause := range syntax.OfType[*syntax.Needs](service.Clauses) {
 			for _, need := range clause.Items {
 				if need.Optional == nil && need.ToStart == nil {
-					add(need.X, dependency{end: need.EndPos, tolerates: need.Tolerates, clause: clause, need: need})
+					d := dependency{end: need.EndPos, tolerates: need.Tolerates, clause: clause, need: need}
+					t.addDependency(need.X, d)
 				}
 			}
 		}
 		for _, call := range syntax.OfType[*syntax.Calls](service.Clauses) {
-			add(call.X, dependency{end: call.Extent().EndPos, tolerates: call.Tolerates})
+			t.addDependency(call.X, dependency{end: call.Extent().EndPos, tolerates: call.Tolerates})
 		}
 	}
-	return t.hard
+	return t.hardDependencies
+}
+
+// addDependency completes d with the name that x refers to, and appends it to t.hardDependencies. It does nothing
+// unless x is a declared name.
+func (t *Text) addDependency(x syntax.Expr, d dependency) {
+	ref, isName := x.(*syntax.Ref)
+	if !isName {
+		return
+	}
+	d.ref = ref
+	d.name = t.resolve(ref)
+	if d.name != nil {
+		t.hardDependencies = append(t.hardDependencies, d)
+	}
 }
 
 // resolve returns the declared name that ref refers to, or nil.
@@ -136,9 +138,7 @@ func (d dependency) makeOptional() []model.Edit {
 	case d.need == nil: // `calls` cannot be optional
 		return nil
 	case len(d.clause.Items) == 1: // `needs db` becomes `optional db`
-		keyword := syntax.Span{Pos: d.clause.Extent().Pos, EndPos: d.clause.Extent().Pos}
-		keyword.EndPos.Column += len("needs")
-		return []model.Edit{{At: keyword.ModelPos(), Text: "optional"}}
+		return []model.Edit{replaceKeyword(d.clause.Extent().Pos, "needs", "optional")}
 	}
 	return insert(d.end, " optional")
 }

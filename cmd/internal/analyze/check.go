@@ -61,7 +61,6 @@ func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, e
 		Solver:     a.Solver(nil), // nil does not restrict the targets
 		Simulation: montecarlo.Options{Time: opts.Time, Confidence: opts.Confidence, Seed: a.Seed, Workers: a.Workers},
 		Simulating: func() func(SimulationProgress) {
-			const noPrecisionGoal = 0
 			return a.Progress().BeginSimulation(noPrecisionGoal, opts.Time)
 		},
 		SimulateAll: opts.SimulateAll,
@@ -142,16 +141,18 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 	if !a.Format().FaultTree {
 		notes = append(notes, a.misreadings(ctx, c.Diagnostics, nil)...)
 	}
-	// A `survives` requirement is about which failures a service tolerates. All others compare a measure with a
-	// threshold, so the ranges of the params affect them.
-	isMeasured := func(v model.Verdict) bool { return v.Requirement.Survives == nil }
 	// Without Sure, calculate the chances only if sampling the params is quick for this model.
 	if opts.Sure > 0 || uncertainty.Quick(a.System) {
 		notes = append(notes, a.addChances(ctx, c.Verdicts, opts.Sure)...)
-	} else if slices.ContainsFunc(c.Verdicts, isMeasured) {
+	} else if slices.ContainsFunc(c.Verdicts, comparesMeasure) {
 		notes = append(notes, rangesLeftOut(a.System, "Add `--sure 90%` to take the ranges into account.")...)
 	}
 	c.Diagnostics = append(c.Diagnostics, notes...)
 	c.BySure = opts.Sure > 0 && a.HasRanges()
 	return c, nil
 }
+
+// comparesMeasure reports whether the requirement of v compares a measure with a threshold, so that the ranges of the
+// params affect it. The only other kind is a `survives` requirement, which is about the failures that a service
+// tolerates.
+func comparesMeasure(v model.Verdict) bool { return v.Requirement.Survives == nil }

@@ -124,18 +124,11 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	case Approximate:
 		found.Results, found.Notes, err = answer.Calculate(ctx, a.System, solver)
 	default:
-		// Most models need no simulation, so call BeginSimulation only when the first progress report arrives.
-		beginOnce := sync.OnceValue(func() func(SimulationProgress) {
-			return a.Progress().BeginSimulation(opts.Until, 0) // 0 means no time limit
-		})
 		found, err = answer.Evaluate(ctx, a.System, answer.Options{
-			Options: solver,
-			Until:   opts.Until,
-			Seed:    a.Seed,
-			Simulating: func(now SimulationProgress) {
-				report := beginOnce()
-				report(now)
-			},
+			Options:    solver,
+			Until:      opts.Until,
+			Seed:       a.Seed,
+			Simulating: a.lazySimulationProgress(opts.Until),
 		})
 	}
 	if err != nil {
@@ -155,6 +148,18 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 		e.Inexact = removeInexact(e.Results)
 	}
 	return e, nil
+}
+
+// lazySimulationProgress returns a function that passes the progress of a simulation to the observer. Most models need
+// no simulation, so the function announces it only when the first report arrives. until is its precision goal.
+func (a *Analyzer) lazySimulationProgress(until float64) func(SimulationProgress) {
+	beginOnce := sync.OnceValue(func() func(SimulationProgress) {
+		return a.Progress().BeginSimulation(until, noTimeLimit)
+	})
+	return func(now SimulationProgress) {
+		report := beginOnce()
+		report(now)
+	}
 }
 
 // SimulateMTTF simulates the time to failure of the services that a summary is about (see Headline). It skips those for
@@ -201,9 +206,10 @@ func (a *Analyzer) quickVerdicts(ctx context.Context, results []model.Result, me
 		return nil, err
 	}
 	for i, v := range decision.Verdicts {
-		// The method Exact must not rely on an inexact value. Judging an empty result leaves the requirement undecided.
 		if method == Exact && v.Value != nil && v.Value.Method != model.Exact {
-			decision.Verdicts[i] = v.Requirement.Judge(&model.Result{Target: a.System.Targets[v.Requirement.Target]})
+			// The method Exact must not rely on this value. A result without values gives an undecided verdict.
+			withoutValues := &model.Result{Target: a.System.Targets[v.Requirement.Target]}
+			decision.Verdicts[i] = v.Requirement.Judge(withoutValues)
 		}
 	}
 	return decision.Verdicts, nil

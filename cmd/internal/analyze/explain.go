@@ -75,11 +75,9 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
 	if headline := a.Headline(); opts.HeadlineOnly && headline != nil {
-		isHeadline := func(name string) bool { return slices.Contains(headline, name) }
-		isOther := func(name string) bool { return !isHeadline(name) }
-		others := slices.DeleteFunc(slices.Clone(names), isHeadline)
+		var others []string
+		names, others = splitByHeadline(names, headline)
 		helpers = append(others, helpers...)
-		names = slices.DeleteFunc(slices.Clone(names), isOther)
 	}
 	solver := a.Solver(names)
 	solver.At = a.At
@@ -122,22 +120,41 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 		// Point out very high results that rely on components failing independently.
 		e.Notes = append(e.Notes, pitfall.Independence(a.System, e.Results)...)
 	}
-	// Decide the `survives` requirements on the selected targets.
+	e.Verdicts, err = a.survivalVerdicts(ctx, solver)
+	if err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// splitByHeadline divides names into those that are in headline and the others. Both keep their order.
+func splitByHeadline(names, headline []string) (inHeadline, others []string) {
+	isHeadline := func(name string) bool { return slices.Contains(headline, name) }
+	isOther := func(name string) bool { return !isHeadline(name) }
+	inHeadline = slices.DeleteFunc(slices.Clone(names), isOther)
+	others = slices.DeleteFunc(slices.Clone(names), isHeadline)
+	return inHeadline, others
+}
+
+// survivalVerdicts decides the `survives` requirements on the selected targets. If ctx ends, it returns the verdicts so
+// far and no error, because the explanations are still worth showing.
+func (a *Analyzer) survivalVerdicts(ctx context.Context, solver analytic.Options) ([]model.Verdict, error) {
+	var verdicts []model.Verdict
 	for i := range a.System.Requirements {
 		q := &a.System.Requirements[i]
 		if q.Survives == nil || !a.isSelected(a.System.Targets[q.Target].Name) {
 			continue
 		}
 		v, err := analytic.Survives(ctx, a.System, q, solver)
-		if err != nil && ctx.Err() != nil { // The explanations so far are still worth showing.
+		if err != nil && ctx.Err() != nil {
 			break
 		}
 		if err != nil {
 			return nil, err
 		}
-		e.Verdicts = append(e.Verdicts, v)
+		verdicts = append(verdicts, v)
 	}
-	return e, nil
+	return verdicts, nil
 }
 
 // resultsOf returns the result of each explanation.
@@ -186,30 +203,37 @@ func hasRequirement(sys *model.System, target int) bool {
 	return slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return q.Target == target })
 }
 
+// The groups of targets in an explanation, in the order of the output.
+const (
+	systemWithRequirement = iota
+	serviceWithRequirement
+	otherSystem
+	otherService
+	mereDependency // a service without a requirement that something else depends on
+)
+
 // explanationRanks returns the rank of each target in the output, by name. Targets with a requirement come first, and
 // services that only serve as dependencies come last. Otherwise systems come before services.
 func explanationRanks(sys *model.System) map[string]int {
 	needed := sys.Needed()
 	ranks := map[string]int{}
 	for i, t := range sys.Targets {
-		// The ranks are:
-		//
-		//	0  a system with a requirement
-		//	1  a service with a requirement
-		//	2  a system without one
-		//	3  a service without one
-		//	4  a service without one that is a dependency
-		rank := 0
-		if t.Kind == "service" {
-			rank++
+		isService := t.Kind == "service"
+		required := hasRequirement(sys, i)
+		var group int
+		switch {
+		case required && !isService:
+			group = systemWithRequirement
+		case required:
+			group = serviceWithRequirement
+		case !isService:
+			group = otherSystem
+		case needed[t.Node]:
+			group = mereDependency
+		default:
+			group = otherService
 		}
-		if !hasRequirement(sys, i) {
-			rank += 2
-			if t.Kind == "service" && needed[t.Node] {
-				rank++
-			}
-		}
-		ranks[t.Name] = rank*len(sys.Targets) + i // The order of the targets breaks ties.
+		ranks[t.Name] = group*len(sys.Targets) + i // Within a group, the targets keep their order.
 	}
 	return ranks
 }
@@ -228,20 +252,25 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		if !all && !slices.Contains(e.Chosen, x.Target.Name) {
 			continue
 		}
-		// Compare the unavailability with the highest one that the requirements allow.
-		if x.Down > improve.Required(a.System, x.Target.Name) {
+		allowed := improve.Required(a.System, x.Target.Name) // the highest unavailability that meets the requirements
+		if x.Down > allowed {
 			e.MissesSLO = true
 		}
-		// Spread, the distribution of the yearly downtime, is nil unless the result is simulated.
-		if x.Spread == nil {
+		// Only a simulation finds Spread, the distribution of the yearly downtime.
+		if simulated := x.Spread != nil; !simulated {
 			solved = append(solved, x.Target.Name)
 		}
 	}
 	if solved == nil {
 		return nil
 	}
+	return a.addSummaryValues(ctx, e, solved)
+}
 
-	solver := a.Solver(solved)
+// addSummaryValues adds the time to failure and the measures of data loss to the explanations of the named services,
+// and updates e.Results and e.SimulatedMTTF. It leaves out values that take more than half of the remaining time.
+func (a *Analyzer) addSummaryValues(ctx context.Context, e *Explained, names []string) error {
+	solver := a.Solver(names)
 	solver.At = a.At
 	solver.Measures = []model.Measure{model.MTTF, model.MTTDL, model.DataLoss}
 	// Measures over a period matter if the system never reaches a steady state, or if the user has named a period.
@@ -263,7 +292,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 	}
 	e.Results = resultsOf(e.Explanations)
 
-	e.SimulatedMTTF, err = answer.TimeToFailure(half, a.System, e.Results, solved, ExplainSeed)
+	e.SimulatedMTTF, err = answer.TimeToFailure(half, a.System, e.Results, names, ExplainSeed)
 	if err != nil && half.Err() == nil {
 		return err
 	}
@@ -302,8 +331,8 @@ func copyMeasures(to, from *model.Result, measures []model.Measure) {
 			continue
 		}
 		reason := absence.Reason
-		// The flag Limit says that a result has no values at all, but here only m is missing. So use the reason
-		// TooManyStates instead. It also says that the solver gave up, but only for the listed measure.
+		// An absence with Limit set would claim that the result has no values at all, but here only m is missing.
+		// TooManyStates also says that the solver gave up, but only for the listed measure.
 		if absence.Limit {
 			reason = model.TooManyStates
 		}

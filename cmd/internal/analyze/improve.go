@@ -116,9 +116,10 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, error) {
 	var fixes []model.Improvement
 	for _, s := range allowed {
-		edits, declared := text.Soften(s.Name, s.Written) // declared is the position of the dependency's declaration
+		edits, declaredAt := text.Soften(s.Name, s.Written)
+		isDependency := declaredAt != model.Pos{}
 		switch {
-		case declared == model.Pos{}:
+		case !isDependency:
 			return nil, failure.Invalid(failure.DidYouMean(s.Name, lists.Unique(text.Dependencies())),
 				"`--soften %s` does not name a hard dependency: no service lists it after `needs` or `calls`.", s.Name)
 		case edits == nil || text.Load(edits) == nil: // There is nothing to change, or the edited model has errors.
@@ -126,7 +127,7 @@ func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, 
 				"%s cannot be softened in this way, because the changed model would not be valid.", s.Name)
 		}
 		fix := model.Improvement{
-			Subject:   model.Event{Name: s.Name, Cause: model.Component.Cause(), Pos: declared},
+			Subject:   model.Event{Name: s.Name, Cause: model.Component.Cause(), Pos: declaredAt},
 			Parts:     1, // the number of components that the fix changes
 			Change:    model.Optional,
 			Tolerates: s.Tolerates,
@@ -144,22 +145,10 @@ func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, 
 // that of a scenario, component, group, service or maintenance. The name of a service, failure domain or file that
 // contains one of these is valid too.
 func (a *Analyzer) checkKeep(keep []string) error {
-	sys := a.System
-	// Collect the names of scenarios, components, groups, services and maintenance. Unindexed turns web[2] into web, and
-	// Template is the name in a component's declaration.
-	known := a.Scenarios()
-	for i := range sys.Parts {
-		known = append(known, model.Unindexed(sys.Parts[i].Name), sys.Parts[i].Template)
-	}
-	for i := range sys.Nodes {
-		known = append(known, model.Unindexed(sys.Nodes[i].Name))
-	}
-	for _, m := range sys.Maintenances {
-		known = append(known, model.Unindexed(m.Name))
-	}
+	known := a.keepableNames()
 	for _, name := range keep {
 		unindexed := model.Unindexed(name)
-		// Keeps reports whether the first name is the second one, or that of something that contains it.
+		// name must be the other name, or that of a service, failure domain or file that contains it.
 		isKept := func(other string) bool { return other == name || improve.Keeps(unindexed, other) }
 		if slices.ContainsFunc(known, isKept) {
 			continue
@@ -169,6 +158,24 @@ func (a *Analyzer) checkKeep(keep []string) error {
 			"`--keep %s` does not name a component, service or scenario of the model.", name)
 	}
 	return nil
+}
+
+// keepableNames returns the names of the model's scenarios, components, groups, services and maintenance. The names
+// have no indexes, so web[2] appears as web. The list may contain duplicates and empty names.
+func (a *Analyzer) keepableNames() []string {
+	sys := a.System
+	names := a.Scenarios()
+	for i := range sys.Parts {
+		declaredName := sys.Parts[i].Template
+		names = append(names, model.Unindexed(sys.Parts[i].Name), declaredName)
+	}
+	for i := range sys.Nodes {
+		names = append(names, model.Unindexed(sys.Nodes[i].Name))
+	}
+	for _, m := range sys.Maintenances {
+		names = append(names, model.Unindexed(m.Name))
+	}
+	return names
 }
 
 // A goal is the unavailability that a service is allowed to have.
@@ -298,7 +305,8 @@ func (im *Improved) ChangedModel(plan *model.Plan, destination string) ([]byte, 
 		return nil, failure.Invalid("Write these values into "+file+", and run the command again without those flags.",
 			"%s was not written, because the values from `--set` or `--scenario` could not be saved in it.", destination)
 	}
-	if formatted, _ := dsl.Format(file, source); bytes.Equal(formatted, source) { // A formatted model stays formatted.
+	formatted, _ := dsl.Format(file, source)
+	if wasFormatted := bytes.Equal(formatted, source); wasFormatted {
 		changed, _ = dsl.Format(file, changed)
 	}
 	return changed, nil

@@ -15,6 +15,12 @@ import (
 // SimulationProgress says how far a simulation has come.
 type SimulationProgress = montecarlo.Progress
 
+// Values for the arguments of Observer.BeginSimulation that do not apply.
+const (
+	noPrecisionGoal = 0
+	noTimeLimit     = 0
+)
+
 // An Observer receives the progress of operations. Several goroutines may call it at once.
 type Observer interface {
 	// Begin reports the start of an activity, such as "evaluating".
@@ -23,15 +29,16 @@ type Observer interface {
 	// Answered reports how many of the services and systems of the current activity have a result.
 	Answered(done, all int)
 
-	// Tried reports how many combinations of changes the search for a plan has tried, and which share of its limit on work
-	// it has used. The search may end sooner.
+	// Tried reports how many combinations of changes the search for a plan has tried, and which share of its limit on
+	// work it has used. The search may end sooner.
 	Tried(combinations int, used float64)
 
 	// RatedFixes reports how many of the steps that rate the fixes for a service or system are done.
 	RatedFixes(target string, done, all int)
 
 	// BeginSimulation reports the start of a simulation, and returns the function that receives its progress. until is
-	// the relative precision at which the simulation stops, and limit is its time limit. Each is 0 if it does not apply.
+	// the relative precision at which the simulation stops, and limit is its time limit. Each is 0 if it does not
+	// apply.
 	BeginSimulation(until float64, limit time.Duration) func(SimulationProgress)
 
 	// BeginBatch reports the start of a number of similar evaluations. It returns a function that receives the number
@@ -103,5 +110,6 @@ func (o Options) Parallel(ctx context.Context, n int, do func(ctx context.Contex
 	}
 	workers.Wait()
 	end()
-	return cmp.Or(cmp.Or(errs...), ctx.Err())
+	firstErr := cmp.Or(errs...)
+	return cmp.Or(firstErr, ctx.Err())
 }

@@ -95,7 +95,7 @@ func (a *Analyzer) addSensitivity(
 	if params == nil {
 		return nil
 	}
-	var ends []uncertainty.Choice // Param k is at its low end in element 2k, and at its high end in element 2k+1.
+	var ends []uncertainty.Choice // for each param, the low end of its range and then the high end
 	for _, name := range params {
 		ends = append(ends, uncertainty.Choice{name: uncertainty.Low}, uncertainty.Choice{name: uncertainty.High})
 	}
@@ -106,9 +106,10 @@ func (a *Analyzer) addSensitivity(
 	removeLoose(atEnds)
 	for _, r := range results {
 		for k, name := range params {
+			atLow, atHigh := atEnds[2*k], atEnds[2*k+1]
 			// uncertainty.Of picks the target's result from a sample.
-			low, lowKnown := uncertainty.Of(r.Target, atEnds[2*k]).Find(model.Unavailability)
-			high, highKnown := uncertainty.Of(r.Target, atEnds[2*k+1]).Find(model.Unavailability)
+			low, lowKnown := uncertainty.Of(r.Target, atLow).Find(model.Unavailability)
+			high, highKnown := uncertainty.Of(r.Target, atHigh).Find(model.Unavailability)
 			if !lowKnown || !highKnown || low.Value == high.Value {
 				continue
 			}
@@ -169,11 +170,7 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 			continue
 		}
 		if sure > 0 { // The verdict stays undecided unless setChance finds the chance.
-			v.Status = model.Undecided
-			v.Reason = "the chance that it is met, given the ranges of the params, could not be calculated"
-			// Drop the suggested fix and plan, which belong to the former verdict.
-			v.Remedy = nil
-			v.Together = nil
+			markChanceUnknown(v)
 		}
 		// The solver cannot decide a requirement such as `in 30d with 95%`, which must hold in a share of all time
 		// windows. Confidence.P is that share, or 0 for any other requirement.
@@ -182,15 +179,7 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 		}
 	}
 	for _, period := range slices.Sorted(maps.Keys(byPeriod)) {
-		solver := a.Solver(nil)
-		solver.At = period
-		for _, v := range byPeriod[period] {
-			solver.Targets = append(solver.Targets, a.System.Targets[v.Requirement.Target].Name)
-			solver.Measures = append(solver.Measures, v.Requirement.Measure)
-			// DataPeriod is the separate period for durability and data loss.
-			solver.DataPeriod = max(solver.DataPeriod, v.Requirement.DataPeriod())
-		}
-		solver.Targets = lists.Unique(solver.Targets)
+		solver := a.solverFor(byPeriod[period], period)
 		samples, err := a.evaluateSamples(ctx, solver, uncertainty.Choices(params))
 		if err != nil {
 			return rangesUnknown(err)
@@ -200,6 +189,30 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 		}
 	}
 	return nil
+}
+
+// markChanceUnknown makes v undecided, because the chance of meeting its requirement is unknown. It drops the suggested
+// fix and plan, which belong to the former verdict.
+func markChanceUnknown(v *model.Verdict) {
+	v.Status = model.Undecided
+	v.Reason = "the chance that it is met, given the ranges of the params, could not be calculated"
+	v.Remedy = nil
+	v.Together = nil
+}
+
+// solverFor returns the solver options that calculate the targets and measures of the requirements of verdicts, which
+// are all about the given period.
+func (a *Analyzer) solverFor(verdicts []*model.Verdict, period float64) analytic.Options {
+	solver := a.Solver(nil)
+	solver.At = period
+	for _, v := range verdicts {
+		solver.Targets = append(solver.Targets, a.targetOf(v))
+		solver.Measures = append(solver.Measures, v.Requirement.Measure)
+		// DataPeriod is the separate period for durability and data loss.
+		solver.DataPeriod = max(solver.DataPeriod, v.Requirement.DataPeriod())
+	}
+	solver.Targets = lists.Unique(solver.Targets)
+	return solver
 }
 
 // setChance records in v the share of the samples that meet its requirement. A sample holds the results for one choice

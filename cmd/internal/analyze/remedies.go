@@ -56,7 +56,8 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 	}
 	advice := analytic.ExplainOptions{Options: a.Solver(nil), Text: SolverText(text)}
 	advice.Work = 2 * answer.Work(a.System) // twice the solver's usual limit on steps
-	if text == nil {                        // The model is not in the nines language, so fixes cannot be tried as edits.
+	// A model that is not in the nines language has no text, so fixes cannot be tried as edits.
+	if text == nil {
 		analytic.Advise(ctx, a.System, missed, advice)
 		return
 	}
@@ -141,22 +142,24 @@ func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdic
 }
 
 // startWith makes the advice of v start with a fix for what has changed since the previous version of the model.
-// fixesChange reports whether a fix is of that kind. forChange is a copy of v whose Remedy is such a fix, but is not
+// fixesChange reports whether a fix is of that kind. withFix is a copy of v whose Remedy is such a fix, but is not
 // enough to meet the requirement.
 //
-// If the plan of v (v.Together) has a step that is such a fix, that step moves to the front. Otherwise forChange
+// If the plan of v (v.Together) has a step that is such a fix, that step moves to the front. Otherwise withFix
 // replaces v.
-func startWith(v, forChange *model.Verdict, fixesChange func(model.Improvement) bool) {
+func startWith(v, withFix *model.Verdict, fixesChange func(model.Improvement) bool) {
+	var steps []model.Step
 	if v.Together != nil {
-		steps := v.Together.Steps
-		if k := slices.IndexFunc(steps, func(s model.Step) bool { return fixesChange(s.Improvement) }); k >= 0 {
-			v.Together.Steps = slices.Concat(steps[k:k+1], steps[:k], steps[k+1:])
-			v.Remedy = forChange.Remedy
-			v.Enough = false
-			return
-		}
+		steps = v.Together.Steps
 	}
-	*v = *forChange
+	k := slices.IndexFunc(steps, func(s model.Step) bool { return fixesChange(s.Improvement) })
+	if k < 0 {
+		*v = *withFix
+		return
+	}
+	v.Together.Steps = slices.Concat([]model.Step{steps[k]}, steps[:k], steps[k+1:])
+	v.Remedy = withFix.Remedy
+	v.Enough = false
 }
 
 // addSimulatedRemedies looks for fixes of up to maxSimulated missed requirements by simulation, and records them in the
@@ -193,7 +196,7 @@ func (a *Analyzer) addPlans(ctx context.Context, missed []*model.Verdict, text *
 			continue
 		}
 		planned++
-		plan, err := improve.Find(ctx, a.System, a.System.Targets[v.Requirement.Target].Name, improve.Options{
+		plan, err := improve.Find(ctx, a.System, a.targetOf(v), improve.Options{
 			Options: a.Solver(nil),
 			Text:    text,
 			Allowed: allowed,

@@ -57,25 +57,34 @@ func (a *Analyzer) Verify(ctx context.Context, results []model.Result, runs int)
 		Runs:       runs,
 		Confidence: 1 - FalseAlarm/float64(max(1, values)), // each value gets an equal share of FalseAlarm
 	}
-	var v *Verification
-	for range 2 { // the second round runs only after a disagreement
-		opts.Progress = a.Progress().BeginSimulation(0, 0) // no precision goal and no time limit
-		found, err := montecarlo.Simulate(ctx, a.System, opts)
-		if err != nil {
-			return nil, err
-		}
-		v = &Verification{
-			Comparisons: compareResults(results, found.Results),
-			Results:     found.Results,
-			Simulation:  a.DescribeSimulation(ctx, found, opts.Confidence),
-		}
-		v.Simulation.Seed = opts.Seed
-		if disagreements, _ := v.Disagreements(); found.Partial || disagreements == 0 {
-			break
-		}
-		opts.Seed++
+	v, cutShort, err := a.verifyOnce(ctx, results, opts)
+	if err != nil {
+		return nil, err
 	}
-	return v, nil
+	if disagreements, _ := v.Disagreements(); cutShort || disagreements == 0 {
+		return v, nil
+	}
+	opts.Seed++
+	v, _, err = a.verifyOnce(ctx, results, opts)
+	return v, err
+}
+
+// verifyOnce runs one simulation and compares it with results. cutShort is true if ctx ended the simulation early.
+func (a *Analyzer) verifyOnce(
+	ctx context.Context, results []model.Result, opts montecarlo.Options,
+) (v *Verification, cutShort bool, err error) {
+	opts.Progress = a.Progress().BeginSimulation(noPrecisionGoal, noTimeLimit)
+	found, err := montecarlo.Simulate(ctx, a.System, opts)
+	if err != nil {
+		return nil, false, err
+	}
+	v = &Verification{
+		Comparisons: compareResults(results, found.Results),
+		Results:     found.Results,
+		Simulation:  a.DescribeSimulation(ctx, found, opts.Confidence),
+	}
+	v.Simulation.Seed = opts.Seed
+	return v, found.Partial, nil
 }
 
 // compareResults pairs each finite calculated value with the simulated value of the same target and measure, and

@@ -5,8 +5,8 @@
 //   - a simulated result.
 //
 // Evaluate does this for the measures of a model, and Explain for the causes of downtime and the fixes. Both ask the
-// solver (package analytic) first, and pass what it leaves open to the simulator (package montecarlo). The solver's work
-// is counted in steps and the simulator's in events, so an answer is the same on every machine.
+// solver (package analytic) first, and pass what it leaves open to the simulator (package montecarlo). The solver's
+// work is counted in steps and the simulator's in events, so an answer is the same on every machine.
 package answer
 
 import (
@@ -33,12 +33,13 @@ const (
 
 // Goals for the precision of an answer. Both are half-widths of an interval, relative to the value.
 const (
-	wide         = 0.1  // the solver's bounds are too wide above this, and the target is simulated
-	defaultUntil = 0.02 // a simulation stops at this precision, unless another one is asked for
+	wideHalfWidth = 0.1  // the solver's bounds are too wide above this, and the target is simulated
+	defaultUntil  = 0.02 // a simulation stops at this precision, unless another one is asked for
 )
 
-// tiny is a floor for the value in a relative half-width. It makes bounds such as 0 to 1e-15 count as narrow.
-const tiny = 1e-12
+// minValueForWidth is a floor for the value in a relative half-width. It makes bounds such as 0 to 1e-15 count as
+// narrow.
+const minValueForWidth = 1e-12
 
 // Options are the options of the solver, together with those of the simulation that may follow.
 type Options struct {
@@ -85,12 +86,8 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	a.Results, _, err = Calculate(half, sys, opts.Options)
 	switch {
 	case IsLimit(err) && ctx.Err() == nil:
-		// The solver gave up. Start each target with an empty result that says why, for the simulator to fill.
-		for _, t := range sys.Targets {
-			if opts.Targets == nil || slices.Contains(opts.Targets, t.Name) {
-				a.Results = append(a.Results, model.Result{Target: t, Absent: []model.Absence{limitAbsence(err)}})
-			}
-		}
+		// The solver gave up. Start each target with an empty result, for the simulator to fill.
+		a.Results = append(a.Results, emptyResults(sys, opts.Targets, err)...)
 	case err != nil:
 		return nil, err
 	}
@@ -107,18 +104,18 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	followUp := simulation
 	if opts.Until == 0 { // Without a requested precision, limit the events instead. The follow-ups get fewer.
 		simulation.Events = cmp.Or(opts.Events, maxEvents)
-		followUp.Events = cmp.Or(opts.Events, fewEvents)
+		followUp.Events = cmp.Or(opts.Events, followUpEvents)
 	}
-	// opts.Budget is not a limit. It is true if the caller wants the causes of downtime.
-	if err := a.simulateDoubtful(ctx, sys, simulation, opts.Budget); err != nil {
+	wantsCauses := opts.Budget
+	if err := a.simulateDoubtful(ctx, sys, simulation, wantsCauses); err != nil {
 		return nil, err
 	}
 	if !opts.LongRun { // The caller wants more than the steady state, so simulate the measures that are missing.
-		if err := a.complete(ctx, sys, followUp); err != nil {
+		if err := a.completeMeasures(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
 	}
-	if opts.Budget { // The caller wants the causes of downtime.
+	if wantsCauses {
 		if err := a.completeCauses(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
@@ -130,6 +127,18 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	}
 	a.Notes = append(model.AbsenceDiagnostics(a.Results), a.Notes...)
 	return a, nil
+}
+
+// emptyResults returns a result without values for each selected target, or for all if selected is nil. Each result
+// says that the solver stopped at a limit with err.
+func emptyResults(sys *model.System, selected []string, err error) []model.Result {
+	var results []model.Result
+	for _, t := range sys.Targets {
+		if selected == nil || slices.Contains(selected, t.Name) {
+			results = append(results, model.Result{Target: t, Absent: []model.Absence{limitAbsence(err)}})
+		}
+	}
+	return results
 }
 
 // limitAbsence returns the reason why a target has no values after the solver stopped at a limit with err. The reason
@@ -167,25 +176,27 @@ func Unanswered(results []model.Result) []string {
 	return names
 }
 
-// rough reports whether v is too imprecise to be the answer if a simulation can do better. That is so if v is an
-// approximation without bounds, or if the half-width of its interval exceeds 10 % of its value.
-func rough(v model.Value) bool { return wider(v, wide) }
+// isTooImprecise reports whether v is too imprecise to be the answer if a simulation can do better. That is so if v is
+// an approximation without bounds, or if the half-width of its interval exceeds 10 % of its value.
+func isTooImprecise(v model.Value) bool { return isWiderThan(v, wideHalfWidth) }
 
-// wider reports whether v is an approximation without bounds, or the half-width of its interval exceeds a share of its
-// value. A probability near 1 is measured by its complement.
-func wider(v model.Value, share float64) bool {
+// isWiderThan reports whether v is an approximation without bounds, or the half-width of its interval exceeds a share
+// of its value. A probability near 1 is measured by its complement.
+func isWiderThan(v model.Value, share float64) bool {
 	if v.Measure.NearOne() {
 		v = v.Not() // 1 - v
 	}
 	if !v.Bounded {
 		return v.Method == model.Approximate
 	}
-	return v.High-v.Low > 2*share*max(v.Value, tiny)
+	return v.High-v.Low > 2*share*max(v.Value, minValueForWidth)
 }
 
 // Calculate returns the solver's results without simulating. If the solver reaches a limit on a model for which bounds
 // can be calculated, the affected targets get these bounds instead. It reserves half of the time of ctx for them.
-func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([]model.Result, []model.Diagnostic, error) {
+func Calculate(
+	ctx context.Context, sys *model.System, opts analytic.Options,
+) ([]model.Result, []model.Diagnostic, error) {
 	first := ctx // for the first attempt, before any bounds
 	if analytic.HasBounds(sys, opts) {
 		half, cancel := HalfTime(ctx)
@@ -198,26 +209,30 @@ func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([
 		results, err = analytic.Bounds(ctx, sys, opts)
 		return results, nil, err
 	}
-	// Otherwise only the targets that hit a limit of their own get bounds. Whether bounds apply depends on the targets,
-	// so ask again for these alone.
-	//
-	// Failing to find bounds is not an error. Every return below gives the error of the first attempt.
+	// Otherwise only the targets that hit a limit of their own get bounds.
+	results, notes = boundUnanswered(ctx, sys, opts, results, notes)
+	return results, notes, err
+}
+
+// boundUnanswered replaces, in place, the results of the targets that hit a limit of the solver by bounds. It also
+// removes the notes that say that these targets have no answer. If it finds no bounds, it changes nothing.
+func boundUnanswered(
+	ctx context.Context, sys *model.System, opts analytic.Options, results []model.Result, notes []model.Diagnostic,
+) ([]model.Result, []model.Diagnostic) {
 	opts.Targets = Unanswered(results)
-	if opts.Targets == nil || !analytic.HasBounds(sys, opts) {
-		return results, notes, err
+	if opts.Targets == nil || !analytic.HasBounds(sys, opts) { // Whether bounds apply depends on the targets.
+		return results, notes
 	}
-	bounds, boundsErr := analytic.Bounds(ctx, sys, opts)
-	if boundsErr != nil { // the notes already say that these targets have no answer
-		return results, notes, err
+	bounds, err := analytic.Bounds(ctx, sys, opts)
+	if err != nil {
+		return results, notes
 	}
 	for i := range results {
 		if b := resultOf(bounds, results[i].Target.Name); b != nil {
 			results[i] = *b
 		}
 	}
-	// The notes that these targets have no answer are no longer true.
-	notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == analytic.NoAnswer })
-	return results, notes, err
+	return results, slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == analytic.NoAnswer })
 }
 
 // IsLimit reports whether err says that the solver or the simulator stopped at a limit on its size, work or time.

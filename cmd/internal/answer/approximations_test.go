@@ -135,7 +135,7 @@ func compareWithSimulation(t *testing.T, sys *model.System, r *model.Result, eve
 		low, high := v.Value, v.Value
 		switch {
 		case v.Method == model.Simulated:
-			low, high = plausible(v)
+			low, high = plausibleRange(v)
 		case v.Bounded:
 			low, high = v.Low, v.High
 		}

@@ -6,7 +6,8 @@ import (
 	"nines/model"
 )
 
-// TestApproximationStaysOnlyBesideAnImpreciseSimulation calls onlyBrackets with simulated intervals of several widths.
+// TestApproximationStaysOnlyBesideAnImpreciseSimulation calls agreesButIsImprecise with simulated intervals of
+// several widths.
 // It must keep an approximation only if the interval is imprecise and contains it, or is very wide and just misses it.
 func TestApproximationStaysOnlyBesideAnImpreciseSimulation(t *testing.T) {
 	cases := []struct {
@@ -24,7 +25,7 @@ func TestApproximationStaysOnlyBesideAnImpreciseSimulation(t *testing.T) {
 	for _, c := range cases {
 		simulated := model.Value{Measure: model.MTTF, Value: 1, Bounded: true, Low: 1 - c.halfWidth, High: 1 + c.halfWidth}
 		approximation := model.Value{Measure: model.MTTF, Value: c.approximation}
-		if stays := onlyBrackets(simulated, approximation); stays != c.stays {
+		if stays := agreesButIsImprecise(simulated, approximation); stays != c.stays {
 			t.Errorf("%s: the approximation stays = %v, want %v", c.name, stays, c.stays)
 		}
 	}

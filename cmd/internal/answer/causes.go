@@ -9,14 +9,15 @@ import (
 	"nines/montecarlo"
 )
 
-// maxDivided is the most targets (services or systems) for which one simulation divides the downtime among its causes.
-const maxDivided = 16
+// maxTargetsForCauses is the most targets (services or systems) for which one simulation divides the downtime among
+// its causes.
+const maxTargetsForCauses = 16
 
-// dividedTargets returns those of the named targets whose causes of downtime are simulated. That is all of them if
-// there are at most maxDivided. Otherwise it is at most maxDivided of them: the headline targets, followed by the
-// targets that nothing depends on.
-func dividedTargets(sys *model.System, names []string) []string {
-	if len(names) <= maxDivided {
+// targetsForCauses returns those of the named targets whose causes of downtime are simulated. That is all of them if
+// there are at most maxTargetsForCauses. Otherwise it is at most maxTargetsForCauses of them: the headline targets,
+// followed by the targets that nothing depends on.
+func targetsForCauses(sys *model.System, names []string) []string {
+	if len(names) <= maxTargetsForCauses {
 		return names
 	}
 	preferred := summary.Choose(sys, nil) // the headline targets, which a report shows first
@@ -28,7 +29,7 @@ func dividedTargets(sys *model.System, names []string) []string {
 	}
 	var chosen []string
 	for _, name := range preferred {
-		if len(chosen) < maxDivided && slices.Contains(names, name) && !slices.Contains(chosen, name) {
+		if len(chosen) < maxTargetsForCauses && slices.Contains(names, name) && !slices.Contains(chosen, name) {
 			chosen = append(chosen, name)
 		}
 	}
@@ -39,10 +40,8 @@ func dividedTargets(sys *model.System, names []string) []string {
 // A simulation can find them only if everything that the target depends on has a repair time.
 func lacksCauses(sys *model.System, r *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
-	if r.Budget != nil || !known || !(down.Value > 0) { // the last test holds for zero and for NaN
-		return false
-	}
-	return isRepaired(sys, r.Target)
+	hasDowntime := known && down.Value > 0
+	return r.Budget == nil && hasDowntime && isRepaired(sys, r.Target)
 }
 
 // isRepaired reports whether everything that a target depends on has a repair time, so that it has a yearly downtime.
@@ -52,8 +51,8 @@ func isRepaired(sys *model.System, t model.Target) bool {
 }
 
 // completeCauses simulates the causes of downtime for the targets whose downtime the solver has calculated without
-// them, and adds them to a.Results with takeCauses. It covers at most maxDivided targets, and does nothing if ctx has
-// ended.
+// them, and adds them to a.Results with takeCauses. It covers at most maxTargetsForCauses targets, and does nothing if
+// ctx has ended.
 func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	var names []string
 	for i := range a.Results {
@@ -61,7 +60,7 @@ func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts mon
 			names = append(names, r.Target.Name)
 		}
 	}
-	opts.Targets = dividedTargets(sys, names)
+	opts.Targets = targetsForCauses(sys, names)
 	if opts.Targets == nil || ctx.Err() != nil {
 		return nil
 	}
@@ -73,8 +72,8 @@ func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts mon
 	}
 	for i := range found.Results {
 		simulated := &found.Results[i]
-		// The answer describes the first simulation that it took anything from.
-		if takeCauses(resultOf(a.Results, simulated.Target.Name), simulated) && a.Simulation == nil {
+		took := takeCauses(resultOf(a.Results, simulated.Target.Name), simulated)
+		if took && a.Simulation == nil { // The answer describes the first simulation that it took anything from.
 			a.Simulation = found
 		}
 	}
@@ -131,7 +130,7 @@ func withoutCauses(list []model.Absence) []model.Absence {
 func scaleCauses(r *model.Result, before, after model.Value) {
 	const maxRatio = 3 // between before and after, in either direction
 	scale := after.Value / before.Value
-	hadWideBounds := before.Bounded && rough(before)
+	hadWideBounds := before.Bounded && isTooImprecise(before)
 	isClose := 1.0/maxRatio < scale && scale < maxRatio // false if scale is NaN
 	if hadWideBounds || !isClose {
 		r.Budget = nil

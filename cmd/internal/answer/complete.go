@@ -12,15 +12,15 @@ import (
 // estimate is a calculated value whose range is likely, but not proven, to hold the truth. An approximation of unknown
 // error has no such range (see Unranged).
 
-// fewEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
-const fewEvents = 2_000_000
+// followUpEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
+const followUpEvents = 2_000_000
 
-// missing lists the measures of a target that still need a simulation once its long-run averages are known:
+// missingMeasures lists the measures of a target that still need a simulation once its long-run averages are known:
 //
 //   - the number of failures, if it is absent and a simulation may find it
 //   - every approximation of unknown error that is not a long-run average
 //   - if the unavailability is only an estimate, a time to failure or reliability that is absent or has a wide range
-func missing(r *model.Result) []model.Measure {
+func missingMeasures(r *model.Result) []model.Measure {
 	down, _ := r.Find(model.Unavailability)
 	needsEstimate := func(m model.Measure) bool { return down.Estimated && (m == model.MTTF || m == model.Reliability) }
 	var all []model.Measure
@@ -33,8 +33,8 @@ func missing(r *model.Result) []model.Measure {
 		}
 	}
 	for _, v := range r.Values {
-		wideEstimate := needsEstimate(v.Measure) && v.Method == model.Approximate && rough(v)
-		hasUnknownError := Unranged(v) && !ofLongRun(v.Measure)
+		wideEstimate := needsEstimate(v.Measure) && v.Method == model.Approximate && isTooImprecise(v)
+		hasUnknownError := Unranged(v) && !isLongRunAverage(v.Measure)
 		if wideEstimate || hasUnknownError {
 			all = append(all, v.Measure)
 		}
@@ -42,15 +42,15 @@ func missing(r *model.Result) []model.Measure {
 	return all
 }
 
-// complete simulates the measures for which a.Results has no usable value, such as an absent time to failure (see
-// missing). It stores the values that come out precise enough in a.Results. If opts.Measures is not nil, it simulates
-// only those measures.
-func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
+// completeMeasures simulates the measures for which a.Results has no usable value, such as an absent time to failure
+// (see missingMeasures). It stores the values that come out precise enough in a.Results. If opts.Measures is not nil,
+// it simulates only those measures.
+func (a *Answer) completeMeasures(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	wanted := opts.Measures
 	opts.Targets = nil
 	opts.Measures = nil
 	for i := range a.Results {
-		lacking := missing(&a.Results[i])
+		lacking := missingMeasures(&a.Results[i])
 		if wanted != nil {
 			lacking = slices.DeleteFunc(lacking, func(m model.Measure) bool { return !slices.Contains(wanted, m) })
 		}
@@ -68,8 +68,8 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	}
 	for i := range found.Results {
 		simulated := &found.Results[i]
-		// The answer describes the first simulation that it took anything from.
-		if takeMissing(resultOf(a.Results, simulated.Target.Name), simulated) && a.Simulation == nil {
+		took := takeMissing(resultOf(a.Results, simulated.Target.Name), simulated)
+		if took && a.Simulation == nil { // The answer describes the first simulation that it took anything from.
 			a.Simulation = found
 		}
 	}
@@ -80,28 +80,35 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 // The simulated value must be known to within 20 %, and be more precise than the value that r has. As an exception, a
 // simulated value of any precision may replace an approximation of unknown error.
 func takeMissing(r, simulated *model.Result) bool {
-	lacking := missing(r)
+	lacking := missingMeasures(r)
 	replaced := replaceUnranged(r, simulated) // the measures that had an approximation of unknown error
 	took := replaced != nil
 	for _, m := range lacking {
 		v, known := simulated.Find(m)
-		const maxHalfWidth = 2 * wide // 20 % of the value
-		preciseEnough := known && v.Bounded && !wider(v, maxHalfWidth)
+		const maxHalfWidth = 2 * wideHalfWidth // 20 % of the value
+		preciseEnough := known && v.Bounded && !isWiderThan(v, maxHalfWidth)
 		if slices.Contains(replaced, m) || !preciseEnough {
 			continue
 		}
-		if old, had := r.Find(m); had && old.Bounded && old.High-old.Low <= v.High-v.Low {
+		old, had := r.Find(m)
+		oldIsAsPrecise := had && old.Bounded && old.High-old.Low <= v.High-v.Low
+		if oldIsAsPrecise {
 			continue
 		}
 		took = true
-		r.Values = slices.DeleteFunc(r.Values, func(old model.Value) bool { return old.Measure == m })
-		r.Values = append(r.Values, v)
-		isTaken := func(other model.Measure) bool { return other == m }
-		for i := range r.Absent {
-			r.Absent[i].Measures = slices.DeleteFunc(slices.Clone(r.Absent[i].Measures), isTaken)
-		}
+		setMeasure(r, m, v)
 	}
 	r.Absent = slices.DeleteFunc(r.Absent, func(a model.Absence) bool { return a.Open && len(a.Measures) == 0 })
 	r.Conclude() // adds the measures that follow from the new values
 	return took
+}
+
+// setMeasure makes v the value of the measure m in r, and removes m from the lists of absent measures.
+func setMeasure(r *model.Result, m model.Measure, v model.Value) {
+	r.Values = slices.DeleteFunc(r.Values, func(old model.Value) bool { return old.Measure == m })
+	r.Values = append(r.Values, v)
+	isSame := func(other model.Measure) bool { return other == m }
+	for i := range r.Absent {
+		r.Absent[i].Measures = slices.DeleteFunc(slices.Clone(r.Absent[i].Measures), isSame)
+	}
 }

@@ -84,7 +84,8 @@ func findContradicted(
 	for i := range results {
 		r := &results[i]
 		for _, v := range r.Values {
-			if v.Estimated && (slices.Contains(mainMeasures, v.Measure) || slices.Contains(asked.Measures, v.Measure)) {
+			isRelevant := slices.Contains(mainMeasures, v.Measure) || slices.Contains(asked.Measures, v.Measure)
+			if v.Estimated && isRelevant {
 				estimates[r.Target.Name] = r
 				opts.Targets = append(opts.Targets, r.Target.Name)
 				opts.Measures = append(opts.Measures, v.Measure)
@@ -109,8 +110,8 @@ func findContradicted(
 }
 
 // contradicts reports whether a simulated result rules out one of the estimates in r. It does if the estimated range
-// lies more than 1 % outside the simulated interval, after plausible has widened that interval. Values that are not
-// estimates, or that have no simulated interval for the same measure and time, are skipped.
+// lies more than 1 % outside the simulated interval, after plausibleRange has widened that interval. Values that are
+// not estimates, or that have no simulated interval for the same measure and time, are skipped.
 func contradicts(simulated, r *model.Result) bool {
 	for _, v := range r.Values {
 		// Verified is false for a measure that merely restates another one.
@@ -126,18 +127,20 @@ func contradicts(simulated, r *model.Result) bool {
 		if v.Measure.NearOne() && v.Value > 0.5 {
 			v, s = v.Not(), s.Not()
 		}
-		low, high := plausible(s)
-		if v.High*(1+negligible) < low || v.Low > high*(1+negligible) {
+		low, high := plausibleRange(s)
+		tooLow := v.High*(1+negligible) < low
+		tooHigh := v.Low > high*(1+negligible)
+		if tooLow || tooHigh {
 			return true
 		}
 	}
 	return false
 }
 
-// plausible widens the confidence interval of s, by moving each bound noiseFactor times as far from the value. If the
-// simulation saw no event, one bound equals the value, so there is no distance to multiply. Such a lower bound is
+// plausibleRange widens the confidence interval of s, by moving each bound noiseFactor times as far from the value. If
+// the simulation saw no event, one bound equals the value, so there is no distance to multiply. Such a lower bound is
 // divided by 2*noiseFactor instead, and such an upper bound is multiplied by it.
-func plausible(s model.Value) (low, high float64) {
+func plausibleRange(s model.Value) (low, high float64) {
 	low = s.Value - noiseFactor*(s.Value-s.Low)
 	high = s.Value + noiseFactor*(s.High-s.Value)
 	if s.Value == s.Low {

@@ -43,9 +43,11 @@ const explainEvents = 4_000_000
 // simulated, the cut sets follow from the structure, and the most promising fixes are simulated. The report describes
 // the simulation of the downtime, and is nil if there was none.
 //
-// If ctx ends early, Explain returns what it has found, and fails only if it has found nothing. A limit of the solver is
-// not an error. Other errors of the solver and the simulator are returned.
-func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOptions) ([]model.Explanation, []model.Diagnostic, *montecarlo.Report, error) {
+// If ctx ends early, Explain returns what it has found, and fails only if it has found nothing. A limit of the solver
+// is not an error. Other errors of the solver and the simulator are returned.
+func Explain(
+	ctx context.Context, sys *model.System, opts analytic.ExplainOptions,
+) ([]model.Explanation, []model.Diagnostic, *montecarlo.Report, error) {
 	opts.Work = cmp.Or(opts.Work, explainWork(sys))
 	half, cancel := HalfTime(ctx) // leaves the other half of the time for simulation
 	defer cancel()
@@ -89,9 +91,16 @@ func explainWork(sys *model.System) int64 {
 
 // SimulatedExplanation explains one target without trying the solver. Use it for a model that is known to be too
 // complex. The explanation has no time to failure.
-func SimulatedExplanation(ctx context.Context, sys *model.System, target string, opts analytic.ExplainOptions, effort Effort) (model.Explanation, error) {
+func SimulatedExplanation(
+	ctx context.Context, sys *model.System, target string, opts analytic.ExplainOptions, effort Effort,
+) (model.Explanation, error) {
 	opts.Measures = []model.Measure{model.Unavailability}
-	list, _, err := addSimulated(ctx, sys, nil, []string{target}, opts, effort.withDefaults().Events, nil) // no windows
+	var (
+		noExplanations []model.Explanation
+		noWindows      []float64
+	)
+	events := effort.withDefaults().Events
+	list, _, err := addSimulated(ctx, sys, noExplanations, []string{target}, opts, events, noWindows)
 	if err != nil {
 		return model.Explanation{}, err
 	}
@@ -102,7 +111,9 @@ func SimulatedExplanation(ctx context.Context, sys *model.System, target string,
 // Outlines explains targets whose results are known already, and simulates nothing. The solver explains the targets
 // that it can. Each other target gets its result together with what follows from the structure. A target that is
 // neither in results nor within the solver's limits is left out.
-func Outlines(ctx context.Context, sys *model.System, opts analytic.ExplainOptions, results []model.Result) ([]model.Explanation, error) {
+func Outlines(
+	ctx context.Context, sys *model.System, opts analytic.ExplainOptions, results []model.Result,
+) ([]model.Explanation, error) {
 	opts.Work = cmp.Or(opts.Work, Work(sys))
 	var solvable []string
 	names := targetNames(sys, opts.Targets)
@@ -121,12 +132,13 @@ func Outlines(ctx context.Context, sys *model.System, opts analytic.ExplainOptio
 			return nil, err
 		}
 	}
-	opts.Targets = nil
+	var unexplained []string
 	for _, name := range names {
 		if explanationOf(list, name) == nil && resultOf(results, name) != nil {
-			opts.Targets = append(opts.Targets, name)
+			unexplained = append(unexplained, name)
 		}
 	}
+	opts.Targets = unexplained
 	if opts.Targets == nil {
 		return list, nil
 	}
@@ -189,10 +201,11 @@ func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) b
 	}
 	down, _ := x.Find(model.Unavailability)
 	// Fixes must be simulated if the solver left some unrated (Open), or found too few that help.
-	if wantsFixes && Unranged(down) && (x.Open != nil || countHelpful(x) < wantedFixes) {
+	mustSimulateFixes := wantsFixes && (x.Open != nil || countHelpful(x) < wantedFixes)
+	if mustSimulateFixes && Unranged(down) {
 		return true
 	}
-	hasWideBounds := down.Bounded && rough(down)
+	hasWideBounds := down.Bounded && isTooImprecise(down)
 	return math.IsNaN(x.Down) || hasWideBounds || lacksCauses(sys, &x.Result)
 }
 
@@ -220,7 +233,7 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 	}
 	found, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
 		Targets:  names,
-		Causes:   dividedTargets(sys, names),
+		Causes:   targetsForCauses(sys, names),
 		Measures: opts.Measures,
 		Until:    defaultUntil,
 		Events:   events,
@@ -260,7 +273,9 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 // preferCalculated replaces simulated values and causes in list with exact ones, where the solver finds them. It tries
 // only those of the named targets that depend on the time of the week or count only long outages. The solver cannot
 // give a full explanation of such a target, but it can often calculate its downtime and causes.
-func preferCalculated(ctx context.Context, sys *model.System, list []model.Explanation, names []string, opts analytic.Options) {
+func preferCalculated(
+	ctx context.Context, sys *model.System, list []model.Explanation, names []string, opts analytic.Options,
+) {
 	weekly := len(sys.Changes()) > 1 // Something in the model varies over the week.
 	opts.Targets = nil
 	for _, name := range names {
@@ -306,7 +321,7 @@ func isBetter(simulated, calculated *model.Result) bool {
 	if Unranged(down) {
 		return true
 	}
-	return down.Method != model.Exact && narrower(simulated, calculated, model.Unavailability)
+	return down.Method != model.Exact && simulationIsNarrower(simulated, calculated, model.Unavailability)
 }
 
 // isExact reports whether the downtime of r is exact.
@@ -344,7 +359,8 @@ func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *
 	return append(notes, model.Diagnostic{
 		Severity: model.Note,
 		Code:     Simulated,
-		Summary:  fmt.Sprintf("The downtime of %s, its causes and the fixes are simulated: %s.", model.JoinNames(names), tooComplex),
-		Help:     "`nines explain --all` shows the confidence interval of each cause.",
+		Summary: fmt.Sprintf("The downtime of %s, its causes and the fixes are simulated: %s.",
+			model.JoinNames(names), tooComplex),
+		Help: "`nines explain --all` shows the confidence interval of each cause.",
 	})
 }

@@ -22,9 +22,9 @@ const (
 	wantedFixes       = 2       // until this many fixes clearly help, less promising ones are tried too
 	enoughFixes       = 3       // once this many fixes clearly help, another is tried only if it may beat one of them
 	leastSaving       = 0.01    // share of the downtime below which a fix does not count as helping
-	secondTry         = 4       // multiplies the events when a fix is simulated again
+	retryEventsFactor = 4       // multiplies the events when a fix is simulated again
 	leastLikelySaving = 0.02    // share of the downtime below which a fix is not promising
-	solverShare       = 20      // the solver may spend Work divided by this on one fix
+	fixWorkDivisor    = 20      // the solver may spend Work divided by this on one fix
 )
 
 // CompleteFixes rates the most promising open fixes of x, and moves them to their rank among its rated fixes. x
@@ -34,10 +34,13 @@ const (
 // A fix is rated by the solver if that is quick, and otherwise by simulation. If ctx ends, the fixes so far are kept.
 //
 // It does nothing unless opts asks for advice and has a Text, and x is about a steady-state downtime above zero.
-func CompleteFixes(ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions, effort Effort) {
-	// x.At is the length of the mission, or 0 for the steady state. x.Down is the unavailability, or NaN if that is
-	// unknown. The negated comparison also returns for NaN.
-	if !opts.Advise || opts.Text == nil || x.At > 0 || !(x.Down > 0) {
+func CompleteFixes(
+	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions, effort Effort,
+) {
+	wantsFixes := opts.Advise && opts.Text != nil
+	isAboutMission := x.At > 0 // At is the length of the mission, or 0 for the steady state.
+	hasDowntime := x.Down > 0  // Down is the unavailability, or NaN if that is unknown.
+	if !wantsFixes || isAboutMission || !hasDowntime {
 		return
 	}
 	if !isRepaired(sys, x.Target) && x.Down >= 1-model.UpTolerance {
@@ -75,7 +78,9 @@ func countHelpful(x *model.Explanation) int {
 
 // untriedFixes returns the unrated fixes that follow from the structure of sys, without those whose edits x already
 // has among its improvements, softenings or open fixes. It returns nil if the solver fails.
-func untriedFixes(ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions) []model.Improvement {
+func untriedFixes(
+	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions,
+) []model.Improvement {
 	outlines, err := analytic.Outline(ctx, sys, analytic.ExplainOptions{
 		Options: analytic.Options{Targets: []string{x.Target.Name}, MaxNodes: opts.MaxNodes},
 		Order:   1, // the largest cut set to look for; only the fixes are needed
@@ -88,7 +93,8 @@ func untriedFixes(ctx context.Context, sys *model.System, x *model.Explanation, 
 	}
 	listed := slices.Concat(x.Improvements, x.Softenings, x.Open)
 	return slices.DeleteFunc(outlines[0].Open, func(fix model.Improvement) bool {
-		return slices.ContainsFunc(listed, func(old model.Improvement) bool { return slices.Equal(old.Edits, fix.Edits) })
+		hasSameEdits := func(old model.Improvement) bool { return slices.Equal(old.Edits, fix.Edits) }
+		return slices.ContainsFunc(listed, hasSameEdits)
 	})
 }
 
@@ -121,17 +127,21 @@ func (r *rater) rateOpenFixes() {
 		}
 		likely := fix.LikelySaving(x.Budget)
 		softens := fix.Change.Softens()
-		left := &fixesLeft
+		hasQuota := fixesLeft != 0
 		if softens {
-			left = &softeningsLeft
+			hasQuota = softeningsLeft != 0
 		}
-		if !isPromising(x, fix, likely) || *left == 0 || r.ctx.Err() != nil {
+		if !isPromising(x, fix, likely) || !hasQuota || r.ctx.Err() != nil {
 			if !softens {
 				x.Untried = max(x.Untried, likely)
 			}
 			continue
 		}
-		*left--
+		if softens {
+			softeningsLeft--
+		} else {
+			fixesLeft--
+		}
 		rated := r.rate(&fix)
 		switch {
 		case !rated && r.ctx.Err() != nil:
@@ -183,8 +193,9 @@ func isPromising(x *model.Explanation, fix model.Improvement, likely float64) bo
 	case found < enoughFixes:
 		return likely >= leastLikelySaving
 	}
-	// Enough fixes help already. This one must beat the last of them, whose saving is converted to a share.
-	return likely > x.Improvements[enoughFixes-1].Saved/model.Year/x.Down
+	// Enough fixes help already. This one must beat the last of them.
+	lastSaving := x.Improvements[enoughFixes-1].Saved / model.Year // as an unavailability
+	return likely > lastSaving/x.Down
 }
 
 // rate applies the edits of a fix to the model, and sets the effect of the fix from the solver or else from a
@@ -211,7 +222,8 @@ func (r *rater) recheckHarm(fix *model.Improvement, changed *model.System) bool 
 		return true
 	}
 	second := *fix
-	if !r.simulate(&second, changed, secondTry*r.effort.EventsPerFix, Seed+1) {
+	if !r.simulate(&second, changed, retryEventsFactor*r.effort.EventsPerFix, Seed+1) {
+		// Withdraw the unconfirmed result. NaN marks the effect as unknown.
 		fix.Simulated = nil
 		r.setEffect(fix, math.NaN())
 		return false
@@ -231,7 +243,7 @@ func (r *rater) solve(fix *model.Improvement, changed *model.System) bool {
 		Targets:   []string{r.explained.Target.Name},
 		Measures:  []model.Measure{model.Unavailability},
 		LongRun:   true,
-		Work:      Work(changed) / solverShare,
+		Work:      Work(changed) / fixWorkDivisor,
 		MaxNodes:  r.opts.MaxNodes,
 		MaxStates: r.opts.MaxStates,
 		Cache:     r.opts.Cache,
@@ -291,8 +303,11 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 // alone, with more events than before.
 func (r *rater) refine(fix *model.Improvement) {
 	changed := r.opts.Text.Load(fix.Edits)
-	if changed != nil && !r.compare(fix, changed) {
-		r.simulate(fix, changed, secondTry*r.effort.EventsPerFix, Seed)
+	if changed == nil {
+		return
+	}
+	if compared := r.compare(fix, changed); !compared {
+		r.simulate(fix, changed, retryEventsFactor*r.effort.EventsPerFix, Seed) // On failure, the earlier result stays.
 	}
 }
 
@@ -311,22 +326,26 @@ func (r *rater) compare(fix *model.Improvement, changed *model.System) bool {
 	}
 	d := changes[0].Difference // the unavailability with the fix minus that without it
 	after := r.before.Value + d.Value
-	// Keep the earlier result if the new interval is no narrower, or if the difference would leave no downtime.
-	if (d.High-d.Low)*model.Year >= fix.SavedHigh-fix.SavedLow || after <= 0 {
+	noNarrower := (d.High-d.Low)*model.Year >= fix.SavedHigh-fix.SavedLow
+	if noNarrower || after <= 0 { // Keep the earlier result. An unavailability of 0 or less is not credible.
 		return true
 	}
 	r.setEffect(fix, after)
 	// A saving is a negative difference, so the bounds change places.
 	fix.SavedLow = -d.High * model.Year
 	fix.SavedHigh = -d.Low * model.Year
-	// Move the simulated unavailability to the new value, and widen its interval in that direction.
-	shifted := *fix.Simulated
-	scale := after / shifted.Value
-	shifted.Value = after
-	shifted.Low = min(shifted.Low, shifted.Low*scale)
-	shifted.High = max(shifted.High, shifted.High*scale)
-	fix.Simulated = &shifted
+	fix.Simulated = movedTo(*fix.Simulated, after)
 	return true
+}
+
+// movedTo returns a copy of v with the given value. The bound on the side that the value moves to changes by the same
+// factor as the value. The other bound stays.
+func movedTo(v model.Value, value float64) *model.Value {
+	scale := value / v.Value
+	v.Value = value
+	v.Low = min(v.Low, v.Low*scale)
+	v.High = max(v.High, v.High*scale)
+	return &v
 }
 
 // setEffect records in fix the unavailability with the fix (after), the seconds of downtime that it saves per year,

@@ -27,7 +27,8 @@ func estimateFromLongRun(r *model.Result) {
 		// These two fields apply only to simulated values.
 		v.Confidence = 0
 		v.Runs = 0
-		v.Note = "all simulated periods ended alike, so they give only the range, and the value is derived from long-run averages"
+		v.Note = "all simulated periods ended alike, so they give only the range, " +
+			"and the value is derived from long-run averages"
 	}
 }
 

@@ -20,9 +20,16 @@ const (
 // TimeToFailure simulates the MTTF of the named services and systems, if results has no value for them or only wide
 // bounds. It returns the simulated values that are new or more precise, by name. It returns no values if ctx ends
 // first. It does not change results.
-func TimeToFailure(ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64) (map[string]model.Value, error) {
+func TimeToFailure(
+	ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64,
+) (map[string]model.Value, error) {
 	calculated := map[string]*model.Result{}
-	opts := montecarlo.Options{Measures: []model.Measure{model.MTTF}, Until: mttfUntil, Events: mttfEvents, Seed: cmp.Or(seed, Seed)}
+	opts := montecarlo.Options{
+		Measures: []model.Measure{model.MTTF},
+		Until:    mttfUntil,
+		Events:   mttfEvents,
+		Seed:     cmp.Or(seed, Seed),
+	}
 	for i := range results {
 		if r := &results[i]; slices.Contains(names, r.Target.Name) && lacksMTTF(r) {
 			calculated[r.Target.Name] = r

@@ -17,41 +17,41 @@ import (
 type doubt string
 
 const (
-	noDoubt      doubt = ""
-	outOfTime    doubt = "the exact solver ran out of time"
-	tooComplex   doubt = "the model is too complex to solve exactly"
-	unknownError doubt = "the solver could give only an approximation, which may be far off"
-	wideRange    doubt = "the solver could give only a wide range"
-	uncounted    doubt = "the solver could not count the outages precisely"
-	contradicted doubt = "the solver's estimate disagreed with the simulation"
+	noDoubt              doubt = ""
+	outOfTime            doubt = "the exact solver ran out of time"
+	tooComplex           doubt = "the model is too complex to solve exactly"
+	unknownError         doubt = "the solver could give only an approximation, which may be far off"
+	wideRange            doubt = "the solver could give only a wide range"
+	impreciseOutageCount doubt = "the solver could not count the outages precisely"
+	contradicted         doubt = "the solver's estimate disagreed with the simulation"
 )
 
 // doubtAbout returns the first reason to simulate r that applies: the solver ran out of time, it reached another
-// limit, a long-run average has an unknown error, the downtime has a wide range, or the number of outages is rough or
-// missing. Otherwise it returns noDoubt. It looks only at r, and runs no cross-check.
+// limit, a long-run average has an unknown error, the downtime has a wide range, or the number of outages is imprecise
+// or missing. Otherwise it returns noDoubt. It looks only at r, and runs no cross-check.
 func doubtAbout(r *model.Result) doubt {
 	down, _ := r.Find(model.Unavailability)
 	outages, _ := r.Find(model.Outages)
 	absent := r.AbsenceOf(model.Outages)
-	roughCount := outages.Estimated && rough(outages)
+	impreciseCount := outages.Estimated && isTooImprecise(outages)
 	missingCount := down.Estimated && absent != nil && absent.Open // Open means that a simulation may find it.
 	switch {
 	case slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped }):
 		return outOfTime
 	case hitLimit(r):
 		return tooComplex
-	case slices.ContainsFunc(r.Values, func(v model.Value) bool { return Unranged(v) && ofLongRun(v.Measure) }):
+	case slices.ContainsFunc(r.Values, func(v model.Value) bool { return Unranged(v) && isLongRunAverage(v.Measure) }):
 		return unknownError
-	case down.Bounded && rough(down): // rough means that the range is more than 10 % of the value to each side
+	case down.Bounded && isTooImprecise(down):
 		return wideRange
-	case roughCount || missingCount:
-		return uncounted
+	case impreciseCount || missingCount:
+		return impreciseOutageCount
 	}
 	return noDoubt
 }
 
-// ofLongRun reports whether m is a long-run average, as opposed to a measure of a new system or of data.
-func ofLongRun(m model.Measure) bool {
+// isLongRunAverage reports whether m is a long-run average, as opposed to a measure of a new system or of data.
+func isLongRunAverage(m model.Measure) bool {
 	// Basis is the measure from which m is derived. Reports show the measures of a new system in the table FromNew.
 	table, _ := m.Basis().Column()
 	return table != model.FromNew && !m.OfData()
@@ -74,7 +74,9 @@ func leadOf(m model.Measure) model.Measure {
 // simulateDoubtful simulates the targets whose results in a.Results are unreliable, and keeps the better values. A
 // result is unreliable if the solver hit a limit or was too imprecise (see doubtAbout), or if a short simulation
 // contradicts its estimates. If withCauses is set, the simulation also divides the downtime among its causes.
-func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts montecarlo.Options, withCauses bool) error {
+func (a *Answer) simulateDoubtful(
+	ctx context.Context, sys *model.System, opts montecarlo.Options, withCauses bool,
+) error {
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -96,29 +98,42 @@ func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts m
 		return nil
 	}
 	if withCauses {
-		opts.Causes = a.needingCauses(dividedTargets(sys, opts.Targets), nil)
+		opts.Causes = a.needingCauses(targetsForCauses(sys, opts.Targets), nil)
 	}
 	found, err := montecarlo.Simulate(ctx, sys, opts)
 	if err != nil {
 		return err
 	}
-	// Finding causes takes most of a simulation's time. The simulation above left them out for the suspects, because a
-	// longer simulation usually agrees with the solver after all. If it does not, repeat it with those causes.
 	if withCauses && ctx.Err() == nil {
-		needed := a.needingCauses(dividedTargets(sys, opts.Targets), found.Results)
-		if len(needed) > len(opts.Causes) {
-			opts.Causes = needed
-			again, err := montecarlo.Simulate(ctx, sys, opts)
-			if err != nil {
-				return err
-			}
-			if !again.Partial {
-				found = again
-			}
+		found, err = a.repeatForCauses(ctx, sys, opts, found)
+		if err != nil {
+			return err
 		}
 	}
-	a.take(found)
+	a.mergeSimulation(found)
 	return nil
+}
+
+// repeatForCauses returns the simulation to use, given a first one that ran with opts. Finding causes of downtime takes
+// most of a simulation's time, so the first one left them out for the targets whose calculated causes may still be
+// valid. If it contradicts such a target, repeatForCauses simulates again with those causes. It returns the first
+// simulation if that is not necessary, or if ctx ends the second one.
+func (a *Answer) repeatForCauses(
+	ctx context.Context, sys *model.System, opts montecarlo.Options, first *montecarlo.Report,
+) (*montecarlo.Report, error) {
+	needed := a.needingCauses(targetsForCauses(sys, opts.Targets), first.Results)
+	if len(needed) <= len(opts.Causes) {
+		return first, nil
+	}
+	opts.Causes = needed
+	second, err := montecarlo.Simulate(ctx, sys, opts)
+	if err != nil {
+		return nil, err
+	}
+	if second.Partial {
+		return first, nil
+	}
+	return second, nil
 }
 
 // needingCauses returns those of the named targets whose causes of downtime must come from a simulation. That is so if
@@ -129,7 +144,7 @@ func (a *Answer) needingCauses(names []string, simulated []model.Result) []strin
 	for _, name := range names {
 		r := resultOf(a.Results, name)
 		why := doubtAbout(r)
-		downtimeInDoubt := why != noDoubt && why != uncounted
+		downtimeInDoubt := why != noDoubt && why != impreciseOutageCount
 		s := resultOf(simulated, name)
 		isContradicted := s != nil && contradicts(s, r)
 		if r.Budget == nil || downtimeInDoubt || isContradicted {
@@ -139,15 +154,15 @@ func (a *Answer) needingCauses(names []string, simulated []model.Result) []strin
 	return needing
 }
 
-// take merges a simulation into a.Results. If a result is in doubt or the simulation contradicts it, the result gets
-// the better simulated values and matching causes of downtime.
+// mergeSimulation merges a simulation into a.Results. If a result is in doubt or the simulation contradicts it, the
+// result gets the better simulated values and matching causes of downtime.
 //
 // The solver's values stay if they are in no doubt, or if their wide range is still narrower than the simulated one.
 // Such a result gets only the causes of downtime, and only if it has none.
 //
-// If any result was replaced, take sets a.Simulation. It then adds the simulator's warnings, and one note for each
-// reason to simulate.
-func (a *Answer) take(found *montecarlo.Report) {
+// If any result was replaced, mergeSimulation sets a.Simulation. It then adds the simulator's warnings, and one note
+// for each reason to simulate.
+func (a *Answer) mergeSimulation(found *montecarlo.Report) {
 	var doubts []doubt
 	names := map[doubt][]string{}
 	scaled := map[doubt]bool{} // some result keeps the solver's causes of downtime, scaled to the simulated downtime
@@ -162,7 +177,7 @@ func (a *Answer) take(found *montecarlo.Report) {
 			why = contradicted
 			withdrawEstimates(r)
 		}
-		solverIsNarrower := why == wideRange && !narrower(s, r, model.Unavailability)
+		solverIsNarrower := why == wideRange && !simulationIsNarrower(s, r, model.Unavailability)
 		if why == noDoubt || solverIsNarrower {
 			if r.Budget == nil { // r has no causes of downtime
 				takeCauses(r, s)
@@ -188,26 +203,32 @@ func (a *Answer) take(found *montecarlo.Report) {
 		}
 	}
 	for _, why := range doubts {
-		const format = "Results for %s are simulated, so they have confidence intervals: %s."
-		text := fmt.Sprintf(format, model.JoinNames(names[why]), why)
-		if scaled[why] {
-			text += " The split of the downtime into causes is only approximate."
-		}
-		a.Notes = append(a.Notes, model.Diagnostic{
-			Severity: model.Note,
-			Code:     Simulated,
-			Summary:  text,
-			Help:     "To narrow the interval to 0.5 % of the downtime, run `nines eval --until 0.5%`.",
-		})
+		a.Notes = append(a.Notes, simulatedNote(names[why], why, scaled[why]))
 	}
 }
 
-// replaceWithCauses gives r the better simulated values, as replace does, and causes of downtime that match them. It
-// prefers the simulated causes. If those are unusable, it scales the solver's causes to the new downtime. It reports
-// whether r ends up with such scaled causes.
+// simulatedNote returns the note that the named targets were simulated for the reason why. hasScaledCauses says that
+// some of them keep the solver's causes of downtime, scaled to the simulated downtime.
+func simulatedNote(names []string, why doubt, hasScaledCauses bool) model.Diagnostic {
+	text := fmt.Sprintf("Results for %s are simulated, so they have confidence intervals: %s.",
+		model.JoinNames(names), why)
+	if hasScaledCauses {
+		text += " The split of the downtime into causes is only approximate."
+	}
+	return model.Diagnostic{
+		Severity: model.Note,
+		Code:     Simulated,
+		Summary:  text,
+		Help:     "To narrow the interval to 0.5 % of the downtime, run `nines eval --until 0.5%`.",
+	}
+}
+
+// replaceWithCauses gives r the better simulated values, as takeBetterValues does, and causes of downtime that match
+// them. It prefers the simulated causes. If those are unusable, it scales the solver's causes to the new downtime. It
+// reports whether r ends up with such scaled causes.
 func replaceWithCauses(r, simulated *model.Result) (scaled bool) {
 	before, _ := r.Find(model.Unavailability)
-	replace(r, simulated)
+	takeBetterValues(r, simulated)
 	after, _ := r.Find(model.Unavailability)
 	if after.Method != model.Simulated { // The downtime is still the solver's, so its causes remain valid.
 		if r.Budget == nil {
@@ -222,9 +243,9 @@ func replaceWithCauses(r, simulated *model.Result) (scaled bool) {
 	return r.Budget != nil
 }
 
-// narrower reports whether the simulation knows m better than r does. It does if its value is exact, or if it has an
-// interval and r has no bounds or wider ones.
-func narrower(simulated, r *model.Result, m model.Measure) bool {
+// simulationIsNarrower reports whether the simulation knows m better than r does. It does if its value is exact, or if
+// it has an interval and r has no bounds or wider ones.
+func simulationIsNarrower(simulated, r *model.Result, m model.Measure) bool {
 	s, known := simulated.Find(m)
 	v, _ := r.Find(m)
 	if m.NearOne() { // the complement of a probability near 1 has more precise digits
@@ -239,20 +260,20 @@ func narrower(simulated, r *model.Result, m model.Measure) bool {
 	return !v.Bounded || s.High-s.Low < v.High-v.Low
 }
 
-// replace gives r the simulated value of a measure in three cases:
+// takeBetterValues gives r the simulated value of a measure in three cases:
 //
 //   - r has no value.
 //   - The value in r has an unknown error.
 //   - The range in r is both wide and wider than the simulated interval.
 //
 // For the measures that are still absent, it takes the simulator's reasons in place of the solver's.
-func replace(r, simulated *model.Result) {
+func takeBetterValues(r, simulated *model.Result) {
 	settled := replaceUnranged(r, simulated)
 	// Drop the values that the simulation improves on, and then fill all gaps with simulated values.
 	var kept []model.Value
 	for _, v := range r.Values {
 		lead, _ := r.Find(leadOf(v.Measure))
-		improved := rough(lead) && narrower(simulated, r, lead.Measure)
+		improved := isTooImprecise(lead) && simulationIsNarrower(simulated, r, lead.Measure)
 		if v.Method == model.Exact || slices.Contains(settled, v.Measure) || !improved {
 			kept = append(kept, v)
 		}
@@ -290,33 +311,40 @@ func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 		settled = append(settled, v.Measure)
 		// The lead measure decides, so that all measures that restate it are treated alike.
 		lead, _ := r.Find(leadOf(v.Measure))
-		if interval, _ := simulated.Find(lead.Measure); onlyBrackets(interval, lead) {
-			v.Bounded = true
-			v.Estimated = true
-			v.Simplified = false
-			v.Low = min(s.Low, v.Value)
-			v.High = max(s.High, v.Value)
-			v.Complement.Low = min(s.Complement.Low, v.Complement.Value)
-			v.Complement.High = max(s.Complement.High, v.Complement.Value)
-			v.Note += ", and the range comes from a simulation that saw too few failures to narrow it"
-			values[i] = v
+		if interval, _ := simulated.Find(lead.Measure); agreesButIsImprecise(interval, lead) {
+			values[i] = withRangeOf(v, s)
 		}
 	}
 	r.Values = values
 	return settled
 }
 
-// onlyBrackets reports whether the simulated value s agrees with the approximation v, but is too imprecise to improve
-// on it. s is too imprecise if its interval is more than twice as wide as the default goal. It agrees if the interval
-// contains v. A very wide interval rests on few failures, so it is widened further for this test.
-func onlyBrackets(s, v model.Value) bool {
+// withRangeOf returns the approximation v as an estimate whose range covers both v and the interval of the simulated
+// value s.
+func withRangeOf(v, s model.Value) model.Value {
+	v.Bounded = true
+	v.Estimated = true
+	v.Simplified = false
+	v.Low = min(s.Low, v.Value)
+	v.High = max(s.High, v.Value)
+	v.Complement.Low = min(s.Complement.Low, v.Complement.Value)
+	v.Complement.High = max(s.Complement.High, v.Complement.Value)
+	v.Note += ", and the range comes from a simulation that saw too few failures to narrow it"
+	return v
+}
+
+// agreesButIsImprecise reports whether the simulated value s agrees with the approximation v, but is too imprecise to
+// improve on it. s is too imprecise if its interval is more than twice as wide as the default goal. It agrees if the
+// interval contains v. A very wide interval rests on few failures, so it is widened further for this test.
+func agreesButIsImprecise(s, v model.Value) bool {
 	if s.Measure.NearOne() && v.Value > 0.5 {
 		s, v = s.Not(), v.Not()
 	}
 	low, high := s.Low, s.High
-	// The bounds are about 1 - h and 1 + h times the value, for a relative half-width h. So their ratio is about 1 + 2h.
-	if s.High > (1+2*wide)*s.Low { // h is above wide
-		low, high = plausible(s)
+	// The bounds are about 1 - h and 1 + h times the value, for a relative half-width h. So their ratio is about 1 +
+	// 2h.
+	if s.High > (1+2*wideHalfWidth)*s.Low { // h is above wideHalfWidth
+		low, high = plausibleRange(s)
 	}
 	imprecise := s.High > (1+4*defaultUntil)*s.Low // h is above twice defaultUntil
 	agrees := low <= v.Value && v.Value <= high

@@ -18,11 +18,13 @@ import (
 // removed already.
 func Best(x *model.Explanation, limit int) []model.Improvement {
 	var best []model.Improvement
-	// x.Down is the unavailability. left is what the fixes so far have not removed, with some slack.
-	left := x.Down * (1 + negligible)
+	unavailability := x.Down
+	// left is the unavailability that the fixes so far have not removed. The savings may exceed it by a negligible
+	// share.
+	left := unavailability * (1 + negligible)
 	for _, fix := range x.Improvements {
 		saved := fix.Saved / model.Year // from seconds per year to unavailability
-		significant := saved > 0 && saved >= negligible*x.Down && !fix.WithinNoise()
+		significant := saved > 0 && saved >= negligible*unavailability && !fix.WithinNoise()
 		// The change Perfect only shows what a component that never fails would save. It is not a real fix.
 		useful := fix.Change != model.Perfect && significant && saved <= left
 		conflicts := slices.ContainsFunc(best, func(other model.Improvement) bool {
@@ -59,8 +61,8 @@ func Together(
 		return nil, nil
 	}
 	down, _ := x.Find(model.Unavailability)
-	// x.At is 0 for the steady state. Otherwise it is the length of the mission.
-	if down.Method == model.Simulated && x.At == 0 {
+	steadyState := x.At == 0 // Otherwise x.At is the length of the mission.
+	if down.Method == model.Simulated && steadyState {
 		return simulatedAvailability(ctx, changed, x.Target.Name)
 	}
 	measure := model.Availability
@@ -70,7 +72,7 @@ func Together(
 	opts.Targets = []string{x.Target.Name}
 	opts.Measures = []model.Measure{measure}
 	opts.At = x.At
-	opts.LongRun = x.At == 0
+	opts.LongRun = steadyState
 	opts.Work = answer.Work(changed) // the usual limit on the solver's steps
 	results, _, err := answer.Calculate(ctx, changed, opts)
 	switch {

@@ -15,8 +15,8 @@ import (
 
 // This file collects the changes among which a plan is chosen. A plan lowers the unavailability of one service or
 // system, its target. Each change is a list of edits to the model's source, and its saving is the unavailability that
-// it removes. p.untried adds up the most that the changes outside the search could save. The budget limits the work of
-// the search.
+// it removes. The planner's budget limits the work of the search. Whenever the planner leaves a change out, it adds the
+// most that the change could save to p.untriedSaving. That sum later decides whether the plan counts as proven.
 
 const (
 	maxCandidates  = 24   // changes that the search combines
@@ -31,8 +31,8 @@ const (
 // A candidate is a change with the unavailability that it saves.
 type candidate struct {
 	model.Improvement
-	alone     float64 // its saving as the only change
-	maxSaving float64 // the larger of its saving alone and its saving after all others
+	savingAlone float64 // its saving as the only change
+	maxSaving   float64 // the larger of its saving alone and its saving after all others
 }
 
 // selectCandidates picks the changes that save the most, at most maxCandidates by default, and sets up the search among
@@ -43,13 +43,14 @@ func (p *planner) selectCandidates(before float64) error {
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(list, func(a, b candidate) int { return largerFirst(a.alone, b.alone) })
+	slices.SortStableFunc(list, func(a, b candidate) int { return largerFirst(a.savingAlone, b.savingAlone) })
 	// Start with twice as many as the search takes, because the ranking below can differ.
-	together, rivals := p.splitCompatible(p.truncate(list, 2*maxCandidates))
+	together, rivals := p.splitCompatible(p.keepFirst(list, 2*maxCandidates))
 
-	withAll := p.outcomeOf(editsOf(together)).down // the unavailability with all of them; +Inf if it is unknown
-	// A saving is negligible relative to the downtime at which the plan will end: the goal, or what all changes reach.
-	minSaving := negligible * min(before, max(withAll, p.opts.Allowed))
+	withAll := p.outcomeOf(editsOf(together)).unavailability // +Inf if it is unknown
+	// The plan will end at the goal or, if that is out of reach, at what all changes reach.
+	finalDown := min(before, max(withAll, p.opts.Allowed))
+	minSaving := negligible * finalDown
 	p.measureAsLast(together, withAll, minSaving)
 
 	var useful []candidate
@@ -59,7 +60,8 @@ func (p *planner) selectCandidates(before float64) error {
 		}
 	}
 	slices.SortStableFunc(useful, func(a, b candidate) int { return largerFirst(a.maxSaving, b.maxSaving) })
-	p.setUpSearch(p.truncate(useful, cmp.Or(p.opts.candidates, maxCandidates)))
+	limit := cmp.Or(p.opts.candidates, maxCandidates)
+	p.setUpSearch(p.keepFirst(useful, limit))
 	return nil
 }
 
@@ -82,9 +84,9 @@ func (p *planner) measureAsLast(all []candidate, withAll, minSaving float64) {
 		if !worthMeasuring || ruledOut[i] {
 			continue
 		}
-		saves := p.outcomeOf(editsWithout(all, i)).down - withAll
-		if saves > c.maxSaving && !math.IsInf(saves, 0) {
-			c.maxSaving = saves
+		savesAsLast := p.outcomeOf(editsWithout(all, i)).unavailability - withAll
+		if savesAsLast > c.maxSaving && !math.IsInf(savesAsLast, 0) { // An infinite saving means that it is unknown.
+			c.maxSaving = savesAsLast
 		}
 	}
 }
@@ -92,24 +94,25 @@ func (p *planner) measureAsLast(all []candidate, withAll, minSaving float64) {
 // negligibleAsLast reports, for each candidate, whether it is known to save less than minSaving even as the last of
 // all changes. withAll is the unavailability with all the candidates.
 //
-// It considers the additions that save little alone, and leaves out a batch of them at a time. If the whole batch saves
-// less than minSaving, so does each member. A large model can have dozens of such additions, one for each service.
+// It considers only the changes that add a component and save little alone. A large model can have dozens of them, one
+// for each service. So it evaluates the model without a whole batch of them at a time. If the batch saves less than
+// minSaving, so does each of its members.
 func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) []bool {
 	const minBatch, maxBatch = 3, 8
 	var minor []int // indexes into all
 	for i, c := range all {
 		// A harmful addition could hide the saving of another one in its batch.
-		if c.Change.Adds() && c.alone >= 0 && c.alone < minSaving {
+		if c.Change.Adds() && c.savingAlone >= 0 && c.savingAlone < minSaving {
 			minor = append(minor, i)
 		}
 	}
 	ruledOut := make([]bool, len(all))
 	for batch := range slices.Chunk(minor, maxBatch) {
 		// Simulated results are too noisy to show that a saving is this small.
-		if len(batch) < minBatch || p.events > 0 {
+		if len(batch) < minBatch || p.hasSimulated() {
 			break
 		}
-		saves := p.outcomeOf(editsWithout(all, batch...)).down - withAll
+		saves := p.outcomeOf(editsWithout(all, batch...)).unavailability - withAll
 		for _, i := range batch {
 			ruledOut[i] = math.Abs(saves) < minSaving // false for NaN and infinity, which mean unknown
 		}
@@ -125,12 +128,12 @@ func largerFirst(a, b float64) int { return cmp.Compare(float32(b), float32(a)) 
 // each change with its largest saving, its price, and the other changes whose edits overlap its own.
 func (p *planner) setUpSearch(list []candidate) {
 	p.search = search{
-		goal:       p.opts.Allowed,
-		maxChanges: p.opts.Most,
-		acceptable: func(set) bool { return true },
-		used:       p.budgetUsed,
-		down:       func(chosen set) float64 { return p.outcomeOf(p.edits(chosen)).down },
-		conflicts:  make([]set, len(list)),
+		goal:        p.opts.Allowed,
+		maxChanges:  p.opts.Most,
+		acceptable:  func(set) bool { return true },
+		budgetSpent: p.budgetUsed,
+		conflicts:   make([]set, len(list)),
+		evaluateSet: func(chosen set) float64 { return p.outcomeWith(chosen).unavailability },
 	}
 	p.changes = nil
 	for _, c := range list {
@@ -140,19 +143,19 @@ func (p *planner) setUpSearch(list []candidate) {
 	for i := range list {
 		for j := range list {
 			if overlap(list[i].Edits, list[j].Edits) && i != j {
-				p.conflicts[i] |= 1 << j // a bit set of candidates
+				p.conflicts[i] = p.conflicts[i].with(j)
 			}
 		}
 	}
 	p.setPrices()
 }
 
-// truncate returns the first n candidates. It adds the savings of the others to p.untried, the most unavailability
-// that changes outside the search could save.
-func (p *planner) truncate(list []candidate, n int) []candidate {
+// keepFirst returns the first n candidates. It adds the savings of the others to p.untriedSaving, the most
+// unavailability that changes outside the search could save.
+func (p *planner) keepFirst(list []candidate, n int) []candidate {
 	n = min(n, len(list))
 	for _, c := range list[n:] {
-		p.untried += max(c.maxSaving, 0)
+		p.untriedSaving += max(c.maxSaving, 0)
 	}
 	return list[:n]
 }
@@ -178,39 +181,42 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 // simplified, the solver hit a limit, or components age. The list then also gets fixes that follow from the structure
 // of the model.
 //
-// solverFixes also sets p.untried, and adds the softenings that save at least minSofteningShare to p.softenings.
+// solverFixes also sets p.untriedSaving, and adds the softenings that save at least minSofteningShare to p.softenings.
 func (p *planner) solverFixes(
 	before float64, wanted func(model.Improvement) bool,
 ) (fixes []model.Improvement, rated bool, err error) {
 	opts := p.explainOptions()
 	opts.Only = wanted
 	if p.opts.Quick {
-		opts.Work = p.steps
+		opts.Work = p.budget.steps
 	}
-	simplified := p.explainable()
-	rated = simplified == p.sys
+	simplified := p.explainableSystem()
 	found, _, err := analytic.Explain(p.ctx, simplified, opts)
-	switch {
-	case answer.IsLimit(err):
-		// Untried is the share of the downtime that unknown fixes could save. Here it is all of it.
-		found = []model.Explanation{{Untried: 1}}
-		rated = false
-	case err != nil:
+	hitLimit := answer.IsLimit(err)
+	if err != nil && !hitLimit {
 		return nil, false, err
-	case math.IsNaN(found[0].Down): // Components age, so the solver has no downtime and no fixes.
-		found[0].Untried = 1
+	}
+	var explanation model.Explanation
+	if !hitLimit {
+		explanation = found[0]
+	}
+	untriedShare := explanation.Untried // the share of the downtime that unknown fixes could save
+	rated = simplified == p.sys
+	// If components age, the solver has no downtime (NaN) and no fixes.
+	if hitLimit || math.IsNaN(explanation.Down) {
+		untriedShare = 1
 		rated = false
 	}
-	fixes = slices.Concat(found[0].Open, found[0].Improvements) // those of unknown and of known effect
+	fixes = slices.Concat(explanation.Open, explanation.Improvements) // those of unknown and of known effect
 	if !rated {
 		fixes = p.withOutlinedFixes(fixes)
 	}
-	for _, fix := range found[0].Softenings {
+	for _, fix := range explanation.Softenings {
 		if fix.Saved >= minSofteningShare*before*model.Year { // Saved is in seconds per year
 			p.softenings = append(p.softenings, fix)
 		}
 	}
-	p.untried = found[0].Untried * before
+	p.untriedSaving = untriedShare * before
 	return fixes, rated, nil
 }
 
@@ -221,30 +227,16 @@ func (p *planner) solverFixes(
 //     if they save something.
 //   - A fix from the solver is included unless a bulk change or a scenario already makes it.
 //
-// Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.open instead.
+// Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.unratedChanges instead.
 func (p *planner) propose(before float64) ([]candidate, error) {
 	bulk := p.bulkChanges()
 	// A plan has no use for a fix without edits, such as a component that never fails, or for a part of a bulk change.
-	usable := func(fix model.Improvement) bool {
-		includesFix := func(change model.Improvement) bool { return slices.Contains(change.Edits, fix.Edits[0]) }
-		return fix.Edits != nil && !slices.ContainsFunc(bulk, includesFix)
-	}
+	usable := func(fix model.Improvement) bool { return fix.Edits != nil && !isPartOfAny(fix, bulk) }
 	fixes, rated, err := p.solverFixes(before, usable)
 	if err != nil {
 		return nil, err
 	}
-	var list []candidate
-	for _, change := range slices.Concat(p.opts.Soften, p.opts.Text.Scenarios(), bulk) {
-		if p.isForbidden(change) {
-			continue
-		}
-		saves := before - p.outcomeOf(change.Edits).down
-		if saves > 0 {
-			list = append(list, candidate{Improvement: change, alone: saves, maxSaving: saves})
-		} else if math.IsInf(saves, 0) { // the changed model could not be evaluated
-			p.leaveOpen(change, before)
-		}
-	}
+	list := p.helpfulChanges(slices.Concat(p.opts.Soften, p.opts.Text.Scenarios(), bulk), before)
 	for _, fix := range fixes {
 		if !usable(fix) || p.isForbidden(fix) {
 			continue
@@ -252,34 +244,58 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		needsEvaluation := !rated || math.IsNaN(fix.Saved)
 		// Once half of the budget is spent, skip fixes that would probably need a simulation, as earlier ones did. A
 		// skipped fix could save all of the downtime.
-		hasSimulated := p.events > 0
-		if needsEvaluation && hasSimulated && p.budgetUsed() > 0.5 {
-			p.untried += before
+		if needsEvaluation && p.hasSimulated() && p.budgetUsed() > 0.5 {
+			p.untriedSaving += before
 			continue
 		}
 		saves := fix.Saved / model.Year
 		if needsEvaluation {
-			saves = before - p.outcomeOf(fix.Edits).down
+			saves = before - p.outcomeOf(fix.Edits).unavailability
 		}
 		// Skip a fix that one of the model's scenarios already makes. Adopt is the change that switches to a scenario.
 		isSameScenario := func(c candidate) bool {
-			return c.Change == model.Adopt && p.equivalent(c.Edits, fix.Edits, c.alone, saves)
+			return c.Change == model.Adopt && p.equivalent(c.Edits, fix.Edits, c.savingAlone, saves)
 		}
 		if math.IsInf(saves, 0) {
-			p.leaveOpen(fix, before)
+			p.recordUnrated(fix, before)
 		} else if !slices.ContainsFunc(list, isSameScenario) {
-			list = append(list, candidate{Improvement: fix, alone: saves, maxSaving: saves})
+			list = append(list, candidate{Improvement: fix, savingAlone: saves, maxSaving: saves})
 		}
 	}
 	return list, nil
 }
 
-// leaveOpen records a change whose effect is unknown, provided that it gives a valid model. Such a change might save
-// the whole unavailability before, so that amount is added to p.untried.
-func (p *planner) leaveOpen(change model.Improvement, before float64) {
+// isPartOfAny reports whether one of the changes includes the first edit of fix.
+func isPartOfAny(fix model.Improvement, changes []model.Improvement) bool {
+	return slices.ContainsFunc(changes, func(change model.Improvement) bool {
+		return slices.Contains(change.Edits, fix.Edits[0])
+	})
+}
+
+// helpfulChanges evaluates each change alone, and returns those that lower the unavailability below before. It skips
+// the changes that Options.Keep forbids. Changes that cannot be evaluated go to p.unratedChanges.
+func (p *planner) helpfulChanges(changes []model.Improvement, before float64) []candidate {
+	var list []candidate
+	for _, change := range changes {
+		if p.isForbidden(change) {
+			continue
+		}
+		saves := before - p.outcomeOf(change.Edits).unavailability
+		if saves > 0 {
+			list = append(list, candidate{Improvement: change, savingAlone: saves, maxSaving: saves})
+		} else if math.IsInf(saves, 0) { // the changed model could not be evaluated
+			p.recordUnrated(change, before)
+		}
+	}
+	return list
+}
+
+// recordUnrated records a change whose effect is unknown, provided that it gives a valid model. Such a change might
+// save the whole unavailability before, so that amount is added to p.untriedSaving.
+func (p *planner) recordUnrated(change model.Improvement, before float64) {
 	if p.ctx.Err() == nil && p.opts.Text.Load(change.Edits) != nil {
-		p.open = append(p.open, change)
-		p.untried += before
+		p.unratedChanges = append(p.unratedChanges, change)
+		p.untriedSaving += before
 	}
 }
 
@@ -310,9 +326,9 @@ func (p *planner) withOutlinedFixes(list []model.Improvement) []model.Improvemen
 	return list
 }
 
-// softenable returns the names of the dependencies that the given fixes would soften, by making them optional or
+// softenableNames returns the names of the dependencies that the given fixes would soften, by making them optional or
 // tolerating their outages. It leaves out the dependencies that Options.Soften already allows the plan to soften.
-func (p *planner) softenable(fixes []model.Improvement) []string {
+func (p *planner) softenableNames(fixes []model.Improvement) []string {
 	var names []string
 	for _, fix := range fixes {
 		name := fix.Subject.Name
@@ -337,9 +353,10 @@ func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
 	return withA != nil && withB != nil && slices.EqualFunc(withA.Parts, withB.Parts, sameName)
 }
 
-// explainable returns the system without tolerated outages, minimum outage lengths, opening hours and weekly traffic.
-// The solver cannot attribute downtime to components in a model that has these. If there are none, it returns p.sys.
-func (p *planner) explainable() *model.System {
+// explainableSystem returns the system without tolerated outages, minimum outage lengths, opening hours and weekly
+// traffic. The solver cannot attribute downtime to components in a model that has these. If there are none, it returns
+// p.sys.
+func (p *planner) explainableSystem() *model.System {
 	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
 	// Over is the length that an outage must exceed to count.
 	plainTarget := p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil
@@ -365,9 +382,9 @@ func (p *planner) explainable() *model.System {
 	return &sys
 }
 
-// kept reports whether Options.Keep, the list of what a plan must not change, covers the named component, service or
+// isKept reports whether Options.Keep, the list of what a plan must not change, covers the named component, service or
 // scenario.
-func (p *planner) kept(name string) bool {
+func (p *planner) isKept(name string) bool {
 	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
 }
 
@@ -382,7 +399,7 @@ func Keeps(keep, name string) bool {
 // isForbidden reports whether a fix changes something that Options.Keep covers. Softening a dependency does not change
 // the dependency itself.
 func (p *planner) isForbidden(fix model.Improvement) bool {
-	return !fix.Change.Softens() && (p.kept(fix.Subject.Name) || p.changesKept(fix.Edits))
+	return !fix.Change.Softens() && (p.isKept(fix.Subject.Name) || p.changesKept(fix.Edits))
 }
 
 // changesKept reports whether edits change the number, the unavailability or the failure domains of components that are
@@ -391,40 +408,44 @@ func (p *planner) changesKept(edits []model.Edit) bool {
 	if p.opts.Keep == nil {
 		return false
 	}
-	type state struct {
-		down   float64
-		domain string
-	}
-	keptStates := func(sys *model.System) []state {
-		var states []state
-		for i := range sys.Parts {
-			part := &sys.Parts[i]
-			if !p.kept(part.Name) {
-				continue
-			}
-			s := state{down: analytic.Down(part)}
-			if part.Place != model.None { // Place is the failure domain that the part is in
-				s.domain = sys.Parts[part.Place].Name
-			}
-			states = append(states, s)
-		}
-		return states
-	}
 	changed := p.opts.Text.Load(edits)
-	return changed == nil || !slices.Equal(keptStates(p.sys), keptStates(changed))
+	return changed == nil || !slices.Equal(p.keptStates(p.sys), p.keptStates(changed))
+}
+
+// A keptState holds the properties of a component that must stay the same if Options.Keep covers it.
+type keptState struct {
+	unavailability float64
+	domain         string // the name of its failure domain, or "" if it has none
+}
+
+// keptStates returns the state of each component of sys that Options.Keep covers.
+func (p *planner) keptStates(sys *model.System) []keptState {
+	var states []keptState
+	for i := range sys.Parts {
+		part := &sys.Parts[i]
+		if !p.isKept(part.Name) {
+			continue
+		}
+		state := keptState{unavailability: analytic.Down(part)}
+		if part.Place != model.None { // Place is the failure domain that the part is in
+			state.domain = sys.Parts[part.Place].Name
+		}
+		states = append(states, state)
+	}
+	return states
 }
 
 // bulkChanges returns up to two changes that apply to all services at once: halving their recovery times, and halving
 // their share of bad deploys. Each is returned only if it has more than maxCandidates edits, too many to try one by
 // one. Services that Options.Keep covers are left alone, and so are the recovery times of third-party services.
-func (p *planner) bulkChanges() (list []model.Improvement) {
+func (p *planner) bulkChanges() []model.Improvement {
 	var modes, deploys []model.Pos // source positions of the services' own failure modes and of their deploys
 	services := map[string]bool{}
 	for _, i := range p.sys.Relevant([]model.Target{p.target}) {
 		part := &p.sys.Parts[i]
 		// Consider only the parts that represent a service's own failures ("itself"). Skip third-party services
 		// (Bought), which only their provider can repair, and services that are to be kept.
-		if part.Kind.Cause() != "itself" || part.Bought || p.kept(part.Name) {
+		if part.Kind.Cause() != "itself" || part.Bought || p.isKept(part.Name) {
 			continue
 		}
 		services[part.Name] = true
@@ -433,25 +454,30 @@ func (p *planner) bulkChanges() (list []model.Improvement) {
 		}
 	}
 	for _, d := range p.sys.Deploys {
-		if !p.kept(p.sys.Nodes[d.Service].Name) {
+		if !p.isKept(p.sys.Nodes[d.Service].Name) {
 			deploys = append(deploys, d.Pos)
 		}
 	}
-	// add appends a change of the kind how, which edits all the given places in the source. They belong to n services.
-	add := func(how model.Change, cause string, n int, places []model.Pos) {
-		edits := p.opts.Text.Edits(how, lists.Unique(places))
-		if len(edits) > maxCandidates {
-			list = append(list, model.Improvement{
-				Subject: model.Event{Name: fmt.Sprintf("%d services", n), Cause: cause},
-				Parts:   1, // the Subject already gives the number
-				Change:  how,
-				Edits:   edits,
-			})
+	halfRecovery := p.bulkChange(model.HalfRepair, "itself", len(services), modes)
+	halfBadDeploys := p.bulkChange(model.HalfBad, "deploys", len(deploys), deploys)
+	var list []model.Improvement
+	for _, change := range []model.Improvement{halfRecovery, halfBadDeploys} {
+		if len(change.Edits) > maxCandidates {
+			list = append(list, change)
 		}
 	}
-	add(model.HalfRepair, "itself", len(services), modes)
-	add(model.HalfBad, "deploys", len(deploys), deploys)
 	return list
+}
+
+// bulkChange returns one change of the kind how that edits all the given places in the source. cause is the kind of
+// downtime that it reduces, and services is the number of services that the places belong to.
+func (p *planner) bulkChange(how model.Change, cause string, services int, places []model.Pos) model.Improvement {
+	return model.Improvement{
+		Subject: model.Event{Name: fmt.Sprintf("%d services", services), Cause: cause},
+		Parts:   1, // the Subject already gives the number
+		Change:  how,
+		Edits:   p.opts.Text.Edits(how, lists.Unique(places)),
+	}
 }
 
 // splitCompatible divides candidates into a set that can be applied together, and their rivals. It goes through list in
@@ -459,17 +485,17 @@ func (p *planner) bulkChanges() (list []model.Improvement) {
 // saves something.
 //
 // It keeps at most maxConflicting rivals, and drops members that would make the model invalid. It adds what the dropped
-// candidates could save to p.untried.
+// candidates could save to p.untriedSaving.
 func (p *planner) splitCompatible(list []candidate) (together, rivals []candidate) {
 	for _, c := range list {
 		conflicts := slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) })
 		if !conflicts {
 			together = append(together, c)
-		} else if c.alone > 0 {
+		} else if c.savingAlone > 0 {
 			rivals = append(rivals, c)
 		}
 	}
-	rivals = p.truncate(rivals, maxConflicting)
+	rivals = p.keepFirst(rivals, maxConflicting)
 	if p.opts.Text.Load(editsOf(together)) != nil {
 		return together, rivals
 	}
@@ -479,7 +505,7 @@ func (p *planner) splitCompatible(list []candidate) (together, rivals []candidat
 		if p.opts.Text.Load(editsOf(append(fit, c))) != nil {
 			fit = append(fit, c)
 		} else {
-			p.untried += max(c.maxSaving, 0)
+			p.untriedSaving += max(c.maxSaving, 0)
 		}
 	}
 	return fit, rivals

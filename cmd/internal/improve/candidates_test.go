@@ -30,24 +30,24 @@ func TestNegligibleAsLast(t *testing.T) {
 		p := newPlanner(context.Background(), text.Load(nil), "shop", Options{Text: text})
 		defer p.stop(nil)
 
-		before := p.outcomeOf(nil).down
+		before := p.outcomeOf(nil).unavailability
 		var replicas []candidate
 		for _, fix := range p.outlinedFixes() {
 			if fix.Change == model.OneMore && fix.Subject.Name != "dns" {
-				alone := max(0, before-p.outcomeOf(fix.Edits).down)
-				replicas = append(replicas, candidate{Improvement: fix, alone: alone})
+				alone := max(0, before-p.outcomeOf(fix.Edits).unavailability)
+				replicas = append(replicas, candidate{Improvement: fix, savingAlone: alone})
 			}
 		}
 		if len(replicas) != services {
 			t.Fatalf("%s: got %d added replicas, want %d", runs, len(replicas), services)
 		}
 		minSaving := negligible * before
-		if slices.ContainsFunc(replicas, func(c candidate) bool { return c.alone >= minSaving }) {
+		if slices.ContainsFunc(replicas, func(c candidate) bool { return c.savingAlone >= minSaving }) {
 			t.Fatalf("%s: a replica saves much alone", runs)
 		}
-		withAll := p.outcomeOf(editsOf(replicas)).down
+		withAll := p.outcomeOf(editsOf(replicas)).unavailability
 		for i, ruledOut := range p.negligibleAsLast(replicas, withAll, minSaving) {
-			asLast := p.outcomeOf(editsWithout(replicas, i)).down - withAll
+			asLast := p.outcomeOf(editsWithout(replicas, i)).unavailability - withAll
 			if ruledOut != wantRuledOut || ruledOut != (asLast < minSaving) {
 				t.Errorf("%s: replica %d saves %g as the last change, and the limit is %g; got ruled out = %t",
 					runs, i, asLast, minSaving, ruledOut)

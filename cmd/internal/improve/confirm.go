@@ -36,14 +36,14 @@ func (p *planner) confirm(chosen set) (model.Value, error) {
 // chosen changes. If the solver has only an approximation of unknown error, the bound comes from a simulation. If that
 // simulation fails, the bound is +Inf.
 func (p *planner) confirmedOutcome(chosen set) outcome {
-	o := p.outcomeOf(p.edits(chosen))
+	o := p.outcomeWith(chosen)
 	if !o.unconfirmed {
 		return o
 	}
 	o.unconfirmed = false
-	o.down = math.Inf(1)
+	o.unavailability = math.Inf(1)
 	if v, err := p.confirm(chosen); err == nil {
-		o.down = v.Most() // the upper bound
+		o.unavailability = v.Most() // the upper bound
 	}
 	return o
 }
@@ -51,5 +51,5 @@ func (p *planner) confirmedOutcome(chosen set) outcome {
 // surelyReaches reports whether an upper bound on the unavailability with the chosen changes is at most p.goal. If the
 // solver has only an approximation of unknown error, the bound comes from a simulation.
 func (p *planner) surelyReaches(chosen set) bool {
-	return p.confirmedOutcome(chosen).down <= p.goal
+	return p.confirmedOutcome(chosen).unavailability <= p.goal
 }

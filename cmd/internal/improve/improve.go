@@ -57,7 +57,8 @@ type Options struct {
 	// replaced by a simulation.
 	Simulate bool
 
-	// Tried, if not nil, is called with the number of combinations tried so far, and the share of the budget that is spent.
+	// Tried, if not nil, is called with the number of combinations tried so far, and the share of the budget that is
+	// spent.
 	Tried func(sets int, used float64)
 
 	candidates int // limit on the number of candidates, for tests; 0 means maxCandidates
@@ -71,8 +72,8 @@ type budget struct {
 
 // The budgets without and with Options.Quick.
 var (
-	thorough = budget{sets: 4000, steps: 6e9}
-	quick    = budget{sets: 300, steps: 1.5e9}
+	thoroughBudget = budget{sets: 4000, steps: 6e9}
+	quickBudget    = budget{sets: 300, steps: 1.5e9}
 )
 
 // Estimates and limits of the work for one set of changes.
@@ -81,9 +82,9 @@ const (
 	stepsPerEvent = 300     // steps to simulate one event
 	eventsPerSet  = 400_000 // the most events to simulate for one set
 
-	// setsPerAnswer divides the work limit of an ordinary evaluation (answer.Work) to give the limit for one set. If
+	// setWorkDivisor divides the work limit of an ordinary evaluation (answer.Work) to give the limit for one set. If
 	// that is too little for the unchanged model, each set gets the undivided limit.
-	setsPerAnswer = 4
+	setWorkDivisor = 4
 )
 
 var (
@@ -99,53 +100,62 @@ var (
 
 // An outcome is the result of evaluating the model with some edits.
 type outcome struct {
-	down float64 // upper bound on the unavailability; +Inf if it is unknown
-	cost float64 // added cost per month
+	unavailability float64 // upper bound on the unavailability; +Inf if it is unknown
+	cost           float64 // added cost per month
 
 	unconfirmed bool // down is an approximation of unknown error, which may guide the search but proves nothing
 }
 
 // A planner evaluates sets of changes for one target, and caches the outcomes.
 type planner struct {
-	ctx    context.Context
-	stop   context.CancelCauseFunc // cancels ctx
-	sys    *model.System
-	target model.Target
-	opts   Options
-	budget
-	spent        func() int64         // returns the solver's steps so far
-	events       int64                // events simulated so far
-	work         int64                // limit on the solver's steps for each set
-	outcomes     map[string]outcome   // keyed by the sorted edits
-	confirmed    map[set]confirmation // simulated results, by the bit set of the changes made
+	ctx          context.Context
+	stop         context.CancelCauseFunc // cancels ctx
+	sys          *model.System           // the model without changes
+	target       model.Target
+	opts         Options
 	requirements *requirementCheck
-	changes      []model.Improvement // the candidates, which a set refers to by index
-	untried      float64             // the most unavailability that other changes could save
-	open         []model.Improvement // changes whose saving is unknown
-	softenings   []model.Improvement // changes that would save much, but that the options do not allow
-	costs        []float64           // monthly cost of each candidate, NaN if it has no price; nil if prices are not used
+
+	// The limits on the work, and the work that is done.
+	budget          budget
+	stepsPerSet     int64        // limit on the solver's steps for each set
+	solverSteps     func() int64 // returns the solver's steps so far
+	simulatedEvents int64        // simulatedEvents simulated so far
+
+	// Cached results.
+	outcomes  map[string]outcome   // keyed by the sorted edits
+	confirmed map[set]confirmation // simulated results, by the set of changes made
+
+	// The candidates, and the search among them.
+	changes []model.Improvement // a set refers to these by index
+	costs   []float64           // monthly cost of each candidate, NaN if it has no price; nil if prices are not used
 	search
+
+	// The changes that the search leaves out.
+	untriedSaving  float64             // the most unavailability that they could save
+	unratedChanges []model.Improvement // changes whose saving is unknown
+	softenings     []model.Improvement // changes that would save much, but that the options do not allow
 }
 
 // newPlanner returns a planner, which searches for changes that lower the unavailability of the named target. The
 // target must exist in sys. The caller must call its stop function.
 func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
 	p := &planner{
-		sys:       sys,
-		opts:      opts,
-		budget:    thorough,
-		work:      answer.Work(sys) / setsPerAnswer,
-		outcomes:  map[string]outcome{},
-		confirmed: map[set]confirmation{},
+		sys:         sys,
+		opts:        opts,
+		budget:      thoroughBudget,
+		stepsPerSet: answer.Work(sys) / setWorkDivisor,
+		outcomes:    map[string]outcome{},
+		confirmed:   map[set]confirmation{},
 	}
 	if opts.Quick {
-		p.budget = quick
+		p.budget = quickBudget
 	}
-	ctx, p.spent = analytic.Metered(ctx) // counts the solver's steps under ctx
+	ctx, p.solverSteps = analytic.Metered(ctx) // counts the solver's steps under ctx
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })
 	p.target = sys.Targets[index]
-	// Money holds the prices of the whole model. A target that counts only long outages lacks it, so borrow it.
+	// Money holds the prices of the whole model. A target that counts only long outages lacks it, so use the prices
+	// that the model's first target holds.
 	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money)
 	p.requirements = &requirementCheck{
 		sys:       sys,
@@ -224,7 +234,7 @@ func Find(ctx context.Context, sys *model.System, target string, opts Options) (
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case p.ctx.Err() != nil:
-		return nil, context.Cause(p.ctx)
+		return nil, context.Cause(p.ctx) // The planner has stopped itself, for example with ErrLong.
 	}
 	return plan, err
 }
@@ -235,29 +245,24 @@ func Find(ctx context.Context, sys *model.System, target string, opts Options) (
 // If the solver has no usable result, the plan comes from a search by simulation. The error is ErrUnrepaired for a
 // target that ends up down for good. The result is incomplete if p.ctx has ended, which the caller must check.
 func (p *planner) plan() (*model.Plan, error) {
-	before, err := p.calculate(p.sys)
-	// If the solver has no result or only bounds, give it the whole work limit for each set from now on.
-	if !p.opts.Quick && (errors.Is(err, ErrUnknown) || before.Bounded) {
-		p.work *= setsPerAnswer
-		before, err = p.calculate(p.sys)
-	}
+	before, err := p.calculateUnchanged()
 	if errors.Is(err, ErrUnknown) {
 		return p.simulatedPlan()
 	}
 	if err != nil {
 		return nil, err
 	}
-	if before.Value == 1 {
+	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Savings are measured from baseline, so it must come from the solver, as the outcomes do. The method Most returns
-	// the upper bound of a value, or the value itself if it has no bounds. It is unrelated to Options.Most.
+	// Savings are differences between the solver's values. So keep its upper bound (Most) as their baseline, even if a
+	// simulation replaces before.
 	baseline := before.Most()
 	if answer.Unranged(before) { // an approximation of unknown error
 		if before, err = p.simulate(p.sys); err != nil {
 			return nil, err
 		}
-		p.confirmed[0] = confirmation{value: before} // Set 0 has no changes.
+		p.confirmed[noChanges] = confirmation{value: before}
 	}
 	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
@@ -270,57 +275,89 @@ func (p *planner) plan() (*model.Plan, error) {
 	if err := p.selectCandidates(baseline); err != nil {
 		return nil, err
 	}
-	plan.Open = p.open
-	plan.Softenable = p.softenable(p.softenings) // dependencies that the user could allow the plan to soften
+	plan.Open = p.unratedChanges
+	plan.Softenable = p.softenableNames(p.softenings) // dependencies that the user could allow the plan to soften
 	best := p.choose(plan)
 	// A plan with a limit on its changes is of no use unless it reaches the goal, so it gets no steps.
-	missesWithinLimit := !plan.Reached && p.opts.Most > 0
+	missesWithinLimit := !plan.Reached && p.limitsChanges()
 	if p.ctx.Err() != nil || missesWithinLimit {
 		return plan, nil
 	}
 	best = p.addSteps(plan, best)
-	changed := p.load(best)
-	if changed == nil {
-		return nil, context.Cause(p.ctx)
+	if err := p.describeResult(plan, best); err != nil {
+		return nil, err
 	}
-	if p.outcomeOf(p.edits(best)).unconfirmed {
-		plan.After, err = p.confirm(best)
+	return plan, nil
+}
+
+// calculateUnchanged returns the solver's unavailability for the model without changes, as calculate does. If the
+// solver has no result or only bounds, it raises p.stepsPerSet for all later sets, and tries again. A quick search does
+// not try again.
+func (p *planner) calculateUnchanged() (model.Value, error) {
+	down, err := p.calculate(p.sys)
+	needsMoreWork := errors.Is(err, ErrUnknown) || down.Bounded
+	if p.opts.Quick || !needsMoreWork {
+		return down, err
+	}
+	p.stepsPerSet *= setWorkDivisor
+	return p.calculate(p.sys)
+}
+
+// describeResult records in plan the unavailability with the chosen changes and, if prices are used, their cost. If the
+// goal is out of reach, it also records the causes of the remaining downtime.
+func (p *planner) describeResult(plan *model.Plan, chosen set) error {
+	changed := p.load(chosen)
+	if changed == nil {
+		return context.Cause(p.ctx) // load has canceled p.ctx with the reason
+	}
+	var err error
+	if p.outcomeWith(chosen).unconfirmed {
+		plan.After, err = p.confirm(chosen)
 	} else {
 		plan.After, err = p.evaluate(changed)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if p.costs != nil {
 		plan.Priced = true
-		plan.Cost = p.outcomeOf(p.edits(best)).cost
-		plan.Bought = p.unavailability(p.priced()) // the unavailability with every change that has a price
+		plan.Cost = p.outcomeWith(chosen).cost
+		plan.Bought = p.unavailability(p.pricedChanges()) // the unavailability with every change that has a price
 	}
-	if !plan.Reached && plan.Breaks == nil {
-		// The goal is out of reach, and not because of another requirement. Report what causes the remaining downtime.
+	if isOutOfReach(plan) {
 		plan.Left = p.remainingCauses(changed)
 	}
-	return plan, nil
+	return nil
 }
+
+// isOutOfReach reports whether a plan misses its goal, and not merely because reaching it would break a requirement.
+func isOutOfReach(plan *model.Plan) bool { return !plan.Reached && plan.Breaks == nil }
+
+// limitsChanges reports whether the options limit the number of changes in a plan.
+func (p *planner) limitsChanges() bool { return p.opts.Most > 0 }
+
+// hasSimulated reports whether any evaluation of a set of changes has needed a simulation so far.
+func (p *planner) hasSimulated() bool { return p.simulatedEvents > 0 }
 
 // choose returns the changes that reach the goal or, if none do, all compatible ones. It sets three fields of the plan:
 // whether the goal is Reached, whether that outcome is Proven, and the requirements that the plan Breaks.
 //
 // If the goal can be reached only by breaking a requirement, it returns the changes that do so, and Reached is false.
 func (p *planner) choose(plan *model.Plan) (best set) {
-	best, plan.Reached, plan.Proven = p.run()
+	best, plan.Reached, plan.Proven = p.search.findCheapest()
 	acceptable := func(chosen set) bool { return p.surelyReaches(chosen) && p.keepsRequirements(chosen) }
-	if plan.Reached && !acceptable(best) { // search again, checking each set that seems to reach the goal
+	// The first search accepts every set, because the check is slow. If its result fails the check, search again and
+	// check each set that seems to reach the goal.
+	if plan.Reached && !acceptable(best) {
 		first := best
-		p.acceptable = acceptable
-		best, plan.Reached, plan.Proven = p.run()
+		p.search.acceptable = acceptable
+		best, plan.Reached, plan.Proven = p.search.findCheapest()
 		if !plan.Reached {
 			best = p.fallBack(plan, first)
 		}
 	}
 	// An approximation of unknown error may also be too pessimistic, so simulate a set that seems to miss the goal.
-	outOfReach := !plan.Reached && plan.Breaks == nil
-	if outOfReach && p.opts.Most == 0 && p.outcomeOf(p.edits(best)).unconfirmed {
+	if isOutOfReach(plan) && p.opts.Most == 0 && p.outcomeWith(best).unconfirmed {
 		plan.Reached = acceptable(best)
 	}
 	plan.Proven = plan.Proven && p.isConclusive(plan)
@@ -332,7 +369,7 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 // plan.Breaks. Otherwise it returns all compatible changes.
 func (p *planner) fallBack(plan *model.Plan, first set) set {
 	if !p.surelyReaches(first) {
-		return p.resolveConflicts(p.all())
+		return p.resolveConflicts(p.allChanges())
 	}
 	if changed := p.load(first); changed != nil {
 		plan.Breaks = p.requirements.broken(p.ctx, changed)
@@ -340,18 +377,18 @@ func (p *planner) fallBack(plan *model.Plan, first set) set {
 	return first
 }
 
-// isConclusive reports whether the search for plan has a certain outcome. It never has if anything was simulated. If
-// the plan reaches its goal or breaks a requirement, the changes that were not tried must have a negligible saving.
-// Otherwise the goal must be out of reach even with all candidates and that saving.
+// isConclusive reports whether the result of the search also holds for the changes that it left out. It reports false
+// if anything was simulated, because simulated results prove nothing.
 func (p *planner) isConclusive(plan *model.Plan) bool {
-	if p.events != 0 {
+	if p.hasSimulated() {
 		return false
 	}
-	if plan.Reached || plan.Breaks != nil {
-		return p.untried < negligible*plan.Before.Most()
+	if !isOutOfReach(plan) {
+		// An untried change could give a better plan, unless all of them together save next to nothing.
+		return p.untriedSaving < negligible*plan.Before.Most()
 	}
 	// The goal is provably out of reach if all candidates miss it even with the untried savings.
-	return p.unavailability(p.all())-p.untried > plan.Allowed
+	return p.unavailability(p.allChanges())-p.untriedSaving > plan.Allowed
 }
 
 // solverOptions returns the options with which the solver calculates the steady-state unavailability of the target.
@@ -360,7 +397,7 @@ func (p *planner) solverOptions() analytic.Options {
 	opts.Targets = []string{p.target.Name}
 	opts.Measures = []model.Measure{model.Unavailability}
 	opts.LongRun = true
-	opts.Work = p.work
+	opts.Work = p.stepsPerSet
 	return opts
 }
 
@@ -378,11 +415,11 @@ func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 // simulate estimates the unavailability of the target in sys by a short simulation. It returns ErrUnknown if the
 // estimate has no confidence interval.
 func (p *planner) simulate(sys *model.System) (model.Value, error) {
-	found, err := montecarlo.Simulate(p.ctx, sys, p.simulation(eventsPerSet, answer.Seed))
+	found, err := montecarlo.Simulate(p.ctx, sys, p.simulationOptions(eventsPerSet, answer.Seed))
 	if err != nil {
 		return model.Value{}, err
 	}
-	p.events += found.Events
+	p.simulatedEvents += found.Events
 	if u, known := found.Results[0].Find(model.Unavailability); known && u.Bounded {
 		return u, nil
 	}
@@ -396,16 +433,17 @@ func (p *planner) calculate(sys *model.System) (model.Value, error) {
 	if err != nil && !answer.IsLimit(err) {
 		return model.Value{}, err
 	}
-	if err == nil {
-		u, known := results[0].Find(model.Unavailability)
-		if known && u.Loose() && u.High > p.opts.Allowed { // wide bounds are enough if the upper one meets the goal
-			return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, errLoose)
-		}
-		if known {
-			return u, nil
-		}
+	if err != nil { // The solver hit a limit.
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
 	}
-	return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+	down, known := results[0].Find(model.Unavailability)
+	if !known {
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+	}
+	if down.Loose() && down.High > p.opts.Allowed { // wide bounds are enough if the upper one meets the goal
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, errLoose)
+	}
+	return down, nil
 }
 
 // mergeEdits joins lists of edits into one list without duplicates.
@@ -440,6 +478,9 @@ func compareEdits(a, b model.Edit) int {
 	)
 }
 
+// outcomeWith is like outcomeOf, for the edits that make the chosen changes.
+func (p *planner) outcomeWith(chosen set) outcome { return p.outcomeOf(p.edits(chosen)) }
+
 // outcomeOf returns the unavailability and added cost of the model with some edits, and caches them. The unavailability
 // is an upper bound. It is +Inf if the edited model is invalid or cannot be evaluated, or if the planner has stopped.
 //
@@ -452,16 +493,16 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	}
 	// The search itself stops when the budget is spent, but choosing candidates and ordering steps do not. So a quick
 	// plan fails once it has used all of its sets, or twice its budget.
-	if p.opts.Quick && (len(p.outcomes) >= p.sets || p.budgetUsed() > 2) {
+	if p.opts.Quick && (len(p.outcomes) >= p.budget.sets || p.budgetUsed() > 2) {
 		p.stop(ErrLong)
 	}
-	result := outcome{down: math.Inf(1)}
+	result := outcome{unavailability: math.Inf(1)}
 	if p.ctx.Err() != nil {
 		return result
 	}
 	if sys := p.opts.Text.Load(edits); sys != nil {
 		if v, err := p.evaluate(sys); err == nil {
-			result = outcome{down: v.Most(), cost: p.extraCost(sys), unconfirmed: answer.Unranged(v)}
+			result = outcome{unavailability: v.Most(), cost: p.extraCost(sys), unconfirmed: answer.Unranged(v)}
 		}
 	}
 	p.outcomes[key] = result
@@ -478,10 +519,14 @@ func (p *planner) budgetUsed() float64 {
 	if p.ctx.Err() != nil {
 		return math.Inf(1)
 	}
-	steps := p.spent() + stepsPerEvent*p.events + stepsPerPart*int64(len(p.outcomes)*len(p.sys.Parts))
-	const reservedSets = 3 * maxCandidates
-	shareOfSets := float64(len(p.outcomes)) / float64(p.sets-reservedSets)
-	shareOfSteps := float64(steps) / float64(p.steps)
+	evaluated := len(p.outcomes)
+	solvingSteps := p.solverSteps()
+	simulatingSteps := stepsPerEvent * p.simulatedEvents
+	loadingSteps := stepsPerPart * int64(evaluated*len(p.sys.Parts))
+	shareOfSteps := float64(solvingSteps+simulatingSteps+loadingSteps) / float64(p.budget.steps)
+
+	const reservedSets = 3 * maxCandidates // for addSteps
+	shareOfSets := float64(evaluated) / float64(p.budget.sets-reservedSets)
 	return max(shareOfSets, shareOfSteps)
 }
 
@@ -500,51 +545,63 @@ func (p *planner) keepsRequirements(chosen set) bool {
 // added. If the goal is out of reach, it stops when the remaining changes save next to nothing, and skips a change for
 // which a simulation shows no saving.
 func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
-	outOfReach := !plan.Reached && plan.Breaks == nil
+	outOfReach := isOutOfReach(plan)
 	saves := slices.Clone(p.maxSavings) // the last known saving of each candidate, which bestAddition updates
+	lastSaving := func(i int) float64 { return saves[i] }
 	for done != chosen {
-		best := p.bestAddition(done, chosen, saves, func(i int) float64 { return saves[i] })
-		with := done | 1<<best                                 // adds candidate best to the bit set
+		next := p.bestAddition(done, chosen, saves, lastSaving)
 		if outOfReach && !p.isNoticeablyBetter(chosen, done) { // The remaining changes together save next to nothing.
 			break
 		}
 		before := p.confirmedOutcome(done)
-		after := p.confirmedOutcome(with)
-		if outOfReach && p.events > 0 && after.down >= before.down { // the saving is too small for a simulation to show
-			chosen &^= 1 << best // drops the change
+		after := p.confirmedOutcome(done.with(next))
+		lostInNoise := p.hasSimulated() && after.unavailability >= before.unavailability
+		if outOfReach && lostInNoise {
+			chosen = chosen.without(next)
 			continue
 		}
-		step := model.Step{Improvement: p.changes[best], Cost: math.NaN()}
-		step.Unavailability = after.down
-		step.Saved = (before.down - after.down) * p.target.Year()
-		step.Nines = math.Log10(before.down / after.down)
+		step := p.newStep(next, before, after)
 		// Only a search without a limit on the changes and without simulations can show that a step is indispensable.
-		step.Needed = plan.Reached && p.opts.Most == 0 && p.events == 0 && p.indispensable(best)
-		if p.costs != nil && !math.IsNaN(p.costs[best]) {
-			step.Cost = after.cost - before.cost
-		}
+		canProveNeed := plan.Reached && p.opts.Most == 0 && !p.hasSimulated()
+		step.Needed = canProveNeed && p.indispensable(next)
 		plan.Steps = append(plan.Steps, step)
-		done = with
+		done = done.with(next)
 	}
 	return done
+}
+
+// newStep returns the step that makes candidate i, given the outcomes before and after it. Its Cost is NaN if the
+// candidate has no price.
+func (p *planner) newStep(i int, before, after outcome) model.Step {
+	step := model.Step{Improvement: p.changes[i], Cost: math.NaN()}
+	step.Unavailability = after.unavailability
+	step.Saved = (before.unavailability - after.unavailability) * p.target.Year()
+	step.Nines = math.Log10(before.unavailability / after.unavailability)
+	if p.costs != nil && !math.IsNaN(p.costs[i]) {
+		step.Cost = after.cost - before.cost
+	}
+	return step
 }
 
 // isNoticeablyBetter reports whether the set of changes a gives a lower unavailability than the set b, by more than
 // 0.1 % (negligible).
 func (p *planner) isNoticeablyBetter(a, b set) bool {
-	return p.unavailability(a) < p.outcomeOf(p.edits(b)).down*(1-negligible)
+	return p.unavailability(a) < p.outcomeWith(b).unavailability*(1-negligible)
 }
 
-// indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or not.
+// indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or
+// not.
 func (p *planner) indispensable(i int) bool {
-	// First try to answer without an evaluation. Leaving out candidate i loses at most its largest saving times synergy,
-	// a factor for changes that save more together than apart. The untried changes may make up for even that loss.
-	worstWithout := p.unavailability(p.all()) + synergy*p.maxSavings[i]
-	if worstWithout-p.untried <= p.goal && p.untried > 0 {
+	// First try to answer without an evaluation. Leaving out candidate i loses at most its largest saving times
+	// synergy, a factor for changes that save more together than apart. The untried changes may make up for even that
+	// loss.
+	worstWithout := p.unavailability(p.allChanges()) + synergy*p.maxSavings[i]
+	if worstWithout-p.untriedSaving <= p.goal && p.untriedSaving > 0 {
 		return false
 	}
-	others := p.unavailability(p.all() &^ (1 << i)) // with all candidates but i
-	return !math.IsInf(others, 1) && others-p.untried > p.goal
+	withOthers := p.unavailability(p.allChanges().without(i))
+	known := !math.IsInf(withOthers, 1)
+	return known && withOthers-p.untriedSaving > p.goal
 }
 
 // remainingCauses returns the causes of the target's downtime in the changed model, or nil if the solver fails.
@@ -552,7 +609,7 @@ func (p *planner) remainingCauses(changed *model.System) []model.Cost {
 	opts := p.solverOptions()
 	opts.Budget = true // asks for the causes of downtime
 	opts.Measures = nil
-	opts.Work = 2 * p.work
+	opts.Work = 2 * p.stepsPerSet
 	results, _, err := answer.Calculate(p.ctx, changed, opts)
 	if err != nil {
 		return nil

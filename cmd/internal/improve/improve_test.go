@@ -148,7 +148,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 	n.byCandidates[len(p.changes)]++
 	tried := map[set]trial{0: original}
 	least := original.down
-	for chosen := set(1); chosen <= p.all(); chosen++ {
+	for chosen := set(1); chosen <= p.allChanges(); chosen++ {
 		if !slices.ContainsFunc(chosen.members(), func(i int) bool { return p.conflicts[i]&chosen != 0 }) {
 			tried[chosen] = m.try(m.load(string(m.editable.Apply(p.edits(chosen))[name])))
 			least = min(least, tried[chosen].down)
@@ -171,7 +171,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 				}
 				price := unpricedCost * float64(len(chosen.members()))
 				if p.costs != nil && !opts.Fewest {
-					price = unpricedCost*float64(len((chosen&^p.priced()).members())) + with.cost - original.cost
+					price = unpricedCost*float64(len((chosen&^p.pricedChanges()).members())) + with.cost - original.cost
 				}
 				want = min(want, price)
 			}

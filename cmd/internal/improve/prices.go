@@ -15,8 +15,9 @@ import (
 // first by their number of changes without a price, then by their monthly cost, then by their number of changes.
 func (p *planner) setPrices() {
 	p.prices = slices.Repeat([]float64{1}, len(p.changes))
-	// Money holds the cost of the whole model. Fewest and Most ask for few changes rather than cheap ones.
-	if money := p.target.Money; money == nil || !money.Priced || p.opts.Fewest || p.opts.Most > 0 {
+	modelHasPrices := p.target.Money != nil && p.target.Money.Priced
+	wantsFewChanges := p.opts.Fewest || p.limitsChanges()
+	if !modelHasPrices || wantsFewChanges {
 		return
 	}
 	p.costs = make([]float64, len(p.changes))
@@ -24,7 +25,7 @@ func (p *planner) setPrices() {
 		p.costs[i] = p.monthlyCost(change)
 	}
 	total := 1.0 // more than all priced changes cost together
-	for _, i := range p.priced().members() {
+	for _, i := range p.pricedChanges().members() {
 		total += max(p.costs[i], 0)
 	}
 	const (
@@ -39,8 +40,9 @@ func (p *planner) setPrices() {
 	}
 	// Changes can cost more together than apart. For example, a second region also doubles an added database.
 	p.surcharge = func(chosen set) float64 {
-		extra := p.outcomeOf(p.edits(chosen)).cost
-		for _, i := range (chosen & p.priced()).members() {
+		extra := p.outcomeWith(chosen).cost
+		chosenWithPrice := chosen & p.pricedChanges()
+		for _, i := range chosenWithPrice.members() {
 			extra -= p.costs[i]
 		}
 		if extra < 1e-9*total { // a discount or a rounding error
@@ -50,11 +52,11 @@ func (p *planner) setPrices() {
 	}
 }
 
-// priced returns the bit set of the candidates that have a price.
-func (p *planner) priced() (chosen set) {
+// pricedChanges returns the bit set of the candidates that have a price.
+func (p *planner) pricedChanges() (chosen set) {
 	for i, cost := range p.costs {
 		if !math.IsNaN(cost) {
-			chosen |= 1 << i
+			chosen = chosen.with(i)
 		}
 	}
 	return chosen

@@ -31,19 +31,19 @@ const (
 
 // An attempt is a set of changes with its simulated effect.
 type attempt struct {
-	changes []model.Improvement
-	value   model.Value // of the required measure
-	down    model.Value // the unavailability
+	changes        []model.Improvement
+	required       model.Value // of the required measure
+	unavailability model.Value // the unavailability
 }
 
 // A remedySearch simulates changes for one missed requirement.
 type remedySearch struct {
-	ctx        context.Context
-	sys        *model.System
-	verdict    *model.Verdict
-	text       Text
-	simulation montecarlo.Options // only its Confidence, Seed and Workers are used
-	decided    int                // simulations by decide so far
+	ctx         context.Context
+	sys         *model.System
+	verdict     *model.Verdict
+	text        Text
+	simulation  montecarlo.Options // only its Confidence, Seed and Workers are used
+	decideCalls int                // simulations by decide so far
 }
 
 // RemedyWindows advises on a missed requirement on the share of good windows, and records the fix in v. The fix is up
@@ -66,8 +66,8 @@ func RemedyWindows(
 			attempts = append(attempts, t)
 		}
 	}
-	s.sort(attempts)
-	if attempts == nil || !s.clearlyBetter(attempts[0].value, before.value) {
+	s.sortBestFirst(attempts)
+	if attempts == nil || !s.clearlyBetter(attempts[0].required, before.required) {
 		return
 	}
 	if t := s.firstThatMeets(attempts); t != nil {
@@ -75,80 +75,95 @@ func RemedyWindows(
 		return
 	}
 	first := attempts[0]
-	// No attempt is enough, so keep adding changes to the best one for as long as that helps.
-	best := first
-	for {
-		larger := s.extend(best, attempts)
-		if larger == nil || s.score(larger[0].value) >= s.score(best.value) {
-			break
-		}
-		if t := s.firstThatMeets(larger); t != nil {
-			s.adopt(before, *t)
-			return
-		}
-		best = larger[0]
+	if t := s.extendUntilMet(first, attempts); t != nil {
+		s.adopt(before, *t)
+		return
 	}
 	if len(first.changes) == 1 {
-		s.recommend(first.changes[0], &first.value, false) // it helps, but is not enough
+		s.recommendPartial(first.changes[0], &first.required)
 		return
 	}
 	// The best attempt has two changes. The only such pair in windowCandidates is faster detection with faster repair.
 	// Either change alone may save no window, so report both. setPlan stores them in v.Together.
 	s.setPlan(before, first)
-	if v.Together != nil && s.judge(first.value) != model.Fail {
+	if v.Together != nil && s.judge(first.required) != model.Fail {
 		// The plan may be enough after all, so do not show a value that would seem to meet the requirement.
-		v.Together.Steps[len(first.changes)-1].Value = nil
+		lastStep := &v.Together.Steps[len(first.changes)-1]
+		lastStep.Value = nil
 	}
 }
 
-// RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. It makes the best of them the
-// remedy of v if that meets the requirement, or is clearly better than the remedy that the solver found.
+// extendUntilMet keeps adding changes from others to base for as long as that improves the required measure. It returns
+// the first attempt that meets the requirement, or nil if none does.
+func (s *remedySearch) extendUntilMet(base attempt, others []attempt) *attempt {
+	for {
+		larger := s.extend(base, others) // the best first
+		if larger == nil || s.score(larger[0].required) >= s.score(base.required) {
+			return nil
+		}
+		if t := s.firstThatMeets(larger); t != nil {
+			return t
+		}
+		base = larger[0]
+	}
+}
+
+// RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. It makes the best of them
+// the remedy of v if that meets the requirement, or is clearly better than the remedy that the solver found.
 func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text Text, simulation montecarlo.Options) {
 	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: text, simulation: simulation}
 	var attempts []attempt
 	var unrated []model.Improvement
 	for _, fix := range v.OpenFixes[:min(len(v.OpenFixes), maxRated)] {
 		// A loose value has bounds that are too wide to rank it by.
-		if t, known := s.rate([]model.Improvement{fix}); known && !t.value.Loose() {
+		if t, known := s.rate([]model.Improvement{fix}); known && !t.required.Loose() {
 			attempts = append(attempts, t)
 		} else {
 			unrated = append(unrated, fix)
 		}
 	}
-	s.sort(attempts)
+	s.sortBestFirst(attempts)
 	if t := s.firstThatMeets(attempts); t != nil {
-		s.recommend(t.changes[0], &t.value, true) // it is enough
+		s.recommendSufficient(t.changes[0], &t.required)
 		return
 	}
 	for _, fix := range unrated { // outages may have become too rare to measure, but the verdict can still be clear
 		if value, met := s.decide([]model.Improvement{fix}); met {
-			s.recommend(fix, value, true) // it is enough
+			s.recommendSufficient(fix, value)
 			return
 		}
 	}
 	if attempts == nil {
 		return
 	}
-	var current []model.Improvement
+	var solverRemedy []model.Improvement // Without a remedy, the comparison is with the unchanged model.
 	if v.Remedy != nil {
-		current = append(current, *v.Remedy)
+		solverRemedy = append(solverRemedy, *v.Remedy)
 	}
 	best := attempts[0]
-	if rival, known := s.rate(current); known && s.clearlyBetter(best.value, rival.value) {
-		s.recommend(best.changes[0], &best.value, false) // it helps, but is not enough
+	if rival, known := s.rate(solverRemedy); known && s.clearlyBetter(best.required, rival.required) {
+		s.recommendPartial(best.changes[0], &best.required)
 	}
 }
 
-// recommend records fix as the remedy in the verdict on the missed requirement, s.verdict. value is the required
-// measure with the fix, and enough says whether the requirement is then met. If it is not, value is recorded only if
-// it surely misses the requirement.
-func (s *remedySearch) recommend(fix model.Improvement, value *model.Value, enough bool) {
+// recommendSufficient records fix in s.verdict as a remedy that meets the requirement. value is the required measure
+// with the fix, and may be nil.
+func (s *remedySearch) recommendSufficient(fix model.Improvement, value *model.Value) {
 	fix.Unavailability = math.NaN() // unknown
-	if enough || s.judge(*value) == model.Fail {
+	fix.Value = value
+	s.verdict.Remedy = &fix
+	s.verdict.Enough = true
+}
+
+// recommendPartial records fix in s.verdict as a remedy that helps, but is not known to meet the requirement. value is
+// the required measure with the fix. It is recorded only if it surely misses the requirement.
+func (s *remedySearch) recommendPartial(fix model.Improvement, value *model.Value) {
+	fix.Unavailability = math.NaN() // unknown
+	if s.judge(*value) == model.Fail {
 		fix.Value = value
 	}
 	s.verdict.Remedy = &fix
-	s.verdict.Enough = enough
+	s.verdict.Enough = false
 }
 
 // windowCandidates returns the sets of changes to rate. It starts from the solver's fixes that have edits and do no
@@ -163,7 +178,7 @@ func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvemen
 	explain := p.explainOptions()
 	explain.Soften = false // no fixes that weaken a hard dependency
 	var all []model.Improvement
-	if found, _, err := analytic.Explain(p.ctx, p.explainable(), explain); err == nil && len(found) > 0 {
+	if found, _, err := analytic.Explain(p.ctx, p.explainableSystem(), explain); err == nil && len(found) > 0 {
 		all = slices.Concat(found[0].Open, found[0].Improvements) // the fixes of unknown and of known effect
 	}
 	// Drop the fixes that cannot be applied to the source, and those that do harm.
@@ -176,8 +191,14 @@ func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvemen
 		all[k].Unavailability = math.NaN() // known again when it has been simulated
 		sets = append(sets, []model.Improvement{all[k]})
 	}
-	for _, detect := range all {
-		for _, repair := range all {
+	return append(sets, detectAndRepairPairs(all)...)
+}
+
+// detectAndRepairPairs returns each pair of compatible fixes that halve the detection time and the repair time of the
+// same component.
+func detectAndRepairPairs(fixes []model.Improvement) (sets [][]model.Improvement) {
+	for _, detect := range fixes {
+		for _, repair := range fixes {
 			bothStages := detect.Change == model.HalfDetect && repair.Change == model.HalfRepair
 			if bothStages && detect.Subject == repair.Subject && !overlap(detect.Edits, repair.Edits) {
 				sets = append(sets, []model.Improvement{detect, repair})
@@ -211,7 +232,7 @@ func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt)
 			break
 		}
 	}
-	s.sort(larger)
+	s.sortBestFirst(larger)
 	return larger
 }
 
@@ -236,21 +257,21 @@ func (s *remedySearch) adopt(before, after attempt) {
 // leaves the verdict alone if one of them cannot be simulated.
 func (s *remedySearch) setPlan(before, after attempt) {
 	v := s.verdict
-	plan := &model.Plan{Target: s.target(), Before: before.down, After: after.down}
+	plan := &model.Plan{Target: s.target(), Before: before.unavailability, After: after.unavailability}
 	previous := before
 	for k, change := range after.changes {
-		// t is the attempt with the changes up to this one. Only the last of these has been simulated already.
-		t := after
-		if k+1 < len(after.changes) {
+		// current has the changes up to this one. Only the attempt with all changes has been simulated already.
+		current := after
+		if isLast := k == len(after.changes)-1; !isLast {
 			var known bool
-			t, known = s.rate(after.changes[:k+1])
+			current, known = s.rate(after.changes[:k+1])
 			if !known {
 				return
 			}
 		}
-		s.setEffect(&change, previous, t)
+		s.setEffect(&change, previous, current)
 		plan.Steps = append(plan.Steps, model.Step{Improvement: change, Cost: math.NaN()}) // NaN means no price
-		previous = t
+		previous = current
 	}
 	v.Remedy = &plan.Steps[0].Improvement
 	v.Together = plan
@@ -260,11 +281,11 @@ func (s *remedySearch) setPlan(before, after attempt) {
 // sets the required measure and the unavailability with the change, the yearly downtime saved, and the nines gained.
 func (s *remedySearch) setEffect(change *model.Improvement, before, after attempt) {
 	target := s.target()
-	change.Value = &after.value
-	change.Simulated = &after.down
-	change.Unavailability = after.down.Value
-	change.Saved = (before.down.Value - after.down.Value) * target.Year()
-	change.Nines = math.Log10(before.down.Value / after.down.Value)
+	change.Value = &after.required
+	change.Simulated = &after.unavailability
+	change.Unavailability = after.unavailability.Value
+	change.Saved = (before.unavailability.Value - after.unavailability.Value) * target.Year()
+	change.Nines = math.Log10(before.unavailability.Value / after.unavailability.Value)
 }
 
 // target returns the service that the missed requirement is about.
@@ -320,7 +341,7 @@ func (s *remedySearch) rate(changes []model.Improvement) (t attempt, known bool)
 		return attempt{}, false
 	}
 	down, _ := r.Find(model.Unavailability)
-	return attempt{changes: changes, value: *value, down: down}, true
+	return attempt{changes: changes, required: *value, unavailability: down}, true
 }
 
 // simulateRequired simulates the measure that q requires, and the unavailability, for the target of q. If q is on a
@@ -355,9 +376,11 @@ func (s *remedySearch) score(v model.Value) float64 {
 	return v.Value
 }
 
-// sort orders attempts by their value of the required measure, the best first.
-func (s *remedySearch) sort(attempts []attempt) {
-	slices.SortStableFunc(attempts, func(a, b attempt) int { return cmp.Compare(s.score(a.value), s.score(b.value)) })
+// sortBestFirst orders attempts by their value of the required measure, the best first.
+func (s *remedySearch) sortBestFirst(attempts []attempt) {
+	slices.SortStableFunc(attempts, func(a, b attempt) int {
+		return cmp.Compare(s.score(a.required), s.score(b.required))
+	})
 }
 
 // clearlyBetter reports whether a is better than b by more than the margin of error of their difference.
@@ -388,18 +411,19 @@ func (s *remedySearch) firstThatMeets(attempts []attempt) *attempt {
 
 // meets reports whether the changes in t make the model meet the missed requirement. If the estimate in t misses it,
 // the answer is no. Otherwise a second simulation with fresh random numbers decides, because the best of many short
-// simulations tends to look better than it is. meets may replace t.value with the second result.
+// simulations tends to look better than it is. meets may replace t.required with the second result.
 func (s *remedySearch) meets(t *attempt) bool {
 	// Marking the estimate as exact makes judge ignore its confidence interval.
-	guess := t.value
+	guess := t.required
 	guess.Method = model.Exact
 	if s.judge(guess) != model.Pass {
 		return false
 	}
 	value, met := s.decide(t.changes)
-	// If the interval of the first estimate does not clearly pass, show the second one, which supports the verdict.
-	if met && value != nil && s.judge(t.value) != model.Pass {
-		t.value = *value
+	// If the interval of the first estimate does not clearly pass, keep the second estimate, which supports the
+	// verdict.
+	if met && value != nil && s.judge(t.required) != model.Pass {
+		t.required = *value
 	}
 	return met
 }
@@ -407,10 +431,10 @@ func (s *remedySearch) meets(t *attempt) bool {
 // decide reports whether a simulation shows that the requirement is met with some changes, and returns the simulated
 // value, which may be nil. After maxDecided calls it reports false without simulating.
 func (s *remedySearch) decide(changes []model.Improvement) (value *model.Value, met bool) {
-	if s.decided == maxDecided {
+	if s.decideCalls == maxDecided {
 		return nil, false
 	}
-	s.decided++
+	s.decideCalls++
 	sys, q := s.load(changes)
 	if sys == nil {
 		return nil, false

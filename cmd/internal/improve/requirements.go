@@ -36,15 +36,22 @@ func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []
 		if status != model.Fail {
 			continue
 		}
-		// A requirement has the same index in both systems.
-		if _, known := c.metBefore[i]; !known {
-			c.metBefore[i] = c.decide(ctx, c.sys, &c.sys.Requirements[i])[0] == model.Pass
-		}
-		if c.metBefore[i] {
+		if c.wasMet(ctx, i) { // A requirement has the same index in both systems.
 			broken = append(broken, strings.TrimPrefix(requirements[i].Text, "require "))
 		}
 	}
 	return broken
+}
+
+// wasMet reports whether the model without changes meets its requirement with the index i. It caches the result.
+func (c *requirementCheck) wasMet(ctx context.Context, i int) bool {
+	met, known := c.metBefore[i]
+	if !known {
+		statuses := c.decide(ctx, c.sys, &c.sys.Requirements[i])
+		met = statuses[0] == model.Pass
+		c.metBefore[i] = met
+	}
+	return met
 }
 
 // decide returns the status of each given requirement of sys. It works like `nines check`, but with limited effort.

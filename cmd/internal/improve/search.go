@@ -11,6 +11,18 @@ import (
 // unavailability that it removes. Two changes conflict if their edits overlap, and a compatible set has no conflicts.
 type set uint64
 
+// noChanges is the empty set.
+const noChanges set = 0
+
+// with returns the set with change i added.
+func (s set) with(i int) set { return s | 1<<i }
+
+// without returns the set with change i removed.
+func (s set) without(i int) set { return s &^ (1 << i) }
+
+// minus returns the changes of the set that are not in other.
+func (s set) minus(other set) set { return s &^ other }
+
 // has reports whether change i is in the set.
 func (s set) has(i int) bool { return s&(1<<i) != 0 }
 
@@ -33,17 +45,17 @@ func (s set) members() []int {
 // The budget is the limit on the work of the search. If half of it is spent before the proof is complete, branch and
 // bound starts again. It then also drops branches by a heuristic bound, so its result is not proven.
 type search struct {
-	prices     []float64         // the positive price of each change; the prices in a set add up
-	surcharge  func(set) float64 // what a set costs beyond the sum of its prices; nil means nothing
-	maxSavings []float64         // the largest known drop in unavailability from each change
-	conflicts  []set             // for each change, the changes that it conflicts with; nil means none
-	goal       float64           // the highest acceptable unavailability
-	maxChanges int               // the most changes in a set, which requires all prices to be 1; 0 means no limit
-	down       func(set) float64 // the unavailability with a compatible set; +Inf if it is unknown
-	acceptable func(set) bool    // whether a set that reaches the goal may be chosen
-	used       func() float64    // the share of the budget that is spent
+	prices      []float64         // the positive price of each change; the prices in a set add up
+	surcharge   func(set) float64 // what a set costs beyond the sum of its prices; nil means nothing
+	maxSavings  []float64         // the largest known drop in unavailability from each change
+	conflicts   []set             // for each change, the changes that it conflicts with; nil means none
+	goal        float64           // the highest acceptable unavailability
+	maxChanges  int               // the most changes in a set, which requires all prices to be 1; 0 means no limit
+	evaluateSet func(set) float64 // the unavailability with a compatible set; +Inf if it is unknown
+	acceptable  func(set) bool    // whether a set that reaches the goal may be chosen
+	budgetSpent func() float64    // the share of the budget that is spent
 
-	seen      map[set]float64 // cached results of unavailability
+	downBySet map[set]float64 // cached results of unavailability
 	best      set             // the cheapest acceptable set so far
 	bestPrice float64         // price of best
 	found     bool            // best is valid
@@ -58,24 +70,30 @@ const synergy = 1.1
 // maxExchanges is the number of exchanges that are evaluated for one set.
 const maxExchanges = 100
 
-// exactShare is the share of the budget after which exchanges and the exact search stop.
-const exactShare = 0.5
+// Shares of the budget at which a stage of the search stops.
+const (
+	exactShare  = 0.5 // for the exchanges and the exact search
+	wholeBudget = 1.0 // for the heuristic search and for breaking ties
+)
 
 // priceTolerance is the relative difference of prices that is put down to rounding.
 const priceTolerance = 1e-12
 
+// isNoCheaper reports whether price is at least as high as other, apart from rounding errors.
+func isNoCheaper(price, other float64) bool { return price >= other-priceTolerance*other }
+
 // unavailability returns the unavailability with a set of changes. If some of them conflict, it returns the lowest
 // unavailability of a compatible subset.
 func (s *search) unavailability(chosen set) float64 {
-	v, known := s.seen[chosen]
+	v, known := s.downBySet[chosen]
 	if !known {
 		with, without := s.splitConflict(chosen)
 		if hasConflict := with != chosen; hasConflict {
 			v = min(s.unavailability(with), s.unavailability(without))
 		} else {
-			v = s.down(chosen)
+			v = s.evaluateSet(chosen)
 		}
-		s.seen[chosen] = v
+		s.downBySet[chosen] = v
 	}
 	return v
 }
@@ -85,7 +103,7 @@ func (s *search) unavailability(chosen set) float64 {
 func (s *search) splitConflict(chosen set) (with, without set) {
 	for i, rivals := range s.conflicts {
 		if chosen.has(i) && chosen&rivals != 0 {
-			return chosen &^ rivals, chosen &^ (1 << i)
+			return chosen.minus(rivals), chosen.without(i)
 		}
 	}
 	return chosen, chosen
@@ -125,11 +143,11 @@ func (s *search) fullPrice(chosen set) float64 {
 	return s.price(chosen) + s.surcharge(chosen)
 }
 
-// all returns the set of all changes.
-func (s *search) all() set { return 1<<len(s.prices) - 1 }
+// allChanges returns the set of all changes.
+func (s *search) allChanges() set { return 1<<len(s.prices) - 1 }
 
-// run returns the cheapest set that reaches the goal. found says whether best reaches the goal and is acceptable.
-// proven means that no set is cheaper, or that none reaches the goal. It assumes that no change does harm.
+// findCheapest returns the cheapest set that reaches the goal. found says whether best reaches the goal and is
+// acceptable. proven means that no set is cheaper, or that none reaches the goal. It assumes that no change does harm.
 //
 // If found is false, best is one of these:
 //
@@ -137,53 +155,55 @@ func (s *search) all() set { return 1<<len(s.prices) - 1 }
 //   - The empty set, if the heuristic bound rules out every set of at most maxChanges.
 //   - The greedy set, if it misses the goal and the set of all changes cannot be evaluated.
 //   - Meaningless, if some sets reach the goal but none is acceptable.
-func (s *search) run() (best set, found, proven bool) {
-	if s.seen == nil {
-		s.seen = map[set]float64{}
+func (s *search) findCheapest() (best set, found, proven bool) {
+	if s.downBySet == nil {
+		s.downBySet = map[set]float64{}
 	}
 	s.bestPrice = math.Inf(1)
 	s.found = false
 	s.heuristic = false
 	s.exhausted = false
-	order := s.bySavingPerPrice(s.all())
+	order := s.bySavingPerPrice(s.allChanges())
 	if s.maxChanges > 0 {
 		// Every price is 1, so this bound admits only sets of at most maxChanges.
 		s.bestPrice = float64(s.maxChanges + 1)
-		if s.lowerBound(0, order) > float64(s.maxChanges) {
-			return 0, false, false
+		if s.lowerBound(noChanges, order) > float64(s.maxChanges) {
+			return noChanges, false, false
 		}
 	}
-	first := s.greedy()
-	withAll := s.unavailability(s.all())
-	// The greedy search falls back on all changes. So if its set misses the goal, all changes together miss it too. That
-	// proves the goal to be out of reach, provided that they could be evaluated.
-	if !s.reaches(first) && !math.IsInf(withAll, 1) {
-		return s.resolveConflicts(s.all()), false, true
+	greedySet := s.greedy()
+	withAll := s.unavailability(s.allChanges())
+	if !s.reaches(greedySet) {
+		// The greedy search falls back on all changes, so all changes together miss the goal too. That proves the goal
+		// to be out of reach, provided that they could be evaluated.
+		if evaluated := !math.IsInf(withAll, 1); evaluated {
+			return s.resolveConflicts(s.allChanges()), false, true
+		}
+		return s.resolveConflicts(greedySet), false, false
 	}
-	if !s.reaches(first) {
-		return s.resolveConflicts(first), false, false
-	}
-	s.offer(s.resolveConflicts(s.exchange(first)))
+	improved := s.exchange(greedySet)
+	s.recordIfBest(s.resolveConflicts(improved))
 
 	// The exact search assumes that no change does harm. Some do if all changes together miss the goal.
 	someDoHarm := withAll > s.goal
 	s.heuristic = s.maxChanges > 0 || someDoHarm
 	if !s.heuristic {
-		s.branch(0, order, exactShare)
+		s.branch(noChanges, order, exactShare)
 	}
 	proven = !s.heuristic && !s.exhausted
 	if !proven {
 		s.heuristic = true
 		s.exhausted = false
-		s.branch(0, order, 1) // starts from the empty set, and may use the whole budget
+		s.branch(noChanges, order, wholeBudget)
 	}
 	return s.breakTies(s.best), s.found, proven
 }
 
-// offer records chosen in s.best if it is the cheapest valid set of changes so far, and reports whether it did. A set
-// is valid if it brings the unavailability down to the goal, has no conflicting changes, and passes s.acceptable.
-func (s *search) offer(chosen set) bool {
-	if !s.reaches(chosen) || s.resolveConflicts(chosen) != chosen {
+// recordIfBest records chosen in s.best if it is the cheapest valid set of changes so far, and reports whether it did.
+// A set is valid if it brings the unavailability down to the goal, has no conflicting changes, and passes
+// s.acceptable.
+func (s *search) recordIfBest(chosen set) bool {
+	if !s.reaches(chosen) || !s.isCompatible(chosen) {
 		return false
 	}
 	price := s.fullPrice(chosen)
@@ -195,6 +215,9 @@ func (s *search) offer(chosen set) bool {
 	s.found = true
 	return true
 }
+
+// isCompatible reports whether no two of the chosen changes conflict. It may evaluate subsets of them.
+func (s *search) isCompatible(chosen set) bool { return s.resolveConflicts(chosen) == chosen }
 
 // bySavingPerPrice returns the indexes of the chosen changes, sorted by descending ratio of saving to price. The
 // saving of a change is the largest known drop in unavailability from it.
@@ -211,20 +234,21 @@ func (s *search) bySavingPerPrice(chosen set) []int {
 func (s *search) greedy() set {
 	var chosen set
 	saves := slices.Clone(s.maxSavings)
-	for !s.reaches(chosen) && chosen != s.all() {
+	for !s.reaches(chosen) && chosen != s.allChanges() {
 		missing := s.unavailability(chosen) - s.goal // the gap to the goal; saving more than this is worth nothing
 		worth := func(i int) float64 { return min(saves[i], missing) / s.prices[i] }
-		i := s.bestAddition(chosen, s.all(), saves, worth)
-		if !(saves[i] > 0) { // No single change helps, though several together may. An unknown saving can be NaN.
-			break
+		i := s.bestAddition(chosen, s.allChanges(), saves, worth)
+		helps := saves[i] > 0 // false for NaN, which means that the saving is unknown
+		if !helps {
+			break // No single change helps, though several together may.
 		}
-		chosen |= 1 << i
+		chosen = chosen.with(i)
 	}
 	switch {
 	case s.reaches(chosen):
 		return s.prune(chosen)
-	case s.reaches(s.all()):
-		return s.prune(s.all())
+	case s.reaches(s.allChanges()):
+		return s.prune(s.allChanges())
 	}
 	return chosen
 }
@@ -236,14 +260,15 @@ func (s *search) greedy() set {
 // The function worth must calculate its result from saves.
 func (s *search) bestAddition(chosen, candidates set, saves []float64, worth func(i int) float64) int {
 	byWorth := func(a, b int) int { return cmp.Compare(worth(a), worth(b)) }
-	tried := chosen
+	remaining := candidates.minus(chosen).members()
+	upToDate := noChanges // the candidates whose saving on top of chosen is known
 	for {
-		best := slices.MaxFunc((candidates &^ chosen).members(), byWorth)
-		if tried.has(best) { // its saving is up to date, and no other change can beat it
+		best := slices.MaxFunc(remaining, byWorth)
+		if upToDate.has(best) { // The other savings are upper bounds, so no other change can beat it.
 			return best
 		}
-		saves[best] = s.unavailability(chosen) - s.unavailability(chosen|1<<best)
-		tried |= 1 << best
+		saves[best] = s.unavailability(chosen) - s.unavailability(chosen.with(best))
+		upToDate = upToDate.with(best)
 	}
 }
 
@@ -255,8 +280,8 @@ func (s *search) prune(chosen set) set {
 		return cmp.Or(cmp.Compare(s.prices[b], s.prices[a]), cmp.Compare(s.maxSavings[a], s.maxSavings[b]))
 	})
 	for _, i := range list {
-		if s.reaches(chosen &^ (1 << i)) {
-			chosen &^= 1 << i
+		if smaller := chosen.without(i); s.reaches(smaller) {
+			chosen = smaller
 		}
 	}
 	return chosen
@@ -283,9 +308,9 @@ func (s *search) bestExchange(chosen set) set {
 	}
 	var moves []move
 	price := s.price(chosen)
-	for _, out := range upToTwo(chosen) {
-		for _, in := range upToTwo(s.all() &^ chosen) {
-			to := chosen&^out | in // chosen without out, and with in
+	for _, removed := range singlesAndPairs(chosen) {
+		for _, added := range singlesAndPairs(s.allChanges().minus(chosen)) {
+			to := chosen.minus(removed) | added
 			newPrice := s.price(to)
 			if newPrice < price-priceTolerance*price && s.couldReach(to) {
 				moves = append(moves, move{to: to, price: newPrice})
@@ -294,7 +319,7 @@ func (s *search) bestExchange(chosen set) set {
 	}
 	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(a.price, b.price) })
 	for _, m := range moves[:min(len(moves), maxExchanges)] {
-		if s.used() < exactShare && s.reaches(m.to) {
+		if s.budgetSpent() < exactShare && s.reaches(m.to) {
 			return m.to
 		}
 	}
@@ -305,73 +330,81 @@ func (s *search) bestExchange(chosen set) set {
 // saves the most that it is known to, with an allowance (synergy) for changes that save more together than apart. This
 // estimate is optimistic, and does not evaluate the set.
 func (s *search) couldReach(chosen set) bool {
-	missing := s.unavailability(0) - s.goal
+	missing := s.unavailability(noChanges) - s.goal
 	for _, i := range chosen.members() {
 		missing -= synergy * s.maxSavings[i]
 	}
 	return missing <= 0
 }
 
-// upToTwo returns all subsets with one or two members.
-func upToTwo(chosen set) []set {
+// singlesAndPairs returns all subsets with one or two members.
+func singlesAndPairs(chosen set) []set {
 	var list []set
 	members := chosen.members()
 	for k, i := range members {
-		list = append(list, 1<<i)
+		single := noChanges.with(i)
+		list = append(list, single)
 		for _, j := range members[k+1:] {
-			list = append(list, 1<<i|1<<j)
+			list = append(list, single.with(j))
 		}
 	}
 	return list
 }
 
-// branch searches by branch and bound for the cheapest set that extends chosen with changes from rest, and records it in
-// s.best. It gives up when the spent share of the budget reaches giveUpAt.
+// branch searches by branch and bound for the cheapest set that extends chosen with changes from rest, and records it
+// in s.best. It gives up when the spent share of the budget reaches giveUpAt.
 func (s *search) branch(chosen set, rest []int, giveUpAt float64) {
 	price := s.price(chosen)
-	if price >= s.bestPrice-priceTolerance*s.bestPrice || s.exhausted {
+	if isNoCheaper(price, s.bestPrice) || s.exhausted {
 		return
 	}
 	if s.reaches(chosen) {
-		if isNewBest := s.offer(chosen); isNewBest {
+		if isNewBest := s.recordIfBest(chosen); isNewBest {
 			return // more changes would only cost more
 		}
 	}
 	if len(rest) == 0 {
 		return
 	}
-	if s.used() >= giveUpAt {
+	if s.budgetSpent() >= giveUpAt {
 		s.exhausted = true
 		return
 	}
+	if s.isHopeless(chosen, price, rest) {
+		return
+	}
+	next, later := rest[0], rest[1:]
+	s.branch(chosen.with(next), later, giveUpAt)
+	s.branch(chosen, later, giveUpAt)
+}
+
+// isHopeless reports whether adding changes from rest to chosen, which has the given price, cannot give a set that
+// reaches the goal and is cheaper than s.best. These are the bounds of branch and bound.
+func (s *search) isHopeless(chosen set, price float64, rest []int) bool {
 	cheapest := math.Inf(1)
 	withRest := chosen
 	for _, i := range rest {
 		cheapest = min(cheapest, s.prices[i])
-		withRest |= 1 << i
+		withRest = withRest.with(i)
 	}
-	// Stop if even the cheapest addition would cost as much as the best set.
-	if price+cheapest >= s.bestPrice-priceTolerance*s.bestPrice {
-		return
+	if isNoCheaper(price+cheapest, s.bestPrice) { // Even the cheapest addition costs too much.
+		return true
 	}
 	if s.heuristic && price+s.lowerBound(chosen, rest) >= s.bestPrice {
-		return
+		return true
 	}
 	// If all remaining changes together miss the goal, so do fewer of them, unless a change does harm. Trust this rule
 	// only if the set of all changes reaches the goal. Otherwise some change is known to do harm.
 	down := s.unavailability(withRest)
 	restMisses := down > s.goal && !math.IsInf(down, 1)
-	if restMisses && s.reaches(s.all()) {
-		return
-	}
-	// Try with and without the next change.
-	s.branch(chosen|1<<rest[0], rest[1:], giveUpAt)
-	s.branch(chosen, rest[1:], giveUpAt)
+	return restMisses && s.reaches(s.allChanges())
 }
 
 // lowerBound returns the price of closing the gap to the goal if changes could be bought in fractions, as in the
-// fractional knapsack problem. rest must be sorted by saving per price. The result is +Inf if rest cannot close the gap.
+// fractional knapsack problem. rest must be sorted by saving per price. The result is +Inf if rest cannot close the
+// gap.
 func (s *search) lowerBound(chosen set, rest []int) (price float64) {
+	// The changes may save synergy times the sum of their savings, so that sum needs to cover only part of the gap.
 	missing := (s.unavailability(chosen) - s.goal) / synergy
 	for _, i := range rest {
 		switch {
@@ -390,34 +423,42 @@ func (s *search) lowerBound(chosen set, rest []int) (price float64) {
 // resulting set. A swap must leave the set acceptable, free of conflicts and no more expensive. breakTies returns
 // chosen unchanged if the search has found no set or its budget is spent.
 func (s *search) breakTies(chosen set) set {
-	for changed := s.found; changed; {
-		changed = false
+	if !s.found {
+		return chosen
+	}
+	for {
+		anySwapped := false
 		for _, out := range chosen.members() {
 			if swapped, ok := s.betterSwap(chosen, out); ok {
 				chosen = swapped
-				changed = true
+				anySwapped = true
 			}
 		}
+		if !anySwapped {
+			return chosen
+		}
 	}
-	return chosen
 }
 
 // betterSwap returns chosen with the change out replaced by the first other change that has the same price and lowers
 // the unavailability. The new set must be acceptable, free of conflicts and no more expensive. betterSwap reports false
 // if there is no such change, or if the budget is spent.
 func (s *search) betterSwap(chosen set, out int) (set, bool) {
-	for _, in := range (s.all() &^ chosen).members() {
+	for _, in := range s.allChanges().minus(chosen).members() {
 		samePrice := math.Abs(s.prices[in]-s.prices[out]) <= priceTolerance*s.prices[out]
 		savesTooLittle := s.maxSavings[in] <= s.maxSavings[out]/2 // not worth an evaluation
-		if !samePrice || savesTooLittle || s.used() >= 1 {
+		if !samePrice || savesTooLittle || s.budgetSpent() >= wholeBudget {
 			continue
 		}
-		to := chosen&^(1<<out) | 1<<in
+		to := chosen.without(out).with(in)
 		if s.unavailability(to) >= s.unavailability(chosen)*(1-1e-9) { // no better, apart from rounding errors
 			continue
 		}
-		compatible := s.resolveConflicts(to) == to
-		if compatible && s.fullPrice(to) <= s.fullPrice(chosen)*(1+priceTolerance) && s.acceptable(to) {
+		if !s.isCompatible(to) {
+			continue
+		}
+		costsNoMore := s.fullPrice(to) <= s.fullPrice(chosen)*(1+priceTolerance)
+		if costsNoMore && s.acceptable(to) {
 			return to, true
 		}
 	}

@@ -25,11 +25,11 @@ func cheapest(prices []float64, goal float64, down func(set) float64) (best floa
 // newSearch returns a search for the cheapest set of changes whose unavailability, given by down, is at most goal.
 // Every set is acceptable, and the search may evaluate the given number of sets.
 func newSearch(prices []float64, goal float64, down func(set) float64, sets int) *search {
-	s := &search{prices: prices, goal: goal, down: down, acceptable: func(set) bool { return true }}
-	s.used = func() float64 { return float64(len(s.seen)) / float64(sets) }
+	s := &search{prices: prices, goal: goal, evaluateSet: down, acceptable: func(set) bool { return true }}
+	s.budgetSpent = func() float64 { return float64(len(s.downBySet)) / float64(sets) }
 	for i := range prices {
 		// Take the larger of what change i saves alone and what it saves on top of all other changes.
-		s.maxSavings = append(s.maxSavings, max(down(0)-down(1<<i), down(s.all()&^(1<<i))-down(s.all())))
+		s.maxSavings = append(s.maxSavings, max(down(0)-down(1<<i), down(s.allChanges()&^(1<<i))-down(s.allChanges())))
 	}
 	return s
 }
@@ -77,8 +77,8 @@ func TestCopies(t *testing.T) {
 			}
 			return 1 - up
 		}
-		s := newSearch(prices, 1-c.reliability+1e-12, down, thorough.sets)
-		best, found, _ := s.run()
+		s := newSearch(prices, 1-c.reliability+1e-12, down, thoroughBudget.sets)
+		best, found, _ := s.findCheapest()
 		if money := first + s.price(best); !found || math.Abs(money-c.money) > 1e-9 {
 			t.Errorf("%v takes %v, want %v (found %t)", c.reliability, money, c.money, found)
 		}
@@ -116,7 +116,7 @@ func TestSearch(t *testing.T) {
 		may := func(chosen set) bool { return seed%2 == 0 || !chosen.has(never) || !chosen.has((never+1)%n) }
 		s := newSearch(prices, goal, down, 10_000)
 		s.acceptable = may
-		best, found, proven := s.run()
+		best, found, proven := s.findCheapest()
 		want := cheapest(prices, goal, func(chosen set) float64 {
 			if !may(chosen) {
 				return math.Inf(1)

@@ -92,16 +92,7 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	s.plan = plan
 	s.causes = causes
 	s.findProspects()
-	// The option Most limits the number of steps, and 0 means no limit. The method Most of a value is unrelated. It
-	// returns the upper confidence bound.
-	maxSteps := p.opts.Most
-	for plan.After.Most() > plan.Allowed && (maxSteps == 0 || len(plan.Steps) < maxSteps) {
-		best := s.bestProspect()
-		if best == nil {
-			break
-		}
-		s.addStep(best)
-	}
+	s.addStepsUntilGoal()
 
 	if plan.After.Most() > plan.Allowed {
 		plan.Left = s.causes // of the remaining downtime
@@ -112,6 +103,22 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	}
 	plan.Partial = p.ctx.Err() != nil
 	return plan, nil
+}
+
+// addStepsUntilGoal adds the best change to s.plan until the upper confidence bound of its unavailability meets the
+// goal. It stops earlier if no change clearly helps, or if the plan has as many steps as the options allow.
+func (s *greedySearch) addStepsUntilGoal() {
+	maxSteps := s.opts.Most // 0 means no limit
+	for s.plan.After.Most() > s.plan.Allowed {
+		if maxSteps != 0 && len(s.plan.Steps) >= maxSteps {
+			return
+		}
+		best := s.bestProspect()
+		if best == nil {
+			return
+		}
+		s.addStep(best)
+	}
 }
 
 // findProspects fills s.prospects with the changes that the search may use. It skips duplicates and the changes that
@@ -138,7 +145,7 @@ func (s *greedySearch) findProspects() {
 		}
 	}
 	// Keep the softenings whose saving a simulation confirms, and list the names of the dependencies that they soften.
-	s.plan.Softenable = s.softenable(s.confirmedSoftenings(softenings))
+	s.plan.Softenable = s.softenableNames(s.confirmedSoftenings(softenings))
 }
 
 // confirmedSoftenings simulates the most promising softenings, one at a time, on the unchanged model. A softening
@@ -150,28 +157,37 @@ func (s *greedySearch) confirmedSoftenings(softenings []model.Improvement) []mod
 	var confirmed []model.Improvement
 	for _, fix := range softenings[:min(len(softenings), softeningTrials)] {
 		after, known := s.try(&prospect{Improvement: fix})
-		// The confidence intervals must not overlap, and the estimated saving must be large enough.
-		if known && after.High < s.plan.Before.Low && after.Value <= (1-minSofteningShare)*s.plan.Before.Value {
+		if !known {
+			continue
+		}
+		clearlyLower := after.High < s.plan.Before.Low // The confidence intervals do not overlap.
+		savesEnough := after.Value <= (1-minSofteningShare)*s.plan.Before.Value
+		if clearlyLower && savesEnough {
 			confirmed = append(confirmed, fix)
 		}
 	}
 	return confirmed
 }
 
-// bestProspect simulates the most promising changes on top of the plan so far, and returns the one that saves most. It
-// returns nil if none clearly helps before the budget is spent. A change clearly helps if its saving exceeds the margin
-// of error. bestProspect also lowers the weight of each change that saves less than expected.
-func (s *greedySearch) bestProspect() *prospect {
-	now := s.plan.After // the unavailability with the steps so far
+// rankProspects guesses how much each prospect would save on top of the plan so far, and sorts s.prospects by that
+// guess, the largest first.
+func (s *greedySearch) rankProspects() {
 	for _, c := range s.prospects {
-		c.guess = c.weight * now.Value
+		c.guess = c.weight * s.plan.After.Value
 		// Affects lists the causes that a change acts on. It is nil for a scenario, which could remove any downtime.
 		if c.Affects != nil && s.causes != nil {
 			c.guess *= c.LikelySaving(s.causes)
 		}
 	}
 	slices.SortStableFunc(s.prospects, func(a, b *prospect) int { return cmp.Compare(b.guess, a.guess) })
+}
 
+// bestProspect simulates the most promising changes on top of the plan so far, and returns the one that saves most. It
+// returns nil if none clearly helps before the budget is spent. A change clearly helps if its saving exceeds the margin
+// of error. bestProspect also lowers the weight of each change that saves less than expected.
+func (s *greedySearch) bestProspect() *prospect {
+	s.rankProspects()
+	now := s.plan.After           // the unavailability with the steps so far
 	noise := now.High - now.Value // the margin of error; a trial cannot detect a saving far below it
 	var best *prospect
 	mostSaved := 0.0
@@ -198,15 +214,15 @@ func (s *greedySearch) bestProspect() *prospect {
 	return best
 }
 
-// try returns the simulated unavailability with the steps of the plan and one more change. known is false if the changed
-// model is invalid, or if the simulation fails or gives no confidence interval.
+// try returns the simulated unavailability with the steps of the plan and one more change. known is false if the
+// changed model is invalid, or if the simulation fails or gives no confidence interval.
 func (s *greedySearch) try(c *prospect) (after model.Value, known bool) {
 	changed := s.loadWith(c)
 	if changed == nil {
 		return after, false
 	}
 	s.trials++
-	found, err := montecarlo.Simulate(s.ctx, changed, s.simulation(s.limit.events, answer.Seed))
+	found, err := montecarlo.Simulate(s.ctx, changed, s.simulationOptions(s.limit.events, answer.Seed))
 	if s.opts.Tried != nil {
 		s.opts.Tried(s.trials, float64(s.trials)/float64(s.limit.trials))
 	}
@@ -254,7 +270,7 @@ func (s *greedySearch) loadWith(c *prospect) *model.System {
 //
 // stream is added to the seed. It must be above 0, so that the random numbers differ from those of the trials.
 func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, []model.Cost, error) {
-	opts := s.simulation(confirmingFactor*s.limit.events, answer.Seed+stream)
+	opts := s.simulationOptions(confirmingFactor*s.limit.events, answer.Seed+stream)
 	opts.Causes = opts.Targets // also divide the downtime among its causes, which the result lists in Budget
 	found, err := montecarlo.Simulate(s.ctx, sys, opts)
 	if err := cmp.Or(err, s.ctx.Err()); err != nil {
@@ -267,9 +283,9 @@ func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, [
 	return down, found.Results[0].Budget, nil
 }
 
-// simulation returns the options for simulating the unavailability of the planner's target with the given seed. The
-// simulation stops at a precision of 1 %, or after the given number of events.
-func (p *planner) simulation(events int64, seed uint64) montecarlo.Options {
+// simulationOptions returns the options for simulating the unavailability of the planner's target with the given seed.
+// The simulation stops at a precision of 1 %, or after the given number of events.
+func (p *planner) simulationOptions(events int64, seed uint64) montecarlo.Options {
 	return montecarlo.Options{
 		Targets:  []string{p.target.Name},
 		Measures: []model.Measure{model.Unavailability},

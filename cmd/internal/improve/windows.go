@@ -36,10 +36,13 @@ func WindowNotes(ctx context.Context, sys *model.System, service string, changed
 	decision, err := decideBySimulation(ctx, sys, list, montecarlo.Options{Seed: answer.Seed, Events: quickEvents})
 	for k, q := range list {
 		state := "may be missed"
-		if err == nil && decision.Verdicts[k].Status == model.Fail {
-			state = "is missed"
-		} else if err == nil && decision.Verdicts[k].Status == model.Pass {
-			state = "is met"
+		if err == nil {
+			switch decision.Verdicts[k].Status {
+			case model.Fail:
+				state = "is missed"
+			case model.Pass:
+				state = "is met"
+			}
 		}
 		help := "Run `nines check` to test it and to get a fix if it is missed."
 		if changed {

@@ -98,7 +98,9 @@ func Select(sys *model.System, targets []string) []*model.Requirement {
 //
 // The only error is model.ErrUnsettled, which means that a dependency cycle of the model has no stable state. The
 // Decision is nil if the solver found that out before any simulation.
-func Decide(ctx context.Context, sys *model.System, requirements []*model.Requirement, opts Options) (*Decision, error) {
+func Decide(
+	ctx context.Context, sys *model.System, requirements []*model.Requirement, opts Options,
+) (*Decision, error) {
 	opts.Simulation.Confidence = cmp.Or(opts.Simulation.Confidence, DefaultConfidence)
 	d := &decider{sys: sys, opts: opts}
 	for _, q := range requirements {
@@ -113,10 +115,14 @@ func Decide(ctx context.Context, sys *model.System, requirements []*model.Requir
 	if opts.Effort == Full || opts.Effort == Limited {
 		err = d.simulate(ctx)
 	}
+	if err != nil || opts.Effort != Full {
+		return &d.Decision, err
+	}
 	// Retry only the verdicts for which the solver hit its work limit and that the simulation left undecided.
 	outOfWork = slices.DeleteFunc(outOfWork, func(v *model.Verdict) bool { return v.Status != model.Undecided })
-	if opts.Effort == Full && len(outOfWork) > 0 && ctx.Err() == nil && err == nil {
-		_, err = d.solve(ctx, outOfWork, 0) // without a limit on the work
+	if len(outOfWork) > 0 && ctx.Err() == nil {
+		const unlimitedWork = 0
+		_, err = d.solve(ctx, outOfWork, unlimitedWork)
 	}
 	return &d.Decision, err
 }
@@ -243,7 +249,8 @@ func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int
 			measured = append(measured, v)
 		}
 	}
-	for _, group := range lists.Group(measured, func(v *model.Verdict) float64 { return v.Requirement.At }) {
+	periodOf := func(v *model.Verdict) float64 { return v.Requirement.At }
+	for _, group := range lists.Group(measured, periodOf) {
 		opts := d.solverOptions(group)
 		opts.Work = work
 		results, _, err := answer.Calculate(half, d.sys, opts)

@@ -6,14 +6,16 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
 )
 
 // A stack is a member of a standby that is a whole service, such as a region, and not a single component. A common part
 // is one that all stacks depend on. All other parts of a stack are its own parts.
 //
-// The receiver f replaces one standby of stacks. f.node is that standby, and f.before is the system that contains its
-// stacks. The stacks are tied if they fail together more often than by chance, even without their common parts. A shock
-// is an event that fails several parts at once.
+// This file finds the common parts of one standby of stacks, so that they can be put in series with it. In the methods,
+// f.node is that standby, and f.before is the system that contains its stacks. The stacks are tied if they fail
+// together more often than by chance, even without their common parts. A shock is an event that fails several parts at
+// once.
 
 // A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
@@ -66,32 +68,21 @@ func (f *failover) findCommon() error {
 		}
 	}
 
-	for _, shock := range f.before.Shocks {
-		if !crossesStackBoundary(shock.Parts, stacksOfPart) {
-			continue
-		}
-		if slices.ContainsFunc(shock.Parts, func(p int) bool { return stacksOfPart[p] == nil }) {
-			return f.refuse("a shock hits both one of its members and other components")
-		}
-		f.tied = true
-		f.neverCommon = append(f.neverCommon, shock.Parts...) // checkCommonParts will count these as own parts
+	if err := f.checkShocks(stacksOfPart); err != nil {
+		return err
 	}
-	// The solver may have replaced a shared repair crew or maintenance by an approximation in each submodel. An image
-	// describes one such approximation. Cells holds the parts of each submodel. Together is the relative error for
-	// outages in which several submodels are down at once.
-	for _, image := range f.before.Images {
-		if crossesStackBoundary(slices.Concat(image.Cells...), stacksOfPart) {
-			f.sharedImageError += image.Together
-		}
-	}
+	f.addSharedSurrogateErrors(stacksOfPart)
 
 	var toCheck []int
 	for _, p := range slices.Sorted(maps.Keys(stacksOfPart)) {
-		if n := len(stacksOfPart[p]); n == len(stacks) {
+		sharers := len(stacksOfPart[p])
+		if sharers == len(stacks) {
 			f.commonToStacks.parts[p] = true
 		} else {
 			f.ownOfStacks.parts[p] = true
-			f.tied = f.tied || n > 1 // some stacks share the part, but not all
+			if sharers > 1 { // Some stacks share the part, but not all.
+				f.tied = true
+			}
 		}
 		if f.commonToStacks.parts[p] || isMaintained(&f.before.Parts[p]) {
 			toCheck = append(toCheck, p)
@@ -103,6 +94,37 @@ func (f *failover) findCommon() error {
 	return f.checkCommonParts(toCheck)
 }
 
+// checkShocks looks for shocks that reach beyond a single stack. Such a shock sets f.tied, and its parts are added to
+// f.neverCommon. checkShocks returns an error if the shock also hits a part outside the stacks. stacksOfPart lists the
+// stacks that depend on each part.
+func (f *failover) checkShocks(stacksOfPart map[int][]int) error {
+	isOutsideStacks := func(p int) bool { return stacksOfPart[p] == nil }
+	for _, shock := range f.before.Shocks {
+		if !crossesStackBoundary(shock.Parts, stacksOfPart) {
+			continue
+		}
+		if slices.ContainsFunc(shock.Parts, isOutsideStacks) {
+			return f.refuse("a shock hits both one of its members and other components")
+		}
+		f.tied = true
+		f.neverCommon = append(f.neverCommon, shock.Parts...)
+	}
+	return nil
+}
+
+// addSharedSurrogateErrors sums in f.sharedSurrogateError the errors of surrogates that reach beyond a single stack.
+// A surrogate is an approximation that the solver has put into each submodel in place of something that they share,
+// such as a repair crew. stacksOfPart lists the stacks that depend on each part.
+func (f *failover) addSharedSurrogateErrors(stacksOfPart map[int][]int) {
+	for _, surrogate := range f.before.Images {
+		partsOfSubmodels := slices.Concat(surrogate.Cells...)
+		if crossesStackBoundary(partsOfSubmodels, stacksOfPart) {
+			// Together is the relative error for outages in which several submodels are down at once.
+			f.sharedSurrogateError += surrogate.Together
+		}
+	}
+}
+
 // crossesStackBoundary reports whether the given parts link a stack to anything outside it. That is so if one of them
 // is in a stack, but not all of them are in that stack alone. stacksOfPart lists the stacks that depend on each part.
 func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
@@ -110,9 +132,10 @@ func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
 	if i < 0 {
 		return false
 	}
-	stack := stacksOfPart[parts[i]][0]
+	firstStack := stacksOfPart[parts[i]][0]
 	for _, p := range parts {
-		if stacks := stacksOfPart[p]; len(stacks) != 1 || stacks[0] != stack {
+		inFirstStackAlone := len(stacksOfPart[p]) == 1 && stacksOfPart[p][0] == firstStack
+		if !inFirstStackAlone {
 			return true
 		}
 	}
@@ -141,32 +164,66 @@ func (f *failover) checkCommonParts(parts []int) error {
 	if err != nil {
 		return err
 	}
-	stacks := f.node.Children
-
-	// With their own parts up, all stacks must be the same function of the common parts. Each part that can fail has a
-	// block b in the diagram, and b.First is the variable that is true while the part is up.
-	ownUp := map[int]bool{} // by variable of the diagram
-	for _, b := range s.Blocks {
-		if f.ownOfStacks.parts[b.Part] {
-			ownUp[b.First] = true
+	stacksDown := f.compareStacks(s) // may set f.tied
+	downsAllStacks := func(p int) bool { return stacksDown[p] >= len(f.node.Children) }
+	f.tieByInnerFailovers()
+	holdsOwnParts := f.domainsOfOwnParts()
+	for p := range f.commonToStacks.parts {
+		if holdsOwnParts[p] && !downsAllStacks(p) {
+			f.tied = true
 		}
 	}
-	stacksDown := map[int]int{}           // by part: the number of stacks that it takes down by itself
-	perfect := s.Weigh(structure.Perfect) // the probabilities if no part fails
-	for _, node := range stacks {
-		// OK is the function "a request succeeds", and Restrict fixes the variables in ownUp.
-		f.tied = f.tied || s.M.Restrict(s.OK(node), ownUp) != s.M.Restrict(s.OK(stacks[0]), ownUp)
-		// given holds, by block and value, the probability that the stack works.
-		given, _ := perfect.Given(s.OK(node))
+
+	for _, p := range parts {
+		canStayCommon := downsAllStacks(p) && !slices.Contains(f.neverCommon, p)
+		if f.tied && !canStayCommon {
+			delete(f.commonToStacks.parts, p)
+			f.ownOfStacks.parts[p] = true
+		}
+		if f.ownOfStacks.parts[p] && stacksDown[p] > 0 && isMaintained(&f.before.Parts[p]) {
+			return f.refuse("maintenance on " + f.before.Parts[p].Name + " takes down a whole member")
+		}
+	}
+	return nil
+}
+
+// compareStacks sets f.tied unless all stacks are the same function of the common parts while their own parts are up.
+// It returns, for each part that can fail in the decision diagram s, how many stacks that part takes down by itself.
+func (f *failover) compareStacks(s *structure.Structure) (stacksDown map[int]int) {
+	// Each part that can fail has a block b in the diagram. b.First is the variable that is true while the part is up.
+	ownPartsUp := map[int]bool{} // by variable
+	for _, b := range s.Blocks {
+		if f.ownOfStacks.parts[b.Part] {
+			ownPartsUp[b.First] = true
+		}
+	}
+	// successFunction returns the Boolean function "a request to the stack succeeds", with all own parts up.
+	successFunction := func(stack int) bdd.Ref { return s.M.Restrict(s.OK(stack), ownPartsUp) }
+
+	const downCase = 1 // Case 0 of a block is up.
+	firstStack := f.node.Children[0]
+	stacksDown = map[int]int{}
+	allUp := s.Weigh(structure.Perfect) // the probabilities if no part fails
+	for _, stack := range f.node.Children {
+		if !f.tied && successFunction(stack) != successFunction(firstStack) {
+			f.tied = true
+		}
+		worksGiven, _ := allUp.Given(s.OK(stack))
 		for _, b := range s.Blocks {
-			// The stack never works while this part is down (value 1) and all other parts are up.
-			if given[b.First] != nil && given[b.First][1] == 0 {
+			// The probability that the stack works in each case of b, or nil if the stack does not depend on b.
+			works := worksGiven[b.First]
+			if works != nil && works[downCase] == 0 {
 				stacksDown[b.Part]++
 			}
 		}
 	}
+	return stacksDown
+}
 
-	// A domain around a standby or quorum causes a failover there, so the stack may be down for longer than the domain.
+// tieByInnerFailovers looks for common failure domains that contain a standby or quorum of a stack. A failure of such a
+// domain causes a failover inside the stack, so the stack may be down for longer than the domain. If there are such
+// domains, it sets f.tied and adds them to f.neverCommon.
+func (f *failover) tieByInnerFailovers() {
 	for node := range f.ownOfStacks.nodes {
 		// Timed is true for a standby or an electing quorum.
 		if !f.before.Timed(node) {
@@ -180,24 +237,6 @@ func (f *failover) checkCommonParts(parts []int) error {
 			}
 		}
 	}
-	holdsOwn := f.domainsOfOwnParts()
-	for p := range f.commonToStacks.parts {
-		// A common domain that holds own parts must take down every stack.
-		if holdsOwn[p] && stacksDown[p] < len(stacks) {
-			f.tied = true
-		}
-	}
-
-	for _, p := range parts {
-		if f.tied && (stacksDown[p] < len(stacks) || slices.Contains(f.neverCommon, p)) {
-			delete(f.commonToStacks.parts, p)
-			f.ownOfStacks.parts[p] = true
-		}
-		if f.ownOfStacks.parts[p] && stacksDown[p] > 0 && isMaintained(&f.before.Parts[p]) {
-			return f.refuse("maintenance on " + f.before.Parts[p].Name + " takes down a whole member")
-		}
-	}
-	return nil
 }
 
 // domainsOfOwnParts returns the set of failure domains that directly contain a part in f.ownOfStacks.

@@ -54,18 +54,20 @@ func Standbys(sys *model.System, t model.Target) []int {
 // dependencies and nothing else. Such stacks fail and recover together, so no failover ever happens and the detection
 // time makes no difference. A standby with a detector is left as it is. sys itself is not changed.
 func WithoutIdleThresholds(sys *model.System) *model.System {
-	key := func(stack int) string { return fmt.Sprint(seriesElements(sys, stack)) }
+	elementsOf := func(stack int) string { return fmt.Sprint(seriesElements(sys, stack)) }
 	for node := range sys.Nodes {
 		if !sys.Stacked(node) {
 			continue
 		}
-		w := *sys.Nodes[node].Waiting // Waiting holds the failover settings
-		hasDetector := w.By != ""
-		// A single group means that all stacks have the same key.
-		if !hasDetector && len(lists.Group(sys.Nodes[node].Children, key)) == 1 {
-			w.Detect = dist.Fixed{} // a fixed time of 0
+		settings := *sys.Nodes[node].Waiting // the failover settings
+		if hasDetector := settings.By != ""; hasDetector {
+			continue
+		}
+		kindsOfStack := lists.Group(sys.Nodes[node].Children, elementsOf)
+		if len(kindsOfStack) == 1 {
+			settings.Detect = dist.Fixed{} // a fixed time of 0
 			sys = structure.Clone(sys)
-			sys.Nodes[node].Waiting = &w
+			sys.Nodes[node].Waiting = &settings
 		}
 	}
 	return sys
@@ -79,8 +81,9 @@ func seriesElements(sys *model.System, root int) []int {
 		addsBehavior := n.Deploys != model.None || n.Loads != nil || n.Uses != nil || n.UpAt > 0
 		return (n.Kind == model.Series || n.Kind == model.Service) && !addsBehavior
 	}
-	below := structure.Below(sys, root, func(node int) bool { return !isPlainSeries(node) })
-	return slices.DeleteFunc(below, isPlainSeries)
+	stopsExpansion := func(node int) bool { return !isPlainSeries(node) }
+	reached := structure.Below(sys, root, stopsExpansion) // includes the expanded nodes, which are not elements
+	return slices.DeleteFunc(reached, isPlainSeries)
 }
 
 // Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes
@@ -137,9 +140,12 @@ func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	for node := range s.Division.Standbys {
 		n := &sys.Nodes[node]
 		instant := n.Waiting.Detect.Mean()+n.Waiting.Switch.Mean() == 0
-		// t.Up is true while t is up, and OK while a request succeeds. The implication says that whenever t is up, some
-		// request to the standby can succeed.
-		if instant || s.M.Implies(t.Up, s.Chance.Possible(s.OK(node))) != bdd.True {
+		if instant {
+			return nil
+		}
+		// These are Boolean functions in the decision diagram s.M. Whenever t is up, the standby must be able to serve.
+		standbyCanServe := s.Chance.Possible(s.OK(node))
+		if s.M.Implies(t.Up, standbyCanServe) != bdd.True {
 			return nil
 		}
 		// Reduce the standby to a series of only its first stack.
@@ -176,8 +182,8 @@ type failover struct {
 	neverCommon    []int  // parts that never count as common; see findCommon and checkCommonParts
 
 	// A cells.Image describes a surrogate, which is an approximation in the model, and its errors.
-	sharedImageError float64     // the sum of Image.Together over the surrogates that span several stacks
-	errorEstimate    cells.Image // the parts that are added, and their errors
+	sharedSurrogateError float64     // the sum of Image.Together over the surrogates that span several stacks
+	errorEstimate        cells.Image // the parts that are added, and their errors
 }
 
 // refuse returns an error that wraps markov.ErrSize and says why the standby cannot be replaced.
@@ -205,24 +211,23 @@ func (f *failover) replace(node int) error {
 	if err := f.findCommon(); err != nil {
 		return err
 	}
-	if f.hidesInGroup() {
+	if f.hasHiddenFailureInGroup() {
 		return f.refuse("a standby or quorum inside one of its members can fail undetected")
 	}
 	stacks, err := f.solveStacks()
 	if err != nil {
 		return err
 	}
-	// untie returns a correction for stacks that fail together more often than by chance. Its field wait describes the
-	// outages in which the standby waits for any stack to come up.
-	tie, err := f.untie(stacks)
+	tie, err := f.correctForTie(stacks) // also lowers the failover rates in stacks
 	if err != nil {
 		return err
 	}
 
 	losses := f.sumLosses(stacks)
-	f.after.Standbys[node] = f.addSmallStandby(stacks)
-	f.after.TakeoverErrors[f.after.Standbys[node]] = tie.rateError
-	series, err := f.addSeries(f.after.Standbys[node], losses, tie)
+	smallStandby := f.addSmallStandby(stacks)
+	f.after.Standbys[node] = smallStandby
+	f.after.TakeoverErrors[smallStandby] = tie.rateError
+	series, err := f.addSeries(smallStandby, losses, tie)
 	if err != nil {
 		return err
 	}
@@ -239,8 +244,10 @@ func (f *failover) replace(node int) error {
 //   - a member for which dependsOnRole holds, and
 //   - a node below the standby whose load depends on a fallback or whose capacity varies.
 func (f *failover) checkSupported(node int) error {
-	// K is the number of active members. Rate is how fast waiting members fail, relative to active ones.
-	if w := f.node.Waiting; f.node.K > 1 || w.Rate != 1 || w.By != "" {
+	severalActive := f.node.K > 1
+	coldMembers := f.node.Waiting.Rate != 1 // Rate is how fast waiting members fail, relative to active ones.
+	hasDetector := f.node.Waiting.By != ""
+	if severalActive || coldMembers || hasDetector {
 		return f.refuse("it has several active members, cold members or a detector")
 	}
 	if slices.ContainsFunc(f.node.Children, f.dependsOnRole) {
@@ -259,11 +266,11 @@ func (f *failover) checkSupported(node int) error {
 
 // stackLosses holds the steady-state losses of a standby of stacks, if the stacks are independent.
 type stackLosses struct {
-	undetected outside.Spell // complete outages of the active stack, until they are detected
-	partial    outside.Spell // partial outages of the active stack
-	lost       float64       // the share of requests that fail without a failover
-	failovers  float64       // per second
-	allDown    float64       // the share of time in which all stacks are known to be down
+	undetected   outside.Spell // complete outages of the active stack, until they are detected
+	partial      outside.Spell // partial outages of the active stack
+	lost         float64       // the share of requests that fail without a failover
+	failoverRate float64       // per second
+	allDown      float64       // the share of time in which all stacks are known to be down
 }
 
 // sumLosses adds up the losses of stacks, the services that are the members of the standby. The losses are outages
@@ -273,11 +280,13 @@ func (f *failover) sumLosses(stacks []stack) stackLosses {
 	sum := stackLosses{allDown: 1}
 	for i, active := range f.activeShares(stacks) {
 		s := stacks[i]
-		// Plus adds its second argument, weighted by the first.
-		sum.undetected = sum.undetected.Plus(active, s.Complete.Minus(s.afterDetection))
-		sum.partial = sum.partial.Plus(active, s.Any.Minus(s.Complete))
+		beforeDetection := s.Complete.Minus(s.afterDetection)
+		partial := s.Any.Minus(s.Complete)
+		// x.Plus(weight, y) is x + weight*y.
+		sum.undetected = sum.undetected.Plus(active, beforeDetection)
+		sum.partial = sum.partial.Plus(active, partial)
 		sum.lost += active * max(0, s.Lost-s.afterDetection.Share)
-		sum.failovers += active * s.afterDetection.Rate
+		sum.failoverRate += active * s.afterDetection.Rate
 		sum.allDown *= s.afterDetection.Share
 	}
 	return sum
@@ -306,9 +315,11 @@ func (f *failover) addSmallStandby(stacks []stack) int {
 // (see sharesMatter).
 func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (model.Node, error) {
 	name, pos := f.node.Name, f.node.Pos
-	// The outages that end without a failover get their own part below, so do not count their frequency twice.
+	// Joint outages that end without a failover (tie.wait) get their own part below. Do not count their frequency
+	// twice.
 	undetected := losses.undetected.Minus(outside.Spell{Rate: tie.wait.Rate})
-	series := model.NewNode(model.Series, smallStandby, f.addEquivalentPart(name+model.DetectionSuffix, pos, undetected))
+	untilDetected := f.addEquivalentPart(name+model.DetectionSuffix, pos, undetected)
+	series := model.NewNode(model.Series, smallStandby, untilDetected)
 	series.Name = name
 	series.Title = f.node.Title
 	series.UpAt = f.node.UpAt
@@ -321,14 +332,7 @@ func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (mod
 		if sharesMatter(f.after.System) {
 			return model.Node{}, f.refuse("its members can fail for only a share of requests")
 		}
-		// Model a partial outage as a failed part with a fallback. The fallback never fails, but it covers only the
-		// share of the requests that still succeed.
-		partlyDown := f.addEquivalentPart(name+": partly down", pos, losses.partial)
-		neverDown := f.addEquivalentPart(name, pos)
-		fallback := model.NewNode(model.Else, partlyDown, neverDown)
-		failingShare := (losses.lost - losses.undetected.Share) / losses.partial.Share
-		fallback.Covers = model.ProbOf(min(1, max(0, 1-failingShare)))
-		series.Children = append(series.Children, structure.AddNode(f.after.System, fallback))
+		series.Children = append(series.Children, f.addPartialOutages(losses))
 	}
 	if len(f.commonToStacks.parts)+len(f.commonToStacks.nodes) > 0 {
 		// The first stack represents the common parts, once its own parts can no longer fail.
@@ -336,6 +340,20 @@ func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (mod
 		f.ownOfStacks.makePerfect(f.after.System)
 	}
 	return series, nil
+}
+
+// addPartialOutages adds a node for the partial outages of the active stack to f.after, and returns its index. The node
+// is a part that fails, with a fallback. The fallback never fails, but it covers only the share of the requests that
+// still succeed in a partial outage.
+func (f *failover) addPartialOutages(losses stackLosses) int {
+	name, pos := f.node.Name, f.node.Pos
+	partlyDown := f.addEquivalentPart(name+": partly down", pos, losses.partial)
+	neverDown := f.addEquivalentPart(name, pos)
+	fallback := model.NewNode(model.Else, partlyDown, neverDown)
+	// This solves lost = undetected.Share + failingShare*partial.Share.
+	failingShare := (losses.lost - losses.undetected.Share) / losses.partial.Share
+	fallback.Covers = model.ProbOf(min(1, max(0, 1-failingShare)))
+	return structure.AddNode(f.after.System, fallback)
 }
 
 // estimateError sets the relative errors in f.errorEstimate, and the time for which the initial state matters (Memory).
@@ -347,22 +365,27 @@ func (f *failover) estimateError(stacks []stack, losses stackLosses, tie tie) {
 	for _, s := range stacks {
 		e.Error = max(e.Error, quadratureError+s.Error+s.Any.Share)
 	}
-	// The unavailability of the standby.
-	down := losses.lost + losses.failovers*f.node.Waiting.Switch.Mean() + losses.allDown + tie.wait.Share
+	// The unavailability of the standby is the sum of failed requests, time spent in failovers, and joint outages.
+	down := losses.lost + losses.failoverRate*f.node.Waiting.Switch.Mean() + losses.allDown + tie.wait.Share
 	if down > 0 {
-		correlationError := (f.sharedImageError*losses.allDown + tie.shareError) / down
-		e.Error += correlationError + tie.turnError + f.hiddenFailureError(stacks, down)
+		correlationError := (f.sharedSurrogateError*losses.allDown + tie.shareError) / down
+		e.Error += correlationError + tie.activeTimeError + f.hiddenFailureError(stacks, down)
 	}
 	e.RateError = e.Error
+	e.Memory = initialStateMemory(stacks[0], losses)
+}
 
-	// A new system differs from the steady state in that the first stack is up and active. Memory is how many seconds
-	// that difference matters. Its first term is the mean length of an outage of the first stack.
-	first := stacks[0]
-	e.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64)
-	if losses.lost > 0 && losses.failovers > 0 {
-		// Add the mean time between failovers, weighted by how far the first stack's losses are from the average.
-		e.Memory += math.Abs((first.Lost-first.afterDetection.Share)/losses.lost-1) / losses.failovers
+// initialStateMemory returns for how many seconds a new system differs from the steady state. In a new system, the
+// first stack is up and active. The result is the mean length of an outage of that stack, plus the mean time between
+// failovers. The second term is weighted by how far the losses of that stack are from the average losses.
+func initialStateMemory(first stack, losses stackLosses) float64 {
+	memory := first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64)
+	if losses.lost > 0 && losses.failoverRate > 0 {
+		lostByFirst := first.Lost - first.afterDetection.Share
+		relativeDifference := math.Abs(lostByFirst/losses.lost - 1)
+		memory += relativeDifference / losses.failoverRate
 	}
+	return memory
 }
 
 // dependsOnRole reports whether the node member is a single component that behaves differently when it is active. That
@@ -374,24 +397,25 @@ func (f *failover) dependsOnRole(member int) bool {
 		return false
 	}
 	p := &f.before.Parts[n.Part]
-	if p.Static != nil && p.Static.Q > 0 { // it can fail to start
+	if canFailToStart := p.Static != nil && p.Static.Q > 0; canFailToStart { // Q is the probability of that failure.
 		return true
 	}
-	// By names a detector, Starts marks a failure at a start, and Running a failure only while running.
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
-		return m.By != "" || m.Starts != nil || m.Running
+		hasDetector := m.By != ""
+		failsAtStart := m.Starts != nil
+		return hasDetector || failsAtStart || m.Running
 	})
 }
 
-// views returns two versions of the system in which the parts common to all stacks never fail. The first, actual, has
-// all other failures. The second, known, has only the failures that the standby can detect.
-func (f *failover) views() (actual, known cells.Division) {
+// actualAndDetectable returns two versions of the system in which the parts common to all stacks never fail. actual has
+// all other failures. detectable has only the failures that the standby can detect.
+func (f *failover) actualAndDetectable() (actual, detectable cells.Division) {
 	actual = *f.before
-	known = *f.before
+	detectable = *f.before
 	actual.System = structure.Clone(f.before.System)
 	f.commonToStacks.makePerfect(actual.System)
-	known.System = withoutHiddenFailures(actual.System, f.ownOfStacks.parts)
-	return actual, known
+	detectable.System = withoutHiddenFailures(actual.System, f.ownOfStacks.parts)
+	return actual, detectable
 }
 
 // quadratureError is the relative error of the quadrature over the time until an outage is detected.
@@ -400,11 +424,11 @@ const quadratureError = 3e-3
 // hiddenFailureError returns the relative error of neglecting two effects: a failover reveals hidden failures early,
 // and it can fail because of them. down is the unavailability of the standby.
 func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
-	var noticed outside.Spell
-	hidden := 0.0
+	var detected outside.Spell // the detected outages of all stacks
+	hiddenShare := 0.0         // the largest share of time in which a stack is down undetected
 	for _, s := range stacks {
-		noticed = noticed.Plus(1, s.afterDetection)
-		hidden = max(hidden, s.undetectedShare)
+		detected = detected.Plus(1, s.afterDetection)
+		hiddenShare = max(hiddenShare, s.undetectedShare)
 	}
 	longest := 0.0 // the longest mean time until a hidden failure is detected
 	for p := range f.ownOfStacks.parts {
@@ -416,7 +440,7 @@ func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	}
 	// The first term is for failures that a failover reveals early. The second is for failovers to a stack that is
 	// down undetected.
-	return noticed.Rate*longest + noticed.Share*hidden/down
+	return detected.Rate*longest + detected.Share*hiddenShare/down
 }
 
 // sharesMatter reports whether the results of sys depend on the share of requests that fails in each outage, and not
@@ -440,7 +464,7 @@ func (f *failover) stackTargets() []model.Target {
 // solveStacks computes the outages of each stack, that is, of each service that is a member of the standby f.node.
 // Identical stacks are solved only once.
 func (f *failover) solveStacks() ([]stack, error) {
-	actual, known := f.views()
+	actual, detectable := f.actualAndDetectable()
 	alike := copies.Find(actual.System, f.stackTargets())
 	all := make([]stack, len(f.node.Children))
 	for i, node := range f.node.Children {
@@ -450,7 +474,7 @@ func (f *failover) solveStacks() ([]stack, error) {
 			continue
 		}
 		var err error
-		all[i], err = f.cachedStack(node, &actual, &known)
+		all[i], err = f.cachedStack(node, &actual, &detectable)
 		if err != nil {
 			return nil, err
 		}
@@ -460,34 +484,39 @@ func (f *failover) solveStacks() ([]stack, error) {
 
 // cachedStack returns the result of solveStack, from the cache if the same stack has been solved before. For example,
 // all points of a curve over time share their stacks, and so do fixes that change only the failover.
-func (f *failover) cachedStack(node int, actual, known *cells.Division) (stack, error) {
-	// Leave these fields out of the cache key, because they have no effect on the outages. Of the original system
-	// (Given), only the size is used. method.Off below lists the methods that a test has switched off.
-	ignored := func(_ reflect.Type, field string) bool {
-		return slices.Contains([]string{"Pos", "Params", "Requirements", "Mission", "Given"}, field)
-	}
-	key, ok := memo.KeyOf(ignored, "stack", node, actual, known, len(actual.Given.Parts), len(actual.Given.Nodes),
-		f.node.Waiting.Detect, f.limits.MaxNodes, f.limits.MaxStates, method.Off(f.ctx))
+func (f *failover) cachedStack(node int, actual, detectable *cells.Division) (stack, error) {
+	key, ok := memo.KeyOf(isIrrelevantToOutages, "stack", node, actual, detectable,
+		len(actual.Given.Parts), len(actual.Given.Nodes), // Of the user's original system, only the size matters.
+		f.node.Waiting.Detect,
+		f.limits.MaxNodes, f.limits.MaxStates,
+		method.Off(f.ctx), // the methods that a test has switched off
+	)
 	if !ok {
-		return f.solveStack(f.ctx, node, actual, known)
+		return f.solveStack(f.ctx, node, actual, detectable)
 	}
 	found, err := f.limits.Cache.Summaries.Get(f.ctx, key, func(ctx context.Context) (any, error) {
-		return f.solveStack(ctx, node, actual, known)
+		return f.solveStack(ctx, node, actual, detectable)
 	})
 	return found.(stack), err
 }
 
-// solveStack computes the outages of the stack with the index node. It takes the two systems that views returns. The
-// totals come from the first, which has all failures. The outages that outlast the standby's detection time come from
-// the second, which has only detectable failures. These outages are also split into short and long ones.
-func (f *failover) solveStack(ctx context.Context, node int, actual, known *cells.Division) (stack, error) {
+// isIrrelevantToOutages reports whether a struct field has no effect on the outages of a stack. The cache key leaves
+// such fields out.
+func isIrrelevantToOutages(_ reflect.Type, field string) bool {
+	return slices.Contains([]string{"Pos", "Params", "Requirements", "Mission", "Given"}, field)
+}
+
+// solveStack computes the outages of the stack with the index node. The totals come from actual, the system with all
+// failures. The outages that outlast the standby's detection time come from detectable, the system with only the
+// failures that the standby can detect. These outages are also split into short and long ones.
+func (f *failover) solveStack(ctx context.Context, node int, actual, detectable *cells.Division) (stack, error) {
 	outages, err := outside.OutagesOf(ctx, actual, node, f.limits)
 	if err != nil {
 		return stack{}, err
 	}
 	seen := outages // the outages that the standby can detect
-	if known.System != actual.System {
-		seen, err = outside.OutagesOf(ctx, known, node, f.limits)
+	if detectable.System != actual.System {
+		seen, err = outside.OutagesOf(ctx, detectable, node, f.limits)
 		if err != nil {
 			return stack{}, err
 		}
@@ -515,10 +544,10 @@ func (f *failover) solveStack(ctx context.Context, node int, actual, known *cell
 	}, ctx.Err()
 }
 
-// hidesInGroup reports whether a stack contains a standby or electing quorum in which a part, or a domain around it,
-// can fail undetected. withoutHiddenFailures cannot remove the effect of such a failure on the inner group. So the
-// outer standby would wrongly seem to detect it.
-func (f *failover) hidesInGroup() bool {
+// hasHiddenFailureInGroup reports whether a stack contains a standby or electing quorum in which a part, or a domain
+// around it, can fail undetected. withoutHiddenFailures cannot remove the effect of such a failure on the inner group.
+// So the outer standby would wrongly seem to detect it.
+func (f *failover) hasHiddenFailureInGroup() bool {
 	isHidden := func(m model.Mode) bool { return m.Kind.Hidden() }
 	hides := func(p int) bool {
 		return f.ownOfStacks.parts[p] && slices.ContainsFunc(f.before.Parts[p].Modes, isHidden)
@@ -538,13 +567,14 @@ func (f *failover) hidesInGroup() bool {
 // hidden failures of the given parts. It returns sys itself if there are neither.
 func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System {
 	differs := len(sys.Deploys) > 0
-	known := structure.Clone(sys)
-	known.Behaviour = sys.Parts // crews and failovers still react to the real conditions
-	for i := range known.Nodes {
-		known.Nodes[i].Deploys = model.None
+	detectable := structure.Clone(sys)
+	// Crews and failovers still react to the real conditions of the parts. Behaviour holds the parts that they look at.
+	detectable.Behaviour = sys.Parts
+	for i := range detectable.Nodes {
+		detectable.Nodes[i].Deploys = model.None
 	}
 	for i := range parts {
-		a := &known.Parts[i].Automaton
+		a := &detectable.Parts[i].Automaton
 		a.States = slices.Clone(a.States)
 		for k := range a.States {
 			if a.States[k].Condition.Hidden() {
@@ -556,7 +586,7 @@ func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System 
 	if !differs {
 		return sys
 	}
-	return known
+	return detectable
 }
 
 // activeShares returns the share of time in which each stack is active. If the standby fails back (`returns`), the
@@ -565,22 +595,32 @@ func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System 
 func (f *failover) activeShares(stacks []stack) []float64 {
 	shares := make([]float64, len(stacks))
 	first := stacks[0].afterDetection
-	if f.node.Waiting.Returns || first.Rate == 0 {
+	switch {
+	case first.Rate == 0: // No failover ever happens.
+		shares[0] = 1
+	case f.node.Waiting.Returns:
 		shares[0] = 1
 		if first.Rate > 0 {
-			// The second stack is active for the rest of the outage after the failover, and during the failback.
-			outage := first.Share / first.Rate
-			failover := f.node.Waiting.Switch.Mean()
-			// With exponential times, the quotient is the mean part of an outage that is left after the failover.
-			shares[1] = first.Rate * (outage*outage/(outage+failover) + failover)
+			shares[1] = first.Rate * f.timeOnSecondStack(first)
 		}
-	} else {
+	default:
 		for i, s := range stacks {
 			// A stack stays active for the mean time between its detected outages.
 			shares[i] = 1 / max(s.afterDetection.Rate, 1e-100) // the floor avoids division by zero
 		}
 	}
 	return process.Scaled(shares, 1/process.Sum(shares))
+}
+
+// timeOnSecondStack returns the mean time for which the second stack is active after one of the detected outages of the
+// first, if the standby fails back. That is the rest of the outage after the failover, plus the failback.
+func (f *failover) timeOnSecondStack(detected outside.Spell) float64 {
+	outage := detected.Share / detected.Rate
+	switchTime := f.node.Waiting.Switch.Mean()
+	// With exponential times, the outage outlasts the failover with probability outage/(outage+switchTime). The rest of
+	// it then has the same mean as a whole outage.
+	restOfOutage := outage * outage / (outage + switchTime)
+	return restOfOutage + switchTime
 }
 
 // addEquivalentPart adds a part to f.after, the rewritten system, and returns the index of the part's leaf node. Each
@@ -595,11 +635,12 @@ func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outsi
 	var modes []model.Mode
 	for _, s := range spells {
 		if s.Share > 0 {
-			s.Rate = max(s.Rate, 1e-6*s.Share/model.Year) // keeps the mean repair time finite
+			s.Rate = max(s.Rate, 1e-6*s.Share/model.Year) // limits the mean repair time to a million years
 			modes = append(modes, s.Mode(up, pos))
 		}
 	}
 	part, leaf := structure.AddPart(f.after.System, outside.StandIn(name, pos, modes...))
-	f.errorEstimate.Cells[0] = append(f.errorEstimate.Cells[0], part)
+	addedParts := &f.errorEstimate.Cells[0] // the parts that the error estimate applies to
+	*addedParts = append(*addedParts, part)
 	return leaf
 }
