@@ -17,19 +17,19 @@ import (
 
 // Limits of the background evaluation. A model that exceeds them has no results in the editor.
 const (
-	maxModel  = 4 << 20 // bytes
-	maxNodes  = 300_000 // nodes of a decision diagram, about 60 MB
-	maxStates = 30_000  // states of a Markov chain
-	maxRoots  = 20      // systems or services whose causes of downtime are calculated
+	maxModelBytes = 4 << 20 // bytes
+	maxNodes      = 300_000 // nodes of a decision diagram, about 60 MB
+	maxStates     = 30_000  // states of a Markov chain
+	maxRoots      = 20      // systems or services whose causes of downtime are calculated
 )
 
 // maxTime is the time limit for checking one document. Tests change it.
 var maxTime = 30 * time.Second
 
-// A check is a message from the background check of a document. The first one carries the diagnostics. The last one
-// has done set, and carries the evaluation if there is one.
-type check struct {
-	*document
+// A checkMessage is a message from the background check of a document. The first one carries the diagnostics. The last
+// one has done set, and carries the evaluation if there is one.
+type checkMessage struct {
+	document    *document
 	diagnostics []model.Diagnostic
 	evaluation  *evaluation
 	done        bool
@@ -51,10 +51,10 @@ type downtimeShare struct {
 	share  float64
 }
 
-// opener returns a function that reads imported files. It prefers texts, which holds the editor's open documents by
+// openerFor returns a function that reads imported files. It prefers texts, which holds the editor's open documents by
 // path, to the files on disk. The function is safe for concurrent use.
-func (s *server) opener(texts map[string]string) opener {
-	fromDisk := s.files()
+func (s *server) openerFor(texts map[string]string) opener {
+	fromDisk := s.newOpener()
 	var mu sync.Mutex
 	return func(from, name string) (dsl.File, error) {
 		path := filepath.Join(filepath.Dir(from), name)
@@ -76,7 +76,7 @@ func (s *server) startCheck() {
 	d := s.documents[s.waiting[0]]
 	s.waiting = s.waiting[1:]
 	ctx, cancel := context.WithTimeout(context.Background(), maxTime)
-	checks := make(chan check, 2) // room for both messages, so that the goroutine never blocks
+	checks := make(chan checkMessage, 2) // room for both messages, so that the goroutine never blocks
 	s.checking = d
 	s.cancelCheck = cancel
 	s.checks = checks
@@ -86,60 +86,63 @@ func (s *server) startCheck() {
 			result = &evaluation{failure: failureText(err)}
 		}
 		cancel()
-		checks <- check{document: d, evaluation: result, done: true}
+		checks <- checkMessage{document: d, evaluation: result, done: true}
 	}()
 }
 
 // runCheck loads d, sends its diagnostics to checks, and returns its evaluation. The evaluation is nil if the model has
 // errors, is too large, or was not loaded before ctx ended. If the model is too large or loading times out, the only
 // diagnostic is a note that says so. A panic is returned as an error.
-func runCheck(ctx context.Context, d *document, checks chan<- check) (result *evaluation, err error) {
+func runCheck(ctx context.Context, d *document, checks chan<- checkMessage) (result *evaluation, err error) {
 	defer model.Catch(&err)
-	giveUp := func(reason string) {
-		summary := reason + " Run `nines check` instead."
-		note := model.Diagnostic{Severity: model.Note, Code: "N236", Summary: summary, Pos: model.Pos{File: d.path}}
-		checks <- check{document: d, diagnostics: []model.Diagnostic{note}}
-	}
-	if len(d.text) > maxModel {
-		giveUp(fmt.Sprintf("The editor does not check models larger than %d MiB.", maxModel>>20))
+	if len(d.text) > maxModelBytes {
+		checks <- notChecked(d, fmt.Sprintf("The editor does not check models larger than %d MiB.", maxModelBytes>>20))
 		return nil, nil
 	}
 	sys, diagnostics := d.source().Load(dsl.Options{Context: ctx, Open: d.open})
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		giveUp(fmt.Sprintf("The editor stopped checking this model after %v.", maxTime))
+		checks <- notChecked(d, fmt.Sprintf("The editor stopped checking this model after %v.", maxTime))
 	}
 	if ctx.Err() != nil {
 		return nil, nil
 	}
 	d.index() // build it now, so that no request has to wait for it
-	checks <- check{document: d, diagnostics: diagnostics}
+	checks <- checkMessage{document: d, diagnostics: diagnostics}
 	if sys == nil {
 		return nil, nil
 	}
 	return evaluate(ctx, sys), nil
 }
 
+// notChecked returns a message whose only diagnostic is a note that gives the reason why d was not checked.
+func notChecked(d *document, reason string) checkMessage {
+	note := model.Diagnostic{
+		Severity: model.Note,
+		Code:     "N236",
+		Summary:  reason + " Run `nines check` instead.",
+		Pos:      model.Pos{File: d.path},
+	}
+	return checkMessage{document: d, diagnostics: []model.Diagnostic{note}}
+}
+
 // applyCheck handles a message from the background check. The first message has diagnostics, which it stores and
 // publishes. The last one ends the running check, and its evaluation is only stored, for hovers. Both results are
 // dropped if the document has changed since. A panic is returned as an error.
-func (s *server) applyCheck(c check) (err error) {
+func (s *server) applyCheck(c checkMessage) (err error) {
 	defer model.Catch(&err)
 	if c.done {
 		s.checking = nil
 	}
-	if s.documents[c.path] != c.document {
+	d := c.document
+	if s.documents[d.path] != d {
 		return nil
 	}
-	switch {
-	case !c.done:
-		// c embeds a pointer to the document, so this changes the stored document. Its field before is an earlier
-		// version, whose index of names answered requests in the meantime. runCheck has now built this version's
-		// index, so the earlier version can be freed.
-		c.before = nil
-		s.diagnostics[c.path] = c.diagnostics
-		s.publish(c.document, c.diagnostics)
-	case c.evaluation != nil:
-		s.evaluations[c.path] = c.evaluation
+	if !c.done {
+		d.previous = nil // runCheck has indexed the names of d or given up, so free the earlier version
+		s.diagnostics[d.path] = c.diagnostics
+		s.publish(d, c.diagnostics)
+	} else if c.evaluation != nil {
+		s.evaluations[d.path] = c.evaluation
 	}
 	return nil
 }
@@ -194,7 +197,7 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 
 	// The causes of downtime cost more, so calculate them only for the top-level targets.
 	opts.Budget = true // asks for the causes of downtime, which each result then lists in Budget
-	opts.Targets = roots(sys)
+	opts.Targets = rootTargets(sys)
 	if results, _, err := analytic.Evaluate(ctx, sys, opts); err == nil {
 		e.shares = sharesByDeclaration(sys, results)
 	}
@@ -239,9 +242,9 @@ func unavailability(r *model.Result) float64 {
 	return v.Value
 }
 
-// roots returns the names of the model's systems or, if it has none, of the services that nothing depends on. It
+// rootTargets returns the names of the model's systems or, if it has none, of the services that nothing depends on. It
 // returns at most maxRoots names.
-func roots(sys *model.System) []string {
+func rootTargets(sys *model.System) []string {
 	needed := sys.Needed() // by node: something depends on it
 	var systems, topServices []string
 	for _, t := range sys.Targets {

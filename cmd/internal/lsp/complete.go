@@ -15,17 +15,22 @@ func lazyRegexp(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
 }
 
+// These are patterns for parts of a dotted name.
+const (
+	namePattern          = `[\pL_][\pL\pN\pM_-]*` // a letter or "_", then also digits, accents and "-"
+	optionalIndexPattern = `(?:\[[^\]\[]*\])?`    // as in "[1]"
+)
+
 var (
 	// trailingName matches a partly typed name at the end of a text.
-	trailingName = lazyRegexp(`[\pL_][\pL\pN\pM_-]*$`)
-	// trailingPath matches a qualifier such as "eu.zone[1]." at the end of a text. That is one or more names, each
-	// followed by an optional index in brackets and a dot.
-	trailingPath = lazyRegexp(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`)
+	trailingName = lazyRegexp(namePattern + `$`)
+	// trailingPath matches a qualifier such as "eu.zone[1]." at the end of a text.
+	trailingPath = lazyRegexp(`(?:` + namePattern + optionalIndexPattern + `\.)+$`)
 	// afterRequire matches a line that ends where the measure of a requirement goes: after "require " or
 	// "require shop.".
 	afterRequire = lazyRegexp(`\brequire\s+(?:[^\s()]*\.)?$`)
-	// indexes matches an index such as "[1]".
-	indexes = lazyRegexp(`\[[^\]]*\]`)
+	// anyIndex matches an index such as "[1]".
+	anyIndex = lazyRegexp(`\[[^\]]*\]`)
 )
 
 // notDependencies holds the kinds of declaration that cannot be a dependency.
@@ -56,7 +61,7 @@ func completionItem(label, detail, documentation string, kind int) object {
 // declared names of a suitable kind. After `require` it also offers the measures. In a comment it offers nothing.
 func (s *server) complete(d *document, params *requestParams) (any, error) {
 	// Work with the text before the word that is being typed.
-	before := d.text[:offset(d.lines(), params.Position)]
+	before := d.text[:byteOffset(d.lines(), params.Position)]
 	before = before[:len(before)-len(trailingName().FindString(before))]
 	currentLine := before[strings.LastIndexByte(before, '\n')+1:]
 
@@ -69,32 +74,45 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 			items = append(items, completionItem(string(m), "measure", dsl.About(string(m)), propertyItem))
 		}
 	}
-	// next says what can come next: keywords (Words), and declared names of one kind (Names). After a qualifier such as
-	// "eu.", only a name can follow.
-	var path []string // the names in the qualifier, without indexes: "eu.zone[1]." gives eu and zone
-	next := syntax.Continuation{Names: anyDependency}
-	if m := trailingPath().FindString(before); m != "" {
-		qualifier := indexes().ReplaceAllString(m, "")
-		path = strings.Split(strings.TrimSuffix(qualifier, "."), ".")
-	} else {
+	// next says what can come next: keywords (Words), and declared names of one kind (Names).
+	qualifier := qualifierAtEnd(before)
+	next := syntax.Continuation{Names: anyDependency} // after a qualifier such as "eu.", only a name can follow
+	if qualifier == nil {
 		next = syntax.Next(before)
 	}
 	for _, word := range next.Words {
-		items = append(items, completionItem(word, "", dsl.About(word), keywordItem))
+		items = append(items, completionItem(word, "" /* detail */, dsl.About(word), keywordItem))
 	}
 	if next.Names == "" {
 		return items, nil
 	}
 
-	const maxDocumented = 200 // in a longer list, names come without their declarations
 	line, column := d.lineAndColumn(params.Position)
 	// Use the newest version of the document whose names are already indexed, to avoid waiting for a new index.
-	names := d.lastIndexed().index().Visible(d.path, line, column, path...)
+	names := d.lastIndexed().index().Visible(d.path, line, column, qualifier...)
 	afterDetect := strings.HasSuffix(strings.TrimSpace(before), "detect")
+	fits := func(kind string) bool { return qualifier != nil || kindFits(kind, next.Names, afterDetect) }
+	return append(items, nameItems(names, fits)...), nil
+}
+
+// qualifierAtEnd returns the names in the qualifier that ends a text, without indexes, or nil if there is none. For
+// example, "needs eu.zone[1]." gives "eu" and "zone".
+func qualifierAtEnd(text string) []string {
+	qualifier := trailingPath().FindString(text)
+	if qualifier == "" {
+		return nil
+	}
+	qualifier = anyIndex().ReplaceAllString(qualifier, "")
+	return strings.Split(strings.TrimSuffix(qualifier, "."), ".")
+}
+
+// nameItems returns a completion item for each distinct name whose kind of declaration fits.
+func nameItems(names []*dsl.Name, fits func(kind string) bool) []object {
+	const maxDocumented = 200 // in a longer list, names come without their declarations
+	var items []object
 	seen := map[string]bool{}
 	for _, n := range names {
-		fits := path != nil || kindFits(n.Kind, next.Names, afterDetect) // after a qualifier, every name fits
-		if !fits || seen[n.Text] {
+		if !fits(n.Kind) || seen[n.Text] {
 			continue
 		}
 		seen[n.Text] = true
@@ -104,7 +122,7 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 		}
 		items = append(items, completionItem(n.Text, n.Kind, documentation, variableItem))
 	}
-	return items, nil
+	return items
 }
 
 // anyDependency is the kind of name that the grammar asks for where any dependency can appear.

@@ -27,20 +27,20 @@ type document struct {
 	source func() *dsl.Source
 	index  func() *dsl.Index // where each name is declared and used
 
-	indexed atomic.Bool // index has been computed, so calling it does not block
-	before  *document   // the newest earlier version that has an index; kept until this version has one
+	indexed  atomic.Bool // index has been computed, so calling it does not block
+	previous *document   // the newest earlier version that has an index; kept until this version has one
 }
 
 // newDocument returns a new version of a file that is open in the editor. open reads the files that it imports. The
-// previous version, before, may be nil. Its index, or an earlier one, answers requests until the new version has been
+// previous version may be nil. Its index, or an earlier one, answers requests until the new version has been
 // indexed.
-func newDocument(uri string, version int, text string, open opener, before *document) *document {
+func newDocument(uri string, version int, text string, open opener, previous *document) *document {
 	d := &document{uri: uri, path: pathOf(uri), version: version, text: text, open: open}
-	if before != nil {
-		if last := before.lastIndexed(); last.indexed.Load() {
-			d.before = last
+	if previous != nil {
+		if last := previous.lastIndexed(); last.indexed.Load() {
+			d.previous = last
 		}
-		before.before = nil // let older versions be freed
+		previous.previous = nil // let older versions be freed
 	}
 	d.lines = sync.OnceValue(func() []string { return strings.Split(text, "\n") })
 	d.source = sync.OnceValue(func() *dsl.Source { return dsl.Parse(d.path, []byte(text)) })
@@ -53,10 +53,10 @@ func newDocument(uri string, version int, text string, open opener, before *docu
 
 // lastIndexed returns the newest version of the document that has an index of its names, or this one if none has yet.
 func (d *document) lastIndexed() *document {
-	if d.before == nil || d.indexed.Load() {
+	if d.previous == nil || d.indexed.Load() {
 		return d
 	}
-	return d.before
+	return d.previous
 }
 
 // mapToIndexed returns the last indexed version of the document, and the position in it that corresponds to at. If
@@ -67,26 +67,27 @@ func (d *document) mapToIndexed(at position) (*document, position) {
 		return d, at
 	}
 	was, now := known.lines(), d.lines()
-	first, last := commonLines(was, now) // the numbers of unchanged lines at the start and at the end
+	samePrefix, sameSuffix := commonLines(was, now)
 	switch {
-	case at.Line >= 0 && at.Line < first: // above the changed lines
+	case at.Line >= 0 && at.Line < samePrefix: // above the changed lines
 		return known, at
-	case at.Line < len(now) && at.Line >= len(now)-last: // below the changed lines
-		return known, position{Line: at.Line + len(was) - len(now), Character: at.Character}
+	case at.Line < len(now) && at.Line >= len(now)-sameSuffix: // below the changed lines
+		addedLines := len(now) - len(was)
+		return known, position{Line: at.Line - addedLines, Character: at.Character}
 	}
 	return d, at
 }
 
 // commonLines returns the lengths of the common prefix and the common suffix of a and b. The two do not overlap.
-func commonLines(a, b []string) (first, last int) {
+func commonLines(a, b []string) (prefix, suffix int) {
 	shorter := min(len(a), len(b))
-	for first < shorter && a[first] == b[first] {
-		first++
+	for prefix < shorter && a[prefix] == b[prefix] {
+		prefix++
 	}
-	for last < shorter-first && a[len(a)-1-last] == b[len(b)-1-last] {
-		last++
+	for suffix < shorter-prefix && a[len(a)-1-suffix] == b[len(b)-1-suffix] {
+		suffix++
 	}
-	return first, last
+	return prefix, suffix
 }
 
 // pathOf returns the path of a file URI. Any other URI, such as that of an unsaved buffer, is returned unchanged.
@@ -142,12 +143,15 @@ func (d *document) lineAndColumn(at position) (line, column int) {
 	return line, runeColumn(lineText(d.lines(), line), at.Character)
 }
 
+// codeUnits returns the number of UTF-16 code units in a rune, which is 1 or 2. An invalid rune counts as 1.
+func codeUnits(r rune) int { return max(1, utf16.RuneLen(r)) }
+
 // runeColumn converts an offset in UTF-16 code units to a column in runes, counting from 1. An offset past the end of
 // the text gives the column after the last rune.
 func runeColumn(text string, units int) int {
 	column := 1
 	for _, r := range text {
-		units -= max(1, utf16.RuneLen(r)) // a rune takes one or two code units
+		units -= codeUnits(r)
 		if units < 0 {
 			break
 		}
@@ -156,20 +160,20 @@ func runeColumn(text string, units int) int {
 	return column
 }
 
-// offset converts a protocol position to a byte offset in the text with the given lines. A position past the end of a
-// line or of the text gives that end.
-func offset(lines []string, at position) int {
+// byteOffset converts a protocol position to a byte offset in the text with the given lines. A position past the end of
+// a line or of the text gives that end.
+func byteOffset(lines []string, at position) int {
 	if at.Line >= len(lines) {
 		at = position{Line: len(lines) - 1, Character: math.MaxInt}
 	}
 	lineStart := 0
 	for _, l := range lines[:max(0, at.Line)] {
-		lineStart += len(l) + 1
+		lineStart += len(l) + len("\n")
 	}
 	text := lineText(lines, at.Line+1)
 	units := at.Character
 	for i, r := range text {
-		units -= max(1, utf16.RuneLen(r))
+		units -= codeUnits(r)
 		if units < 0 {
 			return lineStart + i
 		}
@@ -190,7 +194,7 @@ func positionOf(lines []string, line, column int) position {
 			break
 		}
 		column--
-		units += max(1, utf16.RuneLen(r))
+		units += codeUnits(r)
 	}
 	return position{Line: max(0, line-1), Character: units}
 }

@@ -31,7 +31,7 @@ func (s *server) format(d *document, _ *requestParams) (any, error) {
 		return []edit{{Range: wholeLines, NewText: changed.String()}}, nil
 	}
 	// The change extends to the end of the file. If it only appends lines, start at the last line that exists.
-	first := min(samePrefix, len(was)-1)
+	first := min(samePrefix, len(was)-1) // counts from 0, whereas the lines of a model.Pos count from 1
 	rest := spanOf(was, model.Pos{Line: first + 1, Column: 1, EndLine: len(was), EndColumn: math.MaxInt})
 	return []edit{{Range: rest, NewText: strings.Join(now[first:], "\n")}}, nil
 }
@@ -71,9 +71,9 @@ func (s *server) publish(d *document, diagnostics []model.Diagnostic) {
 	s.notify("textDocument/publishDiagnostics", object{"uri": d.uri, "version": d.version, "diagnostics": shown})
 }
 
-// actions handles textDocument/codeAction. It offers the suggested edit of each diagnostic on the requested lines as a
-// quick fix.
-func (s *server) actions(d *document, params *requestParams) (any, error) {
+// codeActions handles textDocument/codeAction. It offers the suggested edit of each diagnostic on the requested lines
+// as a quick fix.
+func (s *server) codeActions(d *document, params *requestParams) (any, error) {
 	fixes := []object{}
 	for _, diag := range s.diagnostics[d.path] {
 		change := diag.Edit
@@ -83,19 +83,24 @@ func (s *server) actions(d *document, params *requestParams) (any, error) {
 		if !editsThisFile || !inRange {
 			continue
 		}
-		title := "Change to `" + change.Text + "`"
-		if strings.TrimSpace(change.Text) == "" {
-			title = "Remove this text"
-		} else if first, _, more := strings.Cut(change.Text, "\n"); more {
-			title = "Change to `" + first + " ...`"
-		}
 		edits := []edit{{Range: spanOf(d.lines(), change.At), NewText: change.Text}}
 		fixes = append(fixes, object{
-			"title":       title,
+			"title":       fixTitle(change.Text),
 			"kind":        "quickfix",
 			"isPreferred": diag.Severity == model.Error,
 			"edit":        object{"changes": map[string][]edit{d.uri: edits}},
 		})
 	}
 	return fixes, nil
+}
+
+// fixTitle returns the title of a quick fix that puts newText in the place of some text. It shows only the first line.
+func fixTitle(newText string) string {
+	if strings.TrimSpace(newText) == "" {
+		return "Remove this text"
+	}
+	if firstLine, _, hasMore := strings.Cut(newText, "\n"); hasMore {
+		return "Change to `" + firstLine + " ...`"
+	}
+	return "Change to `" + newText + "`"
 }

@@ -57,7 +57,7 @@ func (s *server) hover(d *document, params *requestParams) (any, error) {
 // there is no keyword there, or if the offset is in a comment.
 func keywordHelp(line string, character int) string {
 	// Start at the cursor, and extend to the whole word in both directions.
-	end := offset([]string{line}, position{Character: character})
+	end := byteOffset([]string{line}, position{Character: character})
 	start := end - len(trailingName().FindString(line[:end]))
 	for end < len(line) && isKeywordByte(line[end]) {
 		end++
@@ -89,27 +89,18 @@ func (e *evaluation) describe(name *dsl.Name) string {
 	if p, ok := e.params[name.Full]; ok {
 		return describeParam(name, p)
 	}
-	result := e.results[name.Full]
-	// The first sentence gives the availability, and the second the downtime that the name causes.
-	scope := ""        // follows the word "available"
-	cause := "Causes " // begins the second sentence
-	if result != nil {
-		scope = instanceSuffix(name, result.Target.Name)
+	var availability string
+	cause := "Causes "
+	if result := e.results[name.Full]; result != nil { // a service or system
+		availability = describeAvailability(result, instanceSuffix(name, result.Target.Name))
 		cause = "Its own failures cause "
-	} else if part := e.parts[name.Full]; part != nil {
-		result = evaluateAlone(part)
-		scope = " on its own" + instanceSuffix(name, part.Template)
+	} else if part := e.parts[name.Full]; part != nil { // a component or failure domain
+		availability = describeAvailability(evaluateAlone(part), " on its own"+instanceSuffix(name, part.Template))
 	}
 
 	var sentences []string
-	if result != nil {
-		if up := quantity.Of(result, model.Availability); up != "" {
-			sentence := up + " available" + scope
-			if downtime, ok := result.Find(model.Downtime); ok && downtime.Value > 0 {
-				sentence += ", with " + quantity.Of(result, model.Downtime) + " of downtime per year"
-			}
-			sentences = append(sentences, sentence+".")
-		}
+	if availability != "" {
+		sentences = append(sentences, availability)
 	}
 	if shares := describeShares(e.shares[name.Full]); len(shares) > 0 {
 		sentences = append(sentences, cause+strings.Join(shares, ", ")+".")
@@ -118,6 +109,23 @@ func (e *evaluation) describe(name *dsl.Name) string {
 		return e.failure
 	}
 	return strings.Join(sentences, " ")
+}
+
+// describeAvailability returns a sentence of the form "A available, with D of downtime per year." It inserts qualifier
+// after the word "available". It returns "" if result is nil or has no availability.
+func describeAvailability(result *model.Result, qualifier string) string {
+	if result == nil {
+		return ""
+	}
+	up := quantity.Of(result, model.Availability)
+	if up == "" {
+		return ""
+	}
+	sentence := up + " available" + qualifier
+	if downtime, ok := result.Find(model.Downtime); ok && downtime.Value > 0 {
+		sentence += ", with " + quantity.Of(result, model.Downtime) + " of downtime per year"
+	}
+	return sentence + "."
 }
 
 // describeParam returns the hover text for the instance p of a param: its value, or its range if it has one.

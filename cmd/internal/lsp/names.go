@@ -94,8 +94,8 @@ func (s *server) occurrences(d *document, at position) (places []location, found
 
 // Limits on the search for files that import others.
 const (
-	maxFiles = 20_000   // files and folders visited
-	maxRead  = 64 << 20 // total bytes read
+	maxFiles     = 20_000   // files and folders visited
+	maxBytesRead = 64 << 20 // total bytes read
 )
 
 // useStatement is a quick test for files that may import others, which avoids parsing the rest.
@@ -103,47 +103,68 @@ var useStatement = lazyRegexp(`\buse\s*"`)
 
 // importerIndexes returns an index for each file other than d that has a `use` statement, and so might refer to a name
 // in d. It searches the open documents and the workspace folders, or the folder of d if there are none. It skips hidden
-// and unreadable folders, and stops at maxFiles entries or maxRead bytes.
-func (s *server) importerIndexes(d *document) (list []*dsl.Index) {
-	texts := map[string]string{}
-	for path, other := range s.documents {
-		texts[path] = other.text
-		if other != d && len(other.source().Uses()) > 0 {
-			list = append(list, other.index())
+// and unreadable folders, and stops at maxFiles entries or maxBytesRead bytes.
+func (s *server) importerIndexes(d *document) []*dsl.Index {
+	search := &importerSearch{openDocuments: s.documents}
+	for _, other := range s.documents {
+		if other != d && other.hasImports() {
+			search.indexes = append(search.indexes, other.index())
 		}
 	}
-	open := s.opener(texts)
+	search.open = s.openerFor(s.openTexts())
 	folders := s.folders
 	if folders == nil {
 		folders = []string{filepath.Dir(d.path)}
 	}
-	var files, size int64
 	for _, folder := range folders {
-		// The search is best effort, so errors are ignored.
-		_ = filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
-			files++
-			switch {
-			case files > maxFiles || size > maxRead:
-				return fs.SkipAll
-			case err != nil:
-				return nil
-			case entry.IsDir() && path != folder && strings.HasPrefix(entry.Name(), "."):
-				return fs.SkipDir
-			case filepath.Ext(path) != ".nines" || !entry.Type().IsRegular() || s.documents[path] != nil:
-				// Skip anything but model files. Open documents were handled above.
-				return nil
-			}
-			text, err := os.ReadFile(path)
-			size += int64(len(text))
-			if err == nil && useStatement().Match(text) {
-				if source := dsl.Parse(path, text); len(source.Uses()) > 0 {
-					list = append(list, source.Index(open))
-				}
-			}
-			return nil
-		})
+		search.walk(folder)
 	}
-	return list
+	return search.indexes
+}
+
+// hasImports reports whether d has a `use` statement.
+func (d *document) hasImports() bool { return len(d.source().Uses()) > 0 }
+
+// An importerSearch looks on disk for model files that import others.
+type importerSearch struct {
+	openDocuments map[string]*document // by path; their files on disk are skipped
+	open          opener
+	indexes       []*dsl.Index // of the importing files found so far
+	visited       int          // counts toward maxFiles
+	bytesRead     int          // counts toward maxBytesRead
+}
+
+// walk searches a folder and its subfolders. The search is best effort, so it ignores errors.
+func (s *importerSearch) walk(folder string) {
+	_ = filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		s.visited++
+		if s.visited > maxFiles || s.bytesRead > maxBytesRead {
+			return fs.SkipAll
+		}
+		if err != nil {
+			return nil
+		}
+		if isHidden := strings.HasPrefix(entry.Name(), "."); isHidden && entry.IsDir() && path != folder {
+			return fs.SkipDir
+		}
+		isModelFile := filepath.Ext(path) == ".nines" && entry.Type().IsRegular()
+		if isModelFile && s.openDocuments[path] == nil {
+			s.addIfImporter(path)
+		}
+		return nil
+	})
+}
+
+// addIfImporter reads a model file, and adds its index if it has a `use` statement.
+func (s *importerSearch) addIfImporter(path string) {
+	text, err := os.ReadFile(path)
+	s.bytesRead += len(text)
+	if err != nil || !useStatement().Match(text) {
+		return
+	}
+	if source := dsl.Parse(path, text); len(source.Uses()) > 0 {
+		s.indexes = append(s.indexes, source.Index(s.open))
+	}
 }
 
 // prepareRename handles textDocument/prepareRename. It returns the range and text of the name at the cursor, or nil if

@@ -38,13 +38,13 @@ var ErrNoShutdown = errors.New("exit without shutdown")
 func Serve(in io.Reader, out io.Writer, files func() opener) error {
 	s := &server{
 		out:         out,
-		files:       files,
+		newOpener:   files,
 		documents:   map[string]*document{},
 		evaluations: map[string]*evaluation{},
 		diagnostics: map[string][]model.Diagnostic{},
 		cancelCheck: func() {},
 	}
-	defer func() { s.cancelCheck() }()
+	defer func() { s.cancelCheck() }() // a closure, because each check replaces s.cancelCheck
 	inputs := make(chan input)
 	done := make(chan struct{})
 	defer close(done)
@@ -69,7 +69,8 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 			}
 		case c := <-s.checks:
 			if err := s.applyCheck(c); err != nil {
-				s.notify("window/logMessage", object{"type": 1, "message": err.Error()}) // type 1 is an error
+				const errorType = 1 // the protocol's MessageType for an error
+				s.notify("window/logMessage", object{"type": errorType, "message": err.Error()})
 			}
 		}
 	}
@@ -103,7 +104,7 @@ func readAll(in *bufio.Reader, inputs chan<- input, done <-chan struct{}) {
 type server struct {
 	out         io.Writer
 	writeErr    error         // the first error from writing to out
-	files       func() opener // returns a new reader for imported files on disk
+	newOpener   func() opener // returns a new reader for imported files on disk
 	folders     []string      // the editor's workspace folders
 	initialized bool
 	shutDown    bool
@@ -116,7 +117,7 @@ type server struct {
 	waiting     []string  // queue of the paths of documents to check
 	checking    *document // the document of the running check, or nil
 	cancelCheck context.CancelFunc
-	checks      chan check // results of the running check
+	checks      chan checkMessage // results of the running check
 }
 
 // send writes a message to the editor, and records any error in s.writeErr.
@@ -177,7 +178,7 @@ var methods = map[string]func(*server, *document, *requestParams) (any, error){
 	"textDocument/rename":         (*server).rename,
 	"textDocument/documentSymbol": (*server).symbols,
 	"textDocument/formatting":     (*server).format,
-	"textDocument/codeAction":     (*server).actions,
+	"textDocument/codeAction":     (*server).codeActions,
 }
 
 // requestParams has the parameters of all requests and notifications about a document.
@@ -224,28 +225,37 @@ func (s *server) dispatch(m *message) (result any, err error) {
 	if err := json.Unmarshal(m.Params, params); err != nil {
 		return nil, errorf(badParams, "%v", err)
 	}
-	d := s.documents[pathOf(params.TextDocument.URI)]
-	switch {
-	case m.Method == "textDocument/didOpen":
+	if m.Method == "textDocument/didOpen" {
 		s.setText(params.TextDocument.URI, params.TextDocument.Version, params.TextDocument.Text)
-	case d == nil:
+		return nil, nil
+	}
+	d := s.documents[pathOf(params.TextDocument.URI)]
+	if d == nil {
 		return nil, errorf(badParams, "the document %s is not open", params.TextDocument.URI)
-	case method != nil:
+	}
+	if method != nil {
 		return method(s, d, params)
-	case m.Method == "textDocument/didChange":
+	}
+	s.syncDocument(m.Method, d, params)
+	return nil, nil
+}
+
+// syncDocument handles a notification that the open document d was changed, saved or closed.
+func (s *server) syncDocument(method string, d *document, params *requestParams) {
+	switch method {
+	case "textDocument/didChange":
 		if n := len(params.ContentChanges); n > 0 { // each change holds the whole text
 			s.setText(d.uri, params.TextDocument.Version, params.ContentChanges[n-1].Text)
 		}
-	case m.Method == "textDocument/didSave": // other files may have changed too
+	case "textDocument/didSave": // other files may have changed too
 		s.recheck()
-	case m.Method == "textDocument/didClose":
+	case "textDocument/didClose":
 		delete(s.documents, d.path)
 		delete(s.evaluations, d.path)
 		delete(s.diagnostics, d.path)
 		s.publish(d, nil) // clears its diagnostics in the editor
 		s.recheck()
 	}
-	return nil, nil
 }
 
 // initialize handles the protocol's first request. It records the workspace folders and returns the server's
@@ -267,10 +277,11 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 	if s.folders == nil && client.RootURI != "" {
 		s.folders = []string{pathOf(client.RootURI)}
 	}
+	const syncWholeText = 1 // the protocol's TextDocumentSyncKind with which each change sends the whole text
 	return object{
 		"serverInfo": object{"name": "nines"},
 		"capabilities": object{
-			"textDocumentSync":           object{"openClose": true, "change": 1, "save": object{}}, // 1: whole texts
+			"textDocumentSync":           object{"openClose": true, "change": syncWholeText, "save": object{}},
 			"hoverProvider":              true,
 			"completionProvider":         object{"triggerCharacters": []string{".", " "}},
 			"definitionProvider":         true,
@@ -300,14 +311,11 @@ func (s *server) recheck() {
 	if s.checking != nil {
 		s.waiting = append(s.waiting, s.checking.path)
 	}
-	texts := map[string]string{}
-	for path, d := range s.documents {
-		texts[path] = d.text
-	}
+	texts := s.openTexts()
 	for _, path := range slices.Sorted(maps.Keys(s.documents)) {
 		d := s.documents[path]
-		if slices.Contains(s.waiting, path) || len(d.source().Uses()) > 0 {
-			s.documents[path] = newDocument(d.uri, d.version, d.text, s.opener(texts), d)
+		if slices.Contains(s.waiting, path) || d.hasImports() {
+			s.documents[path] = newDocument(d.uri, d.version, d.text, s.openerFor(texts), d)
 			if e := s.evaluations[path]; e != nil {
 				e.stale = true
 			}
@@ -316,4 +324,13 @@ func (s *server) recheck() {
 	}
 	isClosed := func(path string) bool { return s.documents[path] == nil }
 	s.waiting = slices.DeleteFunc(lists.Unique(s.waiting), isClosed)
+}
+
+// openTexts returns a snapshot of the texts of the open documents, by path.
+func (s *server) openTexts() map[string]string {
+	texts := map[string]string{}
+	for path, d := range s.documents {
+		texts[path] = d.text
+	}
+	return texts
 }

@@ -48,30 +48,16 @@ const (
 	requestFailed = -32803
 )
 
-// header matches Content-Length anywhere in a line. If the previous message declared too small a length, the rest of
-// that message comes before the header on the same line.
-var header = lazyRegexp(`(?i).*content-length:\s*(\S+)`)
+// lengthHeader matches Content-Length anywhere in a line. If the previous message declared too small a length, the rest
+// of that message comes before the header on the same line.
+var lengthHeader = lazyRegexp(`(?i).*content-length:\s*(\S+)`)
 
 // read returns the next message. It skips garbage between messages, so that a wrong length loses only one or two of
 // them. The error is an *rpcError if the message is malformed. Any other error means that the input has ended.
 func read(in *bufio.Reader) (*message, error) {
-	length := 0
-	for {
-		line, err := in.ReadSlice('\n')
-		switch {
-		case errors.Is(err, bufio.ErrBufferFull): // too long to be a header
-			continue
-		case err != nil:
-			return nil, err
-		}
-		if match := header().FindSubmatch(line); match != nil {
-			length, _ = strconv.Atoi(string(match[1]))
-		} else if length > 0 && len(bytes.TrimSpace(line)) == 0 { // an empty line ends the headers
-			break
-		}
-		if length > maxMessage {
-			return nil, errorf(badRequest, "the message has %d bytes, but the limit is %d", length, maxMessage)
-		}
+	length, err := readHeaders(in)
+	if err != nil {
+		return nil, err
 	}
 	// Allocate as the data arrives, because the declared length may be wrong.
 	text, err := io.ReadAll(io.LimitReader(in, int64(length)))
@@ -83,4 +69,26 @@ func read(in *bufio.Reader) (*message, error) {
 		return nil, errorf(badJSON, "the message is not valid JSON-RPC: %v", err)
 	}
 	return m, nil
+}
+
+// readHeaders reads up to the first empty line after a positive Content-Length, and returns that length. It returns an
+// *rpcError if the length exceeds maxMessage.
+func readHeaders(in *bufio.Reader) (length int, err error) {
+	for {
+		line, err := in.ReadSlice('\n')
+		switch {
+		case errors.Is(err, bufio.ErrBufferFull): // too long to be a header
+			continue
+		case err != nil:
+			return 0, err
+		}
+		if match := lengthHeader().FindSubmatch(line); match != nil {
+			length, _ = strconv.Atoi(string(match[1])) // a text that is not a number gives 0
+		} else if length > 0 && len(bytes.TrimSpace(line)) == 0 {
+			return length, nil
+		}
+		if length > maxMessage {
+			return 0, errorf(badRequest, "the message has %d bytes, but the limit is %d", length, maxMessage)
+		}
+	}
 }

@@ -51,13 +51,14 @@ func Ambiguities(
 	checks := []func(node int) *model.Diagnostic{c.hiddenFailureNote, c.sharedPartsNote, c.failbackNote}
 	var notes []model.Diagnostic
 	evaluated := 0
-	divided := dividedGroups(sys)
+	hasPartialCapacity := partialCapacityGroups(sys)
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		if evaluated == maxGroupsChecked {
 			break
 		}
-		if len(n.Children) < 2 || len(n.Children) > maxGroupMembers || divided[fmt.Sprint(n.Children)] {
+		isSmallGroup := len(n.Children) >= 2 && len(n.Children) <= maxGroupMembers
+		if !isSmallGroup || hasPartialCapacity[membersKey(n.Children)] {
 			continue
 		}
 		for _, check := range checks {
@@ -78,12 +79,12 @@ func Ambiguities(
 	return notes
 }
 
-// dividedGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`. The
-// loader represents such a group as a traffic split (a Mix node) over several groups with the same members. The
+// partialCapacityGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`.
+// The loader represents such a group as a traffic split (a Mix node) over several groups with the same members. The
 // downtime of one of those says little about the service, so Ambiguities skips them.
 //
-// The result is a set of member lists. Each key is a list formatted with fmt.Sprint.
-func dividedGroups(sys *model.System) map[string]bool {
+// The result is a set of member lists, by their membersKey.
+func partialCapacityGroups(sys *model.System) map[string]bool {
 	divided := map[string]bool{}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
@@ -93,11 +94,14 @@ func dividedGroups(sys *model.System) map[string]bool {
 		// An ordinary traffic split has different members in each branch, so equal members identify the loader's split.
 		members := sys.Nodes[n.Children[0]].Children
 		if slices.Equal(members, sys.Nodes[n.Children[1]].Children) {
-			divided[fmt.Sprint(members)] = true
+			divided[membersKey(members)] = true
 		}
 	}
 	return divided
 }
+
+// membersKey converts a list of nodes to a key for a map.
+func membersKey(members []int) string { return fmt.Sprint(members) }
 
 // An ambiguityCheck evaluates other meanings of the groups of one system. The system is a graph of nodes, and a group
 // is a node whose children are its members. A leaf node refers to a part, such as a component or a failure domain.
@@ -117,8 +121,8 @@ type ambiguityCheck struct {
 // It returns nil unless the pool is written with `runs`, and has more than twice the downtime of such a group.
 func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	n := &c.sys.Nodes[node]
-	// n.K is the number of members that the pool needs. If it needs all of them, detection makes no difference.
-	if n.Kind != model.Pool || n.K == len(n.Children) || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
+	needsAll := n.K == len(n.Children) // then detection makes no difference
+	if n.Kind != model.Pool || needsAll || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
 		return nil
 	}
 	members, isRuns := strings.CutPrefix(c.sourceText(n.Pos), "runs ")
@@ -126,8 +130,8 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 		return nil
 	}
 	// Compare with a k-out-of-n group (AtLeast).
-	written, changed := c.downtimeWith(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
-	if changed < 0 || changed >= written/2 { // unknownDowntime is negative
+	written, changed, ok := c.downtimeWith(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
+	if !ok || changed >= written/2 {
 		return nil
 	}
 	return &model.Diagnostic{
@@ -139,8 +143,8 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	}
 }
 
-// isDetectedSlowly reports whether a node is a component with a failure that takes longer than quickDetection to detect.
-// It is false for a member of a pool with a health check or a timeout, which show that there is a load balancer.
+// isDetectedSlowly reports whether a node is a component with a failure that takes longer than quickDetection to
+// detect. It is false for a member of a pool with a health check or a timeout, because these imply a load balancer.
 func (c *ambiguityCheck) isDetectedSlowly(node int) bool {
 	n := &c.sys.Nodes[node]
 	if n.Kind != model.Leaf { // not a single component
@@ -164,7 +168,7 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 	if shared == nil {
 		return nil
 	}
-	written, changed := c.downtimeWith(node, func(sys *model.System) {
+	written, changed, ok := c.downtimeWith(node, func(sys *model.System) {
 		// Make the shared components never fail: no failure modes, no fixed availability, and an empty state machine.
 		for _, part := range shared {
 			p := &sys.Parts[part]
@@ -173,26 +177,15 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 			p.Automaton = model.NewAutomaton(nil)
 		}
 	})
-	if changed < 0 || changed >= written/2 { // unknownDowntime is negative
+	if !ok || changed >= written/2 {
 		return nil
 	}
 
-	var components, members, originals []string // originals has the members' names without indexes
+	var components []string
 	for _, part := range shared {
 		components = append(components, "`"+c.sys.Parts[part].Name+"`")
 	}
-	for _, child := range n.Children {
-		members = append(members, c.quotedName(child))
-		originals = append(originals, model.Unindexed(c.sys.NameOf(child)))
-	}
-	first := c.sys.Parts[shared[0]].Name
-	sharers := joinWithAnd(members)
-	help := fmt.Sprintf("If each has its own, declare `component %s[%d]` and write `needs %[1]s[1]` in the first, "+
-		"`needs %[1]s[2]` in the second.", first, len(n.Children))
-	if len(lists.Unique(originals)) == 1 { // all members are copies of one service
-		sharers = "the copies of `" + originals[0] + "`"
-		help = fmt.Sprintf("If each copy has its own `%s`, declare it as a `component` that only the copies need.", first)
-	}
+	sharers, help := c.describeSharers(n, c.sys.Parts[shared[0]].Name)
 	problem := "is a single point of failure"
 	if len(shared) > 1 {
 		problem = "are single points of failure"
@@ -206,22 +199,41 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 	}
 }
 
+// describeSharers returns a phrase for the members of a group, and help on giving each member its own component.
+func (c *ambiguityCheck) describeSharers(group *model.Node, component string) (sharers, help string) {
+	var members, originals []string // originals has the members' names without indexes
+	for _, child := range group.Children {
+		members = append(members, c.quotedName(child))
+		originals = append(originals, model.Unindexed(c.sys.NameOf(child)))
+	}
+	if len(lists.Unique(originals)) == 1 { // all members are copies of one service
+		help = fmt.Sprintf("If each copy has its own `%s`, declare it as a `component` that only the copies need.",
+			component)
+		return "the copies of `" + originals[0] + "`", help
+	}
+	help = fmt.Sprintf("If each has its own, declare `component %s[%d]` and write `needs %s[1]` in the first, "+
+		"`needs %s[2]` in the second.", component, len(group.Children), component, component)
+	return joinWithAnd(members), help
+}
+
 // sharedParts returns the components whose failure alone takes down too many members of a redundant group. It leaves
 // out replicas, and components that a shock or a common cause hits. Both are events that fail several at once.
 //
 // It returns nil if all components of the group qualify, because warning W136 already reports that.
 // It also returns nil once more than maxPartsChecked components have been examined.
 func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
-	needed := n.K // members that must be up; in a standby, 0 means 1
-	switch {
-	case n.Kind == model.Standby:
-		needed = max(needed, 1)
-	case n.Kind != model.AtLeast && n.Kind != model.Pool:
+	isRedundancyGroup := n.Kind == model.Standby || n.Kind == model.AtLeast || n.Kind == model.Pool
+	if !isRedundancyGroup {
 		return nil
 	}
+	needed := n.K // members that must be up
+	if n.Kind == model.Standby {
+		needed = max(needed, 1) // in a standby, 0 means 1
+	}
+	spares := len(n.Children) - needed // members that the group can lose
 	isComposite := func(child int) bool { return c.sys.Nodes[child].Kind != model.Leaf }
 	// Skip a group without spare members, and a group of single components, which have nothing to share.
-	if needed >= len(n.Children) || !slices.ContainsFunc(n.Children, isComposite) {
+	if spares <= 0 || !slices.ContainsFunc(n.Children, isComposite) {
 		return nil
 	}
 	users := map[int]int{} // the number of members that contain each component
@@ -237,14 +249,7 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 	}
 	var shared []int
 	for part, count := range users {
-		p := &c.sys.Parts[part]
-		isSingle := p.Kind == model.Component && p.Group == "" // declared by itself, not created as a replica
-		canFail := len(p.Modes) > 0 || p.Static != nil         // it has failure modes or a fixed availability
-		hasCommonCause := slices.ContainsFunc(c.sys.Shocks, func(s model.Shock) bool {
-			return slices.Contains(s.Parts, part)
-		})
-		takesGroupDown := count > len(n.Children)-needed // it is inside more members than the group can lose
-		if takesGroupDown && isSingle && canFail && !hasCommonCause {
+		if count > spares && c.isIndependentSingle(part) {
 			shared = append(shared, part)
 		}
 	}
@@ -253,6 +258,16 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 	}
 	slices.Sort(shared)
 	return shared
+}
+
+// isIndependentSingle reports whether a part is a component that can fail, is not a replica, and is hit by no shock or
+// common cause.
+func (c *ambiguityCheck) isIndependentSingle(part int) bool {
+	p := &c.sys.Parts[part]
+	isSingle := p.Kind == model.Component && p.Group == "" // declared by itself, not created as a replica
+	canFail := len(p.Modes) > 0 || p.Static != nil         // it has failure modes or a fixed availability
+	hitsPart := func(s model.Shock) bool { return slices.Contains(s.Parts, part) }
+	return isSingle && canFail && !slices.ContainsFunc(c.sys.Shocks, hitsPart)
 }
 
 // failbackNote returns a note for a standby group of different members that does not fail back to the first member,
@@ -265,26 +280,16 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	// Waiting describes the failover of a standby, and its field Switch is the time to promote a member.
 	failsBack := n.Waiting.Returns
 	switchesInstantly := n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0
-	if failsBack || switchesInstantly {
+	if failsBack || switchesInstantly || c.hasIdenticalMembers(n) {
 		return nil
 	}
-	declaredNames := map[string]bool{} // the declared names of the members
-	for _, child := range n.Children {
-		if member := &c.sys.Nodes[child]; member.Kind == model.Leaf {
-			declaredNames[c.sys.Parts[member.Part].Template] = true
-		} else {
-			declaredNames[model.Unindexed(member.Name)] = true
-		}
-	}
-	if len(declaredNames) == 1 {
-		return nil
-	}
-	written, changed := c.downtimeWith(node, func(sys *model.System) {
+	written, changed, ok := c.downtimeWith(node, func(sys *model.System) {
 		waiting := *sys.Nodes[node].Waiting // a copy, because the original system shares the pointer
 		waiting.Returns = true
 		sys.Nodes[node].Waiting = &waiting
 	})
-	if changed < 0 || max(written, changed) < 1.1*min(written, changed) { // unknownDowntime is negative
+	const leastFactor = 1.1
+	if !ok || max(written, changed) < leastFactor*min(written, changed) {
 		return nil
 	}
 	return &model.Diagnostic{
@@ -296,21 +301,36 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	}
 }
 
+// hasIdenticalMembers reports whether all members of a group are instances of one declaration.
+func (c *ambiguityCheck) hasIdenticalMembers(group *model.Node) bool {
+	declarations := map[string]bool{}
+	for _, child := range group.Children {
+		if member := &c.sys.Nodes[child]; member.Kind == model.Leaf {
+			declarations[c.sys.Parts[member.Part].Template] = true // Template is the declared name of a component
+		} else {
+			declarations[model.Unindexed(member.Name)] = true
+		}
+	}
+	return len(declarations) == 1
+}
+
 // downtimeWith returns the yearly downtime of a node in seconds, as written and after a change to a copy of the system.
-// changed is unknownDowntime if either is unknown, or if the node is never down as written.
-func (c *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (written, changed float64) {
+// ok is false if either is unknown, or if the node is never down as written. It caches the first value in c.asWritten.
+func (c *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (written, changed float64, ok bool) {
 	if c.asWritten == nil {
 		downtime := c.downtime(c.sys, node)
 		c.asWritten = &downtime
 	}
-	if *c.asWritten <= 0 {
-		return 0, unknownDowntime
+	written = *c.asWritten
+	if written <= 0 { // never down, or unknownDowntime
+		return 0, 0, false
 	}
 	sys := *c.sys
 	sys.Parts = slices.Clone(c.sys.Parts)
 	sys.Nodes = slices.Clone(c.sys.Nodes)
 	change(&sys)
-	return *c.asWritten, c.downtime(&sys, node)
+	changed = c.downtime(&sys, node)
+	return written, changed, changed >= 0 // unknownDowntime is negative
 }
 
 // downtime returns the yearly downtime of a node in seconds, or unknownDowntime.
@@ -345,7 +365,9 @@ func (c *ambiguityCheck) sourceText(at model.Pos) string {
 	lines := strings.SplitN(string(text), "\n", at.Line+1)
 	// Lines and columns count from 1. The calls of min guard against a position beyond the end of the text.
 	line := []rune(lines[min(at.Line, len(lines))-1])
-	return string(line[min(at.Column-1, len(line)):min(at.EndColumn-1, len(line))])
+	start := min(at.Column-1, len(line))
+	end := min(at.EndColumn-1, len(line))
+	return string(line[start:end])
 }
 
 // quotedName returns the name of a node in backticks, or "the group" if it has none.

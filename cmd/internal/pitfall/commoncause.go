@@ -27,34 +27,43 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 			continue
 		}
 		repair := modes[0].Repair.Mean()
-		// With fixed repair times, all components stay down for the whole repair after each common failure. With
-		// exponential ones, the first of n components is back after a time that is n times shorter.
-		rate := 0.0 // common failures per second
-		for _, strike := range s.Strikes {
-			rate += 1 / strike.Every.Mean() // Every is the time between failures of this kind
+		downtimes := c.compareFixedRepairs(s, repair)
+		if downtimes == nil {
+			continue
 		}
-		added := rate * repair * (1 - 1/float64(len(s.Parts))) // the unavailability that fixed times would add
-		for _, t := range c.topsAffectedBy(s.Parts) {          // the top-level services that depend on those components
-			written, known := c.asWritten(t)                      // the unavailability in the unchanged model
-			if !known || added < (mediumFactor-1)*written.Value { // too little to raise the downtime by that factor
-				continue
-			}
-			// Evaluate t with fixed repair times. found is nil unless the downtime changes by mediumFactor.
-			found := c.compare(t, mediumFactor, maySimulate, func(sys *model.System) {
-				for _, part := range s.Parts {
-					editModes(&sys.Parts[part], func(m *model.Mode) { m.Repair = fixed(m.Repair) })
-				}
-			})
-			if found == nil {
-				continue
-			}
-			return &model.Diagnostic{
-				Code: "N334",
-				Pos:  s.Pos,
-				Summary: fmt.Sprintf("After a `common cause`, each replica has its own random repair time, so the first "+
-					"is back in much less than %s. If they all take that long, %s.", literal(repair), found),
-				Help: fmt.Sprintf("If the replicas come back together, write `repair fixed(%s)`.", literal(repair)),
-			}
+		return &model.Diagnostic{
+			Code: "N334",
+			Pos:  s.Pos,
+			Summary: fmt.Sprintf("After a `common cause`, each replica has its own random repair time, so the first "+
+				"is back in much less than %s. If they all take that long, %s.", durationLiteral(repair), downtimes),
+			Help: fmt.Sprintf("If the replicas come back together, write `repair fixed(%s)`.", durationLiteral(repair)),
+		}
+	}
+	return nil
+}
+
+// compareFixedRepairs gives the components of a common cause fixed repair times, whose mean is repair seconds. It
+// returns the comparison for the first top-level service whose downtime changes by mediumFactor, or nil if none does.
+func (c *misreadingCheck) compareFixedRepairs(cause model.Shock, repair float64) *comparison {
+	rate := 0.0 // common failures per second
+	for _, strike := range cause.Strikes {
+		rate += 1 / strike.Every.Mean() // Every is the time between failures of this kind
+	}
+	// With fixed repair times, all n components are down for the time `repair` after each common failure. With
+	// exponential ones, the first is back after repair/n. The difference is the unavailability that fixed times add.
+	added := rate * repair * (1 - 1/float64(len(cause.Parts)))
+	fixRepairs := func(sys *model.System) {
+		for _, part := range cause.Parts {
+			editModes(&sys.Parts[part], func(m *model.Mode) { m.Repair = asFixed(m.Repair) })
+		}
+	}
+	for _, t := range c.topTargetsAffectedBy(cause.Parts) {
+		written, known := c.unavailabilityAsWritten(t)
+		if !known || added < (mediumFactor-1)*written.Value { // too little to raise the downtime by that factor
+			continue
+		}
+		if downtimes := c.compare(t, mediumFactor, maySimulate, fixRepairs); downtimes != nil {
+			return downtimes
 		}
 	}
 	return nil

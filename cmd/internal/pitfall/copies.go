@@ -53,16 +53,15 @@ func startsWithin(inner, outer model.Pos) bool {
 // addSharedDowntime extends the note on a group of copies with the downtime that they would have if they shared their
 // dependencies. It does nothing unless that at least doubles the downtime.
 func (c *ambiguityCheck) addSharedDowntime(node int, note *model.Diagnostic) {
-	// downtimeWith calls shareDependencies on a copy of the system. shared stays empty if it skips that call.
 	var shared []int // the dependencies that the copies would share
-	downtimeAsWritten, downtimeIfShared := c.downtimeWith(node, func(sys *model.System) {
+	downtimeAsWritten, downtimeIfShared, ok := c.downtimeWith(node, func(sys *model.System) {
 		shared = shareDependencies(sys, node)
 	})
-	if len(shared) == 0 || downtimeIfShared < 2*downtimeAsWritten {
+	if !ok || len(shared) == 0 || downtimeIfShared < 2*downtimeAsWritten {
 		return
 	}
 	dependencies := "all their dependencies"
-	if name := c.declaredName(shared[0]); len(shared) == 1 && name != "" {
+	if name := c.declaredNodeName(shared[0]); len(shared) == 1 && name != "" {
 		dependencies = "one `" + name + "`"
 	}
 	c.extended[note] = true
@@ -103,28 +102,28 @@ func belongsToCopy(sys *model.System, child int) bool {
 	if n.Kind == model.Leaf {
 		return sys.Parts[n.Part].Kind != model.Component
 	}
-	return n.Kind == model.Pool && n.Name == ""
+	return n.Kind == model.Pool && n.Name == "" // the pool that `runs` creates has no name
 }
 
 // sharingHelp says how to make copies share one of the given dependencies. It suggests `external` for the first named
 // component, or else a reference from outside for the first other named dependency, or else gives general advice.
 func (c *ambiguityCheck) sharingHelp(dependencies []int) string {
 	for _, node := range dependencies {
-		if name := c.declaredName(node); name != "" && c.sys.Nodes[node].Kind == model.Leaf {
+		if name := c.declaredNodeName(node); name != "" && c.sys.Nodes[node].Kind == model.Leaf {
 			return fmt.Sprintf("To share `%s`, declare it as `external %[1]s { ... }`.", name)
 		}
 	}
 	for _, node := range dependencies {
-		if name := c.declaredName(node); name != "" {
+		if name := c.declaredNodeName(node); name != "" {
 			return fmt.Sprintf("To share `%s`, also refer to it outside the copies, such as `system shared = %[1]s`.", name)
 		}
 	}
 	return "To share a dependency, make it a service that something outside the copies also needs."
 }
 
-// declaredName returns the name under which a node is declared, without a prefix such as "shop[1].". It is "" for an
-// expression or a replica, which have no declaration of their own.
-func (c *ambiguityCheck) declaredName(node int) string {
+// declaredNodeName returns the name under which a node is declared, without a prefix such as "shop[1].". It is "" for
+// an expression or a replica, which have no declaration of their own.
+func (c *ambiguityCheck) declaredNodeName(node int) string {
 	n := &c.sys.Nodes[node]
 	name := n.Name
 	if n.Kind == model.Leaf && c.sys.Parts[n.Part].Group == "" { // a component that is declared by itself
@@ -147,7 +146,7 @@ func (c *misreadingCheck) addSharedDomains() {
 		if len(array.counterpart) == 0 {
 			continue
 		}
-		for _, t := range c.tops { // the services and systems that nothing depends on
+		for _, t := range c.topTargets { // the services and systems that nothing depends on
 			downtimes := c.compare(t.Target, smallFactor, solverOnly, array.share)
 			if downtimes == nil {
 				continue
@@ -186,7 +185,7 @@ func findCopiedArray(sys *model.System, declaration model.Pos) copiedArray {
 		} else if p.Pos != array.first.Pos { // it belongs to another array
 			continue
 		}
-		name := strings.TrimPrefix(p.Name, sys.Parts[p.Place].Name)
+		name := strings.TrimPrefix(p.Name, sys.Parts[p.Place].Name) // "shop[2].node[3]" becomes ".node[3]"
 		if same, seen := inFirstCopy[name]; seen {
 			array.counterpart[part] = same
 		} else {
@@ -200,7 +199,8 @@ func findCopiedArray(sys *model.System, declaration model.Pos) copiedArray {
 // isArrayDomainOfCopy reports whether p is a member of an array of failure domains, directly inside one of the copies
 // that are declared at a position. Copies that are themselves inside a domain do not count.
 func isArrayDomainOfCopy(sys *model.System, p *model.Part, declaration model.Pos) bool {
-	if p.Kind != model.Domain || p.Place == model.None || !strings.HasSuffix(p.Name, "]") {
+	isIndexed := strings.HasSuffix(p.Name, "]")
+	if p.Kind != model.Domain || p.Place == model.None || !isIndexed {
 		return false
 	}
 	enclosing := &sys.Parts[p.Place] // Place is the domain around a part

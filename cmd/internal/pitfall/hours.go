@@ -15,31 +15,18 @@ import (
 // Such a line is rarely intended, so the note also appears if that downtime is too hard to calculate.
 func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 	for _, crew := range c.System.Crews {
-		words := strings.Fields(string(c.line(crew.Pos.File, crew.Pos.Line)))
-		at := slices.Index(words, "crew")
-		saysCrewHours := at >= 0 && at+2 < len(words) && words[at+2] == "hours" // `crew N hours`
-		if !saysCrewHours || len(crew.Parts) == 0 {
+		if !saysCrewHours(c.lineAt(crew.Pos)) || len(crew.Parts) == 0 {
 			continue
 		}
 		for _, t := range c.System.Targets {
 			// The hours must belong to a service t that is declared at or above that line. It must contain the
 			// components that the crew repairs (Parts).
-			if t.Hours == nil || t.Pos.File != crew.Pos.File || t.Pos.Line > crew.Pos.Line {
+			isDeclaredAbove := t.Pos.File == crew.Pos.File && t.Pos.Line <= crew.Pos.Line
+			if t.Hours == nil || !isDeclaredAbove || !slices.Contains(c.System.Inside(t.Node), crew.Parts[0]) {
 				continue
 			}
-			if !slices.Contains(c.System.Inside(t.Node), crew.Parts[0]) {
-				continue
-			}
-			// Turn the service hours into the working hours (Shift) of the repairs.
-			found := c.evaluate(t, maySimulate, func(sys *model.System) {
-				sys.Targets[0].Hours = nil // t is the only target of the changed system
-				for _, part := range crew.Parts {
-					editModes(&sys.Parts[part], func(m *model.Mode) {
-						if m.Shift == nil && m.NeedsRepairer() {
-							m.Shift = &model.Shift{Hours: t.Hours}
-						}
-					})
-				}
+			downtimes := c.evaluateChange(t, maySimulate, func(sys *model.System) {
+				moveHoursToRepairs(sys, crew.Parts)
 			})
 			note := &model.Diagnostic{
 				Code:    "N323",
@@ -48,16 +35,37 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 				Help: "For working hours, replace `hours` with `during`, " +
 					"and move it after the `repair` time of each component.",
 			}
-			if found == nil { // the downtime is too hard to calculate
+			if downtimes == nil { // the downtime is too hard to calculate
 				return note
 			}
-			if differ(found.written, found.changed, smallFactor) { // at least 15 % apart
-				note.Summary += fmt.Sprintf(" If these are the crew's hours, %s.", found)
+			if differByFactor(downtimes.written, downtimes.changed, smallFactor) { // at least 15 % apart
+				note.Summary += fmt.Sprintf(" If these are the crew's hours, %s.", downtimes)
 				return note
 			}
 		}
 	}
 	return nil
+}
+
+// saysCrewHours reports whether the first `crew` in a line of a model begins the words `crew N hours`.
+func saysCrewHours(line string) bool {
+	words := strings.Fields(line)
+	at := slices.Index(words, "crew")
+	return at >= 0 && at+2 < len(words) && words[at+2] == "hours"
+}
+
+// moveHoursToRepairs turns the service hours of the only target of sys into the working hours (Shift) of the repairs
+// of the given parts. It keeps any working hours that they already have. sys must come from editableCopy.
+func moveHoursToRepairs(sys *model.System, parts []int) {
+	hours := sys.Targets[0].Hours
+	sys.Targets[0].Hours = nil
+	for _, part := range parts {
+		editModes(&sys.Parts[part], func(m *model.Mode) {
+			if m.Shift == nil && m.NeedsRepairer() {
+				m.Shift = &model.Shift{Hours: hours}
+			}
+		})
+	}
 }
 
 // deployHoursNote returns a note for a service whose downtime counts only during its service hours, but whose deploys
@@ -68,35 +76,41 @@ func (c *misreadingCheck) deployHoursNote() *model.Diagnostic {
 		if t.Hours == nil || t.Over > 0 { // Over is set for a target that counts only long outages.
 			continue
 		}
-		below := c.System.Below(t.Node) // by node: t depends on it
-		var deploys []int               // the indexes of the deploys that affect t
-		for i, d := range c.System.Deploys {
-			// Skip a rate that is written as a product, because its author has probably adjusted it already.
-			if below[d.Service] && d.Rate > 0 && !strings.Contains(string(c.line(d.Pos.File, d.Pos.Line)), "*") {
-				deploys = append(deploys, i)
-			}
-		}
+		deploys := c.unadjustedDeploys(t)
 		// Counting all deploys multiplies their rate by 1/share. Skip t if that factor is too small for a note.
 		share := t.Hours.Share() // the fraction of the week that is service hours
 		if deploys == nil || share > 1/mediumFactor {
 			continue
 		}
 		// Raise the rates so that all deploys fall in the service hours.
-		found := c.compare(t, mediumFactor, solverOnly, func(sys *model.System) {
+		downtimes := c.compare(t, mediumFactor, solverOnly, func(sys *model.System) {
 			for _, i := range deploys {
 				sys.Deploys[i].Rate /= share
 			}
 		})
-		if found == nil {
+		if downtimes == nil {
 			continue
 		}
 		return &model.Diagnostic{
 			Code: "N324",
 			Pos:  c.System.Deploys[slices.Min(deploys)].Pos,
 			Summary: fmt.Sprintf("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`. "+
-				"If you deploy only in those hours, %s.", 100*share, t.Name, found),
+				"If you deploy only in those hours, %s.", 100*share, t.Name, downtimes),
 			Help: fmt.Sprintf("To count all deploys, multiply their rate, as in `deploys RATE * %.4g`.", 1/share),
 		}
 	}
 	return nil
+}
+
+// unadjustedDeploys returns the indexes of the deploys that can take t down. It skips a rate that is written as a
+// product, because its author has probably adjusted it to the service hours already.
+func (c *misreadingCheck) unadjustedDeploys(t model.Target) []int {
+	dependsOn := c.System.Below(t.Node) // by node
+	var deploys []int
+	for i, d := range c.System.Deploys {
+		if dependsOn[d.Service] && d.Rate > 0 && !strings.Contains(c.lineAt(d.Pos), "*") {
+			deploys = append(deploys, i)
+		}
+	}
+	return deploys
 }

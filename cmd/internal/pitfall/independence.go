@@ -49,17 +49,12 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 // can fail, such as a component or a failure domain. It counts if it causes at least 5 % of the downtime and has fewer
 // than nine nines by itself. If only the durability is above nine nines, the parts that can lose data count instead.
 func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
-	var parts []*model.Part
 	down, _ := r.Find(model.Unavailability)
 	// Believable is an unavailability of one billionth, which is nine nines.
 	if onlyDurability := down.Value >= summary.Believable; onlyDurability {
-		for _, part := range sys.Inside(r.Target.Node) {
-			if p := &sys.Parts[part]; slices.ContainsFunc(p.Modes, losesData) {
-				parts = append(parts, p)
-			}
-		}
-		return parts
+		return partsThatLoseData(sys, r.Target)
 	}
+	var parts []*model.Part
 	const leastShare = 0.05
 	for _, c := range r.Budget { // the causes of downtime
 		if !(c.Share >= leastShare) { // too small, or NaN
@@ -68,6 +63,17 @@ func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 		part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == c.Subject() })
 		if part >= 0 && needsRedundancy(&sys.Parts[part]) {
 			parts = append(parts, &sys.Parts[part])
+		}
+	}
+	return parts
+}
+
+// partsThatLoseData returns the parts inside a target that have a failure which can destroy their data.
+func partsThatLoseData(sys *model.System, t model.Target) []*model.Part {
+	var parts []*model.Part
+	for _, part := range sys.Inside(t.Node) {
+		if p := &sys.Parts[part]; slices.ContainsFunc(p.Modes, losesData) {
+			parts = append(parts, p)
 		}
 	}
 	return parts

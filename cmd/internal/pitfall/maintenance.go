@@ -34,20 +34,20 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 		}
 		fixWork := func(sys *model.System) {
 			for _, slot := range m.Slots {
-				editModes(&sys.Parts[slot], func(mode *model.Mode) { mode.Repair = fixed(mode.Repair) })
+				editModes(&sys.Parts[slot], func(mode *model.Mode) { mode.Repair = asFixed(mode.Repair) })
 			}
 		}
-		for _, t := range c.topsAffectedBy(m.Takes) {
-			found := c.compare(t, smallFactor, maySimulate, fixWork)
-			if found == nil {
+		for _, t := range c.topTargetsAffectedBy(m.Takes) {
+			downtimes := c.compare(t, smallFactor, maySimulate, fixWork)
+			if downtimes == nil {
 				continue
 			}
-			length := literal(work.Mean())
+			length := durationLiteral(work.Mean())
 			return &model.Diagnostic{
 				Code: "N332",
 				Pos:  m.Pos,
 				Summary: fmt.Sprintf("`for %s` gives each component its own random time, so they do not return together. "+
-					"If the maintenance takes exactly %[1]s, %s.", length, found),
+					"If the maintenance takes exactly %s, %s.", length, length, downtimes),
 				Help: fmt.Sprintf("For a window of a constant length, write `for fixed(%s)`.", length),
 			}
 		}
@@ -55,9 +55,11 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 	return nil
 }
 
-// statedStart matches the options that say when a maintenance starts. One alternative is a time of day such as 2:00.
-// The other is the word `from` or a weekday, as in "tue" or "Tuesday".
-var statedStart = regexp.MustCompile(`(?i)\d:\d\d|\b(from|mon|tue|wed|thu|fri|sat|sun)(\b|[a-z]*day)`)
+// These match the options that say when a maintenance starts.
+var (
+	clockTime     = regexp.MustCompile(`\d:\d\d`)                                                // as in 2:00
+	fromOrWeekday = regexp.MustCompile(`(?i)\b(from|mon|tue|wed|thu|fri|sat|sun)(\b|[a-z]*day)`) // as in tue or Tuesday
+)
 
 // untimedMaintenanceNote returns a note for a maintenance without a start time, if a service has `hours` that the
 // maintenance never starts in. It returns nil unless starting at the beginning of those hours changes the downtime by
@@ -75,18 +77,18 @@ func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 			if opening > m.Every {     // the first round cannot be later than one interval
 				continue
 			}
-			found := c.compare(t, smallFactor, maySimulate, func(sys *model.System) {
+			downtimes := c.compare(t, smallFactor, maySimulate, func(sys *model.System) {
 				sys.Maintenances = slices.Clone(sys.Maintenances)
 				sys.Maintenances[i].First = opening
 			})
-			if found == nil {
+			if downtimes == nil {
 				continue
 			}
 			return &model.Diagnostic{
 				Code: "N333",
 				Pos:  m.Pos,
 				Summary: fmt.Sprintf("This maintenance has no start time, so it starts at midnight, outside the `hours` "+
-					"of `%s`. If it starts when those hours begin, %s.", t.Name, found),
+					"of `%s`. If it starts when those hours begin, %s.", t.Name, downtimes),
 				Help: fmt.Sprintf("Add the time of day at which it starts, such as %s, before `for`.", timeOfDay(opening)),
 			}
 		}
@@ -100,11 +102,11 @@ func (c *misreadingCheck) statesStart(m model.Maintenance) bool {
 	if m.First != m.Every { // the default is one interval
 		return true
 	}
-	line := string(c.line(m.Pos.File, m.Pos.Line))
+	line := c.lineAt(m.Pos)
 	// The hours of the service may be on the same line, so look only between `maintenance` and `hours`.
 	start := max(0, strings.Index(line, "maintenance"))
 	clause, _, _ := strings.Cut(line[start:], "hours")
-	return statedStart.MatchString(clause)
+	return clockTime.MatchString(clause) || fromOrWeekday.MatchString(clause)
 }
 
 // startsInHours reports whether any round of m starts during hours, or at a time other than midnight.
@@ -137,10 +139,10 @@ func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
 	return slices.ContainsFunc(c.System.Around(t.Node), isListed) // Around lists the parts that can affect t
 }
 
-// topsAffectedBy returns the top-level services and systems that depend on any of parts.
-func (c *misreadingCheck) topsAffectedBy(parts []int) []model.Target {
+// topTargetsAffectedBy returns the top-level services and systems that depend on any of parts.
+func (c *misreadingCheck) topTargetsAffectedBy(parts []int) []model.Target {
 	var affected []model.Target
-	for _, t := range c.tops {
+	for _, t := range c.topTargets {
 		if c.affects(parts, t.Target) {
 			affected = append(affected, t.Target)
 		}

@@ -10,7 +10,7 @@ import (
 
 // This file has the checks of Misreadings on the members of groups. A group is a node whose children are its members,
 // and K of them must be up. Each check evaluates what the author may have meant instead. It returns nil unless that
-// changes the downtime by a given factor. compareAbove does this for the top-level services that depend on a node.
+// changes the downtime by a given factor. compareDependents does this for the top-level services that depend on a node.
 
 // noRedundancyCode is the code of the warning about a group that needs all its members.
 const noRedundancyCode = "W119"
@@ -37,33 +37,37 @@ func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 		if slices.ContainsFunc(n.Children, isOther) || !slices.ContainsFunc(c.Diagnostics, isWarning) {
 			continue
 		}
-		found := c.compareAbove(node, smallFactor, func(sys *model.System) {
-			// Turn the group into a mix, which sends an equal share of the requests to each member.
-			mix := &sys.Nodes[node]
-			mix.Kind = model.Mix
-			mix.K = 0
-			mix.Retry = 0
-			mix.Shares = slices.Repeat([]model.Prob{model.ProbOf(1 / float64(size))}, size)
-		})
-		if found == nil {
+		downtimes := c.compareDependents(node, smallFactor, func(sys *model.System) { splitEqually(&sys.Nodes[node]) })
+		if downtimes == nil {
 			continue
 		}
-		name = name[strings.LastIndexByte(name, '.')+1:]
-		help := fmt.Sprintf("For equal shares, move `%s` and its own dependencies into `domain shares[%d] { ... }`, "+
-			"and write `needs mix(shares.%[1]s)`.", name, size)
+		name = name[strings.LastIndexByte(name, '.')+1:] // without the services or domains around it
+		var help string
 		if replicasOf(sys, n) != nil { // the members are single components
-			help = fmt.Sprintf("For equal shares, give `%s` a `capacity` of %.4g%%, and write `runs 1 of %[1]s x %[3]d`.",
-				name, 100/float64(size), size)
+			help = fmt.Sprintf("For equal shares, give `%s` a `capacity` of %.4g%%, and write `runs 1 of %s x %d`.",
+				name, 100/float64(size), name, size)
+		} else {
+			help = fmt.Sprintf("For equal shares, move `%s` and its own dependencies into `domain shares[%d] { ... }`, "+
+				"and write `needs mix(shares.%s)`.", name, size, name)
 		}
 		return &model.Diagnostic{
 			Code: "N322",
 			Pos:  n.Pos,
 			Summary: fmt.Sprintf("With `%d of`, all requests fail when one `%s` is down. "+
-				"If each serves only its share of the requests, %s.", size, name, found),
+				"If each serves only its share of the requests, %s.", size, name, downtimes),
 			Help: help,
 		}
 	}
 	return nil
+}
+
+// splitEqually turns a group into a mix, which sends an equal share of the requests to each member.
+func splitEqually(group *model.Node) {
+	size := len(group.Children)
+	group.Kind = model.Mix
+	group.K = 0
+	group.Retry = 0
+	group.Shares = slices.Repeat([]model.Prob{model.ProbOf(1 / float64(size))}, size)
 }
 
 // byzantineNote returns a note for a plain `k of` group whose members can give wrong answers. Unlike `vote` and `bft`,
@@ -93,15 +97,15 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 			keyword = "bft"
 			members = fmt.Sprintf("%s x %d", name, size)
 		}
-		found := c.compareAbove(node, mediumFactor, func(sys *model.System) { sys.Nodes[node].Kind = kind })
-		if found == nil {
+		downtimes := c.compareDependents(node, mediumFactor, func(sys *model.System) { sys.Nodes[node].Kind = kind })
+		if downtimes == nil {
 			continue
 		}
 		return &model.Diagnostic{
 			Code: "N325",
 			Pos:  n.Pos,
 			Summary: fmt.Sprintf("A plain `%d of` does not outvote a Byzantine `%s`, so its wrong answers count as "+
-				"failed requests. In a `%s` group, %s.", n.K, name, keyword, found),
+				"failed requests. In a `%s` group, %s.", n.K, name, keyword, downtimes),
 			Help: fmt.Sprintf("If the replicas compare their answers, declare `%s group { %s }` and write `needs group`.",
 				keyword, members),
 		}
@@ -129,15 +133,17 @@ func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 			if !canFailToStart || usesWhileRunning || !slices.ContainsFunc(p.Modes, failsWhileOff) {
 				continue
 			}
-			found := c.compareAbove(node, smallFactor, func(sys *model.System) { failOnlyWhileRunning(sys, p.Template) })
-			if found == nil {
-				break
+			downtimes := c.compareDependents(node, smallFactor, func(sys *model.System) {
+				failOnlyWhileRunning(sys, p.Template)
+			})
+			if downtimes == nil {
+				break // try only the first such spare of each standby
 			}
 			return &model.Diagnostic{
 				Code: "N326",
 				Pos:  p.Pos,
 				Summary: fmt.Sprintf("`%s` has to start, but it also fails while it is off. "+
-					"If it fails only while it runs, %s.", declaredName(p), found),
+					"If it fails only while it runs, %s.", declaredName(p), downtimes),
 				Help: "If its time to failure counts running hours, add `while running` to that `fails` clause.",
 			}
 		}
@@ -183,29 +189,31 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 		}
 		primary := &sys.Parts[sys.Nodes[n.Children[0]].Part]
 		manual := n.Waiting.Else.Mean()
-		isSlower := func(m model.Mode) bool { return m.Repair == nil || m.Repair.Mean() >= manual }
-		if len(primary.Modes) == 0 || slices.ContainsFunc(primary.Modes, isSlower) {
+		outlastsFailover := func(m model.Mode) bool { return m.Repair == nil || m.Repair.Mean() >= manual }
+		if len(primary.Modes) == 0 || slices.ContainsFunc(primary.Modes, outlastsFailover) {
 			continue
 		}
-		for _, t := range c.tops {
-			if !t.below[node] { // t does not depend on the standby
+		withoutManualFailover := func(sys *model.System) {
+			waiting := *n.Waiting // a copy, because the original system shares the pointer
+			waiting.Else = nil
+			sys.Nodes[node].Waiting = &waiting
+		}
+		for _, t := range c.topTargets {
+			if !t.dependsOn[node] {
 				continue
 			}
-			found := c.compare(t.Target, smallFactor, maySimulate, func(sys *model.System) {
-				waiting := *n.Waiting
-				waiting.Else = nil
-				sys.Nodes[node].Waiting = &waiting
-			})
-			if found == nil {
+			downtimes := c.compare(t.Target, smallFactor, maySimulate, withoutManualFailover)
+			if downtimes == nil {
 				continue
 			}
+			name := declaredName(primary)
 			return &model.Diagnostic{
 				Code: "N337",
 				Pos:  n.Pos,
 				Summary: fmt.Sprintf("A manual failover takes its whole time, even if `%s` is back before it ends. "+
-					"If the outage ends when `%[1]s` is back, %s.", declaredName(primary), found),
+					"If the outage ends when `%s` is back, %s.", name, name, downtimes),
 				Help: fmt.Sprintf("To wait for `%s` after a failed failover, remove `else` and the time after it.",
-					declaredName(primary)),
+					name),
 			}
 		}
 	}
@@ -217,55 +225,67 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 // note is nil unless sharing the replicas changes the downtime by at least 15 %.
 func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 	sys := c.System
-	// Template is the declared name of a component, and Place is the failure domain of a replica.
-	firstWith := map[string]int{} // the first node of each cluster, by its component and the domains of its replicas
+	firstWith := map[string]int{} // the first node of each cluster, by its clusterKey
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		if n.Kind != model.AtLeast || n.Name != "" {
+		if n.Kind != model.AtLeast || n.Name != "" { // not a plain `k of` expression
 			continue
 		}
 		replicas := replicasOf(sys, n)
-		// Group names the service that created the replicas. It is "" if they are declared on their own, and thus shared.
+		// Group names the service that created the replicas. It is "" for shared replicas, which are declared alone.
 		if replicas == nil || sys.Parts[replicas[0]].Group == "" {
 			continue
 		}
-		p := &sys.Parts[replicas[0]]
-		key := p.Template
-		for _, part := range replicas {
-			key += fmt.Sprint(" ", sys.Parts[part].Place)
-		}
+		key := clusterKey(sys, replicas)
 		first, seen := firstWith[key]
 		if !seen {
 			firstWith[key] = node
 			continue
 		}
-		earlierMember := sys.Nodes[first].Children[0]
-		other := &sys.Parts[sys.Nodes[earlierMember].Part] // a replica of the earlier cluster
+		earlier := &sys.Nodes[first]
+		service := sys.Parts[replicas[0]].Group
+		earlierService := sys.Parts[replicasOf(sys, earlier)[0]].Group
 		// Skip two clusters in the same service, and copies of the same statement.
-		if other.Group == p.Group || sys.Nodes[first].Pos == n.Pos {
+		if earlierService == service || earlier.Pos == n.Pos {
 			continue
 		}
 		// Let this cluster use the replicas of the earlier one. If that changes little, try the other way around.
-		found := c.compareAbove(node, smallFactor, func(sys *model.System) {
-			sys.Nodes[node].Children = sys.Nodes[first].Children
-		})
-		if found == nil {
-			found = c.compareAbove(first, smallFactor, func(sys *model.System) {
-				sys.Nodes[first].Children = sys.Nodes[node].Children
-			})
+		downtimes := c.compareSharedMembers(node, first)
+		if downtimes == nil {
+			downtimes = c.compareSharedMembers(first, node)
 		}
-		if found == nil {
+		if downtimes == nil {
 			return nil // further clusters are probably made from a general-purpose component too
 		}
-		name := declaredName(p)
+		name := declaredName(&sys.Parts[replicas[0]])
+		size := len(replicas)
 		return &model.Diagnostic{
 			Code: "N328",
 			Pos:  n.Pos,
 			Summary: fmt.Sprintf("`%s` and `%s` each create their own %d replicas of `%s`. If they use the same ones, %s.",
-				other.Group, p.Group, len(replicas), name, found),
-			Help: fmt.Sprintf("To share them, declare `component %s[%d]` and write `%d of %[1]s` without `x %[2]d`. "+
-				"Do the same in `%[4]s`.", name, len(replicas), n.K, other.Group),
+				earlierService, service, size, name, downtimes),
+			Help: fmt.Sprintf("To share them, declare `component %s[%d]` ", name, size) +
+				fmt.Sprintf("and write `%d of %s` without `x %d`. ", n.K, name, size) +
+				fmt.Sprintf("Do the same in `%s`.", earlierService),
 		}
 	}
 	return nil
+}
+
+// clusterKey returns a text that is equal for two lists of replicas if they have the same declared component (Template)
+// and the same sequence of failure domains (Place).
+func clusterKey(sys *model.System, replicas []int) string {
+	key := sys.Parts[replicas[0]].Template
+	for _, part := range replicas {
+		key += fmt.Sprint(" ", sys.Parts[part].Place)
+	}
+	return key
+}
+
+// compareSharedMembers gives a group the members of the group owner. It returns the comparison for the first top-level
+// service whose downtime then changes by smallFactor, or nil if there is none.
+func (c *misreadingCheck) compareSharedMembers(group, owner int) *comparison {
+	return c.compareDependents(group, smallFactor, func(sys *model.System) {
+		sys.Nodes[group].Children = sys.Nodes[owner].Children
+	})
 }

@@ -31,10 +31,13 @@ const (
 	largeFactor  = 2
 )
 
-// Values for the parameter simulate of compare and evaluate.
+// An effort says how hard a check tries to find the downtime of a changed model.
+type effort int
+
+// These are the efforts.
 const (
-	maySimulate = true
-	solverOnly  = false
+	solverOnly  effort = iota
+	maySimulate        // use a short simulation if the solver has no precise value
 )
 
 // A Subject is a model to check, with what is already known about it.
@@ -59,15 +62,15 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 		return nil
 	}
 	c := &misreadingCheck{
-		Subject: subject,
-		ctx:     ctx,
-		cache:   new(analytic.Cache),
-		written: map[string]model.Value{},
+		Subject:      subject,
+		ctx:          ctx,
+		cache:        new(analytic.Cache),
+		writtenCache: map[string]model.Value{},
 	}
 	needed := sys.Needed() // by node: something depends on it
 	for _, t := range sys.Targets {
-		if !needed[t.Node] && len(c.tops) < maxTopTargets {
-			c.tops = append(c.tops, topTarget{Target: t, below: sys.Below(t.Node)})
+		if !needed[t.Node] && len(c.topTargets) < maxTopTargets {
+			c.topTargets = append(c.topTargets, topTarget{Target: t, dependsOn: sys.Below(t.Node)})
 		}
 	}
 	checks := []func() *model.Diagnostic{
@@ -107,17 +110,17 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 // target is a service or system that has results, and a part is something that can fail, such as a component.
 type misreadingCheck struct {
 	Subject
-	ctx         context.Context
-	cache       *analytic.Cache
-	tops        []topTarget
-	written     map[string]model.Value // the unavailability as written, by target; the zero Value if it is unknown
-	comparisons int                    // counts toward maxComparisons
+	ctx          context.Context
+	cache        *analytic.Cache
+	topTargets   []topTarget
+	writtenCache map[string]model.Value // the unavailability as written, by target; the zero Value if it is unknown
+	comparisons  int                    // counts toward maxComparisons
 }
 
 // A topTarget is a service or system that nothing else depends on. A difference matters if it shows in one of these.
 type topTarget struct {
 	model.Target
-	below []bool // by node: the target depends on it
+	dependsOn []bool // by node: the target depends on it
 }
 
 // A comparison holds the unavailability of a target as written, and in a changed model.
@@ -142,22 +145,23 @@ func downtimeText(unavailability model.Value, t model.Target) string {
 	return quantity.RoughDuration(seconds)
 }
 
-// differ reports whether two values are at least ratio apart, and their bounds do not overlap.
-func differ(a, b model.Value, ratio float64) bool {
+// differByFactor reports whether two values are at least ratio apart, and their bounds do not overlap.
+func differByFactor(a, b model.Value, ratio float64) bool {
+	smaller, larger := a, b
 	if a.Value > b.Value {
-		a, b = b, a
+		smaller, larger = b, a
 	}
-	_, high := boundsOf(a)
-	low, _ := boundsOf(b)
-	return b.Value >= ratio*a.Value && low > high // the lower bound of b is above the upper bound of a
+	_, smallerHigh := boundsOf(smaller)
+	largerLow, _ := boundsOf(larger)
+	return larger.Value >= ratio*smaller.Value && largerLow > smallerHigh
 }
 
-// compareAbove applies change to a copy of the system, and compares the downtime before and after for each top-level
-// service or system that depends on node. It returns the first comparison whose values differ by at least the factor
-// ratio, or nil if there is none. It never simulates.
-func (c *misreadingCheck) compareAbove(node int, ratio float64, change func(*model.System)) *comparison {
-	for _, t := range c.tops {
-		if !t.below[node] {
+// compareDependents applies change to a copy of the system, and compares the downtime before and after for each
+// top-level service or system that depends on node. It returns the first comparison whose values differ by at least the
+// factor ratio, or nil if there is none. It never simulates.
+func (c *misreadingCheck) compareDependents(node int, ratio float64, change func(*model.System)) *comparison {
+	for _, t := range c.topTargets {
+		if !t.dependsOn[node] {
 			continue
 		}
 		if found := c.compare(t.Target, ratio, solverOnly, change); found != nil {
@@ -167,32 +171,32 @@ func (c *misreadingCheck) compareAbove(node int, ratio float64, change func(*mod
 	return nil
 }
 
-// compare returns the unavailability of t as written and after a change to a copy of the system, as evaluate does. It
-// returns nil if either value is unknown, if they differ by less than the factor ratio, or if their bounds overlap.
-func (c *misreadingCheck) compare(t model.Target, ratio float64, simulate bool, change func(*model.System)) *comparison {
-	found := c.evaluate(t, simulate, change)
-	if found == nil || !differ(found.written, found.changed, ratio) {
+// compare returns the unavailability of t as written and after a change to a copy of the system, as evaluateChange
+// does. It returns nil if either value is unknown, if they differ by less than the factor ratio, or if their bounds
+// overlap.
+func (c *misreadingCheck) compare(t model.Target, ratio float64, how effort, change func(*model.System)) *comparison {
+	found := c.evaluateChange(t, how, change)
+	if found == nil || !differByFactor(found.written, found.changed, ratio) {
 		return nil
 	}
 	return found
 }
 
-// evaluate evaluates t as written and after a change to a copy of the system. It returns nil unless both values are
-// quick to find, and always after maxComparisons calls. If simulate is set and the solver has no precise value for the
-// changed system, it uses a short simulation.
-func (c *misreadingCheck) evaluate(t model.Target, simulate bool, change func(*model.System)) *comparison {
+// evaluateChange evaluates t as written and after a change to a copy of the system. It returns nil unless both values
+// are quick to find, and always after maxComparisons calls.
+func (c *misreadingCheck) evaluateChange(t model.Target, how effort, change func(*model.System)) *comparison {
 	if c.comparisons == maxComparisons {
 		return nil
 	}
 	c.comparisons++
-	written, known := c.asWritten(t)
+	written, known := c.unavailabilityAsWritten(t)
 	if !known {
 		return nil
 	}
 	sys := editableCopy(c.System, t)
 	change(sys)
 	changed, known := c.solve(sys)
-	if !known && simulate {
+	if !known && how == maySimulate {
 		changed, known = c.simulate(sys)
 	}
 	if !known {
@@ -201,19 +205,19 @@ func (c *misreadingCheck) evaluate(t model.Target, simulate bool, change func(*m
 	return &comparison{target: t, changedTarget: sys.Targets[0], written: written, changed: changed}
 }
 
-// asWritten returns the unavailability of t in the unchanged model, and whether it is precise enough to compare. It
-// takes the value from c.Results if it is there. Otherwise it runs the solver once and caches the value.
-func (c *misreadingCheck) asWritten(t model.Target) (model.Value, bool) {
+// unavailabilityAsWritten returns the unavailability of t in the unchanged model, and whether it is precise enough to
+// compare. It takes the value from c.Results if it is there. Otherwise it runs the solver once and caches the value.
+func (c *misreadingCheck) unavailabilityAsWritten(t model.Target) (model.Value, bool) {
 	for i := range c.Results {
 		v, found := c.Results[i].Find(model.Unavailability)
 		if found && c.Results[i].Target.Name == t.Name {
 			return v, isPrecise(v)
 		}
 	}
-	v, tried := c.written[t.Name]
+	v, tried := c.writtenCache[t.Name]
 	if !tried {
 		v, _ = c.solve(editableCopy(c.System, t))
-		c.written[t.Name] = v
+		c.writtenCache[t.Name] = v
 	}
 	return v, isPrecise(v)
 }
@@ -251,7 +255,7 @@ func (c *misreadingCheck) solveFor(sys *model.System, measure model.Measure) (mo
 // simulate estimates the unavailability of the only target of sys with a short simulation. It reports whether it found
 // a value that is precise enough to compare (see isPrecise).
 func (c *misreadingCheck) simulate(sys *model.System) (model.Value, bool) {
-	result := c.shortSimulation(sys, nil)
+	result := c.shortSimulation(sys)
 	if result == nil {
 		return model.Value{}, false
 	}
@@ -262,7 +266,7 @@ func (c *misreadingCheck) simulate(sys *model.System) (model.Value, bool) {
 // shortSimulation simulates the unavailability of the only target of sys. For each length in windows, in seconds, the
 // result also has the distribution of the downtime in a period of that length. It returns nil if the target depends on
 // more than maxSimulatedParts parts, or after an error or an interrupt.
-func (c *misreadingCheck) shortSimulation(sys *model.System, windows []float64) *model.Result {
+func (c *misreadingCheck) shortSimulation(sys *model.System, windows ...float64) *model.Result {
 	if len(sys.Relevant(sys.Targets)) > maxSimulatedParts { // Relevant lists the parts that can affect the target
 		return nil
 	}
@@ -303,13 +307,16 @@ func editModes(p *model.Part, edit func(*model.Mode)) {
 	p.Automaton = model.NewAutomaton(p.Modes)
 }
 
-// line returns a line of a model file without its comment, or nil if it is unknown. Lines count from 1.
-func (c *misreadingCheck) line(file string, number int) []rune {
+// lineAt returns the line of a model file in which a position starts, without its comment, or "" if it is unknown.
+func (c *misreadingCheck) lineAt(at model.Pos) string { return c.line(at.File, at.Line) }
+
+// line returns a line of a model file without its comment, or "" if it is unknown. Lines count from 1.
+func (c *misreadingCheck) line(file string, number int) string {
 	lines := strings.SplitN(string(c.Texts[file]), "\n", number+1)
 	if number < 1 || number > len(lines) {
-		return nil
+		return ""
 	}
-	return []rune(withoutComment(lines[number-1]))
+	return withoutComment(lines[number-1])
 }
 
 // withoutComment returns a line of a model up to its comment.
@@ -321,7 +328,7 @@ func withoutComment(line string) string {
 // wordsAfter returns the words that follow a position on its last line, up to any comment. It returns nil if the line
 // is unknown or ends there.
 func (c *misreadingCheck) wordsAfter(at model.Pos) []string {
-	line := c.line(at.File, at.EndLine)
+	line := []rune(c.line(at.File, at.EndLine)) // columns count runes, from 1
 	if at.EndColumn < 1 || at.EndColumn > len(line) {
 		return nil
 	}

@@ -30,24 +30,32 @@ func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	}
 	q := &sys.Requirements[i]
 	t := sys.Targets[q.Target]
-	// Calculate the chance of data loss over the whole mission, in a copy of the model that reports only on t.
-	results, _, err := analytic.Evaluate(c.ctx, editableCopy(sys, t), analytic.Options{
-		DataPeriod: sys.Mission,
-		MaxNodes:   maxNodes,
-		Work:       20 * comparisonWork, // a time to failure takes more work than a steady state
-		Measures:   []model.Measure{model.DataLoss},
-	})
 	summary := fmt.Sprintf("`%s` refers to one year, not to the mission of %s.", q.Measure, quantity.Period(sys.Mission))
-	if err == nil && len(results) > 0 {
-		if loss, _ := results[0].Find(model.DataLoss); isPrecise(loss) {
-			summary += fmt.Sprintf(" The chance that `%s` loses data during the mission is %s.",
-				t.Name, quantity.Number(loss.Value))
-		}
+	if loss, known := c.lossDuringMission(t); known {
+		summary += fmt.Sprintf(" The chance that `%s` loses data during the mission is %s.",
+			t.Name, quantity.Number(loss.Value))
 	}
 	return &model.Diagnostic{
 		Code:    "N329",
 		Pos:     q.Pos,
 		Summary: summary,
-		Help:    fmt.Sprintf("For the whole mission, write `%s.%s(%s)`.", t.Name, q.Measure, literal(sys.Mission)),
+		Help: fmt.Sprintf("For the whole mission, write `%s.%s(%s)`.",
+			t.Name, q.Measure, durationLiteral(sys.Mission)),
 	}
+}
+
+// lossDuringMission returns the chance that t loses data during the whole mission. It reports whether the solver
+// quickly found a precise value.
+func (c *misreadingCheck) lossDuringMission(t model.Target) (model.Value, bool) {
+	results, _, err := analytic.Evaluate(c.ctx, editableCopy(c.System, t), analytic.Options{
+		DataPeriod: c.System.Mission,
+		MaxNodes:   maxNodes,
+		Work:       20 * comparisonWork, // a time to failure takes more work than a steady state
+		Measures:   []model.Measure{model.DataLoss},
+	})
+	if err != nil || len(results) == 0 {
+		return model.Value{}, false
+	}
+	loss, _ := results[0].Find(model.DataLoss)
+	return loss, isPrecise(loss)
 }

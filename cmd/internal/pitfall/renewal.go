@@ -31,11 +31,11 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		life := p.Modes[i].Every
 		repair := meanOf(p.Modes[i].Detect) + p.Modes[i].Repair.Mean()
 		work := meanOf(slot.Modes[0].Repair)
-		// Calculate three unavailabilities: from failures alone, from failures and maintenance as written, and with a
-		// maintenance that makes the component new.
-		failed := repair / (life.Mean() + repair)
-		written := failed + (1-failed)*work/m.Every
-		renewed := ageReplacement(life, m.Every, repair, work)
+		// As written, the component is down for its failures, and otherwise for the share of time that maintenance
+		// takes.
+		fromFailures := repair / (life.Mean() + repair)
+		written := fromFailures + (1-fromFailures)*work/m.Every
+		renewed := ageReplacement(life, m.Every, repair, work) // the unavailability if maintenance made it new
 		if written < smallFactor*renewed {
 			continue
 		}
@@ -46,7 +46,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 				"that age, wear and maintenance take it down for about %s per year, not %s.",
 				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(written*model.Year)),
 			Help: fmt.Sprintf("To replace it, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
-				literal(m.Every), literal(work), declaredName(p)),
+				durationLiteral(m.Every), durationLiteral(work), declaredName(p)),
 		}
 	}
 	return nil
@@ -65,8 +65,8 @@ func wearsOut(mode model.Mode, interval float64) bool {
 }
 
 // ageReplacement returns the unavailability of a component that is renewed when it fails or reaches an age, whichever
-// comes first. repair and work are the mean downtimes of the two cases. By the renewal reward theorem, the result is the
-// mean downtime of a cycle divided by its mean length.
+// comes first. repair and work are the mean downtimes of the two cases. By the renewal reward theorem, the result is
+// the mean downtime of a cycle divided by its mean length.
 func ageReplacement(life dist.Law, age, repair, work float64) float64 {
 	// The mean time up in a cycle is the integral of the survival function up to age. Calculate it with the midpoint
 	// rule, and stop early at the age that only one in a billion components reaches.
@@ -80,13 +80,20 @@ func ageReplacement(life dist.Law, age, repair, work float64) float64 {
 	return down / (up + down)
 }
 
-// literal writes a duration in seconds in the model language, in the largest unit that gives a whole number, such as
-// "90m". If no unit does, it writes a fraction of seconds.
-func literal(seconds float64) string {
+// durationLiteral writes a duration in seconds in the model language, in the largest unit that gives a whole number,
+// such as "90m". If no unit does, it writes a fraction of seconds.
+func durationLiteral(seconds float64) string {
 	units := []struct {
 		name   string
 		length float64
-	}{{"y", model.Year}, {"d", 24 * 3600}, {"h", 3600}, {"m", 60}, {"s", 1}, {"ms", 1e-3}}
+	}{
+		{name: "y", length: model.Year},
+		{name: "d", length: day},
+		{name: "h", length: 3600},
+		{name: "m", length: 60},
+		{name: "s", length: 1},
+		{name: "ms", length: 1e-3},
+	}
 	for _, unit := range units {
 		count := math.Round(seconds / unit.length)
 		if quantity.Same(count*unit.length, seconds) {

@@ -22,64 +22,86 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
-		needsAll := n.K == len(n.Children)                         // K is the number of members that must be up
-		hasCapacity := n.Loads != nil
-		if !isGroup || needsAll || hasCapacity {
-			continue
-		}
-		replicas := replicasOf(sys, n)
-		if replicas == nil || len(replicas) > maxGroupMembers {
+		replicas := redundantReplicas(sys, n)
+		if replicas == nil {
 			continue
 		}
 		p := &sys.Parts[replicas[0]]
-		// All replicas must be in the same failure domain (Place).
-		isElsewhere := func(part int) bool { return sys.Parts[part].Place != p.Place }
-		if p.Place == model.None || slices.ContainsFunc(replicas, isElsewhere) {
+		dependency := &sys.Parts[p.Place] // `needs X` makes X the failure domain (Place) of the replicas
+		if !c.needsAfterRepair(p, dependency) {
 			continue
 		}
-		// `needs X` makes X that failure domain.
-		dependency := &sys.Parts[p.Place]
-		name := declaredName(dependency)
-		// precedesNeeds reports whether the source has `needs X` right after a failure mode with a repair time.
-		precedesNeeds := func(m model.Mode) bool {
-			words := c.wordsAfter(m.Pos)
-			return m.Repair != nil && len(words) > 1 && words[0] == "needs" && strings.TrimRight(words[1], ",}") == name
-		}
-		declaration := strings.Fields(string(c.line(dependency.Pos.File, dependency.Pos.Line)))
-		// If X is declared as a domain, the author meant it to take the replicas down.
-		if !slices.ContainsFunc(p.Modes, precedesNeeds) || slices.Contains(declaration, "domain") {
-			continue
-		}
-		replica, replicaOK := ratesOf(p)
+		replicaRates, replicaOK := ratesOf(p)
 		x, xOK := ratesOf(dependency)
 		if !replicaOK || !xOK {
 			continue
 		}
-		// The unavailability of the group if X never fails, if X only blocks repairs, and as written.
+		// The unavailability of the group if X never fails, if X only blocks repairs, and as written. As written, the
+		// group is also down whenever X is.
 		neverFails := rates{failure: 0, repair: 1}
-		independent := groupUnavailability(n.K, len(replicas), replica, neverFails)
-		blocked := groupUnavailability(n.K, len(replicas), replica, x)
+		independent := groupUnavailability(n.K, len(replicas), replicaRates, neverFails)
+		blocked := groupUnavailability(n.K, len(replicas), replicaRates, x)
 		written := independent + (1-independent)*x.failure/(x.failure+x.repair)
-		// matters is nil unless the downtime changes clearly when the replicas no longer depend on X.
-		matters := c.compareAbove(node, mediumFactor, func(sys *model.System) {
+		withoutDependency := func(sys *model.System) {
 			for _, part := range replicas {
 				sys.Parts[part].Place = dependency.Place // the domain around X, if there is one
 			}
-		})
-		if written < largeFactor*blocked || matters == nil {
+		}
+		dependencyMatters := c.compareDependents(node, mediumFactor, withoutDependency) != nil
+		if written < largeFactor*blocked || !dependencyMatters {
 			continue
 		}
+		name := declaredName(dependency)
+		problem := fmt.Sprintf("`needs %s` takes every `%s` down whenever `%s` is down, not only its repair.",
+			name, declaredName(p), name)
+		effect := fmt.Sprintf("If they need `%s` only to restart, the two cause about %s of downtime per year, not %s.",
+			name, quantity.Duration(blocked*model.Year), quantity.Duration(written*model.Year))
 		return &model.Diagnostic{
-			Code: "N321",
-			Pos:  p.Pos,
-			Summary: fmt.Sprintf("`needs %s` takes every `%s` down whenever `%[1]s` is down, not only its repair. "+
-				"If they need `%[1]s` only to restart, the two cause about %[3]s of downtime per year, not %[4]s.",
-				name, declaredName(p), quantity.Duration(blocked*model.Year), quantity.Duration(written*model.Year)),
-			Help: fmt.Sprintf("If they need it only to restart, write `needs %s to start`.", name),
+			Code:    "N321",
+			Pos:     p.Pos,
+			Summary: problem + " " + effect,
+			Help:    fmt.Sprintf("If they need it only to restart, write `needs %s to start`.", name),
 		}
 	}
 	return nil
+}
+
+// redundantReplicas returns the members of n if they are at most maxGroupMembers replicas of one component in one
+// failure domain, and n is a group with spares and without a capacity. Otherwise it returns nil.
+func redundantReplicas(sys *model.System, n *model.Node) []int {
+	isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
+	needsAll := n.K == len(n.Children)                         // K is the number of members that must be up
+	hasCapacity := n.Loads != nil
+	if !isGroup || needsAll || hasCapacity {
+		return nil
+	}
+	replicas := replicasOf(sys, n)
+	if replicas == nil || len(replicas) > maxGroupMembers {
+		return nil
+	}
+	domain := sys.Parts[replicas[0]].Place
+	isElsewhere := func(part int) bool { return sys.Parts[part].Place != domain }
+	if domain == model.None || slices.ContainsFunc(replicas, isElsewhere) {
+		return nil
+	}
+	return replicas
+}
+
+// needsAfterRepair reports whether the source of p has `needs X` right after a failure mode with a repair time, where X
+// is dependency. It is false if X is declared as a domain, because the author then meant X to take p down.
+func (c *misreadingCheck) needsAfterRepair(p, dependency *model.Part) bool {
+	if slices.Contains(strings.Fields(c.lineAt(dependency.Pos)), "domain") {
+		return false
+	}
+	name := declaredName(dependency)
+	for _, m := range p.Modes {
+		words := c.wordsAfter(m.Pos)
+		precedesNeeds := len(words) > 1 && words[0] == "needs" && strings.TrimRight(words[1], ",}") == name
+		if m.Repair != nil && precedesNeeds {
+			return true
+		}
+	}
+	return false
 }
 
 // rates describes a component that alternates between up and down. Both rates are per second.

@@ -17,7 +17,13 @@ import (
 
 // toleratedList matches a `needs` clause with a list of plain names, of which only the last has `tolerates`. It
 // captures the earlier names and the last one.
-var toleratedList = regexp.MustCompile(`\bneeds +((?:[\w.-]+ *, *)+)([\w.-]+) +tolerates\b`)
+var toleratedList = regexp.MustCompile(`\bneeds +(` + namesWithCommas + `)(` + plainName + `) +tolerates\b`)
+
+// These are the parts of toleratedList.
+const (
+	plainName       = `[\w.-]+`                     // a name without indexes, such as "eu.db"
+	namesWithCommas = `(?:` + plainName + ` *, *)+` // such as "a, b, "
+)
 
 // toleranceScopeNote returns a note for `needs a, b tolerates 2h`, in which the tolerance applies only to b. It returns
 // nil unless tolerating the outages of the whole list changes the downtime by a factor of 1.5.
@@ -33,7 +39,7 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 			if n.Kind != model.Tolerant || n.HasTail() {
 				continue
 			}
-			match := toleratedList.FindStringSubmatch(string(c.line(n.Pos.File, n.Pos.Line)))
+			match := toleratedList.FindStringSubmatch(c.lineAt(n.Pos))
 			if match == nil {
 				continue
 			}
@@ -42,20 +48,20 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 				continue
 			}
 			earlier := strings.Fields(strings.ReplaceAll(earlierList, ",", " "))
-			found := c.compareAbove(service, mediumFactor, func(sys *model.System) {
+			downtimes := c.compareDependents(service, mediumFactor, func(sys *model.System) {
 				tolerateToo(sys, service, n, earlier)
 			})
-			if found == nil {
+			if downtimes == nil {
 				continue
 			}
 			return &model.Diagnostic{
 				Code: "N338",
 				Pos:  n.Pos,
 				Summary: fmt.Sprintf("`tolerates` applies only to `%s`, the last dependency in the list. "+
-					"If it applies to all of them, %s.", last, found),
+					"If it applies to all of them, %s.", last, downtimes),
 				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
-					"Otherwise give `%[2]s` a `needs` of its own.",
-					strings.Join(earlier, " and "), last, literal(n.Tolerates)),
+					"Otherwise give `%s` a `needs` of its own.",
+					strings.Join(earlier, " and "), last, durationLiteral(n.Tolerates), last),
 			}
 		}
 	}
@@ -83,19 +89,20 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	const upAt = 0.5
 	for _, q := range c.System.Requirements {
 		t := c.System.Targets[q.Target]
-		// Look for an upper limit on outages. AtLeast marks a lower limit, and Bound.P is the limit itself.
-		if q.Measure != model.Outages || q.AtLeast || c.mentions("up at") {
+		isUpperLimit := q.Measure == model.Outages && !q.AtLeast
+		if !isUpperLimit || c.mentions("up at") {
 			continue
 		}
+		limit := q.Bound.P // outages per year
 		written, known := c.solveFor(editableCopy(c.System, t), model.Outages)
-		if !known || written.Value <= q.Bound.P {
+		if !known || written.Value <= limit {
 			continue
 		}
 		sys := editableCopy(c.System, t)
 		sys.Targets[0].UpAt = upAt
 		sys.Nodes[t.Node].UpAt = upAt
 		changed, known := c.solveFor(sys, model.Outages)
-		if !known || changed.Value > q.Bound.P || !differ(written, changed, mediumFactor) {
+		if !known || changed.Value > limit || !differByFactor(written, changed, mediumFactor) {
 			continue
 		}
 		return &model.Diagnostic{
@@ -117,14 +124,18 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 	for _, r := range c.Results {
 		mttf, hasMTTF := r.Find(model.MTTF)
-		outages, hasOutages := r.Find(model.Outages) // per year, so the mean time between them is Year/outages
-		if !hasMTTF || !hasOutages || mttf.Value*outages.Value > model.Year/largeFactor {
+		outages, hasOutages := r.Find(model.Outages) // per year
+		// The mean time between outages is Year/outages. Compare with it without dividing by a number that may be 0.
+		isOverHalfOfMeanTime := mttf.Value*outages.Value > model.Year/largeFactor
+		if !hasMTTF || !hasOutages || isOverHalfOfMeanTime {
 			continue
 		}
 		for _, m := range c.System.Maintenances {
 			comesEarly := m.First < m.Every // the first round is due before a whole interval has passed
 			isNearMTTF := mttf.Value <= m.First*smallFactor && mttf.Value >= m.First/mediumFactor
-			if m.Inspects || m.Announced || !comesEarly || !isNearMTTF || !c.affects(m.Takes, r.Target) {
+			isOutage := !m.Inspects && !m.Announced
+			causesEarlyFailure := isOutage && comesEarly && isNearMTTF && c.affects(m.Takes, r.Target)
+			if !causesEarlyFailure {
 				continue
 			}
 			return &model.Diagnostic{

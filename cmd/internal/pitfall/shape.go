@@ -14,8 +14,12 @@ import (
 // A plain time such as `repair 1h` is the mean of an exponential distribution. Most results depend only on the means.
 // This file finds the results that depend on the shape too, and evaluates them again with fixed times.
 
-// plainTimes begins the summary of the notes in this file.
-const plainTimes = "A plain time, such as `%s`, is the mean of an exponential distribution, and that shape decides %s. "
+// plainTimeSentence returns the first sentence of the notes in this file. clause is an example from the model, such as
+// "repair 1h", and decides says what depends on the shape of its distribution.
+func plainTimeSentence(clause, decides string) string {
+	return fmt.Sprintf("A plain time, such as `%s`, is the mean of an exponential distribution, "+
+		"and that shape decides %s.", clause, decides)
+}
 
 // fixedTimesNote returns a note for the first top-level service or system whose downtime doubles or halves when
 // exponential durations are replaced by fixed ones. It tries only those with at most maxFixedParts parts for which a
@@ -24,33 +28,35 @@ func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
 	if c.choosesExponential() {
 		return nil
 	}
-	for _, t := range c.tops { // the services and systems that nothing depends on
+	for _, t := range c.topTargets { // the services and systems that nothing depends on
 		effect := c.largestShapeEffect(t)
-		if effect.share == 0 {
+		if effect.size == 0 {
 			continue
 		}
-		written, known := c.asWritten(t.Target)
+		written, known := c.unavailabilityAsWritten(t.Target)
 		// Skip the comparison unless the estimated effect is at least half the unavailability.
-		if !known || effect.share < written.Value/largeFactor {
+		if !known || effect.size < written.Value/largeFactor {
 			continue
 		}
 		// Fixed times are hard for the solver, so large services are not worth a try.
 		if len(c.System.Relevant([]model.Target{t.Target})) > maxFixedParts {
 			continue
 		}
-		if found := c.compare(t.Target, largeFactor, maySimulate, fixTimes); found != nil {
+		if downtimes := c.compare(t.Target, largeFactor, maySimulate, fixTimes); downtimes != nil {
 			return &model.Diagnostic{
-				Code:    "N320",
-				Pos:     t.Pos,
-				Summary: fmt.Sprintf(plainTimes+"With fixed times, %s.", effect.clause(), effect.decides, found),
-				Help:    effect.help(),
+				Code: "N320",
+				Pos:  t.Pos,
+				Summary: plainTimeSentence(effect.clause(), effect.decides) +
+					fmt.Sprintf(" With fixed times, %s.", downtimes),
+				Help: effect.help(),
 			}
 		}
 	}
 	return nil
 }
 
-// choosesExponential reports whether the model names the exponential distribution, so that its author knows the default.
+// choosesExponential reports whether the model names the exponential distribution, so that its author knows the
+// default.
 func (c *misreadingCheck) choosesExponential() bool { return c.mentions("exponential(") }
 
 // mentions reports whether any file of the model contains words outside a comment.
@@ -68,7 +74,7 @@ func (c *misreadingCheck) mentions(words string) bool {
 // A shapeEffect is a rough estimate of how much the unavailability changes when one exponential time becomes fixed. It
 // ignores redundancy, so it errs on the high side.
 type shapeEffect struct {
-	share   float64 // the change in unavailability
+	size    float64 // the change in unavailability
 	keyword string  // the keyword of the time, such as "repair"
 	mean    float64 // seconds
 	decides string  // what the shape decides, for the note
@@ -76,17 +82,18 @@ type shapeEffect struct {
 
 // clause returns the model's clause for the duration that e is about. That is e.keyword followed by the mean duration,
 // as in "repair 1h".
-func (e shapeEffect) clause() string { return e.keyword + " " + literal(e.mean) }
+func (e shapeEffect) clause() string { return e.keyword + " " + durationLiteral(e.mean) }
 
 // help returns the help text of a note about the duration that e.keyword names, such as a repair time. The text shows
 // how to write that duration with a fixed, lognormal or explicitly exponential distribution.
 func (e shapeEffect) help() string {
+	mean := durationLiteral(e.mean)
 	return fmt.Sprintf("If the times vary little, write them like `%s fixed(%s)`, or use `lognormal(median T, p99 T)`. "+
-		"To keep the default, write `exponential(mean %[2]s)`.", e.keyword, literal(e.mean))
+		"To keep the default, write `exponential(mean %s)`.", e.keyword, mean, mean)
 }
 
 // largestShapeEffect estimates how much the unavailability of t would change if its exponential durations were fixed.
-// The result names the duration with the largest effect, and its share is the sum of the effects of all durations.
+// The result names the duration with the largest effect, and its size is the sum of the effects of all durations.
 //
 // Effects come from a minimum outage length, tolerated outages, timeouts on exponential latencies, and shocks with an
 // exponential repair time. The result is zero if t has none of these.
@@ -97,7 +104,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		effects = thresholdEffects(sys, t.Node, t.Over, wholeOutage)
 	}
 	for node := range sys.Nodes {
-		if !t.below[node] { // t does not depend on this node.
+		if !t.dependsOn[node] { // t does not depend on this node.
 			continue
 		}
 		n := &sys.Nodes[node]
@@ -105,14 +112,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		case n.Kind == model.Tolerant && !n.HasTail(): // It hides the first n.Tolerates seconds of each outage.
 			effects = append(effects, thresholdEffects(sys, n.Children[0], n.Tolerates, excessOnly)...)
 		case n.Kind == model.Called && n.Call.Timeout > 0 && isExponential(sys.AnswersIn(n.Children[0])):
-			// A call with a timeout to a dependency with an exponential latency (AnswersIn) fails if every try is late.
-			// Late.P is the probability that one try is late.
-			effects = append(effects, shapeEffect{
-				share:   math.Pow(max(n.Call.Late.P, 0), float64(1+n.Call.Retry)),
-				keyword: "answers in",
-				mean:    sys.AnswersIn(n.Children[0]).Mean(),
-				decides: "how many requests time out",
-			})
+			effects = append(effects, timeoutEffect(sys, n))
 		}
 	}
 	for _, s := range sys.Shocks {
@@ -127,16 +127,36 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		}
 		effects = append(effects, shockEffect(s))
 	}
-	var largest shapeEffect
-	sum := 0.0
+	largest := largestOf(effects)
+	largest.size = 0
 	for _, e := range effects {
-		sum += e.share
-		if e.share > largest.share {
+		largest.size += e.size
+	}
+	return largest
+}
+
+// largestOf returns the first effect with the largest size, or the zero effect if no size is above 0.
+func largestOf(effects []shapeEffect) shapeEffect {
+	var largest shapeEffect
+	for _, e := range effects {
+		if e.size > largest.size {
 			largest = e
 		}
 	}
-	largest.share = sum
 	return largest
+}
+
+// timeoutEffect estimates the effect of an exponential latency (AnswersIn) on a call with a timeout. The call fails if
+// every try is late.
+func timeoutEffect(sys *model.System, call *model.Node) shapeEffect {
+	late := max(call.Call.Late.P, 0) // the probability that one try is late
+	tries := 1 + call.Call.Retry
+	return shapeEffect{
+		size:    math.Pow(late, float64(tries)),
+		keyword: "answers in",
+		mean:    sys.AnswersIn(call.Children[0]).Mean(),
+		decides: "how many requests time out",
+	}
 }
 
 // shockEffect estimates how much the unavailability would change if the exponential repair time of the shock s were
@@ -149,77 +169,109 @@ func shockEffect(s model.Shock) shapeEffect {
 	return shapeEffect{
 		// fixedTimesNote looks for an effect of half the downtime, which is what it takes to halve the downtime.
 		// Doubling it takes twice as much, so an increase counts only half.
-		share:   added / largeFactor,
+		size:    added / largeFactor,
 		keyword: "repair",
 		mean:    s.Repair.Mean(),
 		decides: "how soon the first components recover from a shock",
 	}
 }
 
-// Values for the parameter whole of thresholdEffects.
+// A counting says how much of an outage counts, if the outage is longer than a threshold.
+type counting int
+
+// These are the ways to count.
 const (
-	wholeOutage = true  // an outage that is longer than the threshold counts in full
-	excessOnly  = false // only the time beyond the threshold counts
+	wholeOutage counting = iota // it counts in full
+	excessOnly                  // only the time beyond the threshold counts
 )
 
 // thresholdEffects returns an estimate for each exponential repair, failover or rollback time that node depends on:
 // how much the unavailability would change if that time were fixed. Only outages longer than threshold seconds count.
-// They count in full if whole is set, and otherwise only with the time beyond the threshold.
-func thresholdEffects(sys *model.System, node int, threshold float64, whole bool) []shapeEffect {
+func thresholdEffects(sys *model.System, node int, threshold float64, counts counting) []shapeEffect {
 	var effects []shapeEffect
-	// add records the effect of outages that occur at the given rate. Each lasts for a delay of before seconds, plus a
-	// time with the distribution law.
-	add := func(keyword string, law dist.Law, before, rate float64) {
-		if !isExponential(law) {
-			return
-		}
-		exponential, fixed := timeOverThreshold(before+law.Mean(), threshold, whole)
-		effects = append(effects, shapeEffect{
-			share:   rate * math.Abs(exponential-fixed),
-			keyword: keyword,
-			mean:    law.Mean(),
-			decides: "how many outages last longer than " + literal(threshold),
-		})
-	}
 	for i, isBelow := range sys.Below(node) {
 		if !isBelow {
 			continue
 		}
-		switch n := &sys.Nodes[i]; {
-		case n.Kind == model.Leaf:
-			for _, part := range sys.WithEnclosing(n.Part) { // the component and its failure domains
-				for _, m := range sys.Parts[part].DeclaredModes() {
-					if m.Kind == model.FailHang && m.Repair.Mean() == 0 { // Detect is the length of the hang.
-						add("for", m.Detect, 0, 1/m.Every.Mean())
-					} else if m.Starts == nil { // A failure to start has no rate.
-						add("repair", m.Repair, meanOf(m.Detect), 1/m.Every.Mean())
-					}
-				}
+		for _, o := range outageSourcesAt(sys, i) {
+			if !isExponential(o.duration) {
+				continue
 			}
-		case n.Kind == model.Standby:
-			rate := 0.0 // of failovers: the failure rate of an average member
-			for _, part := range sys.Around(i) {
-				r, _ := ratesOf(&sys.Parts[part])
-				rate += r.failure / float64(len(n.Children))
-			}
-			add("switch", n.Waiting.Switch, meanOf(n.Waiting.Detect), rate)
-		case n.Kind == model.Service && n.Deploys != model.None:
-			d := &sys.Deploys[n.Deploys]
-			// Rate counts bad deploys, and each fails the share Hits.P of the requests.
-			add("rollback", d.Rollback, meanOf(d.Detect), d.Rate*d.Hits.P)
+			ifExponential, ifFixed := timeOverThreshold(o.delay+o.duration.Mean(), threshold, counts)
+			effects = append(effects, shapeEffect{
+				size:    o.rate * math.Abs(ifExponential-ifFixed),
+				keyword: o.keyword,
+				mean:    o.duration.Mean(),
+				decides: "how many outages last longer than " + durationLiteral(threshold),
+			})
 		}
 	}
 	return effects
 }
 
+// An outageSource is one kind of outage. Each of its outages lasts for a delay plus a random duration.
+type outageSource struct {
+	keyword  string   // the keyword of the duration in the model, such as "repair"
+	duration dist.Law // may be nil
+	delay    float64  // the mean time to detect the outage, in seconds
+	rate     float64  // outages per second
+}
+
+// outageSourcesAt returns the outages that arise at one node: the failures of a component and of its failure domains,
+// the failovers of a standby, or the bad deploys of a service.
+func outageSourcesAt(sys *model.System, node int) []outageSource {
+	switch n := &sys.Nodes[node]; {
+	case n.Kind == model.Leaf:
+		var sources []outageSource
+		for _, part := range sys.WithEnclosing(n.Part) {
+			sources = append(sources, outageSourcesOf(&sys.Parts[part])...)
+		}
+		return sources
+	case n.Kind == model.Standby:
+		rate := 0.0 // of failovers: the failure rate of an average member
+		for _, part := range sys.Around(node) {
+			r, _ := ratesOf(&sys.Parts[part])
+			rate += r.failure / float64(len(n.Children))
+		}
+		return []outageSource{{
+			keyword:  "switch",
+			duration: n.Waiting.Switch,
+			delay:    meanOf(n.Waiting.Detect),
+			rate:     rate,
+		}}
+	case n.Kind == model.Service && n.Deploys != model.None:
+		d := &sys.Deploys[n.Deploys]
+		rate := d.Rate * d.Hits.P // Rate counts bad deploys, and each fails the share Hits.P of the requests
+		return []outageSource{{keyword: "rollback", duration: d.Rollback, delay: meanOf(d.Detect), rate: rate}}
+	}
+	return nil
+}
+
+// outageSourcesOf returns the failure modes of p as sources of outages. It omits a failure to start, which has no rate.
+func outageSourcesOf(p *model.Part) []outageSource {
+	var sources []outageSource
+	for _, m := range p.DeclaredModes() {
+		if m.Kind == model.FailHang && m.Repair.Mean() == 0 { // Detect is the length of the hang.
+			sources = append(sources, outageSource{keyword: "for", duration: m.Detect, rate: 1 / m.Every.Mean()})
+		} else if m.Starts == nil {
+			sources = append(sources, outageSource{
+				keyword:  "repair",
+				duration: m.Repair,
+				delay:    meanOf(m.Detect),
+				rate:     1 / m.Every.Mean(),
+			})
+		}
+	}
+	return sources
+}
+
 // timeOverThreshold returns the mean downtime that one outage adds, if only outages longer than threshold count. It
-// returns two values: for an exponential length with the given mean, and for a fixed length. If whole is set, such an
-// outage counts in full. Otherwise only the time beyond the threshold counts.
-func timeOverThreshold(mean, threshold float64, whole bool) (exponential, fixed float64) {
+// returns two values: for an exponential length with the given mean, and for a fixed length.
+func timeOverThreshold(mean, threshold float64, counts counting) (exponential, fixed float64) {
 	passes := math.Exp(-threshold / mean) // the probability that an exponential outage passes the threshold
 	exponential = mean * passes           // it is memoryless, so on average it then lasts for another mean
 	fixed = max(0, mean-threshold)
-	if whole {
+	if counts == wholeOutage { // add the time up to the threshold
 		exponential += threshold * passes
 		if fixed > 0 {
 			fixed = mean
@@ -239,16 +291,12 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	}
 	q := c.System.Requirements[i]
 	t := c.System.Targets[q.Target]
-	// The shape matters for outages that are about as long as the error budget of a window, which is q.Bound.P seconds.
-	var largest shapeEffect
-	for _, e := range thresholdEffects(c.System, t.Node, q.Bound.P, wholeOutage) {
-		if e.share > largest.share {
-			largest = e
-		}
-	}
+	// The shape matters for outages that are about as long as the error budget of a window.
+	budget := q.Bound.P // seconds
+	largest := largestOf(thresholdEffects(c.System, t.Node, budget, wholeOutage))
 	const leastEffect = 0.01 // of the error budget
 	// Multiplying by the window length turns the change in unavailability into seconds per window.
-	if largest.share*q.Window <= leastEffect*q.Bound.P {
+	if largest.size*q.Window <= leastEffect*budget {
 		return nil
 	}
 	sys := editableCopy(c.System, t)
@@ -263,17 +311,18 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	if !known {
 		return nil
 	}
-	// q.Confidence.Q is the share of windows that may be missed. The verdict flips if it lies between the two values.
-	flips := (written.Value > q.Confidence.Q) != (changed.Value > q.Confidence.Q)
-	flipsForCertain := flips && differ(written, changed, 1) // the confidence intervals do not overlap
-	if !flipsForCertain && !differ(written, changed, largeFactor) {
+	mayMiss := q.Confidence.Q // the share of windows that may be missed
+	flips := (written.Value > mayMiss) != (changed.Value > mayMiss)
+	flipsForCertain := flips && differByFactor(written, changed, 1) // the confidence intervals do not overlap
+	if !flipsForCertain && !differByFactor(written, changed, largeFactor) {
 		return nil
 	}
 	return &model.Diagnostic{
 		Code: "N320",
 		Pos:  q.Pos,
-		Summary: fmt.Sprintf(plainTimes+"With fixed times, `%s` meets it in about %s of windows, not about %s.",
-			largest.clause(), "how often the SLO is met", t.Name, metText(changed), metText(written)),
+		Summary: plainTimeSentence(largest.clause(), "how often the SLO is met") +
+			fmt.Sprintf(" With fixed times, `%s` meets it in about %s of windows, not about %s.",
+				t.Name, metText(changed), metText(written)),
 		Help: largest.help(),
 	}
 }
@@ -283,8 +332,8 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 func metText(missed model.Value) string {
 	decimals := 0
 	if missed.Value > 0 {
-		// Use enough decimals to show the first significant digit of the missed percentage.
-		decimals = max(0, -int(math.Floor(math.Log10(100*missed.Value))))
+		exponent := math.Floor(math.Log10(100 * missed.Value)) // -1 for 0.3 %, which needs one decimal
+		decimals = max(0, -int(exponent))
 	}
 	return fmt.Sprintf("%.*f %%", decimals, 100*(1-missed.Value))
 }
@@ -292,7 +341,7 @@ func metText(missed model.Value) string {
 // missedWindows returns the simulated share of windows that miss the only requirement of sys. It reports false if the
 // simulation gives no result, or if the confidence interval is more than 5 percentage points wide.
 func (c *misreadingCheck) missedWindows(sys *model.System) (model.Value, bool) {
-	result := c.shortSimulation(sys, []float64{sys.Requirements[0].Window})
+	result := c.shortSimulation(sys, sys.Requirements[0].Window)
 	if result == nil || result.Spread == nil || len(result.Spread.Windows) == 0 {
 		return model.Value{}, false
 	}
@@ -312,45 +361,52 @@ func (c *misreadingCheck) missedWindows(sys *model.System) (model.Value, bool) {
 func fixTimes(sys *model.System) {
 	for i := range sys.Parts {
 		editModes(&sys.Parts[i], func(m *model.Mode) {
-			m.Detect = fixed(m.Detect)
-			m.Repair = fixed(m.Repair)
-			m.Resync = fixed(m.Resync) // the time to catch up after a restart
+			m.Detect = asFixed(m.Detect)
+			m.Repair = asFixed(m.Repair)
+			m.Resync = asFixed(m.Resync) // the time to catch up after a restart
 		})
 	}
 	for i := range sys.Shocks {
-		sys.Shocks[i].Repair = fixed(sys.Shocks[i].Repair)
+		sys.Shocks[i].Repair = asFixed(sys.Shocks[i].Repair)
 	}
 	for i := range sys.Deploys {
 		d := &sys.Deploys[i]
-		d.Detect = fixed(d.Detect)
-		d.Rollback = fixed(d.Rollback)
+		d.Detect = asFixed(d.Detect)
+		d.Rollback = asFixed(d.Rollback)
 	}
 	sys.Answers = maps.Clone(sys.Answers) // the latencies
 	for name, latency := range sys.Answers {
-		sys.Answers[name] = fixed(latency)
+		sys.Answers[name] = asFixed(latency)
 	}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
-		n.Elect = fixed(n.Elect) // the duration of a leader election
-		if n.Waiting != nil {    // the failover of a standby; Else is the time for a manual one
+		n.Elect = asFixed(n.Elect) // the duration of a leader election
+		if n.Waiting != nil {      // the failover of a standby; Else is the time for a manual one
 			waiting := *n.Waiting
-			waiting.Detect = fixed(waiting.Detect)
-			waiting.Switch = fixed(waiting.Switch)
-			waiting.Else = fixed(waiting.Else)
+			waiting.Detect = asFixed(waiting.Detect)
+			waiting.Switch = asFixed(waiting.Switch)
+			waiting.Else = asFixed(waiting.Else)
 			n.Waiting = &waiting
 		}
-		// For a call with a timeout, calculate the share of late responses again from the fixed latencies.
-		if n.Kind != model.Called || n.Call.Timeout == 0 {
-			continue
-		}
-		// RoundTrip lists the times that make up one try. SumAt gives the probabilities that their sum meets and misses
-		// the timeout.
-		if inTime, late, err := dist.SumAt(sys.RoundTrip(i), n.Call.Timeout); err == nil {
-			call := *n.Call
-			call.Late = model.Prob{P: late, Q: inTime}
-			n.Call = &call
+		if n.Kind == model.Called && n.Call.Timeout != 0 {
+			recalculateLate(sys, i)
 		}
 	}
+}
+
+// recalculateLate updates the probability that one try of the call at a node misses its timeout, after the latencies in
+// sys have changed. It keeps the old value if the new one cannot be calculated.
+func recalculateLate(sys *model.System, node int) {
+	n := &sys.Nodes[node]
+	// RoundTrip lists the times that make up one try. SumAt gives the probabilities that their sum meets and misses the
+	// timeout.
+	inTime, late, err := dist.SumAt(sys.RoundTrip(node), n.Call.Timeout)
+	if err != nil {
+		return
+	}
+	call := *n.Call // a copy, because the original system shares the pointer
+	call.Late = model.Prob{P: late, Q: inTime}
+	n.Call = &call
 }
 
 // isExponential reports whether law, which may be nil, is an exponential distribution.
@@ -359,8 +415,8 @@ func isExponential(law dist.Law) bool {
 	return ok
 }
 
-// fixed returns the mean of an exponential distribution as a fixed time. It returns any other law unchanged.
-func fixed(law dist.Law) dist.Law {
+// asFixed returns the mean of an exponential distribution as a fixed time. It returns any other law unchanged.
+func asFixed(law dist.Law) dist.Law {
 	if isExponential(law) {
 		return dist.Fixed{Time: law.Mean()}
 	}

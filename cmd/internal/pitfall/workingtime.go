@@ -20,50 +20,61 @@ var repairInDays = regexp.MustCompile(`\b(repair|mttr) +[\d.]+ ?(d|w|days?|weeks
 // by less than 15 %, or if a working day has more than 16 hours.
 func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 	for part := range c.System.Parts {
-		p := &c.System.Parts[part]
-		for _, m := range p.DeclaredModes() {
-			// Shift holds the working hours of the repairers.
-			pausesAfterHours := m.Shift != nil && !m.Shift.OnCall
-			if !pausesAfterHours || !isExponential(m.Repair) || m.Repair.Mean() < day {
-				continue
-			}
-			workingDay := meanWorkingDay(m.Shift.Hours)
-			// day/mediumFactor is 16 hours.
-			if workingDay > day/mediumFactor || !repairInDays.MatchString(string(c.line(m.Pos.File, m.Pos.Line))) {
-				continue
-			}
-			written := m.Repair.Mean()
-			meant := math.Round(written/day*workingDay/60) * 60 // in whole minutes
-			note := &model.Diagnostic{
-				Code: "N335",
-				Pos:  m.Pos,
-				Summary: fmt.Sprintf("The repair of `%s` advances only in working hours, so %s takes %.2g working days.",
-					declaredName(p), literal(written), written/workingDay),
-				Help: fmt.Sprintf("For %.3g working days, write `repair %s`.", written/day, literal(meant)),
-			}
-			tops := c.topsAffectedBy([]int{part}) // the top-level services that depend on the component
-			if len(tops) == 0 {
-				continue
-			}
-			found := c.evaluate(tops[0], maySimulate, func(sys *model.System) {
-				for i := range sys.Parts {
-					editModes(&sys.Parts[i], func(other *model.Mode) {
-						if other.Pos == m.Pos && other.Shift != nil {
-							other.Repair = dist.Exponential{MeanTime: meant}
-						}
-					})
-				}
-			})
-			if found == nil { // the downtime is too hard to calculate
-				return note
-			}
-			if differ(found.written, found.changed, smallFactor) {
-				note.Summary += fmt.Sprintf(" With %.3g working days, %s.", written/day, found)
+		for _, m := range c.System.Parts[part].DeclaredModes() {
+			if note := c.workingDaysNoteFor(part, m); note != nil {
 				return note
 			}
 		}
 	}
 	return nil
+}
+
+// workingDaysNoteFor returns the note of workingDaysNote for the failure mode m of a part, or nil if it needs none.
+func (c *misreadingCheck) workingDaysNoteFor(part int, m model.Mode) *model.Diagnostic {
+	pausesAfterHours := m.Shift != nil && !m.Shift.OnCall // Shift holds the working hours of the repairers
+	if !pausesAfterHours || !isExponential(m.Repair) || m.Repair.Mean() < day {
+		return nil
+	}
+	const longestWorkingDay = day / mediumFactor // 16 hours
+	workingDay := meanWorkingDay(m.Shift.Hours)
+	if workingDay > longestWorkingDay || !repairInDays.MatchString(c.lineAt(m.Pos)) {
+		return nil
+	}
+	tops := c.topTargetsAffectedBy([]int{part}) // the top-level services that depend on the component
+	if len(tops) == 0 {
+		return nil
+	}
+	written := m.Repair.Mean()
+	days := written / day
+	meant := math.Round(days*workingDay/60) * 60 // that many working days, in seconds, rounded to whole minutes
+	note := &model.Diagnostic{
+		Code: "N335",
+		Pos:  m.Pos,
+		Summary: fmt.Sprintf("The repair of `%s` advances only in working hours, so %s takes %.2g working days.",
+			declaredName(&c.System.Parts[part]), durationLiteral(written), written/workingDay),
+		Help: fmt.Sprintf("For %.3g working days, write `repair %s`.", days, durationLiteral(meant)),
+	}
+	downtimes := c.evaluateChange(tops[0], maySimulate, func(sys *model.System) { setWorkingRepair(sys, m.Pos, meant) })
+	if downtimes == nil { // the downtime is too hard to calculate
+		return note
+	}
+	if !differByFactor(downtimes.written, downtimes.changed, smallFactor) {
+		return nil
+	}
+	note.Summary += fmt.Sprintf(" With %.3g working days, %s.", days, downtimes)
+	return note
+}
+
+// setWorkingRepair sets the mean repair time of the failure modes with working hours that are declared at a position.
+// Each replica has such a mode. sys must come from editableCopy.
+func setWorkingRepair(sys *model.System, at model.Pos, mean float64) {
+	for i := range sys.Parts {
+		editModes(&sys.Parts[i], func(m *model.Mode) {
+			if m.Pos == at && m.Shift != nil {
+				m.Repair = dist.Exponential{MeanTime: mean}
+			}
+		})
+	}
 }
 
 // meanWorkingDay returns the mean length of a working day in seconds. It divides the weekly total of hours by the
@@ -87,7 +98,10 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
 		hours := sys.Targets[q.Target].Hours
 		isShort := q.At > 0 && q.At < model.Week // At is the period, as in reliability(8h)
-		return q.Measure == model.Reliability && isShort && hours != nil && !hours.Open(0)
+		if q.Measure != model.Reliability || !isShort || hours == nil {
+			return false
+		}
+		return !hours.Open(0) // the service is closed on Monday at 00:00
 	})
 	if i < 0 {
 		return nil
@@ -98,7 +112,7 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 		Code: "N336",
 		Pos:  q.Pos,
 		Summary: fmt.Sprintf("This period of %s starts on Monday at 00:00, not when the `hours` of `%s` begin. "+
-			"Outages count for only %s of it.", literal(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),
+			"Outages count for only %s of it.", durationLiteral(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),
 		Help: "For a job that must run without an outage for the whole period, remove `hours`.",
 	}
 }

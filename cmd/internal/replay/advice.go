@@ -31,50 +31,49 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 		name := syntax.NameFor(s.name)
 		clause := failsClause(l.length/float64(len(s.faults)), meanLength(s.faults)) // l.length is the replayed time
 		return fmt.Sprintf("the model has no `%s`", s.name),
-			fmt.Sprintf("Declare `component %s { %s }`, and %s.", name, clause, l.addDependency(name))
-	}
-	isSuspect := func(node int) bool {
-		n := &l.sys.Nodes[node]
-		return slices.ContainsFunc(s.members, func(m member) bool {
-			isItsPart := n.Kind == model.Leaf && n.Part == m.part
-			return isItsPart || slices.Contains(m.nodes, node)
-		})
+			fmt.Sprintf("Declare `component %s { %s }`, and %s.", name, clause, l.addDependencyAdvice(name))
 	}
 	hard := l.sys.Hard() // the system without its soft dependencies
-	// reaches reports whether a node is the suspect, or depends on it through hard dependencies alone.
-	reaches := func(node int) bool {
-		for dependency := range below(hard, node) {
-			if isSuspect(dependency) {
-				return true
-			}
-		}
-		return false
-	}
-	needed := below(hard, l.target.Node) // by node: it is the target or one of its hard dependencies
-	if reaches(l.target.Node) {
+	needsSuspect := func(node int) bool { return s.isNeededBy(hard, node) }
+	if needsSuspect(l.target.Node) {
 		return "the model expects it to survive them",
 			fmt.Sprintf("Check the capacity, health checks, retries and fallbacks that should hide a fault of `%s`. "+
-				"If they do not work, %s.", s.name, l.addDependency(s.name))
+				"If they do not work, %s.", s.name, l.addDependencyAdvice(s.name))
 	}
+	needed := withDependencies(hard, l.target.Node) // by node: it is the target or one of its hard dependencies
 	for node := range l.sys.Nodes {
 		service := &l.sys.Nodes[node]
-		i := slices.IndexFunc(service.Uses, reaches) // Uses lists the soft dependencies
+		i := slices.IndexFunc(service.Uses, needsSuspect) // Uses lists the soft dependencies
 		if needed[node] && i >= 0 {
 			soft := l.nameOf(service.Uses[i], s.name)
 			return fmt.Sprintf("`%s` is optional", soft),
 				fmt.Sprintf("In `%s`, move `%s` from `optional` to `needs`.", model.Unindexed(service.Name), soft)
 		}
 	}
-	edit := l.addDependency(s.name)
+	edit := l.addDependencyAdvice(s.name)
 	if part := s.members[0].part; part != model.None && l.sys.Parts[part].Kind == model.Domain {
 		edit = fmt.Sprintf("put the components that went down with it `in %s`", s.name)
 	}
 	return "the model expects it to survive them", "If it cannot, " + edit + "."
 }
 
-// addDependency returns advice to make the replayed service or system depend on name. For a service it reads "add
+// isNeededBy reports whether a node of sys is a member of s, or depends on one directly or indirectly.
+func (s *subject) isNeededBy(sys *model.System, node int) bool {
+	for dependency := range withDependencies(sys, node) {
+		n := &sys.Nodes[dependency]
+		for _, m := range s.members {
+			isItsPart := n.Kind == model.Leaf && n.Part == m.part
+			if isItsPart || slices.Contains(m.nodes, dependency) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// addDependencyAdvice returns advice to make the replayed service or system depend on name. For a service it reads "add
 // `needs db` to `shop`", and otherwise "make `shop` depend on `db`". It does not change the model.
-func (l *faultLog) addDependency(name string) string {
+func (l *faultLog) addDependencyAdvice(name string) string {
 	if l.sys.Nodes[l.target.Node].Kind == model.Service {
 		return fmt.Sprintf("add `needs %s` to `%s`", name, model.Unindexed(l.target.Name))
 	}
@@ -104,8 +103,8 @@ func (l *faultLog) commonCauseAdvice(group []suspect, share, every float64) stri
 		faults = append(faults, s.faults...)
 		members = append(members, s.members...)
 	}
-	unknown := slices.ContainsFunc(group, func(s suspect) bool { return s.members == nil })
-	if unknown || !l.allowCommonCause(members) {
+	someNotInModel := slices.ContainsFunc(group, func(s suspect) bool { return s.members == nil })
+	if someNotInModel || !l.allowCommonCause(members) {
 		return fmt.Sprintf("Put them in one failure domain, such as `domain shared { %s }`.",
 			failsClause(every, meanLength(faults)))
 	}
@@ -118,8 +117,8 @@ func (l *faultLog) commonCauseAdvice(group []suspect, share, every float64) stri
 	return fmt.Sprintf("Add `common cause %g%% among %s` to the model.", percent, strings.Join(names, ", "))
 }
 
-// allowCommonCause reports whether one `common cause` statement can cover the members. They must be identical components
-// with constant failure rates, and must have been created in the same place.
+// allowCommonCause reports whether one `common cause` statement can cover the members. They must be identical
+// components with constant failure rates, and must have been created in the same place.
 func (l *faultLog) allowCommonCause(members []member) bool {
 	for _, m := range members {
 		if m.part == model.None {
@@ -150,12 +149,13 @@ func meanLength(faults []fault) float64 {
 // failsClause returns a clause of the model language such as "fails every 30d repair 1h". every and repair are the
 // mean times to failure and to repair, in seconds.
 func failsClause(every, repair float64) string {
-	return "fails every " + literal(every) + " repair " + literal(repair)
+	return "fails every " + durationLiteral(every) + " repair " + durationLiteral(repair)
 }
 
-// literal writes a time in the model language with two significant digits, such as 1.5h.
-func literal(seconds float64) string {
+// durationLiteral writes a time in the model language with two significant digits, such as 1.5h.
+func durationLiteral(seconds float64) string {
 	unit, length := quantity.TimeUnit(seconds)
+	// Round with the format 'g', but print with 'f', which never uses an exponent: 123 becomes "120", not "1.2e+02".
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(seconds/length, 'g', 2, 64), 64)
 	return strconv.FormatFloat(rounded, 'f', -1, 64) + unit
 }

@@ -14,12 +14,12 @@ import (
 //
 // In the model, such a fault lasts for its detection time plus its repair time. The log gives that sum, which says
 // something about the detection time: if a repair takes seconds, a fault of an hour was undetected for nearly an hour.
-// So the detection time is drawn from its distribution given the sum. Drawing it freely and cutting it off at the end of
-// the fault would lose up to half of the undetected time.
+// So the detection time is drawn from its distribution given the sum. Drawing it freely and cutting it off at the end
+// of the fault would lose up to half of the undetected time.
 type detector struct {
-	detect dist.Law
-	repair dist.Law // nil if the length of a fault also includes other times, such as a wait for a repairer
-	tables sync.Map // caches the result of cells, by the length of the fault
+	detect    dist.Law
+	repair    dist.Law // nil if the length of a fault also includes other times, such as a wait for a repairer
+	cellCache sync.Map // caches the result of cells, by the length of the fault
 }
 
 // A detectionCell is a range of detection times that begins where the previous cell ends, or at 0.
@@ -81,21 +81,24 @@ func isContinuous(law dist.Law) bool {
 //
 // Within a cell, each of the two densities is replaced by its mean.
 func (d *detector) cells(length float64) []detectionCell {
-	if known, found := d.tables.Load(length); found {
+	if known, found := d.cellCache.Load(length); found {
 		return known.([]detectionCell)
 	}
 	var cells []detectionCell
 	var previous detectionCell
 	for _, end := range d.cellEnds(length) {
 		start := previous.end
-		weight := between(d.detect, start, end) * between(d.repair, length-end, length-start) / (end - start)
+		// The weight is the product of the two mean densities, times the width of the cell.
+		detected := probabilityBetween(d.detect, start, end)
+		repaired := probabilityBetween(d.repair, length-end, length-start)
+		weight := detected * repaired / (end - start)
 		previous = detectionCell{end: end, total: previous.total + weight}
 		cells = append(cells, previous)
 	}
 	if !(previous.total > 0) { // 0 or NaN
 		cells = nil
 	}
-	d.tables.Store(length, cells)
+	d.cellCache.Store(length, cells)
 	return cells
 }
 
@@ -110,6 +113,7 @@ func (d *detector) cellEnds(length float64) []float64 {
 		tails = append(tails, i/steps)
 	}
 	for _, tail := range tails {
+		// A repair time r corresponds to the detection time length - r.
 		ends = append(ends, d.detect.SurvivalQuantile(tail), length-d.repair.SurvivalQuantile(tail))
 	}
 	// Drop the times that are out of range or NaN.
@@ -118,8 +122,8 @@ func (d *detector) cellEnds(length float64) []float64 {
 	return slices.Compact(ends)
 }
 
-// between returns the probability that a duration is between low and high.
-func between(law dist.Law, low, high float64) float64 {
+// probabilityBetween returns the probability that a duration is between low and high.
+func probabilityBetween(law dist.Law, low, high float64) float64 {
 	return max(0, law.Survival(low)-law.Survival(high))
 }
 

@@ -20,7 +20,7 @@ import (
 //   - A subject is the component, service or array of replicas that a name in the log refers to.
 //   - The slack is the tolerance in seconds within which two events count as simultaneous.
 //   - The period is the stretch of time that is replayed. Times count from its start, and m.log.length is its length.
-//     m.exposure.covered holds the parts of it in which the target was observed.
+//     m.exposure.observedTime holds the parts of it in which the target was observed.
 
 // The kinds of Diagnosis.
 const (
@@ -98,18 +98,12 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	if unexplained == nil {
 		return nil
 	}
-	var outages []stretch
+	var outages []outageSpan
 	for _, o := range unexplained {
-		outages = append(outages, stretch{start: o.Start, end: o.End})
+		outages = append(outages, outageSpan{start: o.Start, end: o.End})
 	}
-	isCaller := m.log.callers()
-	var harmless []fault
-	for _, f := range m.log.inPeriod {
-		observed := m.exposure.covered.between(f.Start, f.End) > 0
-		if observed && !isCaller[f.subject] && !m.predicts(f.Start, f.End) {
-			harmless = append(harmless, f)
-		}
-	}
+	harmless := m.harmlessFaults()
+	// The pooled suspects come first, so that a diagnosis for "web" suppresses those for web[1] and web[2].
 	candidates := slices.Concat(pooledSuspects(harmless), suspects(harmless))
 	reported := map[string]bool{}
 	var found []Diagnosis
@@ -120,10 +114,8 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 		if overlapsTooRarely || reported[model.Unindexed(s.name)] {
 			continue
 		}
-		// The chance of at least count overlaps. The incomplete beta function gives this tail of the binomial
-		// distribution.
-		chance := mathext.RegIncBeta(float64(count), float64(n-count+1), min(1, expected/float64(n)))
-		if chance*float64(len(candidates)) >= significance {
+		chance := binomialTail(count, n, min(1, expected/float64(n)))
+		if chance*float64(len(candidates)) >= significance { // with the Bonferroni correction
 			continue
 		}
 		reported[s.name] = true
@@ -141,20 +133,41 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	return found
 }
 
+// harmlessFaults returns the faults in observed time for which the model predicts no outage. It leaves out the faults
+// of subjects that depend on the target, because those can be effects of its outages.
+func (m *matcher) harmlessFaults() []fault {
+	isCaller := m.log.callers()
+	var harmless []fault
+	for _, f := range m.log.inPeriod {
+		observed := m.exposure.observedTime.integralBetween(f.Start, f.End) > 0
+		if observed && !isCaller[f.subject] && !m.predicts(f.Start, f.End) {
+			harmless = append(harmless, f)
+		}
+	}
+	return harmless
+}
+
+// binomialTail returns the probability of at least k successes in n trials that each succeed with the probability p.
+// That equals the regularized incomplete beta function I_p(k, n-k+1). k must be above 0.
+func binomialTail(k, n int, p float64) float64 {
+	return mathext.RegIncBeta(float64(k), float64(n-k+1), p)
+}
+
 // overlaps returns how many faults overlap an outage or are at most m.exposure.slack seconds from one. expected is how
 // many would be if the faults had happened at random times.
-func (m *matcher) overlaps(faults []fault, outages []stretch) (count int, expected float64) {
+func (m *matcher) overlaps(faults []fault, outages []outageSpan) (count int, expected float64) {
 	slack := m.exposure.slack
-	reach := 0.0 // the time in which a fault of no length would be near an outage
+	nearTime := 0.0 // the time in which a fault of no length would be near an outage
 	for _, o := range outages {
-		reach += o.end - o.start + 2*slack
+		nearTime += o.end - o.start + 2*slack
 	}
 	for _, f := range faults {
-		if len(near(outages, f.Start, f.End, slack)) > 0 {
+		if len(outagesNear(outages, f.Start, f.End, slack)) > 0 {
 			count++
 		}
-		// A fault at a random time is near an outage if it starts within reach, or up to its own length earlier.
-		expected += min(1, (reach+float64(len(outages))*(f.End-f.Start))/m.exposure.covered.total())
+		// A longer fault is also near each outage if it starts up to its own length earlier.
+		nearStarts := nearTime + float64(len(outages))*(f.End-f.Start)
+		expected += min(1, nearStarts/m.exposure.observedTime.total())
 	}
 	return count, expected
 }
@@ -184,7 +197,7 @@ func (m *matcher) commonCauses() []Diagnosis {
 	for _, c := range frequent {
 		rate, independent := ties.sharedRate(all[c.first].subject, all[c.second].subject)
 		c.expected += rate * m.log.length
-		if independent && c.chance()*float64(candidates) < significance {
+		if independent && c.chance()*float64(candidates) < significance { // with the Bonferroni correction
 			significant = append(significant, c)
 			sets.Join(c.first, c.second)
 		}
@@ -200,19 +213,20 @@ func (m *matcher) commonCauses() []Diagnosis {
 // often than independent suspects would. A suspect with several replicas is also paired with itself. candidates is the
 // number of pairs that were tested.
 func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidates int) {
-	window := 2 * m.exposure.slack / m.log.length // the chance that two given faults begin within the slack
+	chancePerPair := 2 * m.exposure.slack / m.log.length // that two given faults begin within the slack of each other
 	for i, a := range all {
 		for j := i; j < len(all); j++ {
 			b := all[j]
 			c := coincidence{first: i, second: j}
-			switch {
-			case i != j:
+			if i != j {
 				c.count = countPairs(a.faults, b.faults, m.exposure.slack)
-				c.expected = float64(len(a.faults)*len(b.faults)) * window
-			case len(a.members) > 1:
-				c.count = countPairsWithin(a.faults, m.exposure.slack)
-				c.expected = float64(len(a.faults)*(len(a.faults)-1)) / 2 * window
-			default:
+				faultPairs := float64(len(a.faults) * len(b.faults))
+				c.expected = faultPairs * chancePerPair
+			} else if hasReplicas := len(a.members) > 1; hasReplicas {
+				c.count = countBursts(a.faults, m.exposure.slack)
+				faultPairs := float64(len(a.faults)*(len(a.faults)-1)) / 2
+				c.expected = faultPairs * chancePerPair
+			} else {
 				continue
 			}
 			candidates++
@@ -247,9 +261,9 @@ func countPairs(a, b []fault, slack float64) int {
 	return count
 }
 
-// countPairsWithin returns the number of bursts among faults, which must be in order. A burst is two or more faults
+// countBursts returns the number of bursts among faults, which must be in order. A burst is two or more faults
 // that begin within slack seconds of the first of them.
-func countPairsWithin(faults []fault, slack float64) int {
+func countBursts(faults []fault, slack float64) int {
 	count := 0
 	for len(faults) > 0 {
 		n := 1
@@ -305,12 +319,12 @@ func (m *matcher) withoutFault(unexplained []Outage) []Diagnosis {
 		return nil
 	}
 	longest := slices.MaxFunc(alone, func(a, b Outage) int { return cmp.Compare(a.Downtime, b.Downtime) })
-	text := fmt.Sprintf("The outage at %s overlaps no logged fault.", m.log.moment(longest.Start))
+	text := fmt.Sprintf("The outage at %s overlaps no logged fault.", m.log.formatTime(longest.Start))
 	if len(alone) > 1 {
 		text = fmt.Sprintf("%d outages overlap no logged fault. The largest began at %s.",
-			len(alone), m.log.moment(longest.Start))
+			len(alone), m.log.formatTime(longest.Start))
 	}
-	every := m.exposure.covered.total() / float64(len(alone))
+	every := m.exposure.observedTime.total() / float64(len(alone))
 	clause := failsClause(every, Downtime(alone)/float64(len(alone)))
 	help := fmt.Sprintf("Add the cause to the log. If it is unknown, add `%s` to `%s`.", clause, m.log.target.Name)
 	if m.log.sys.Nodes[m.log.target.Node].Kind != model.Service {

@@ -16,18 +16,18 @@ import (
 // outages are replayed. Predicted and observed failures are both measured against its exposure. Gaps in a time series
 // and the times outside the target's service hours are not observed.
 type exposure struct {
-	windows timeline // intervals with constant traffic, weighted by that traffic
-	covered timeline // the observed time, with adjacent windows joined and all weights 1
+	windows      timeline // intervals with constant traffic, weighted by that traffic
+	observedTime timeline // the observed time, with adjacent windows joined and all weights 1
 
-	length    float64 // of the replayed period, in seconds
-	week      float64 // the time of the week at which the period begins
-	threshold float64 // the share of failed requests that an outage exceeds
-	slack     float64 // outages that are at most this many seconds apart count as one
-	over      float64 // outages count only if they are longer than this; see model.Target.Over
+	length      float64 // of the replayed period, in seconds
+	startInWeek float64 // the time of the week at which the period begins
+	threshold   float64 // the share of failed requests that an outage exceeds
+	slack       float64 // outages that are at most this many seconds apart count as one
+	minOutage   float64 // outages count only if they are longer than this; see model.Target.Over
 
-	sampled     bool // the windows are the samples of a time series
-	counts      bool // the weights are requests per second
-	outagesOnly bool // the observations are a list of outages, which never includes calls that fail at random
+	isTimeSeries     bool // the windows are the samples of a time series
+	hasRequestCounts bool // the weights are requests per second
+	outagesOnly      bool // the observations are a list of outages, which never includes calls that fail at random
 }
 
 // A timeline is a list of weighted intervals that are in order and do not overlap.
@@ -35,14 +35,14 @@ type timeline []window
 
 // A window is one interval of a timeline.
 type window struct {
-	start, end float64
-	weight     float64
-	before     float64 // the integral of the weights of all earlier windows
+	start, end     float64
+	weight         float64
+	integralBefore float64 // the integral of the weights of all earlier windows
 }
 
 // add appends the interval from start to end to t, with the given weight. It must not begin before the last one ends.
 func (t *timeline) add(start, end, weight float64) {
-	*t = append(*t, window{start: start, end: end, weight: weight, before: t.total()})
+	*t = append(*t, window{start: start, end: end, weight: weight, integralBefore: t.total()})
 }
 
 // total returns the sum of length times weight over all intervals of t.
@@ -51,7 +51,7 @@ func (t timeline) total() float64 {
 		return 0
 	}
 	last := &t[len(t)-1]
-	return last.before + last.weight*(last.end-last.start)
+	return last.integralBefore + last.weight*(last.end-last.start)
 }
 
 // firstAfter returns the index of the first interval of t that ends after the time at, or len(t) if none does.
@@ -59,17 +59,20 @@ func (t timeline) firstAfter(at float64) int {
 	return sort.Search(len(t), func(i int) bool { return t[i].end > at })
 }
 
-// until returns the sum of length times weight over the intervals of t, counting only the time before at.
-func (t timeline) until(at float64) float64 {
+// integralUntil returns the sum of length times weight over the intervals of t, counting only the time before at.
+func (t timeline) integralUntil(at float64) float64 {
 	i := t.firstAfter(at)
 	if i == len(t) {
 		return t.total()
 	}
-	return t[i].before + t[i].weight*max(0, at-t[i].start)
+	return t[i].integralBefore + t[i].weight*max(0, at-t[i].start)
 }
 
-// between returns the sum of length times weight over the intervals of t, counting only the time from start to end.
-func (t timeline) between(start, end float64) float64 { return t.until(end) - t.until(start) }
+// integralBetween returns the sum of length times weight over the intervals of t, counting only the time from start to
+// end.
+func (t timeline) integralBetween(start, end float64) float64 {
+	return t.integralUntil(end) - t.integralUntil(start)
+}
 
 // clip appends to dst the pieces of spans that lie within the intervals of t, with one piece for each span and
 // interval.
@@ -91,24 +94,24 @@ func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 //
 // threshold is the share of failed requests that an outage exceeds. Outages at most slack seconds apart count as one.
 func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
-	// l.compares is set if there are observations. They are either a time series (l.series) or a list of outages.
+	// The observations, if there are any, are either a time series (l.series) or a list of outages.
 	e := &exposure{
-		length:      l.length,
-		week:        timeOfWeek(l.from),
-		threshold:   threshold,
-		slack:       slack,
-		over:        l.target.Over,
-		sampled:     l.series != nil,
-		counts:      l.series != nil && l.series.Counts,
-		outagesOnly: l.compares && l.series == nil,
+		length:           l.length,
+		startInWeek:      timeOfWeek(l.from),
+		threshold:        threshold,
+		slack:            slack,
+		minOutage:        l.target.Over,
+		isTimeSeries:     l.series != nil,
+		hasRequestCounts: l.series != nil && l.series.Counts,
+		outagesOnly:      l.hasObservations && l.series == nil,
 	}
 	if l.series == nil {
-		e.addWindows(l.target, 0, l.length, 1)
+		e.addWindows(l.target, 0, l.length, 1 /* weight */)
 	} else {
 		offset := l.series.Origin.Sub(l.from).Seconds()
 		for _, s := range l.series.Samples {
 			weight := 1.0
-			if e.counts {
+			if e.hasRequestCounts {
 				weight = s.Requests / (s.End - s.Start)
 			}
 			e.addWindows(l.target, max(0, offset+s.Start), min(l.length, offset+s.End), weight)
@@ -117,7 +120,7 @@ func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 	if e.windows == nil {
 		return nil, failure.Invalid("Check the period, and that all files give their times in the same way.",
 			"Nothing was observed between %s and %s: `%s` had no requests, or was outside its service hours.",
-			l.moment(0), l.moment(l.length), l.target.Name)
+			l.formatTime(0), l.formatTime(l.length), l.target.Name)
 	}
 	return e, nil
 }
@@ -129,8 +132,8 @@ func timeOfWeek(t time.Time) float64 {
 	if quantity.IsPlainSeconds(t) {
 		return math.Mod(t.Sub(time.Unix(0, 0)).Seconds(), model.Week)
 	}
-	days := (int(t.Weekday()) + 6) % 7 // Sunday is weekday 0
-	monday := time.Date(t.Year(), t.Month(), t.Day()-days, 0, 0, 0, 0, t.Location())
+	daysSinceMonday := (int(t.Weekday()) + 6) % 7 // Sunday is weekday 0
+	monday := time.Date(t.Year(), t.Month(), t.Day()-daysSinceMonday, 0, 0, 0, 0, t.Location())
 	return t.Sub(monday).Seconds()
 }
 
@@ -142,10 +145,10 @@ const nudge = 1e-4
 // request counts, it multiplies weight by the target's weekly traffic pattern.
 func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 	for start < end && weight > 0 {
-		at := e.week + start + nudge  // start as a time of the week
-		next := target.Hours.Next(at) // the next time at which the service hours or the traffic change
+		at := e.startInWeek + start + nudge // start as a time of the week
+		next := target.Hours.Next(at)       // the next time at which the service hours or the traffic change
 		traffic := 1.0
-		if t := target.Traffic; t != nil && !e.counts {
+		if t := target.Traffic; t != nil && !e.hasRequestCounts {
 			next = min(next, t.Hours.Next(at))
 			// The pattern has one weight within its hours, and another outside them.
 			traffic = t.Outside
@@ -153,33 +156,33 @@ func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 				traffic = t.Within
 			}
 		}
-		stop := min(end, next-e.week)
+		stop := min(end, next-e.startInWeek)
 		if target.Hours.Open(at) && traffic > 0 {
 			e.windows.add(start, stop, weight*traffic)
-			e.cover(start, stop)
+			e.markObserved(start, stop)
 		}
 		start = stop
 	}
 }
 
-// cover records the interval from start to end as observed time, in e.covered. If it begins where the last interval
-// ends, cover extends that one instead.
-func (e *exposure) cover(start, end float64) {
-	if last := len(e.covered) - 1; last >= 0 && start-e.covered[last].end < nudge {
-		e.covered[last].end = end
+// markObserved records the interval from start to end as observed time, in e.observedTime. An interval that begins
+// where the last one ends is joined to it.
+func (e *exposure) markObserved(start, end float64) {
+	if last := len(e.observedTime) - 1; last >= 0 && start-e.observedTime[last].end < nudge {
+		e.observedTime[last].end = end
 	} else {
-		e.covered.add(start, end, 1)
+		e.observedTime.add(start, end, 1 /* weight */)
 	}
 }
 
 // meanWeight returns the target's mean traffic over the observed time. That is in requests per second if the requests
 // were counted, and otherwise a relative weight.
-func (e *exposure) meanWeight() float64 { return e.windows.total() / e.covered.total() }
+func (e *exposure) meanWeight() float64 { return e.windows.total() / e.observedTime.total() }
 
 // downtime converts a span to downtime. A span is an interval in which the share Failing of the requests fail. Its
 // downtime is the length of a complete outage at average traffic that would fail as many requests.
 func (e *exposure) downtime(s montecarlo.Span) float64 {
-	return s.Failing * e.windows.between(s.Start, s.End) / e.meanWeight()
+	return s.Failing * e.windows.integralBetween(s.Start, s.End) / e.meanWeight()
 }
 
 // profileColumns is the length of Totals.Profile. It is about the number of bars that a chart can show.
@@ -188,17 +191,19 @@ const profileColumns = 360
 // A measurement holds the failures of one run, or the observed failures.
 type measurement struct {
 	downtime float64
-	outages  []stretch // in order, and more than the slack apart
+	outages  []outageSpan // in order, and more than the slack apart
 	profile  [profileColumns]float64
 }
 
-// A stretch is an outage of a measurement.
-type stretch struct{ start, end, downtime float64 }
+// An outageSpan is an outage of a measurement. Where only its times matter, downtime is left 0.
+type outageSpan struct{ start, end, downtime float64 }
 
 // A meter makes measurements, and holds their scratch space.
 type meter struct {
 	*exposure
-	clipped, faulty, pieces []montecarlo.Span
+	clipped []montecarlo.Span // the parts of the spans that lie in observed time
+	faulty  []montecarlo.Span // those of clipped in which faults fail requests
+	pieces  []montecarlo.Span // the spans cut at the boundaries of the samples
 }
 
 // measure returns the downtime, the outages and the profile of some spans, which must be in order. Only the observed
@@ -210,7 +215,7 @@ type meter struct {
 // The downtime also includes failures below the threshold, unless the target counts only long outages. It includes
 // calls that fail at random, unless the observations are a list of outages.
 func (m *meter) measure(spans []montecarlo.Span) *measurement {
-	m.clipped = m.covered.clip(m.clipped[:0], spans)
+	m.clipped = m.observedTime.clip(m.clipped[:0], spans)
 	m.faulty = m.faulty[:0]
 	for i := range m.clipped {
 		s := &m.clipped[i]
@@ -223,11 +228,11 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 	}
 	down := m.aboveThreshold(m.faulty)
 	counted := m.clipped
-	if m.over > 0 { // requests that fail outside the long outages do not count
-		down = m.longEnough(down)
+	if m.minOutage > 0 { // requests that fail outside the long outages do not count
+		down = m.keepLongOutages(down)
 		counted = down
 	}
-	result := &measurement{outages: m.merged(down)}
+	result := &measurement{outages: m.mergeIntoOutages(down)}
 	for _, s := range counted {
 		result.downtime += m.downtime(s)
 		m.addToProfile(&result.profile, s)
@@ -242,21 +247,15 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 // is above 0, the mean share of each window is compared with the threshold. Its spans are kept or dropped together.
 func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	limit := m.threshold + model.UpTolerance
-	if !m.sampled || m.threshold == 0 {
+	if !m.isTimeSeries || m.threshold == 0 {
 		return slices.DeleteFunc(spans, func(s montecarlo.Span) bool { return s.ByFaults <= limit })
 	}
 	m.pieces = m.windows.clip(m.pieces[:0], spans)
 	// Filter the pieces in place: kept never grows beyond the pieces that have been read.
 	kept := m.pieces[:0]
-	at := 0 // an index of m.windows
+	at := 0 // the index in m.windows of the window that contains the first remaining piece
 	for rest := m.pieces; len(rest) > 0; {
-		// Find the window of the first remaining piece. It is usually the next one, so try that first.
-		if m.windows[at].end <= rest[0].Start {
-			at++
-		}
-		if m.windows[at].end <= rest[0].Start { // it is further ahead, so search for it
-			at = m.windows.firstAfter(rest[0].Start)
-		}
+		at = m.windows.advance(at, rest[0].Start)
 		w := &m.windows[at]
 		n := 0        // the number of pieces in w
 		failed := 0.0 // the integral of their failed share
@@ -273,6 +272,18 @@ func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	return kept
 }
 
+// advance returns the index of the interval of t that contains a time. That interval must exist, and must not come
+// before the index from. advance tries from and the next index before it searches.
+func (t timeline) advance(from int, at float64) int {
+	if t[from].end > at {
+		return from
+	}
+	if t[from+1].end > at {
+		return from + 1
+	}
+	return t.firstAfter(at)
+}
+
 // joinSpan appends a span, or extends the last one if the new span starts at its end and fails the same share.
 func joinSpan(spans []montecarlo.Span, s montecarlo.Span) []montecarlo.Span {
 	if last := len(spans) - 1; last >= 0 && spans[last].End == s.Start && spans[last].Failing == s.Failing {
@@ -282,18 +293,18 @@ func joinSpan(spans []montecarlo.Span, s montecarlo.Span) []montecarlo.Span {
 	return append(spans, s)
 }
 
-// longEnough returns the spans that belong to an uninterrupted outage longer than e.over, the length in seconds above
-// which the target counts an outage. Unobserved time neither interrupts an outage nor adds to its length. longEnough
-// overwrites spans.
-func (e *exposure) longEnough(spans []montecarlo.Span) []montecarlo.Span {
+// keepLongOutages returns the spans that belong to an uninterrupted outage longer than e.minOutage, the length in
+// seconds above which the target counts an outage. Unobserved time neither interrupts an outage nor adds to its length.
+// It overwrites spans.
+func (e *exposure) keepLongOutages(spans []montecarlo.Span) []montecarlo.Span {
 	const rounding = 1e-6 // seconds
 	kept := spans[:0]
 	for len(spans) > 0 {
 		n := 1 // spans[:n] is one uninterrupted outage
-		for n < len(spans) && e.covered.between(spans[n-1].End, spans[n].Start) < rounding {
+		for n < len(spans) && e.observedTime.integralBetween(spans[n-1].End, spans[n].Start) < rounding {
 			n++
 		}
-		if e.covered.between(spans[0].Start, spans[n-1].End) > e.over+rounding {
+		if e.observedTime.integralBetween(spans[0].Start, spans[n-1].End) > e.minOutage+rounding {
 			kept = append(kept, spans[:n]...)
 		}
 		spans = spans[n:]
@@ -301,14 +312,14 @@ func (e *exposure) longEnough(spans []montecarlo.Span) []montecarlo.Span {
 	return kept
 }
 
-// merged turns spans of failing requests, which must be in order, into outages with their downtime. Spans that are at
-// most e.slack seconds apart become one outage.
-func (e *exposure) merged(spans []montecarlo.Span) []stretch {
-	var outages []stretch
+// mergeIntoOutages turns spans of failing requests, which must be in order, into outages with their downtime. Spans
+// that are at most e.slack seconds apart become one outage.
+func (e *exposure) mergeIntoOutages(spans []montecarlo.Span) []outageSpan {
+	var outages []outageSpan
 	for _, s := range spans {
 		last := len(outages) - 1
 		if last < 0 || s.Start-outages[last].end > e.slack {
-			outages = append(outages, stretch{start: s.Start})
+			outages = append(outages, outageSpan{start: s.Start})
 			last++
 		}
 		outages[last].end = s.End
@@ -342,6 +353,6 @@ func (e *exposure) totals(all ...*measurement) Totals {
 	}
 	t.Downtime /= n
 	t.Outages /= n
-	t.Unavailability = min(1, t.Downtime/e.covered.total())
+	t.Unavailability = min(1, t.Downtime/e.observedTime.total())
 	return t
 }

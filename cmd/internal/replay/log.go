@@ -33,18 +33,18 @@ type faultLog struct {
 	rows     []fault // the rows that begin before the end of the period, by start
 	inPeriod []fault // the faults within the period, by start, with overlapping rows merged
 
-	series   *history.Series   // the observations if they are a time series, else nil
-	observed []montecarlo.Span // the observed failures, in order and without overlaps
-	compares bool              // there are observations
+	series           *history.Series   // the observations if they are a time series, else nil
+	observedFailures []montecarlo.Span // the observed failures, in order and without overlaps
+	hasObservations  bool              // a time series or a list of outages was given
 }
 
 // A fault is a Fault with its meaning in the model.
 type fault struct {
 	Fault
-	subject *subject
-	hits    float64   // the share of the subject's requests that fail
-	at      model.Pos // of its row in the log
-	modeAt  model.Pos // of the failure mode in that row
+	subject     *subject
+	failedShare float64   // the share of the subject's requests that fail
+	at          model.Pos // of its row in the log
+	modeAt      model.Pos // of the failure mode in that row
 }
 
 // newLog matches the tables of o with a model, determines the period, and collects the faults and the observed failures
@@ -75,7 +75,8 @@ func newLog(sys *model.System, target model.Target, o Options) (*faultLog, error
 	if l.Failed { // an error has been reported
 		return nil, l.invalidRows()
 	}
-	if !slices.ContainsFunc(faults, func(i history.Incident) bool { return l.subjects[i.Component].members != nil }) {
+	isInModel := func(row history.Incident) bool { return l.subjects[row.Component].members != nil }
+	if !slices.ContainsFunc(faults, isInModel) {
 		err := failure.Invalid("Use the names of the model in the log, or rename them with `--map 'PATTERN=NAME'`.",
 			"There is nothing to replay: the log has no fault of any component of the model.")
 		err.Diagnostics = l.Diagnostics
@@ -88,10 +89,10 @@ func newLog(sys *model.System, target model.Target, o Options) (*faultLog, error
 	if l.inPeriod == nil {
 		return nil, failure.Invalid("Check the period, and that all files give their times in the same way.",
 			"There is nothing to replay: no fault falls between %s and %s. The first row of the log begins at %s.",
-			l.moment(0), l.moment(l.length), quantity.Moment(faults[0].Start))
+			l.formatTime(0), l.formatTime(l.length), quantity.Moment(faults[0].Start))
 	}
 	l.noteOpenRows(slices.Concat(faults, outages))
-	l.compares = o.Series != nil || o.Outages != nil || outages != nil
+	l.hasObservations = o.Series != nil || o.Outages != nil || outages != nil
 	if o.Series != nil {
 		l.observeSeries()
 	} else {
@@ -107,8 +108,8 @@ func (l *faultLog) invalidRows() error {
 	return err
 }
 
-// moment formats the time that is some seconds after the start of the replayed period, as in "2026-03-14 15:09".
-func (l *faultLog) moment(seconds float64) string { return quantity.MomentAfter(l.from, seconds) }
+// formatTime formats the time that is some seconds after the start of the replayed period, as in "2026-03-14 15:09".
+func (l *faultLog) formatTime(seconds float64) string { return quantity.MomentAfter(l.from, seconds) }
 
 // divideRows looks up the names in the fault log, and separates the faults from the outages of the target.
 //
@@ -125,6 +126,7 @@ func (l *faultLog) divideRows(o Options) (faults, outages []history.Incident) {
 		switch {
 		case !l.isTarget(s.members):
 			faults = append(faults, row)
+		// In the remaining cases, the row names the target.
 		case !outagesElsewhere:
 			outages = append(outages, row)
 		case row.Mode != "":
@@ -170,7 +172,8 @@ func (l *faultLog) subjectOf(row history.Incident, renames []Rename) *subject {
 	default:
 		s = newSubject(members)
 	}
-	// Several names in the log can mean the same thing.
+	// Several names in the log can mean the same thing. They must share one subject, because subjects are compared by
+	// identity.
 	for _, other := range l.subjects {
 		if other != nil && other.name == s.name && len(other.members) == len(s.members) {
 			s = other
@@ -218,7 +221,7 @@ func (l *faultLog) setPeriod(o Options, rows []history.Incident) error {
 	l.length = cmp.Or(o.To, to).Sub(l.from).Seconds()
 	if l.length <= 0 {
 		return failure.Invalid("Give the period with `--from TIME --to TIME`.",
-			"The period is empty: it begins at %s and ends at %s.", l.moment(0), l.moment(l.length))
+			"The period is empty: it begins at %s and ends at %s.", l.formatTime(0), l.formatTime(l.length))
 	}
 	return nil
 }
@@ -260,7 +263,8 @@ func (l *faultLog) noteOpenRows(rows []history.Incident) {
 func (l *faultLog) addFaults(rows []history.Incident) {
 	for _, row := range rows {
 		s := l.subjects[row.Component]
-		f := fault{subject: s, hits: cmp.Or(row.Hits, 1), at: row.Pos(), modeAt: row.ModePos()}
+		hits := cmp.Or(row.Hits, 1) // a row without a share is a complete failure
+		f := fault{subject: s, failedShare: hits, at: row.Pos(), modeAt: row.ModePos()}
 		f.Name = s.name
 		f.Mode = strings.ToLower(row.Mode)
 		f.Start, f.End = l.interval(row)
@@ -271,9 +275,15 @@ func (l *faultLog) addFaults(rows []history.Incident) {
 	slices.SortFunc(l.rows, func(a, b fault) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.Name, b.Name), cmp.Compare(a.End, b.End))
 	})
+	l.mergeRows()
+}
+
+// mergeRows fills l.inPeriod from the sorted l.rows, as addFaults describes.
+func (l *faultLog) mergeRows() {
 	latest := map[*subject]int{} // the index in l.inPeriod of each subject's latest fault
 	for _, f := range l.rows {
-		if f.End <= 0 && f.Start < 0 { // It ended before the period.
+		endsBeforePeriod := f.End <= 0 && f.Start < 0 // a fault of no length at time 0 is within the period
+		if endsBeforePeriod {
 			continue
 		}
 		i, known := latest[f.subject]
@@ -287,8 +297,8 @@ func (l *faultLog) addFaults(rows []history.Incident) {
 	}
 }
 
-// observeSeries adds a span to l.observed for each sample of the time series in which requests failed. Its times count
-// from the start of the period.
+// observeSeries adds a span to l.observedFailures for each sample of the time series in which requests failed. Its
+// times count from the start of the period.
 func (l *faultLog) observeSeries() {
 	offset := l.series.Origin.Sub(l.from).Seconds()
 	for _, s := range l.series.Samples {
@@ -296,12 +306,12 @@ func (l *faultLog) observeSeries() {
 			// Failing is the share of requests that fail, and ByFaults is the share that fail because of faults. An
 			// observation cannot tell them apart.
 			span := montecarlo.Span{Start: offset + s.Start, End: offset + s.End, Failing: s.Failed, ByFaults: s.Failed}
-			l.observed = append(l.observed, span)
+			l.observedFailures = append(l.observedFailures, span)
 		}
 	}
 }
 
-// observeOutages fills l.observed from a list of outages. Where they overlap, the largest share counts.
+// observeOutages fills l.observedFailures from a list of outages. Where they overlap, the largest share counts.
 func (l *faultLog) observeOutages(rows []history.Incident) {
 	var all []montecarlo.Span
 	var times []float64
@@ -327,7 +337,7 @@ func (l *faultLog) observeOutages(rows []history.Incident) {
 		}
 		if share > 0 {
 			span := montecarlo.Span{Start: times[i], End: times[i+1], Failing: share, ByFaults: share}
-			l.observed = append(l.observed, span)
+			l.observedFailures = append(l.observedFailures, span)
 		}
 	}
 }
@@ -351,8 +361,7 @@ func (l *faultLog) noteOmissions() {
 	hasRow := func(isMode func(mode string) bool) bool {
 		return slices.ContainsFunc(l.rows, func(f fault) bool { return isMode(f.Mode) })
 	}
-	// Divide splits a model by targets, so one target gives one subsystem. Hard leaves out the soft dependencies.
-	relevant := l.sys.Hard().Divide([]model.Target{l.target}, 0)[0]
+	relevant := hardSubmodel(l.sys, l.target)
 	takesOut := slices.ContainsFunc(relevant.Maintenances, func(m model.Maintenance) bool { return !m.Inspects })
 	if takesOut && !hasRow(l.isMaintenance) {
 		l.Report(model.Note, "N281", model.Pos{}, "Add a row with the mode `maintenance` for each time that it did.",
@@ -362,4 +371,10 @@ func (l *faultLog) noteOmissions() {
 		l.Report(model.Note, "N281", model.Pos{}, "Add a row with the mode `deploy` for each bad deploy.",
 			"The prediction leaves out the model's bad deploys, because the log does not say that any happened.")
 	}
+}
+
+// hardSubmodel returns sys reduced to what target needs through hard dependencies.
+func hardSubmodel(sys *model.System, target model.Target) *model.System {
+	// Hard leaves out the soft dependencies. Divide splits a model by targets, so one target gives one submodel.
+	return sys.Hard().Divide([]model.Target{target}, 0)[0]
 }

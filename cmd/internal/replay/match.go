@@ -33,15 +33,15 @@ type matcher struct {
 //     out those that are expected to fail fewer than leastFailures requests.
 func (m *matcher) match(r *Result) {
 	certain := m.certainOutages()
-	r.Certain = m.describe(certain)
-	if !m.log.compares { // there are no observations
+	r.Certain = m.toOutages(certain)
+	if !m.log.hasObservations {
 		return
 	}
-	observed := (&meter{exposure: m.exposure}).measure(m.log.observed)
+	observed := (&meter{exposure: m.exposure}).measure(m.log.observedFailures)
 	totals := m.exposure.totals(observed)
 	r.Observed = &totals
 
-	var explained, unexplained, unobserved []stretch
+	var explained, unexplained, unobserved []outageSpan
 	for _, o := range observed.outages {
 		if m.predicts(o.start, o.end) {
 			explained = append(explained, o)
@@ -51,18 +51,18 @@ func (m *matcher) match(r *Result) {
 	}
 	for _, o := range certain {
 		// With request counts, meanWeight is the mean number of requests per second.
-		noticeable := !m.exposure.counts || o.downtime*m.exposure.meanWeight() >= leastFailures
-		if noticeable && len(near(observed.outages, o.start, o.end, m.exposure.slack)) == 0 {
+		noticeable := !m.exposure.hasRequestCounts || o.downtime*m.exposure.meanWeight() >= leastFailures
+		if noticeable && len(outagesNear(observed.outages, o.start, o.end, m.exposure.slack)) == 0 {
 			unobserved = append(unobserved, o)
 		}
 	}
-	r.Explained = m.describe(explained)
-	r.Unexplained = m.describe(unexplained)
-	r.Unobserved = m.describe(unobserved)
+	r.Explained = m.toOutages(explained)
+	r.Unexplained = m.toOutages(unexplained)
+	r.Unobserved = m.toOutages(unobserved)
 }
 
-// near returns the outages that overlap an interval, or are at most slack away from it. They must be in order.
-func near(outages []stretch, start, end, slack float64) []stretch {
+// outagesNear returns the outages that overlap an interval, or are at most slack away from it. They must be in order.
+func outagesNear(outages []outageSpan, start, end, slack float64) []outageSpan {
 	first := sort.Search(len(outages), func(i int) bool { return outages[i].end >= start-slack })
 	last := first
 	for last < len(outages) && outages[last].start <= end+slack {
@@ -77,7 +77,7 @@ func (m *matcher) predicts(start, end float64) bool {
 	needed := rareShare * float64(len(m.runs))
 	found := 0.0
 	for _, run := range m.runs {
-		if len(near(run.outages, start, end, m.exposure.slack)) > 0 {
+		if len(outagesNear(run.outages, start, end, m.exposure.slack)) > 0 {
 			found++
 		}
 		if found >= needed {
@@ -92,7 +92,7 @@ func (m *matcher) predicts(start, end float64) bool {
 func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 	total := 0.0
 	for _, run := range m.runs {
-		for _, o := range near(run.outages, start, end, slack) {
+		for _, o := range outagesNear(run.outages, start, end, slack) {
 			total += o.downtime
 		}
 	}
@@ -101,20 +101,21 @@ func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 
 // certainOutages returns the outages that occur in at least 95 % (1 - rareShare) of the simulated runs, with their
 // mean start, end and downtime.
-func (m *matcher) certainOutages() []stretch {
+func (m *matcher) certainOutages() []outageSpan {
 	margin := m.exposure.slack / 2 // outages that are within the slack overlap if each is this much wider
-	var outages []stretch
-	var starts, ends []float64
-	for _, core := range m.commonTimes(margin) {
+	var outages []outageSpan
+	var starts, ends []float64 // of one outage, in each run that has it
+	for _, common := range m.commonTimes(margin) {
 		starts = starts[:0]
 		ends = ends[:0]
 		for _, run := range m.runs {
-			if found := near(run.outages, core.start, core.end, margin); len(found) > 0 {
+			if found := outagesNear(run.outages, common.start, common.end, margin); len(found) > 0 {
 				starts = append(starts, found[0].start)
 				ends = append(ends, found[len(found)-1].end)
 			}
 		}
-		o := stretch{start: mean(starts), end: mean(ends)}
+		o := outageSpan{start: mean(starts), end: mean(ends)}
+		// Join outages that are within the slack of each other, as in a single run.
 		if last := len(outages) - 1; last >= 0 && o.start-outages[last].end <= m.exposure.slack {
 			outages[last].end = max(outages[last].end, o.end)
 		} else {
@@ -129,7 +130,7 @@ func (m *matcher) certainOutages() []stretch {
 
 // commonTimes returns the intervals in which at least 95 % (1 - rareShare) of the simulated runs are in an outage, or
 // within margin seconds of one.
-func (m *matcher) commonTimes(margin float64) []stretch {
+func (m *matcher) commonTimes(margin float64) []outageSpan {
 	count := 0
 	for _, run := range m.runs {
 		count += len(run.outages)
@@ -145,10 +146,16 @@ func (m *matcher) commonTimes(margin float64) []stretch {
 	slices.Sort(starts)
 	slices.Sort(ends)
 	needed := len(m.runs) - int(rareShare*float64(len(m.runs)))
+	return coveredAtLeast(needed, starts, ends)
+}
+
+// coveredAtLeast returns the times that lie in at least needed of some intervals. It takes their starts and their ends
+// as two separately sorted lists.
+func coveredAtLeast(needed int, starts, ends []float64) []outageSpan {
 	// The number of open intervals at a time is the number of starts before it, minus the number of ends before it.
 	// After starts[i+needed-1] and before ends[i], at least i+needed have started and at most i have ended. So at
 	// least needed intervals are open then.
-	var common []stretch
+	var common []outageSpan
 	for i := 0; i+needed <= len(starts); i++ {
 		start, end := starts[i+needed-1], ends[i]
 		if start >= end {
@@ -157,7 +164,7 @@ func (m *matcher) commonTimes(margin float64) []stretch {
 		if last := len(common) - 1; last >= 0 && start <= common[last].end {
 			common[last].end = end
 		} else {
-			common = append(common, stretch{start: start, end: end})
+			common = append(common, outageSpan{start: start, end: end})
 		}
 	}
 	return common
@@ -172,10 +179,10 @@ func mean(times []float64) float64 {
 	return times[0] + excess/float64(len(times))
 }
 
-// describe converts some outages, which must be in order, to Outages. Each gets the logged faults within the slack of
+// toOutages converts some outages, which must be in order, to Outages. Each gets the logged faults within the slack of
 // it, and the mean downtime that the runs have near it. LeaderUnknown is set if one of those faults is in a standby or
 // quorum, where its effect depends on which member was active.
-func (m *matcher) describe(outages []stretch) []Outage {
+func (m *matcher) toOutages(outages []outageSpan) []Outage {
 	slack := m.exposure.slack
 	hasLeader := m.log.subjectsWithLeader()
 	var described []Outage
@@ -229,13 +236,13 @@ func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 func (m *matcher) noteBackgroundErrors() {
 	const backgroundShare = 0.01 // an assumption about what nobody would call an outage
 	length := 0.0
-	for _, o := range m.log.observed {
+	for _, o := range m.log.observedFailures {
 		if o.Failing < backgroundShare {
 			length += o.End - o.Start
 		}
 	}
 	const oftenShare = 0.05 // of the period
-	if m.exposure.sampled && m.exposure.threshold == 0 && length > oftenShare*m.log.length {
+	if m.exposure.isTimeSeries && m.exposure.threshold == 0 && length > oftenShare*m.log.length {
 		m.log.Report(model.Note, "N282", model.Pos{}, "Set a threshold above them, such as `--threshold 1%`.",
 			"Background errors count as outages, because the threshold is 0. "+
 				"For %.0f%% of the period, some requests failed, but fewer than 1%%.", min(100, 100*length/m.log.length))

@@ -10,26 +10,33 @@ import (
 	"nines/model"
 )
 
-// modeWords lists the words that the mode column of a log accepts for any component. Each word has sets of failure
-// kinds, in order of preference. For example, "hang" means the component's hangs or, if it declares none, its silent
-// failures. If it declares neither, it gets a new mode of the very first kind.
-var modeWords = []struct {
-	word  string
-	kinds [][]model.ModeKind
-}{
-	{word: "crash", kinds: [][]model.ModeKind{{model.FailStop, model.FailRestart}, {model.FailSilent}}},
-	{word: "hang", kinds: [][]model.ModeKind{{model.FailHang}, {model.FailSilent}}},
-	{word: "stop", kinds: [][]model.ModeKind{{model.FailStop}}},
-	{word: "restart", kinds: [][]model.ModeKind{{model.FailRestart}}},
-	{word: "silent", kinds: [][]model.ModeKind{{model.FailSilent}}},
-	{word: "byzantine", kinds: [][]model.ModeKind{{model.FailByzantine}}},
+// A modeWord is a word that the mode column of a log accepts for any component. For example, "hang" means the
+// component's hangs or, if it declares none, its silent failures.
+type modeWord struct {
+	word     string
+	kinds    []model.ModeKind // the kinds of failure mode that it means
+	fallback []model.ModeKind // the kinds that it means if the component declares none of those
+}
+
+// modeWords lists the words that apply to any component.
+var modeWords = []modeWord{
+	{
+		word:     "crash",
+		kinds:    []model.ModeKind{model.FailStop, model.FailRestart},
+		fallback: []model.ModeKind{model.FailSilent},
+	},
+	{word: "hang", kinds: []model.ModeKind{model.FailHang}, fallback: []model.ModeKind{model.FailSilent}},
+	{word: "stop", kinds: []model.ModeKind{model.FailStop}},
+	{word: "restart", kinds: []model.ModeKind{model.FailRestart}},
+	{word: "silent", kinds: []model.ModeKind{model.FailSilent}},
+	{word: "byzantine", kinds: []model.ModeKind{model.FailByzantine}},
 }
 
 // matchingModes returns the failure modes that a word from the mode column can mean. It considers only the declared
 // modes that begin by themselves, unlike a failure to start. It applies the first rule that gives a result:
 //
 //  1. A word matches the modes with that name. An empty word matches all modes.
-//  2. A word in modeWords matches the modes of the kinds that are listed there. An empty word counts as "stop".
+//  2. A word in modeWords matches the modes of its kinds, or else of its fallback. An empty word counts as "stop".
 //  3. A word in modeWords gets one new mode of its first kind.
 //
 // For any other word, it returns nil.
@@ -42,14 +49,14 @@ func matchingModes(declared []model.Mode, word string) []model.Mode {
 		if w.word != cmp.Or(word, "stop") {
 			continue
 		}
-		for _, kinds := range w.kinds {
+		for _, kinds := range [][]model.ModeKind{w.kinds, w.fallback} {
 			hasKind := func(m model.Mode) bool { return slices.Contains(kinds, m.Kind) }
 			if found := spontaneousModes(declared, hasKind); found != nil {
 				return found
 			}
 		}
 		// Only the log triggers the new mode, so its times are placeholders.
-		return []model.Mode{{Kind: w.kinds[0][0], Every: never, Detect: never}}
+		return []model.Mode{{Kind: w.kinds[0], Every: never, Detect: never}}
 	}
 	return nil
 }
@@ -90,23 +97,23 @@ func (l *faultLog) reportUnknownMode(f fault, declared []model.Mode) {
 		"`%s` has no failure mode named `%s`.", f.Name, f.Mode)
 }
 
-// A failing is one way in which a part can fail in a replay.
-type failing struct {
+// A scriptedFailure is one way in which a part can fail in a replay.
+type scriptedFailure struct {
 	declared model.Mode
 	health   *model.Health // the health check, ejection and timeouts that apply; may be nil
 	detector *detector     // draws the detection times, if the mode is silent or byzantine
 
-	// A replay triggers failures through extra modes that it adds to the part. known is the mode for a failure that is
-	// detected at once, and hidden is the mode for one that is undetected at first.
-	known, hidden int
+	// A replay triggers failures through extra modes that it adds to the part. detectedMode is the index of the mode
+	// for a failure that is detected at once, and hiddenMode is for a failure that is undetected at first.
+	detectedMode, hiddenMode int
 
-	// endsInStart is set if a restart after the fault has to wait for a start dependency. A part restarts only if it
+	// waitsToRestart is set if a restart after the fault has to wait for a start dependency. A part restarts only if it
 	// was known to be down, so such a fault must be detected by the time it ends.
-	endsInStart bool
+	waitsToRestart bool
 }
 
-// drawFailing picks one of several ways to fail, in proportion to their rates.
-func drawFailing(all []failing, random *rand.Rand) *failing {
+// drawFailure picks one of several ways to fail, in proportion to their rates.
+func drawFailure(all []scriptedFailure, random *rand.Rand) *scriptedFailure {
 	if len(all) == 1 {
 		return &all[0]
 	}
@@ -126,7 +133,7 @@ func drawFailing(all []failing, random *rand.Rand) *failing {
 
 // respond draws for how long a fault of the given duration is undetected, and for how long the part is then out of
 // service. removed is the time for which the part would still be out of service because of its previous fault.
-func (f *failing) respond(duration, removed float64, random *rand.Rand) (undetected, down float64) {
+func (f *scriptedFailure) respond(duration, removed float64, random *rand.Rand) (undetected, down float64) {
 	fault := model.MemberFault{Duration: duration, Removed: removed}
 	switch {
 	case f.declared.Kind == model.FailHang:

@@ -52,27 +52,29 @@ func newDirectory(sys *model.System) *directory {
 	for i := range d.matches {
 		d.matches[i] = map[string][]int{}
 	}
-	byName := map[string]int{}
-	// find returns the member with a name, and adds it if it is new.
-	find := func(name, title string) *member {
-		if _, known := byName[name]; !known {
-			byName[name] = len(d.members)
-			d.add(name, title)
-		}
-		return &d.members[byName[name]]
-	}
+	byName := map[string]int{} // indexes of d.members
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; failsByItself(p) {
-			find(p.Name, p.Title).part = i
+			d.findOrAdd(byName, p.Name, p.Title).part = i
 		}
 	}
 	for i := range sys.Nodes {
 		if n := &sys.Nodes[i]; n.Name != "" && n.Kind != model.Leaf {
-			m := find(n.Name, n.Title)
+			m := d.findOrAdd(byName, n.Name, n.Title)
 			m.nodes = append(m.nodes, i)
 		}
 	}
 	return d
+}
+
+// findOrAdd returns the member with a name. If byName lacks the name, it first adds the member to d and to byName.
+// The result is valid until the next member is added.
+func (d *directory) findOrAdd(byName map[string]int, name, title string) *member {
+	if _, known := byName[name]; !known {
+		byName[name] = len(d.members)
+		d.add(name, title)
+	}
+	return &d.members[byName[name]]
 }
 
 // failsByItself reports whether a part represents something real that can fail. Other parts only help the engines to
@@ -90,24 +92,29 @@ func failsByItself(p *model.Part) bool {
 func (d *directory) add(name, title string) {
 	index := len(d.members)
 	d.members = append(d.members, member{name: name, part: model.None})
-	enter := func(kind int, key string) {
-		key = strings.ToLower(key)
-		if list := d.matches[kind][key]; len(list) == 0 || list[len(list)-1] != index { // not entered yet
-			d.matches[kind][key] = append(list, index)
-		}
-	}
-	enter(matchFullName, name)
-	enter(matchArray, model.Array(name))     // without the last index
-	enter(matchArray, model.Unindexed(name)) // without any index
+	d.enter(matchFullName, name, index)
+	d.enter(matchArray, model.Array(name), index)     // without the last index
+	d.enter(matchArray, model.Unindexed(name), index) // without any index
 	_, suffix, found := strings.Cut(name, ".")
 	for found {
-		enter(matchNameSuffix, suffix)
-		enter(matchArraySuffix, model.Array(suffix))
-		enter(matchArraySuffix, model.Unindexed(suffix))
+		d.enter(matchNameSuffix, suffix, index)
+		d.enter(matchArraySuffix, model.Array(suffix), index)
+		d.enter(matchArraySuffix, model.Unindexed(suffix), index)
 		_, suffix, found = strings.Cut(suffix, ".")
 	}
 	if title != "" {
-		enter(matchTitle, title)
+		d.enter(matchTitle, title, index)
+	}
+}
+
+// enter records that key is a match of the given kind for the newest member, which has the given index. Repeating a
+// call has no effect.
+func (d *directory) enter(kind int, key string, index int) {
+	key = strings.ToLower(key)
+	list := d.matches[kind][key]
+	isEntered := len(list) > 0 && list[len(list)-1] == index
+	if !isEntered {
+		d.matches[kind][key] = append(list, index)
 	}
 }
 

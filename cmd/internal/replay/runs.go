@@ -16,21 +16,22 @@ import (
 // over the observed time that e describes. The results do not depend on the number of cores.
 func (s *scriptedSystem) runAll(ctx context.Context, e *exposure, count int, seed uint64) ([]*measurement, error) {
 	runs := make([]*measurement, count)
-	errs := make([]error, min(count, runtime.GOMAXPROCS(0)))
+	workerCount := min(count, runtime.GOMAXPROCS(0))
+	errs := make([]error, workerCount)
 	var workers sync.WaitGroup
-	for w := range errs {
+	for w := range workerCount {
 		workers.Go(func() {
-			defer model.Catch(&errs[w])
-			errs[w] = s.runEvery(ctx, e, seed, runs, w, len(errs))
+			defer model.Catch(&errs[w]) // turns a panic into an error
+			errs[w] = s.runStrided(ctx, e, seed, runs, w, workerCount)
 		})
 	}
 	workers.Wait()
-	return runs, cmp.Or(errs...)
+	return runs, cmp.Or(errs...) // the first error, if any
 }
 
-// runEvery replays the log for the runs numbered first, first+stride and so on, and stores each measurement at that
+// runStrided replays the log for the runs numbered first, first+stride and so on, and stores each measurement at that
 // index of runs. The random numbers of a run depend only on seed and its number. It stops at the first error.
-func (s *scriptedSystem) runEvery(ctx context.Context, e *exposure, seed uint64, runs []*measurement,
+func (s *scriptedSystem) runStrided(ctx context.Context, e *exposure, seed uint64, runs []*measurement,
 	first, stride int) error {
 	replayer, err := montecarlo.NewReplayer(s.sys)
 	if err != nil {
@@ -38,23 +39,23 @@ func (s *scriptedSystem) runEvery(ctx context.Context, e *exposure, seed uint64,
 	}
 	// A run begins before the replayed period if there are earlier faults, because they decide which members of a
 	// standby are active. Such faults have negative times, and rows is sorted by time.
-	early := max(0, -s.log.rows[0].Start)
+	leadTime := max(0, -s.log.rows[0].Start)
 	// Find the time of the week at which a run begins. math.Mod can return a negative number, so wrap it around.
-	weekOffset := math.Mod(e.week-early, model.Week)
+	weekOffset := math.Mod(e.startInWeek-leadTime, model.Week)
 	week := math.Mod(weekOffset+model.Week, model.Week)
-	script := newScript(s, early) // turns the logged faults into steps for the simulator
+	script := newScript(s, leadTime) // turns the logged faults into steps for the simulator
 	meter := &meter{exposure: e}
 	var spans []montecarlo.Span // the intervals in which requests fail
 	for run := first; run < len(runs); run += stride {
 		steps := script.draw(replayer.Seed(seed, run))
-		spans, err = replayer.Run(ctx, steps, week, early+e.length, spans)
+		spans, err = replayer.Run(ctx, steps, week, leadTime+e.length, spans)
 		if err != nil {
 			return err
 		}
 		// The simulator counts time from the start of the run. Count from the start of the period instead.
 		for i := range spans {
-			spans[i].Start -= early
-			spans[i].End -= early
+			spans[i].Start -= leadTime
+			spans[i].End -= leadTime
 		}
 		runs[run] = meter.measure(spans)
 	}
@@ -67,7 +68,7 @@ func (r *Result) summarize(runs []*measurement, e *exposure) {
 	r.Predicted = e.totals(runs...)
 	var shares []float64
 	for _, run := range runs {
-		shares = append(shares, min(1, run.downtime/e.covered.total())) // divided by the observed time
+		shares = append(shares, min(1, run.downtime/e.observedTime.total())) // divided by the observed time
 	}
 	slices.Sort(shares)
 	tail := int(rareShare * float64(len(runs))) // the 5 % of the runs that are left out at each end

@@ -10,45 +10,46 @@ import (
 
 // A script turns the rows of a fault log into the steps of a simulated run. Each fault happens at a site, which is
 // either a part of the model, such as a component, or the deploys of a service. A part has one site for each kind of
-// logged fault. The embedded system holds all sites (known), and the candidate sites of each row (sites).
+// logged fault. The embedded system holds all sites (siteByKey), and the candidate sites of each row (sitesByRow).
 //
 // A script reuses its storage, so each goroutine needs its own.
 type script struct {
 	*scriptedSystem
-	early float64 // the seconds by which a run begins before the period
+	leadTime float64 // the seconds by which a run begins before the period
 
-	places   map[*site]int // numbers the parts and services; all sites of one part have the same place
-	latest   []int         // by place: the index in episodes of its latest fault, or model.None
-	episodes []episode
-	steps    []montecarlo.Step
+	// A place is one part or service. All sites of a part have the same place, so that their faults can be merged.
+	places        map[*site]int // the number of the place of each site
+	latestEpisode []int         // by place: the index in episodes of its latest fault, or model.None
+	episodes      []episode
+	steps         []montecarlo.Step
 }
 
 // An episode is one fault of one site in a run.
 type episode struct {
 	site       *site
-	failing    *failing // the way in which the part fails; nil for a bad deploy
-	start, end float64  // of the fault
-	previous   int      // the index of the previous episode in the same place, or model.None
+	failure    *scriptedFailure // the way in which the part fails; nil for a bad deploy
+	start, end float64          // of the fault
+	previous   int              // the index of the previous episode in the same place, or model.None
 
 	removedAt, returnsAt float64 // when the part is taken out of service and when it returns; equal if it never is
 
-	// extends is set if the fault begins while an earlier episode still keeps the part out of service.
+	// prolongs is set if the fault begins while an earlier episode still keeps the part out of service.
 	// It is the index of that episode, or else model.None.
-	extends int
+	prolongs int
 }
 
 // newScript returns a script, which turns the rows of the fault log of s into the steps of simulated runs. The runs
-// begin early seconds before the replayed period.
-func newScript(s *scriptedSystem, early float64) *script {
-	c := &script{scriptedSystem: s, early: early, places: map[*site]int{}}
+// begin leadTime seconds before the replayed period.
+func newScript(s *scriptedSystem, leadTime float64) *script {
+	c := &script{scriptedSystem: s, leadTime: leadTime, places: map[*site]int{}}
 	byName := map[string]int{}
-	for _, site := range s.known {
+	for _, site := range s.siteByKey {
 		if _, known := byName[site.name]; !known {
 			byName[site.name] = len(byName)
 		}
 		c.places[site] = byName[site.name]
 	}
-	c.latest = make([]int, len(byName))
+	c.latestEpisode = make([]int, len(byName))
 	return c
 }
 
@@ -63,12 +64,13 @@ func (c *script) draw(random *rand.Rand) []montecarlo.Step {
 	c.steps = c.steps[:0]
 	for _, s := range c.alwaysDown {
 		if s.part != model.None {
-			// The run begins at the time -c.early. known is the mode for a failure that is detected at once.
-			c.addStep(montecarlo.Step{Part: s.part, Mode: s.failures[0].known}, -c.early, model.Down)
+			step := montecarlo.Step{Part: s.part, Mode: s.failures[0].detectedMode}
+			c.addStep(step, -c.leadTime, model.Down) // at the start of the run
 		}
 	}
 	for i := range c.episodes {
-		if e := &c.episodes[i]; e.extends == model.None {
+		// An episode that only prolongs an earlier one has no steps of its own.
+		if e := &c.episodes[i]; e.prolongs == model.None {
 			c.addSteps(e)
 		}
 	}
@@ -80,28 +82,33 @@ func (c *script) draw(random *rand.Rand) []montecarlo.Step {
 // replaces c.episodes.
 func (c *script) drawEpisodes(random *rand.Rand) {
 	c.episodes = c.episodes[:0]
-	for i := range c.latest {
-		c.latest[i] = model.None
+	for i := range c.latestEpisode {
+		c.latestEpisode[i] = model.None
 	}
-	for i, sites := range c.sites {
+	for i, sites := range c.sitesByRow {
 		if sites == nil {
 			continue
 		}
 		row := &c.log.rows[i]
-		e := episode{site: c.drawSite(sites, row.Start, random), start: row.Start, end: row.End, extends: model.None}
+		e := episode{
+			site:     c.drawSite(sites, row.Start, random),
+			start:    row.Start,
+			end:      row.End,
+			previous: model.None,
+			prolongs: model.None,
+		}
 		if e.site.isDeploy { // the effects of overlapping bad deploys add up
-			e.previous = model.None
 			c.episodes = append(c.episodes, e)
 			continue
 		}
 		place := c.places[e.site]
-		e.previous = c.latest[place]
+		e.previous = c.latestEpisode[place]
 		if e.previous != model.None && e.start <= c.episodes[e.previous].end {
 			c.episodes[e.previous].end = max(c.episodes[e.previous].end, e.end)
 			continue
 		}
-		e.failing = drawFailing(e.site.failures, random)
-		c.latest[place] = len(c.episodes)
+		e.failure = drawFailure(e.site.failures, random)
+		c.latestEpisode[place] = len(c.episodes)
 		c.episodes = append(c.episodes, e)
 	}
 }
@@ -113,7 +120,7 @@ func (c *script) drawSite(sites []*site, at float64, random *rand.Rand) *site {
 		return sites[0]
 	}
 	hasFailed := func(s *site) bool {
-		latest := c.latest[c.places[s]]
+		latest := c.latestEpisode[c.places[s]]
 		return latest != model.None && c.episodes[latest].end > at
 	}
 	// If the first pick has failed, pick again among the healthy sites. Each of them is then equally likely.
@@ -132,19 +139,20 @@ func (c *script) drawSite(sites []*site, at float64, random *rand.Rand) *site {
 // its logged end. Call drawResponse for the episodes in order.
 func (c *script) drawResponse(i int, random *rand.Rand) {
 	e := &c.episodes[i]
-	if e.failing == nil { // a bad deploy
+	if e.failure == nil { // a bad deploy
 		e.removedAt = e.start
 		e.returnsAt = e.end
 		return
 	}
 	if removal := c.ongoingRemoval(e); removal != model.None {
-		first := &c.episodes[removal]
-		undetected, down := e.failing.respond(e.end-e.start, first.returnsAt-e.start, random)
-		first.returnsAt = max(first.returnsAt, e.start+undetected+down)
-		e.extends = removal
+		earlier := &c.episodes[removal]
+		stillRemoved := earlier.returnsAt - e.start
+		undetected, down := e.failure.respond(e.end-e.start, stillRemoved, random)
+		earlier.returnsAt = max(earlier.returnsAt, e.start+undetected+down)
+		e.prolongs = removal
 		return
 	}
-	undetected, down := e.failing.respond(e.end-e.start, 0, random) // 0: the part is in service
+	undetected, down := e.failure.respond(e.end-e.start, 0, random) // 0: the part is in service
 	e.removedAt = e.start + undetected
 	e.returnsAt = e.removedAt + down
 }
@@ -156,7 +164,7 @@ func (c *script) ongoingRemoval(e *episode) int {
 		return model.None
 	}
 	removal := e.previous
-	if earlier := c.episodes[removal].extends; earlier != model.None {
+	if earlier := c.episodes[removal].prolongs; earlier != model.None {
 		removal = earlier
 	}
 	if c.episodes[removal].returnsAt > e.start {
@@ -173,18 +181,18 @@ func (c *script) addSteps(e *episode) {
 		return
 	}
 	// Active tells the simulator that the fault proves the part to be the active member of its standby.
-	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys, Active: e.site.evidence.proves}
-	if e.failing != nil {
-		step.Mode = e.failing.known // the mode for a failure that is detected at once
+	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys, Active: e.site.evidence.provesActive}
+	if e.failure != nil {
+		step.Mode = e.failure.detectedMode
 	}
 	if e.removedAt > e.start { // the failure is undetected at first
-		step.Mode = e.failing.hidden
+		step.Mode = e.failure.hiddenMode
 		c.addStep(step, e.start, model.Lost)
 		step.Active = false // a spare may have become active by the time of the detection
 	}
 	// A part can need other components in order to restart. The simulator applies that only after a Down step, so add
 	// the step even if it lasts no time.
-	mustRestart := e.failing != nil && e.failing.endsInStart
+	mustRestart := e.failure != nil && e.failure.waitsToRestart
 	if e.returnsAt > e.removedAt || mustRestart {
 		c.addStep(step, e.removedAt, model.Down)
 	}
@@ -194,7 +202,7 @@ func (c *script) addSteps(e *episode) {
 // addStep inserts a step with the given time and condition after all steps that are not later. Episodes come in order
 // of their start, so only the steps of the faults that are still under way have to move.
 func (c *script) addStep(step montecarlo.Step, at float64, condition model.Condition) {
-	step.Time = c.early + at
+	step.Time = c.leadTime + at
 	step.Condition = condition
 	i := len(c.steps)
 	for i > 0 && c.steps[i-1].Time > step.Time {

@@ -16,11 +16,11 @@ import (
 
 // An evidence is what the faults of a part say about whether the part was active. The zero value says nothing.
 type evidence struct {
-	proves bool // only an active member can fail like this
+	provesActive bool // only an active member can fail like this
 
-	// suggests is set if the fault is no proof, but is likelier in an active member than in a spare.
+	// suggestsActiveIn is set if the fault is no proof, but is likelier in an active member than in a spare.
 	// It is the standby that the part belongs to.
-	suggests *model.Node
+	suggestsActiveIn *model.Node
 }
 
 // evidenceOf returns what a fault in one of the given modes says about whether a part was the active member of its
@@ -29,8 +29,8 @@ type evidence struct {
 //
 // The fault says nothing if the part is in no standby, if it is in a quorum, or if a mode does not begin by itself.
 func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {
-	var standby *model.Node
-	spareRate := 0.0 // relative to the rate of an active member
+	var standby *model.Node // the last standby that has the part as a member
+	spareRate := 0.0        // relative to the rate of an active member
 	struckAsSpare := false
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
@@ -62,9 +62,9 @@ func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {
 	}
 	switch {
 	case onlyActive:
-		return evidence{proves: true}
+		return evidence{provesActive: true}
 	case favorsActive:
-		return evidence{suggests: standby}
+		return evidence{suggestsActiveIn: standby}
 	}
 	return evidence{}
 }
@@ -100,10 +100,10 @@ func strikesAlone(sys *model.System, part int, standby *model.Node) bool {
 // prove which member that was.
 func (s *scriptedSystem) noteUnknownActive() {
 	noted := map[*model.Node]bool{}
-	// A site is a place in the model where a logged fault can happen. s.sites has the candidates for each row.
-	for _, sites := range s.sites {
+	// A site is a place in the model where a logged fault can happen. Each row of the log has its candidates.
+	for _, sites := range s.sitesByRow {
 		for _, site := range sites {
-			standby := site.evidence.suggests
+			standby := site.evidence.suggestsActiveIn
 			if standby == nil || site.part == model.None || noted[standby] {
 				continue
 			}

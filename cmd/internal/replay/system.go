@@ -22,76 +22,90 @@ type scriptedSystem struct {
 	log *faultLog
 	sys *model.System
 
-	sites [][]*site         // by row of the log: where its fault may happen; nil if the model lacks the row's name
-	known map[siteKey]*site // the sites created so far
-	added map[string]int    // the indexes of the parts that were added to the copy, by name
+	sitesByRow [][]*site         // by row of the log: where its fault may happen; nil if the model lacks the row's name
+	siteByKey  map[siteKey]*site // the sites created so far
+	addedParts map[string]int    // the indexes of the parts that were added to the copy, by name
 
 	alwaysDown []*site // the parts with an availability of 0, which are down without being in the log
-	// startsSome holds the parts whose faults force a component to restart, if that component has start dependencies.
-	// Those are other components that must be up before it can start.
-	startsSome map[int]bool
+	// forcesRestart holds the parts whose faults force a component to restart, if that component has start
+	// dependencies. Those are other components that must be up before it can start.
+	forcesRestart map[int]bool
 }
 
 // A site is one place in which a fault can happen: a part, such as a component, or the deploys of a service.
 type site struct {
-	name     string    // of the part or service
-	part     int       // an index of the parts of scriptedSystem.sys, or model.None
-	deploys  int       // likewise for its deploys; if both are None, the site cannot affect the target
-	isDeploy bool      // the fault is a bad deploy
-	failures []failing // the ways in which the part may fail, if it is one
-	evidence evidence  // what a fault here says about the active member of a standby
+	name     string            // of the part or service
+	part     int               // an index of the parts of scriptedSystem.sys, or model.None
+	deploys  int               // likewise for its deploys; if both are None, the site cannot affect the target
+	isDeploy bool              // the fault is a bad deploy
+	failures []scriptedFailure // the ways in which the part may fail, if it is one
+	evidence evidence          // what a fault here says about the active member of a standby
 }
 
 // A siteKey identifies the rows that have the same site.
 type siteKey struct {
 	member, mode string
-	hits         float64 // the share of the member's requests that fail
+	failedShare  float64 // the share of the member's requests that fail
 }
 
 // newScriptedSystem returns a copy of the log's model in which nothing fails by itself, with the sites at which each
 // row's fault may happen. The copy keeps only the hard dependencies of the target. It returns an error if a row has an
 // invalid mode.
 func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
-	s := &scriptedSystem{log: l, sys: quiet(l.sys), known: map[siteKey]*site{}, added: map[string]int{}}
-	s.startsSome = partsBeforeStarts(l.sys)
-	for _, f := range l.rows {
-		var sites []*site
-		for _, m := range f.subject.members {
-			key := siteKey{member: m.name, mode: f.Mode, hits: f.hits}
-			if s.known[key] == nil {
-				s.known[key] = s.newSite(m, f)
-			}
-			if l.Failed {
-				break // the other replicas have the same error
-			}
-			sites = append(sites, s.known[key])
-		}
-		s.sites = append(s.sites, sites)
+	s := &scriptedSystem{
+		log:           l,
+		sys:           withoutRandomFailures(l.sys),
+		siteByKey:     map[siteKey]*site{},
+		addedParts:    map[string]int{},
+		forcesRestart: partsThatForceRestarts(l.sys),
 	}
-	if l.Failed {
+	for _, f := range l.rows {
+		s.sitesByRow = append(s.sitesByRow, s.sitesOf(f))
+	}
+	if l.Failed { // an error has been reported
 		return nil, l.invalidRows()
 	}
-	for i := range l.sys.Parts {
-		if p := &l.sys.Parts[i]; p.Static != nil && p.Static.P == 0 { // a fixed availability of 0
-			failure := s.addFailing(i, model.Mode{Every: never}, nil)
-			s.alwaysDown = append(s.alwaysDown, &site{name: p.Name, failures: []failing{failure}})
-		}
-	}
+	s.addAlwaysDown()
 	for i := range s.sys.Parts {
 		if p := &s.sys.Parts[i]; failsByItself(p) {
 			p.Automaton = scriptedAutomaton(p.Modes)
 		}
 	}
-	// Soft dependencies cannot make requests fail, so keep only the hard dependencies of the target.
-	submodels := s.sys.Hard().Divide([]model.Target{l.target}, 0) // one target gives one submodel
-	s.sys = submodels[0]
+	s.sys = hardSubmodel(s.sys, l.target) // soft dependencies cannot make requests fail
 	s.locateSites()
 	return s, nil
 }
 
-// partsBeforeStarts returns the set of parts after whose faults a component must wait for a start dependency. Those
-// are the parts that have start dependencies, their failure domains, and the other causes that take them down.
-func partsBeforeStarts(sys *model.System) map[int]bool {
+// sitesOf returns the site of the fault f on each member that its row may mean, and creates the sites that are new.
+// The result is incomplete once the log has an error.
+func (s *scriptedSystem) sitesOf(f fault) []*site {
+	var sites []*site
+	for _, m := range f.subject.members {
+		key := siteKey{member: m.name, mode: f.Mode, failedShare: f.failedShare}
+		if s.siteByKey[key] == nil {
+			s.siteByKey[key] = s.newSite(m, f)
+		}
+		if s.log.Failed {
+			break // the other replicas have the same error
+		}
+		sites = append(sites, s.siteByKey[key])
+	}
+	return sites
+}
+
+// addAlwaysDown adds a site to s.alwaysDown for each part that has a fixed availability of 0 in the original model.
+func (s *scriptedSystem) addAlwaysDown() {
+	for i := range s.log.sys.Parts {
+		if p := &s.log.sys.Parts[i]; p.Static != nil && p.Static.P == 0 {
+			failure := s.addScriptedFailure(i, model.Mode{Every: never}, nil /* no health check */)
+			s.alwaysDown = append(s.alwaysDown, &site{name: p.Name, failures: []scriptedFailure{failure}})
+		}
+	}
+}
+
+// partsThatForceRestarts returns the set of parts after whose faults a component must wait for a start dependency.
+// Those are the parts that have start dependencies, their failure domains, and the other causes that take them down.
+func partsThatForceRestarts(sys *model.System) map[int]bool {
 	found := map[int]bool{}
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; p.StartNeeds != nil && failsByItself(p) {
@@ -103,11 +117,13 @@ func partsBeforeStarts(sys *model.System) map[int]bool {
 	return found
 }
 
-// quiet returns a copy of sys in which nothing fails by itself. It has no maintenance, crews, shocks, stores, false
-// positives or spontaneous failure modes, and bad deploys never start. The fixed availability of a standby member
-// becomes its probability of starting. The caller must rebuild each part's Automaton, the state machine of its modes.
-func quiet(sys *model.System) *model.System {
-	q := *sys.WithoutMaintenances(func(*model.Maintenance) bool { return true })
+// withoutRandomFailures returns a copy of sys in which nothing fails by itself. It has no maintenance, crews, shocks,
+// stores, false positives or spontaneous failure modes, and bad deploys never start. The fixed availability of a
+// standby member becomes its probability of starting. The caller must rebuild each part's Automaton, the state machine
+// of its modes.
+func withoutRandomFailures(sys *model.System) *model.System {
+	all := func(*model.Maintenance) bool { return true }
+	q := *sys.WithoutMaintenances(all)
 	q.Crews = nil
 	q.Shocks = nil
 	q.Stores = nil
@@ -124,14 +140,7 @@ func quiet(sys *model.System) *model.System {
 		d.Rollback = never
 	}
 
-	inStandby := map[int]bool{}
-	for _, n := range q.Nodes {
-		for _, child := range n.Children {
-			if n.Kind == model.Standby && q.Nodes[child].Kind == model.Leaf {
-				inStandby[q.Nodes[child].Part] = true
-			}
-		}
-	}
+	inStandby := standbyMembers(&q)
 	q.Parts = slices.Clone(q.Parts)
 	for i := range q.Parts {
 		p := &q.Parts[i]
@@ -145,6 +154,19 @@ func quiet(sys *model.System) *model.System {
 		p.Static = nil
 	}
 	return &q
+}
+
+// standbyMembers returns the set of parts that are direct members of a standby.
+func standbyMembers(sys *model.System) map[int]bool {
+	members := map[int]bool{}
+	for i := range sys.Nodes {
+		if n := &sys.Nodes[i]; n.Kind == model.Standby {
+			for _, part := range memberParts(sys, n) {
+				members[part] = true
+			}
+		}
+	}
+	return members
 }
 
 // isSpontaneous reports whether a failure mode begins by itself. The others are entered by a rule of the model, such as
@@ -177,13 +199,14 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 	}
 	modes := matchingModes(declared, f.Mode)
 	if modes == nil { // the member does not declare the logged mode
-		switch {
-		case s.log.isMaintenance(f.Mode):
+		if s.log.isMaintenance(f.Mode) {
 			return s.maintenanceSite(s.partFor(m, f))
-		case !isDeploy(f.Mode):
+		}
+		if !isDeploy(f.Mode) {
 			s.log.reportUnknownMode(f, declared)
 			return &site{}
-		case f.hits == 1 && slices.ContainsFunc(m.nodes, s.hasDeploys):
+		}
+		if f.isComplete() && slices.ContainsFunc(m.nodes, s.hasDeploys) {
 			return &site{name: m.name, isDeploy: true}
 		}
 		// The log gives the share of failed requests, or the model has no deploys here. Replay the deploy as a crash.
@@ -192,10 +215,13 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 	part := s.partFor(m, f)
 	result := &site{name: s.sys.Parts[part].Name, evidence: evidenceOf(s.log.sys, part, modes)}
 	for _, mode := range modes {
-		result.failures = append(result.failures, s.addFailing(part, mode, health))
+		result.failures = append(result.failures, s.addScriptedFailure(part, mode, health))
 	}
 	return result
 }
+
+// isComplete reports whether all requests to the subject of f fail during f.
+func (f fault) isComplete() bool { return f.failedShare == 1 }
 
 // hasDeploys reports whether a node is a service with bad deploys.
 func (s *scriptedSystem) hasDeploys(node int) bool {
@@ -203,13 +229,20 @@ func (s *scriptedSystem) hasDeploys(node int) bool {
 	return n.Kind == model.Service && n.Deploys != model.None
 }
 
-// addFailing gives a part two scripted modes that imitate a declared mode: one for a failure that is known at once,
-// and one for a failure that is hidden at first. It returns their indexes, with what is needed to draw the detection.
-func (s *scriptedSystem) addFailing(part int, declared model.Mode, health *model.Health) failing {
-	// Each mode has a repair, so that a start dependency delays only the return of the part. Resync is the time to catch
-	// up after a restart, and Loses is the probability of losing data.
-	known := model.Mode{Kind: model.FailStop, Every: never, Repair: never, Resync: declared.Resync, Loses: model.ProbOf(0)}
-	hidden := known
+// addScriptedFailure gives a part two scripted modes that imitate a declared mode: one for a failure that is known at
+// once, and one for a failure that is hidden at first. It returns their indexes, with what is needed to draw the
+// detection.
+func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, health *model.Health) scriptedFailure {
+	// Each mode has a repair, so that a start dependency delays only the return of the part. Resync is the time to
+	// catch up after a restart, and Loses is the probability of losing data.
+	detected := model.Mode{
+		Kind:   model.FailStop,
+		Every:  never,
+		Repair: never,
+		Resync: declared.Resync,
+		Loses:  model.ProbOf(0),
+	}
+	hidden := detected
 	hidden.Kind = model.FailSilent
 	hidden.Detect = never
 	if declared.Kind == model.FailByzantine {
@@ -217,15 +250,16 @@ func (s *scriptedSystem) addFailing(part int, declared model.Mode, health *model
 		health = nil // a health check does not notice wrong answers
 	}
 	p := &s.sys.Parts[part]
-	p.Modes = append(p.Modes, known, hidden)
+	firstNew := len(p.Modes)
+	p.Modes = append(p.Modes, detected, hidden)
 	repairsPart := func(c model.Crew) bool { return slices.Contains(c.Parts, part) }
-	return failing{
-		detector:    newDetector(declared, slices.ContainsFunc(s.log.sys.Crews, repairsPart)),
-		declared:    declared,
-		health:      health,
-		known:       len(p.Modes) - 2,
-		hidden:      len(p.Modes) - 1,
-		endsInStart: s.startsSome[part] && declared.Kind != model.FailHang,
+	return scriptedFailure{
+		detector:       newDetector(declared, slices.ContainsFunc(s.log.sys.Crews, repairsPart)),
+		declared:       declared,
+		health:         health,
+		detectedMode:   firstNew,
+		hiddenMode:     firstNew + 1,
+		waitsToRestart: s.forcesRestart[part] && declared.Kind != model.FailHang,
 	}
 }
 
@@ -240,7 +274,7 @@ func (s *scriptedSystem) maintenanceSite(part int) *site {
 		s.sys.Parts[work].Modes = []model.Mode{{Every: never, Repair: never, Round: round, Loses: model.ProbOf(0)}}
 		s.sys.Parts[part].Causes = append(slices.Clone(s.sys.Parts[part].Causes), work)
 	}
-	return &site{name: name, failures: []failing{{declared: model.Mode{Every: never}}}}
+	return &site{name: name, failures: []scriptedFailure{{declared: model.Mode{Every: never}}}}
 }
 
 // partFor returns the part that is down during the fault f of a member. For a complete failure of a part, that is the
@@ -250,23 +284,24 @@ func (s *scriptedSystem) maintenanceSite(part int) *site {
 // Some parts, such as the members of a group, can only be up or down. If the log has a partial failure of such a part,
 // partFor reports a warning and returns the part itself.
 func (s *scriptedSystem) partFor(m member, f fault) int {
-	if m.part != model.None && f.hits == 1 {
+	if m.part != model.None && f.isComplete() {
 		return m.part
 	}
-	nodes := m.nodes
+	nodes := m.nodes // the nodes that will depend on the extra part
 	if nodes == nil {
-		nodes = s.log.plainLeaves(m.part)
+		leaves, canFailPartly := s.log.directLeaves(m.part)
+		if !canFailPartly {
+			s.log.Report(model.Warning, "W158", f.at, "If the fault did little harm, remove the row.",
+				"This fault is replayed as a complete one, because `%s` can only be up or down in the model.", f.Name)
+			return m.part
+		}
+		nodes = leaves
 	}
-	if nodes == nil {
-		s.log.Report(model.Warning, "W158", f.at, "If the fault did little harm, remove the row.",
-			"This fault is replayed as a complete one, because `%s` can only be up or down in the model.", f.Name)
-		return m.part
-	}
-	part, isNew := s.addPart(fmt.Sprintf("%s (%g)", m.name, f.hits))
+	part, isNew := s.addPart(fmt.Sprintf("%s (%g)", m.name, f.failedShare))
 	if !isNew {
 		return part
 	}
-	dependency := s.addDependencyOn(part, f.hits)
+	dependency := s.addDependencyOn(part, f.failedShare)
 	for _, node := range nodes {
 		s.requireNode(node, dependency)
 	}
@@ -298,32 +333,31 @@ func (s *scriptedSystem) requireNode(node, dependency int) {
 	s.sys.Nodes[node].Children = append(slices.Clone(s.sys.Nodes[node].Children), dependency)
 }
 
-// plainLeaves returns the nodes that refer to a component, if it is only ever called directly. It returns nil for any
-// other part, such as a member of a group, a failure domain or a part of a network.
-func (l *faultLog) plainLeaves(part int) []int {
+// directLeaves returns the nodes that refer to a component, if it is only ever called directly. It returns false for
+// any other part, such as a member of a group, a failure domain or a part of a network.
+func (l *faultLog) directLeaves(part int) (leaves []int, ok bool) {
 	isLeaf := func(node int) bool { return l.sys.Nodes[node].Kind == model.Leaf && l.sys.Nodes[node].Part == part }
 	onNetwork := func(n model.Network) bool { return slices.ContainsFunc(n.Leaves(), isLeaf) }
 	if l.sys.Parts[part].Kind != model.Component || slices.ContainsFunc(l.sys.Networks, onNetwork) {
-		return nil
+		return nil, false
 	}
-	leaves := []int{} // not nil, even if nothing depends on the component
 	for node, n := range l.sys.Nodes {
 		if (n.Kind.IsGroup() || n.Kind == model.Connected) && slices.ContainsFunc(n.Children, isLeaf) {
-			return nil
+			return nil, false
 		}
 		if isLeaf(node) {
 			leaves = append(leaves, node)
 		}
 	}
-	return leaves
+	return leaves, true
 }
 
 // addPart returns the extra part with the given name, and whether it had to be added. A new part never fails.
 func (s *scriptedSystem) addPart(name string) (part int, isNew bool) {
-	if part, known := s.added[name]; known {
+	if part, known := s.addedParts[name]; known {
 		return part, false
 	}
-	s.added[name] = len(s.sys.Parts)
+	s.addedParts[name] = len(s.sys.Parts)
 	s.sys.Parts = append(s.sys.Parts, model.Part{
 		Name:     name,
 		Template: name,
@@ -331,7 +365,7 @@ func (s *scriptedSystem) addPart(name string) (part int, isNew bool) {
 		Owner:    model.None,
 		Place:    model.None,
 	})
-	return s.added[name], true
+	return s.addedParts[name], true
 }
 
 // addNode appends a node that is not a service with deploys, and returns its index.
@@ -349,7 +383,8 @@ func (s *scriptedSystem) locateSites() {
 	for i := range s.sys.Parts {
 		parts[s.sys.Parts[i].Name] = i
 	}
-	for _, site := range slices.AppendSeq(slices.Clone(s.alwaysDown), maps.Values(s.known)) {
+	all := slices.AppendSeq(slices.Clone(s.alwaysDown), maps.Values(s.siteByKey))
+	for _, site := range all {
 		site.part = model.None
 		site.deploys = model.None
 		if site.isDeploy {

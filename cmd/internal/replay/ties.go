@@ -10,8 +10,8 @@ import (
 // refers to: a part, a service, a group, or any one of some replicas. A part is something that can fail, such as a
 // component or a failure domain. A shock is an event that can take down several parts at once.
 
-// below returns the nodes that some nodes depend on, directly or not, including those nodes themselves.
-func below(sys *model.System, nodes ...int) map[int]bool {
+// withDependencies returns the nodes that some nodes depend on, directly or not, including those nodes themselves.
+func withDependencies(sys *model.System, nodes ...int) map[int]bool {
 	found := map[int]bool{}
 	for todo := slices.Clone(nodes); len(todo) > 0; {
 		node := todo[len(todo)-1]
@@ -29,7 +29,10 @@ func (l *faultLog) callers() map[*subject]bool {
 	found := map[*subject]bool{}
 	for _, s := range l.subjects {
 		for _, m := range s.members {
-			found[s] = found[s] || below(l.sys, m.nodes...)[l.target.Node]
+			if withDependencies(l.sys, m.nodes...)[l.target.Node] {
+				found[s] = true
+				break
+			}
 		}
 	}
 	return found
@@ -37,32 +40,33 @@ func (l *faultLog) callers() map[*subject]bool {
 
 // ties finds out what the model lets two subjects have in common.
 type ties struct {
-	sys     *model.System
-	reaches map[*subject]*reach
+	sys        *model.System
+	footprints map[*subject]*footprint
 }
 
-// A reach holds the parts whose failures the log could report under the name of a subject.
-type reach struct {
+// A footprint holds the parts whose failures the log could report under the name of a subject.
+type footprint struct {
 	own    map[int]bool // the subject's parts, and the parts that its services depend on
 	around map[int]bool // the failure domains and other causes that take down any of them
 }
 
 // newTies returns a helper that finds what two components or services in the log l have in common in its model, such
 // as a failure domain. Its cache starts empty.
-func newTies(l *faultLog) *ties { return &ties{sys: l.sys, reaches: map[*subject]*reach{}} }
+func newTies(l *faultLog) *ties { return &ties{sys: l.sys, footprints: map[*subject]*footprint{}} }
 
-// reachOf returns the parts whose failures the log could report under the name of s. Those are the parts of s and of
-// its dependencies (own), and the failure domains and other causes that take them down (around). It caches the result.
-func (t *ties) reachOf(s *subject) *reach {
-	if r, known := t.reaches[s]; known {
+// footprintOf returns the parts whose failures the log could report under the name of s. Those are the parts of s and
+// of its dependencies (own), and the failure domains and other causes that take them down (around). It caches the
+// result.
+func (t *ties) footprintOf(s *subject) *footprint {
+	if r, known := t.footprints[s]; known {
 		return r
 	}
-	r := &reach{own: map[int]bool{}, around: map[int]bool{}}
+	r := &footprint{own: map[int]bool{}, around: map[int]bool{}}
 	for _, m := range s.members {
 		if m.part != model.None {
 			r.own[m.part] = true
 		}
-		for node := range below(t.sys, m.nodes...) {
+		for node := range withDependencies(t.sys, m.nodes...) {
 			if n := &t.sys.Nodes[node]; n.Kind == model.Leaf {
 				r.own[n.Part] = true
 			}
@@ -71,12 +75,12 @@ func (t *ties) reachOf(s *subject) *reach {
 	for part := range r.own {
 		t.addAround(r, part)
 	}
-	t.reaches[s] = r
+	t.footprints[s] = r
 	return r
 }
 
 // addAround adds the failure domain of part and the other causes that take it down to the set r.around, recursively.
-func (t *ties) addAround(r *reach, part int) {
+func (t *ties) addAround(r *footprint, part int) {
 	p := &t.sys.Parts[part]
 	// Place is the failure domain. Causes are other parts that take p down, such as its maintenance.
 	for _, outer := range append([]int{p.Place}, p.Causes...) {
@@ -96,7 +100,7 @@ func (t *ties) addAround(r *reach, part int) {
 //   - They have a dependency in common, or one contains the other.
 //   - They share a failure domain that has a fixed availability instead of a rate.
 func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
-	first, second := t.reachOf(a), t.reachOf(b)
+	first, second := t.footprintOf(a), t.footprintOf(b)
 	if t.shareShock(first, second) || t.shareIdleStandby(first, second) {
 		return 0, false
 	}
@@ -125,7 +129,7 @@ func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 
 // shareShock reports whether one shock or common cause strikes both a part in first.own and a part in second.own. Each
 // of these sets holds the parts of a logged component or service, and of its dependencies.
-func (t *ties) shareShock(first, second *reach) bool {
+func (t *ties) shareShock(first, second *footprint) bool {
 	for _, shock := range t.sys.Shocks {
 		if slices.ContainsFunc(shock.Parts, first.owns) && slices.ContainsFunc(shock.Parts, second.owns) {
 			return true
@@ -136,11 +140,11 @@ func (t *ties) shareShock(first, second *reach) bool {
 
 // owns reports whether part is in r.own: whether it belongs to the logged component or service that r describes, or to
 // one of its dependencies.
-func (r *reach) owns(part int) bool { return r.own[part] }
+func (r *footprint) owns(part int) bool { return r.own[part] }
 
 // shareIdleStandby reports whether first and second both have a member in a standby whose spares fail less often than
 // its active members.
-func (t *ties) shareIdleStandby(first, second *reach) bool {
+func (t *ties) shareIdleStandby(first, second *footprint) bool {
 	for i := range t.sys.Nodes {
 		n := &t.sys.Nodes[i]
 		if n.Kind == model.Standby && t.hasMember(n, first) && t.hasMember(n, second) && t.sparesFailLess(n) {
@@ -152,7 +156,7 @@ func (t *ties) shareIdleStandby(first, second *reach) bool {
 
 // hasMember reports whether a direct member of group is a part in r.own. That set holds the parts of a logged
 // component or service, and of its dependencies.
-func (t *ties) hasMember(group *model.Node, r *reach) bool {
+func (t *ties) hasMember(group *model.Node, r *footprint) bool {
 	return slices.ContainsFunc(group.Children, func(child int) bool {
 		return t.sys.Nodes[child].Kind == model.Leaf && r.own[t.sys.Nodes[child].Part]
 	})
