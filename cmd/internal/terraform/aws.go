@@ -50,8 +50,9 @@ func aws() *provider {
 			},
 			"aws_elasticache_replication_group": {
 				role: store, title: "ElastiCache", noun: "redis", figure: "aws.elasticache.failover",
-				read:          readReplicationGroup,
-				hostTemplates: "{replication_group_id}.*.cache.amazonaws.com clustercfg.{replication_group_id}.*.cache.amazonaws.com",
+				read: readReplicationGroup,
+				hostTemplates: `{replication_group_id}.*.cache.amazonaws.com
+					clustercfg.{replication_group_id}.*.cache.amazonaws.com`,
 			},
 			"aws_elasticache_cluster": {
 				role: store, title: "ElastiCache", noun: "redis",
@@ -64,7 +65,8 @@ func aws() *provider {
 			},
 			"aws_msk_cluster": {
 				role: store, title: "MSK", noun: "kafka", figure: "kafka.broker-lost",
-				hostTemplates: "{cluster_name}.*.kafka.*.amazonaws.com {-cluster_name}.*.kafka.*.amazonaws.com", read: readMSK,
+				hostTemplates: "{cluster_name}.*.kafka.*.amazonaws.com {-cluster_name}.*.kafka.*.amazonaws.com",
+				read:          readMSK,
 			},
 
 			"aws_dynamodb_table": {
@@ -156,8 +158,8 @@ func aws() *provider {
 			{types: "aws_route53_record", targetPath: "alias.name records", rankPath: "failover_routing_policy.type"},
 		},
 		secretTypes: "aws_secretsmanager_secret aws_ssm_parameter",
-		helperTypes: targetGroups + ` aws_appautoscaling_target aws_db_proxy aws_ecs_capacity_provider aws_eks_node_group
-			aws_eks_fargate_profile aws_nat_gateway aws_service_discovery_service`,
+		helperTypes: targetGroups + ` aws_appautoscaling_target aws_db_proxy aws_ecs_capacity_provider
+			aws_eks_node_group aws_eks_fargate_profile aws_nat_gateway aws_service_discovery_service`,
 		unsupportedTypes: `aws_apprunner_service aws_ecs_express_gateway_service aws_elastic_beanstalk_environment
 			aws_lightsail_container_service aws_lightsail_instance`,
 	}

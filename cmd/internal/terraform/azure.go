@@ -56,7 +56,8 @@ func azure() *provider {
 				read:          figureIf("multiple_write_locations_enabled", "azure.cosmos.multi-write"),
 			},
 			"azurerm_key_vault": {
-				role: hosted, title: "Key Vault", noun: "vault", figure: "azure.key-vault", hostTemplates: "{name}.vault.azure.net",
+				role: hosted, title: "Key Vault", noun: "vault", figure: "azure.key-vault",
+				hostTemplates: "{name}.vault.azure.net",
 			},
 			"azurerm_servicebus_namespace": {
 				role: hosted, title: "Service Bus", noun: "bus", figure: "azure.service-bus",

@@ -150,8 +150,8 @@ func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
 	return settings
 }
 
-// readValue searches value for addresses, and adds them as dependencies of the scanned service. value is one setting with
-// the given name, or a collection of settings. It reports whether any setting was resolved, which means that its
+// readValue searches value for addresses, and adds them as dependencies of the scanned service. value is one setting
+// with the given name, or a collection of settings. It reports whether any setting was resolved, which means that its
 // destination is known or that it needs none.
 func (s *scan) readValue(name string, value tfconfig.Value) bool {
 	resolved := false
@@ -243,7 +243,8 @@ var (
 	// credentialWords end the name of a value that is about a dependency, but is not its address.
 	credentialWords = strings.Fields("pass passwd password port pwd region user username")
 	// notForRequestsWords mark a value that no request needs.
-	notForRequestsWords = strings.Fields(`appinsights applicationinsights backup backups dlq kms log logs role security`)
+	notForRequestsWords = strings.Fields(`appinsights applicationinsights backup backups dlq kms log logs
+		role security`)
 	// addressWords end the name of an attribute that is the address of its resource.
 	addressWords = strings.Fields("address endpoint endpoints fqdn host hostname uri url")
 )
@@ -447,7 +448,8 @@ func (s *scan) callNodes(name string, nodes []*node) {
 			s.addCall(target, "only a startup script suggests this dependency")
 			continue
 		}
-		if target.kind.role == cluster || target.routesTo(s.node) { // the caller does not need the router in front of it
+		isOwnRouter := target.routesTo(s.node) // the caller does not need the router in front of it
+		if target.kind.role == cluster || isOwnRouter {
 			continue
 		}
 		// Even a setting that is named like the caller's own address cannot mean that if it leads to data.

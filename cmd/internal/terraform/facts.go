@@ -76,13 +76,13 @@ func (n *node) isTrue(r *tfconfig.Resource, path string) bool {
 	return truth
 }
 
-// numberOr returns the whole number of r at a path, limited to the range from 0 to a million. It returns the fallback if
-// the number is not set or unknown. If it is unknown, it also records an assumption about n.
+// numberOr returns the whole number of r at a path, limited to the range from 0 to a million. It returns the fallback
+// if the number is not set or unknown. If it is unknown, it also records an assumption about n.
 func (n *node) numberOr(r *tfconfig.Resource, path string, fallback int) int {
 	if number, known := r.Get(path).Number(); known {
 		return int(max(0, min(number, 1e6)))
 	}
-	n.textOr(r, path, fmt.Sprint(fallback)) // only to record the assumption
+	_ = n.textOr(r, path, fmt.Sprint(fallback)) // records the assumption if the value is unknown
 	return fallback
 }
 
@@ -254,8 +254,8 @@ func (n *node) setZones(resources []*tfconfig.Resource, paths string) {
 	}
 }
 
-// zonesAtLeastTwo returns the number of zones at the paths of n, for a product that the provider runs in at least two. The
-// result is 2 if the files show fewer, or if any zone is unknown.
+// zonesAtLeastTwo returns the number of zones at the paths of n, for a product that the provider runs in at least two.
+// The result is 2 if the files show fewer, or if any zone is unknown.
 func (n *node) zonesAtLeastTwo(paths string) int {
 	z := zonesOf(n.members, paths)
 	if z.unknown != nil {

@@ -51,8 +51,7 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 // The key is the resource that r refers to at the path o.groupPath. For a DNS record with a routing policy, it is the
 // record's name and type. The result is nil if r is in no group.
 func originGroupKey(o origin, r *tfconfig.Resource) any {
-	// o.groupPath is the argument in which an origin refers to the resource for its group. DNS records have none.
-	if o.groupPath != "" {
+	if o.groupPath != "" { // the origin refers to a resource for its group, which a DNS record does not
 		if owners := referenced(r, o.groupPath); len(owners) > 0 {
 			return owners[0]
 		}

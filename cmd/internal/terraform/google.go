@@ -113,7 +113,9 @@ func readInstanceGroup(n *node) {
 	}
 	for _, check := range referenced(r, "auto_healing_policies.health_check") {
 		const interval, checks = 5, 2 // the defaults of the provider
-		n.setDetection(n.numberOr(check, "check_interval_sec", interval), n.numberOr(check, "unhealthy_threshold", checks))
+		n.setDetection(
+			n.numberOr(check, "check_interval_sec", interval),
+			n.numberOr(check, "unhealthy_threshold", checks))
 	}
 }
 

@@ -15,8 +15,8 @@ import (
 // genericNames are the names that say nothing about a resource or a module.
 var genericNames = strings.Fields("_ default example main resource self this")
 
-// meaningfulNames returns the meaningful names in the Terraform address of n, from the outermost module to the resource. It
-// skips generic names and those that the authors of a downloaded module chose. For example, the address
+// meaningfulNames returns the meaningful names in the Terraform address of n, from the outermost module to the
+// resource. It skips generic names and those that the authors of a downloaded module chose. For example, the address
 // module.site["north"].aws_instance.web[1] gives "north" and "web-2".
 //
 // The for_each key of a module replaces its name. An index appears only from the second instance on, so that raising a
@@ -38,8 +38,8 @@ func (n *node) meaningfulNames() []string {
 	return names
 }
 
-// stepName returns the meaningful name and the for_each key of step i in the Terraform address of n, joined by a hyphen.
-// It returns "" if the step has neither.
+// stepName returns the meaningful name and the for_each key of step i in the Terraform address of n, joined by a
+// hyphen. It returns "" if the step has neither.
 func (n *node) stepName(i int) string {
 	step := n.resource.Path[i]
 	isLast := i == len(n.resource.Path)-1

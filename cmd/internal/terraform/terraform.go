@@ -122,7 +122,8 @@ func (im *importer) addNodes(all []*tfconfig.Resource) {
 }
 
 // groupOf returns a key that is the same for machines that back each other up. Those are the machines behind one
-// target group or load balancer, and otherwise the instances of one block with count. Other resources are their own key.
+// target group or load balancer, and otherwise the instances of one block with count. Other resources are their own
+// key.
 func (im *importer) groupOf(r *tfconfig.Resource, k kind) any {
 	if !k.isMachine {
 		return r

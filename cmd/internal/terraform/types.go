@@ -31,7 +31,8 @@ func providers() []*provider { return []*provider{aws(), azure(), google(), kube
 // stateful sets as unsupported.
 func kubernetes() *provider {
 	return &provider{
-		unsupportedTypes: `kubernetes_deployment kubernetes_deployment_v1 kubernetes_stateful_set kubernetes_stateful_set_v1`,
+		unsupportedTypes: `kubernetes_deployment kubernetes_deployment_v1
+			kubernetes_stateful_set kubernetes_stateful_set_v1`,
 	}
 }
 
@@ -74,8 +75,8 @@ type kind struct {
 	// settings lists the paths at which the program that runs in a workload or a function gets addresses. For a
 	// resource without a role, such as a secret, these are read if a setting refers to the resource.
 	settings string
-	// hostTemplates lists the patterns of the resource's host names. The path between braces is replaced by its value. A hyphen
-	// before the path removes all hyphens from that value.
+	// hostTemplates lists the patterns of the resource's host names. The path between braces is replaced by its value.
+	// A hyphen before the path removes all hyphens from that value.
 	hostTemplates string
 	// read sets the node's instances, zones and other facts, or is nil if the columns above are enough.
 	read func(*node)
@@ -89,7 +90,7 @@ type link struct{ types, from, to string }
 // An origin is a type of resource that names one of several places to which users can be sent.
 type origin struct {
 	types       string
-	groupPath   string // the path that refers to the group of alternatives; "" for a DNS record, whose name is the group
+	groupPath   string // the path that refers to the group of alternatives; "" for DNS records, which group by name
 	gatewayPath string // the path, in the group, that refers to the gateway; "" if the group is the gateway
 	targetPath  string // the path that refers to the place
 	rankPath    string // the path of its priority; lower ranks are preferred

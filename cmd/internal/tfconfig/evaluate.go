@@ -62,7 +62,8 @@ func (s scope) evaluateOrUnknown(e hclsyntax.Expression) any {
 	return s.module.config.orUnknown(s.evaluate(e))
 }
 
-// evaluateArgument evaluates the attribute or the nested blocks of b that have a name. It returns nil if there are none.
+// evaluateArgument evaluates the attribute or the nested blocks of b that have a name. It returns nil if there are
+// none.
 func (s scope) evaluateArgument(b *block, name string) any {
 	if e := b.attributes[name]; e != nil {
 		return s.evaluateOrUnknown(e)
@@ -245,8 +246,8 @@ func (s scope) evaluateAll(expressions []hclsyntax.Expression) any {
 	return values
 }
 
-// unknownOrFailure returns the result of an operation whose operands do not have the types that it needs. That result is
-// unknown if an operand is, and a failure otherwise.
+// unknownOrFailure returns the result of an operation whose operands do not have the types that it needs. That result
+// is unknown if an operand is, and a failure otherwise.
 func (c *Config) unknownOrFailure(operands ...any) any {
 	if slices.ContainsFunc(operands, isFailure) || c.isKnown(operands) {
 		return failure(c.tokensIn(operands))
@@ -344,9 +345,9 @@ func (c *Config) listItem(list []any, key any) any {
 	return failure("")
 }
 
-// lookUpIn returns the value of a name in a namespace, such as "size" in "var". The value of a name in "data" is another
-// namespace, such as "data.aws_subnet". A name in "path" gives the folder of this module or of the root module. The
-// workspace is unknown unless an input sets it. Any other name is looked up in the module, and fails if undeclared.
+// lookUpIn returns the value of a name in a namespace, such as "size" in "var". The value of a name in "data" is
+// another namespace, such as "data.aws_subnet". A name in "path" gives the folder of this module or of the root module.
+// The workspace is unknown unless an input sets it. Any other name is looked up in the module, and fails if undeclared.
 func (s scope) lookUpIn(in namespace, name string) any {
 	c := s.module.config
 	address := string(in) + "." + name
@@ -391,8 +392,8 @@ func (s scope) splat(e *hclsyntax.SplatExpr) any {
 	return results
 }
 
-// objectLiteral evaluates an expression such as { name = "web" }. The result is a failure if a value fails, or if a key is not
-// a string, a number or a bool.
+// objectLiteral evaluates an expression such as { name = "web" }. The result is a failure if a value fails, or if a key
+// is not a string, a number or a bool.
 func (s scope) objectLiteral(e *hclsyntax.ObjectConsExpr) any {
 	fields := object{}
 	failed := false

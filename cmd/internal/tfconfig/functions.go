@@ -14,11 +14,11 @@ import (
 // stdlib of go-cty provides the others. See library.go.
 //
 // An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
-// is the result of an invalid operation. A value of the type moreItems stands for an unknown number of further items in a
-// collection, and an object has it under moreKey. See value.go and token.go.
+// is the result of an invalid operation. A value of the type moreItems stands for an unknown number of further items in
+// a collection, and an object has it under moreKey. See value.go and token.go.
 //
-// c.orUnknown turns a failure or a moreItems into an unknown value. c.unknownOrFailure returns an unknown value if one of its
-// arguments is unknown, and otherwise a failure. c.Spend counts work, and returns false if evaluation must stop.
+// c.orUnknown turns a failure or a moreItems into an unknown value. c.unknownOrFailure returns an unknown value if one
+// of its arguments is unknown, and otherwise a failure. c.Spend counts work, and returns false if evaluation must stop.
 
 // call evaluates a call of a Terraform function. The result is a failure if the arguments do not fit, or if one of them
 // fails outside try and can. It is unknown if unknown arguments leave it open, or if the function is not supported.
@@ -180,7 +180,7 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	return c.unknown(args), true
 }
 
-// decodeWith applies decode to a value. It returns false if the value is not a string, or has no known part.
+// decodeWith applies decode to a value. It returns false if the value is not a string, or is entirely unknown.
 func decodeWith(decode func(text string) any, value any) (any, bool) {
 	text, ok := value.(string)
 	whollyUnknown := isUnknownText(text) && knownPart(text) == ""
@@ -217,8 +217,8 @@ func (c *Config) merge(args []any) object {
 	return merged
 }
 
-// concat joins lists. An unknown argument becomes one item of the type moreItems. It returns false if any other argument
-// is not a list.
+// concat joins lists. An unknown argument becomes one item of the type moreItems. It returns false if any other
+// argument is not a list.
 func (c *Config) concat(args []any) (any, bool) {
 	joined := []any{}
 	for _, arg := range args {
@@ -491,8 +491,8 @@ func (c *Config) fileContent(name any) any {
 	return string(text)
 }
 
-// renderTemplate evaluates the text of a template with the fields of an object as its variables. The result is a failure if
-// the template is not valid, and unknown if its text is.
+// renderTemplate evaluates the text of a template with the fields of an object as its variables. The result is a
+// failure if the template is not valid, and unknown if its text is.
 func (s scope) renderTemplate(template, variables any) any {
 	c := s.module.config
 	text, isText := template.(string)

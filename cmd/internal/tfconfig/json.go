@@ -125,7 +125,12 @@ func (c *Config) addJSONArgument(b *block, p property) {
 
 // hasDynamic reports whether a JSON value contains a dynamic block at any depth.
 func hasDynamic(e hcl.Expression) bool {
-	return slices.ContainsFunc(properties(e), func(p property) bool { return p.name == "dynamic" || hasDynamic(p.value) })
+	for _, p := range properties(e) {
+		if p.name == "dynamic" || hasDynamic(p.value) {
+			return true
+		}
+	}
+	return false
 }
 
 // jsonExpression converts a JSON value to an expression. syntax says whether its strings may have interpolations.

@@ -13,8 +13,8 @@ import (
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 )
 
-// A failure is the result of an invalid operation. c.unknownOrFailure returns an unknown value if one of its arguments is
-// unknown, and otherwise a failure. c.Spend counts work in steps, and returns false if evaluation must stop.
+// A failure is the result of an invalid operation. c.unknownOrFailure returns an unknown value if one of its arguments
+// is unknown, and otherwise a failure. c.Spend counts work in steps, and returns false if evaluation must stop.
 
 // A libraryFunction is a function of Terraform that go-cty provides.
 type libraryFunction struct {

@@ -107,7 +107,8 @@ func (m *module) instantiate(b *block) any {
 		if b.kind == "module" {
 			value = m.loadCalled(in)
 		} else {
-			resourceType := strings.TrimSuffix(b.address(), "."+b.name()) // such as "aws_lb" or "data.aws_subnet"
+			name := b.labels[1]
+			resourceType := strings.TrimSuffix(b.address(), "."+name) // such as "aws_lb" or "data.aws_subnet"
 			value = m.newResource(in, resourceType)
 		}
 		list = append(list, value)
@@ -233,9 +234,9 @@ func (m *module) newResource(in *instance, resourceType string) *Resource {
 	}
 }
 
-// loadCalled returns the *module for an instance of a module call. It reads the module from a local path, from the download
-// of `terraform init`, or else from a built-in stand-in. If there is none of these, it returns a *Resource of the type
-// UnreadModule. It also does so, and records an error, if modules are nested too deeply.
+// loadCalled returns the *module for an instance of a module call. It reads the module from a local path, from the
+// download of `terraform init`, or else from a built-in stand-in. If there is none of these, it returns a *Resource of
+// the type UnreadModule. It also does so, and records an error, if modules are nested too deeply.
 func (m *module) loadCalled(in *instance) any {
 	c := m.config
 	if len(in.path) > maxModules {

@@ -330,7 +330,8 @@ func (c *Config) declare(f *folder, file *block, kind fileKind) {
 func (b *block) override(with *block) {
 	maps.Copy(b.attributes, with.attributes)
 	for _, inner := range with.blocks {
-		b.blocks = slices.DeleteFunc(b.blocks, func(old *block) bool { return old.argumentName() == inner.argumentName() })
+		isReplaced := func(old *block) bool { return old.argumentName() == inner.argumentName() }
+		b.blocks = slices.DeleteFunc(b.blocks, isReplaced)
 	}
 	b.blocks = append(b.blocks, with.blocks...)
 }
@@ -338,8 +339,8 @@ func (b *block) override(with *block) {
 // isDynamic reports whether a nested block generates other blocks.
 func (b *block) isDynamic() bool { return b.kind == "dynamic" && len(b.labels) == 1 }
 
-// argumentName returns the name under which a nested block appears in the value of the block around it. That is the label
-// of a dynamic block, and the kind of any other block.
+// argumentName returns the name under which a nested block appears in the value of the block around it. That is the
+// label of a dynamic block, and the kind of any other block.
 func (b *block) argumentName() string {
 	if b.isDynamic() {
 		return b.labels[0]

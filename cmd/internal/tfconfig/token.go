@@ -164,8 +164,8 @@ func isUnknownText(value any) bool {
 	return ok && strings.ContainsFunc(text, isUnknown)
 }
 
-// isCertainlyNonEmpty reports whether a partly unknown text is certainly neither null nor empty. That is the case if it has a
-// known part, or if every token in it stands for a resource or an attribute of one.
+// isCertainlyNonEmpty reports whether a partly unknown text is certainly neither null nor empty. That is the case if it
+// has a known part, or if every token in it stands for a resource or an attribute of one.
 func (c *Config) isCertainlyNonEmpty(text string) bool {
 	if knownPart(text) != "" {
 		return true

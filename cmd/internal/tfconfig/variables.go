@@ -85,8 +85,8 @@ func (c *Config) applyVariable(name string, text []byte) {
 	c.setRootVariable(name, value, declaration.at)
 }
 
-// setRootVariable sets a declared variable of the root module. It records an error if the value is partly unknown or does not fit
-// the variable's type.
+// setRootVariable sets a declared variable of the root module. It records an error if the value is partly unknown or
+// does not fit the variable's type.
 func (c *Config) setRootVariable(name string, value any, at hcl.Range) {
 	declared, defaults := declaredType(c.root.folder.byAddress["variable."+name])
 	if _, ok := c.convert(value, declared, defaults); !ok || !c.isKnown(value) {
@@ -96,8 +96,8 @@ func (c *Config) setRootVariable(name string, value any, at hcl.Range) {
 	c.rootVariables[name] = value
 }
 
-// declaredType returns the type of a variable, and the defaults of its optional attributes, which may be nil. If the type is
-// missing or invalid, it returns the type that accepts any value.
+// declaredType returns the type of a variable, and the defaults of its optional attributes, which may be nil. If the
+// type is missing or invalid, it returns the type that accepts any value.
 func declaredType(variable *block) (cty.Type, *typeexpr.Defaults) {
 	if e := variable.attributes["type"]; e != nil {
 		if declared, defaults, problems := typeexpr.TypeConstraintWithDefaults(e); !problems.HasErrors() {
