@@ -20,7 +20,7 @@ func TestFault(t *testing.T) {
 	} {
 		p := newProgram(strings.NewReader(""), io.Discard, io.Discard)
 		f := p.asExitError(p.runGuarded(func() error { return run(p) }))
-		if f.code != exitFault || !strings.Contains(f.Error(), "index out of range") ||
+		if f.code != exitBug || !strings.Contains(f.Error(), "index out of range") ||
 			!strings.Contains(f.Error(), "cmd/bounds_test.go:") {
 			t.Errorf("%s: exit %d, %v", name, f.code, f)
 		}
@@ -32,7 +32,7 @@ func TestOverdue(t *testing.T) {
 	p := newProgram(strings.NewReader(""), io.Discard, io.Discard)
 	p.timeout = duration{0.01, "10ms"}
 	p.startLimits()
-	defer p.end()
+	defer p.releaseContext()
 	written := false
 	p.writing.Lock()
 	time.AfterFunc(gracePeriod+100*time.Millisecond, func() { written = true; p.writing.Unlock() })

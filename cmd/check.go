@@ -17,16 +17,18 @@ import (
 	"nines/model"
 )
 
+// checkFlags holds the flags of `nines check`, and what the command remembers from one model to the next.
 type checkFlags struct {
-	variantFlags     // --set, --system, --mission and --scenario
-	outputsFlags     // --format and --output
-	decideFlags      // how much to calculate and simulate
-	strict, exitZero bool
-	fix              bool
-	sure             share // --sure: the probability with which a requirement must be met, given uncertain params
+	variantFlags       // --set, --system, --mission and --scenario
+	outputsFlags       // --format and --output
+	decideFlags        // how much to calculate and simulate
+	strict       bool  // --strict: warnings fail the check
+	exitZero     bool  // --exit-zero: missed and undecided requirements do not fail the check
+	fix          bool  // --fix: correct typos first
+	sure         share // --sure: the probability with which a requirement must be met, given uncertain params
 
 	shown   map[model.Diagnostic]bool // diagnostics that were printed for an earlier scenario
-	stopped error                     // why some files were not checked
+	stopped error                     // the timeout or interruption that left some files unchecked, or nil
 }
 
 // checkCommand defines `nines check`.
@@ -72,21 +74,13 @@ Exit codes:
 // in the files. It writes the verdicts to every output, and returns the error that sets the exit code (see f.outcome).
 // An argument that matches no model file is an error.
 func (p *program) check(args []string, f *checkFlags) error {
-	var files []string
-	for _, arg := range args {
-		found, err := load.Find([]string{arg}, load.Extension)
-		if err != nil {
-			return err
-		}
-		if len(found) == 0 {
-			return usageError("Name a model file, or a folder with *"+load.Extension+" files.",
-				"There are no model files in %s.", arg)
-		}
-		files = append(files, found...)
+	files, err := findModelFiles(args)
+	if err != nil {
+		return err
 	}
 	if f.fix {
 		for _, file := range files {
-			if err := p.fix(file); err != nil {
+			if err := p.fixTypos(file); err != nil {
 				return err
 			}
 		}
@@ -105,6 +99,24 @@ func (p *program) check(args []string, f *checkFlags) error {
 	return f.outcome(checks)
 }
 
+// findModelFiles expands files, folders and glob patterns to a list of model files. It returns an error if one of the
+// arguments matches no file.
+func findModelFiles(args []string) ([]string, error) {
+	var files []string
+	for _, arg := range args {
+		found, err := load.Find([]string{arg}, load.Extension)
+		if err != nil {
+			return nil, err
+		}
+		if len(found) == 0 {
+			return nil, usageError("Name a model file, or a folder with *"+load.Extension+" files.",
+				"There are no model files in %s.", arg)
+		}
+		files = append(files, found...)
+	}
+	return files, nil
+}
+
 // outcome returns the error that sets the exit code, or nil for success. The first of these that applies decides:
 //
 //  1. A model has errors.
@@ -114,7 +126,7 @@ func (p *program) check(args []string, f *checkFlags) error {
 func (f *checkFlags) outcome(c *report.Checks) error {
 	switch {
 	case c.Wrong(): // a model has errors
-		return &exitError{code: exitWrong}
+		return &exitError{code: exitInvalid}
 	case errors.Is(f.stopped, context.Canceled):
 		// The interruption made checkAll skip files. showSkipped has reported that, so no further message is needed.
 		return &exitError{code: exitInterrupted}
@@ -137,18 +149,19 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 	var checks []report.Check
 	var skipped []string
 	for _, paths := range load.GroupByModel(files) { // A model is one file, or the several files of a fault tree.
-		if p.ctx.Err() != nil {
-			skipped = append(skipped, paths[0])
+		mainFile := paths[0]
+		if p.mustStop() {
+			skipped = append(skipped, mainFile)
 			continue
 		}
-		scenarios, err := p.scenarios(paths[0], f.scenarios)
+		scenarios, err := p.expandScenarios(mainFile, f.scenarios)
 		if err != nil {
 			return nil, err
 		}
 		for _, scenario := range scenarios {
 			check, err := p.checkScenario(paths, scenario, f)
-			if err != nil && p.ctx.Err() != nil {
-				skipped = append(skipped, paths[0])
+			if err != nil && p.mustStop() { // The timeout or the interruption cut this check short.
+				skipped = append(skipped, mainFile)
 				break
 			}
 			if err != nil {
@@ -161,12 +174,12 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 		f.stopped = p.ctx.Err()
 		p.showSkipped(skipped)
 	}
-	return report.NewChecks(checks, rules()), nil // rules() returns a description of each diagnostic code
+	return report.NewChecks(checks, diagnosticRules()), nil
 }
 
 // showSkipped tells the user which files were not checked because of a timeout or an interruption.
 func (p *program) showSkipped(files []string) {
-	p.progressLine.Load().end() // erases the progress line from the terminal
+	p.endProgressLine()
 	problem := fmt.Sprintf("The check stopped early (%s). Not checked: %s.",
 		failure.Reason(p.ctx.Err(), p.timeout.text), strings.Join(files, ", "))
 	help := ""
@@ -185,32 +198,30 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 		return report.Check{}, err
 	}
 	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&f.modelFlags)}
-	opts := analyze.CheckOptions{DecideOptions: f.configure(a), Sure: f.sure.fraction()}
+	opts := analyze.CheckOptions{DecideOptions: f.applyTo(a), Sure: f.sure.fraction()}
 	diagnostics, hasErrors := analyze.CheckDiagnostics(m)
-	// fail shows the diagnostics of the model before it returns err.
-	fail := func(err error) (report.Check, error) {
-		p.showDiagnostics(f.notYetShown(diagnostics), model.Warning)
-		return report.Check{}, err
-	}
 	// A model with errors has no services to select. The call of a.Check below accepts it, and reports its errors.
 	if !hasErrors {
 		a.Targets, err = m.Select(f.systems)
 		if err != nil {
-			return fail(err)
+			p.showNewDiagnostics(diagnostics, f)
+			return report.Check{}, err
 		}
 	}
 	c, err := a.Check(p.ctx, opts)
 	if err != nil {
-		return fail(err)
+		p.showNewDiagnostics(diagnostics, f)
+		return report.Check{}, err
 	}
-	p.showDiagnostics(f.notYetShown(c.Diagnostics), model.Warning)
+	p.showNewDiagnostics(c.Diagnostics, f)
 	r := present.Check(m, c)
 	r.Strict = f.strict
 	return r, nil
 }
 
-// notYetShown returns the diagnostics that no earlier call has returned.
-func (f *checkFlags) notYetShown(diagnostics []model.Diagnostic) []model.Diagnostic {
+// showNewDiagnostics shows the errors and warnings among diagnostics that are not in f.shown. It adds all of the
+// diagnostics to f.shown.
+func (p *program) showNewDiagnostics(diagnostics []model.Diagnostic, f *checkFlags) {
 	var fresh []model.Diagnostic
 	for _, d := range diagnostics {
 		if !f.shown[d] {
@@ -218,12 +229,12 @@ func (f *checkFlags) notYetShown(diagnostics []model.Diagnostic) []model.Diagnos
 			fresh = append(fresh, d)
 		}
 	}
-	return fresh
+	p.showDiagnostics(fresh, model.Warning)
 }
 
-// fix applies the suggested edits of a file's errors to the file, and lists them. It returns an error for standard
+// fixTypos applies the suggested edits of a file's errors to the file, and lists them. It returns an error for standard
 // input and for files that are not in the nines language.
-func (p *program) fix(file string) error {
+func (p *program) fixTypos(file string) error {
 	if file == stdio || p.files.FormatOf(file) != load.Native {
 		return usageError("Name a *"+load.Extension+" file, or leave out `--fix`.",
 			"--fix can only edit model files, not `%s`.", file)

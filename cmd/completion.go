@@ -34,6 +34,15 @@ To see how to install it, add --help after the name of the shell.`
 	}
 }
 
+// addCompletions registers shell completion for the flags of c. If c takes a FILE and does not complete its arguments
+// itself, the shell offers model files for them.
+func addCompletions(c *cobra.Command) {
+	if c.ValidArgsFunction == nil && strings.Contains(c.Use, "FILE") {
+		c.ValidArgsFunction = completeFile
+	}
+	c.Flags().VisitAll(func(f *pflag.Flag) { completeFlag(c, f) })
+}
+
 // completeFile tells the shell to offer only files with the extension of a model format. It ignores its arguments.
 func completeFile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	var extensions []string
@@ -47,39 +56,48 @@ func completeFile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDi
 // --scenario offer the names that the model declares. It does nothing for other flags.
 func completeFlag(c *cobra.Command, flag *pflag.Flag) {
 	words, isChoice := flag.Value.(*choice) // A choice is a flag that accepts only certain words.
-	if !isChoice && flag.Name != "system" && flag.Name != "scenario" {
-		return
+	switch {
+	case isChoice:
+		complete := cobra.FixedCompletions(words.options, cobra.ShellCompDirectiveNoFileComp)
+		c.RegisterFlagCompletionFunc(flag.Name, complete)
+	case flag.Name == "system":
+		c.RegisterFlagCompletionFunc(flag.Name, completeFromModel(systemNames))
+	case flag.Name == "scenario":
+		c.RegisterFlagCompletionFunc(flag.Name, completeFromModel(scenarioNames))
 	}
-	complete := func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		if isChoice {
-			return words.options, cobra.ShellCompDirectiveNoFileComp
-		}
-		if c.Name() == "export" && len(args) > 0 { // The first argument is the format.
-			args = args[1:]
-		}
-		return declaredNames(flag.Name, args), cobra.ShellCompDirectiveNoFileComp
-	}
-	c.RegisterFlagCompletionFunc(flag.Name, complete)
 }
 
-// declaredNames returns the values that the flag "scenario" or "system" can have for the model in files. Without files
-// it uses the default model. It returns nil if there is no such model or it cannot be loaded.
-func declaredNames(flag string, files []string) []string {
-	if len(files) == 0 {
-		files = modelsInFolder()
-		if len(files) != 1 {
-			return nil
+// completeFromModel returns a completion function that offers the names that namesIn finds in the files of a model.
+// The model is the one on the command line, or else the only one in the current folder.
+func completeFromModel(namesIn func(files []string) []string) cobra.CompletionFunc {
+	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		files := args
+		if c.Name() == "export" && len(args) > 0 { // The first argument is the format.
+			files = args[1:]
 		}
-	}
-	if flag == "scenario" {
-		text, err := os.ReadFile(files[0])
-		if err != nil {
-			return nil
+		if len(files) == 0 {
+			files = modelsInFolder()
+			if len(files) != 1 {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
 		}
-		return dsl.Scenarios(files[0], text)
+		return namesIn(files), cobra.ShellCompDirectiveNoFileComp
 	}
-	// The flag is "system". Compile the unchanged model, with an empty standard input so that the shell never waits.
-	m, err := load.NewFiles(strings.NewReader("")).Open(context.Background(), files, load.Variant{})
+}
+
+// scenarioNames returns the scenarios that the first of files declares, or nil if that file cannot be read.
+func scenarioNames(files []string) []string {
+	text, err := os.ReadFile(files[0])
+	if err != nil {
+		return nil
+	}
+	return dsl.Scenarios(files[0], text)
+}
+
+// systemNames returns the systems and services of the model in files, or nil if the model cannot be loaded.
+func systemNames(files []string) []string {
+	emptyStdin := strings.NewReader("") // so that the shell never waits for input
+	m, err := load.NewFiles(emptyStdin).Open(context.Background(), files, load.Variant{})
 	if err != nil || m.System == nil {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"nines/model"
 )
 
+// diffFlags holds the flags of `nines diff`.
 type diffFlags struct {
 	modelFlags
 	outputsFlags
@@ -52,9 +53,9 @@ imprecise to tell.`,
 		Args: func(c *cobra.Command, args []string) error {
 			const hint = "Run `nines diff OLD NEW`, or `nines diff --against REF FILE`."
 			if f.against != "" {
-				return arguments(1, 1, "one model file with --against", hint)(c, args)
+				return exactArguments(1, "one model file with --against", hint)(c, args)
 			}
-			return arguments(2, 2, "two model files", hint)(c, args)
+			return exactArguments(2, "two model files", hint)(c, args)
 		},
 		ValidArgsFunction: completeFile,
 	}
@@ -77,34 +78,18 @@ imprecise to tell.`,
 func (p *program) diff(files []string, f *diffFlags) error {
 	// Replace outdated names of measures with the current ones.
 	for i := range f.failIf {
-		f.failIf[i].measure = p.currentMeasure(string(f.failIf[i].measure))
+		f.failIf[i].measure = p.upgradeMeasureName(string(f.failIf[i].measure))
 	}
 	outputs, err := f.outputs(files)
 	if err != nil {
 		return err
 	}
-	oldFile, newFile := files[0], files[len(files)-1]
-	if f.against != "" {
-		oldFile, err = p.files.ReadRevision(f.against, newFile)
-		if err != nil {
-			return err
-		}
-	}
-	var before *analyze.Version // stays nil if the git revision does not have the file
-	addedSinceRevision := f.against != "" && oldFile == ""
-	if !addedSinceRevision {
-		before, err = p.evaluateVersion(oldFile, f, nil)
-		if err != nil {
-			return err
-		}
-	}
-	after, err := p.evaluateVersion(newFile, f, before)
+	before, after, err := p.evaluateVersions(files, f)
 	if err != nil {
 		return err
 	}
 
-	// d is the comparison. oldSide and newSide each hold the report on one version.
-	d, oldSide, newSide := present.Diff(p.ctx, before, after)
+	d, oldSide, newSide := present.Diff(p.ctx, before, after) // the comparison, and the report on each version
 	failed, unclear := f.failIf.check(d, &oldSide.Report, &newSide.Report)
 	d.Failed = failed
 	d.Complete = f.all
@@ -126,6 +111,29 @@ func (p *program) diff(files []string, f *diffFlags) error {
 	return nil
 }
 
+// evaluateVersions evaluates the old and the new version of the model. files holds both versions or, with --against,
+// only the new one. The result before is nil if the git revision does not have the file.
+func (p *program) evaluateVersions(files []string, f *diffFlags) (before, after *analyze.Version, err error) {
+	oldFile, newFile := files[0], files[len(files)-1]
+	addedSinceRevision := false
+	if f.against != "" {
+		// ReadRevision returns the name under which p.files holds the old text, or "" if there is none.
+		oldFile, err = p.files.ReadRevision(f.against, newFile)
+		if err != nil {
+			return nil, nil, err
+		}
+		addedSinceRevision = oldFile == ""
+	}
+	if !addedSinceRevision {
+		before, err = p.evaluateVersion(oldFile, f, nil /* before */)
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	after, err = p.evaluateVersion(newFile, f, before)
+	return before, after, err
+}
+
 // evaluateVersion loads and evaluates one version of the model. For the newer version, the argument before is the
 // older one, if there is any. If the model is invalid, it shows why and returns the error that ends the command.
 func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Version) (*analyze.Version, error) {
@@ -133,7 +141,7 @@ func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Ver
 	if err != nil {
 		return nil, err
 	}
-	opts := f.configure(a)
+	opts := f.applyTo(a)
 	if before != nil {
 		opts.Before = before.System // so that the suggested fixes start with what has changed
 	}
@@ -143,7 +151,7 @@ func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Ver
 	}
 	if invalid := v.Decision.Invalid; invalid != nil {
 		p.showDiagnostics([]model.Diagnostic{*invalid}, model.Error)
-		return nil, &exitError{code: exitWrong}
+		return nil, &exitError{code: exitInvalid}
 	}
 	return v, nil
 }

@@ -20,9 +20,9 @@ type conditions []condition
 type condition struct {
 	text        string        // as written, with single spaces
 	measure     model.Measure // the measure that changes; "" for an event
-	direction   string        // "drops", "rises" or "worsens"
-	maxDowntime float64       // the allowed change of unavailability
-	maxRelative float64       // the allowed change as a share of the old value
+	direction   string        // drops, rises or worsens
+	maxDowntime float64       // the allowed change of unavailability; 0 unless the amount is like 10m/y
+	maxRelative float64       // the allowed change as a share of the old value; 0 unless the amount is like 5%
 }
 
 // The events that a condition may name.
@@ -30,6 +30,13 @@ const (
 	requirementBreaks  = "requirement breaks"
 	requirementFails   = "requirement fails"
 	singlePointAppears = "single point appears"
+)
+
+// The directions in which a measure may change.
+const (
+	drops   = "drops"
+	rises   = "rises"
+	worsens = "worsens" // drops if more is better, as for availability, and otherwise rises
 )
 
 // Set parses s with parseCondition and appends the condition. If s is invalid, it returns the error and adds nothing.
@@ -55,12 +62,15 @@ func parseCondition(s string) (condition, error) {
 	}
 	c.measure = model.Measure(words[0])
 	c.direction = words[1]
-	// oldAvailability is the former name of the measure availability, which is still accepted.
-	if names := measureNames(); !slices.Contains(names, words[0]) && words[0] != oldAvailability {
-		return c, usageError(failure.DidYouMean(words[0], names), "There is no measure `%s`.", words[0])
+	measures := measureNames()
+	isMeasure := slices.Contains(measures, words[0]) || c.measure == oldAvailability // the former name still works
+	if !isMeasure {
+		return c, usageError(failure.DidYouMean(words[0], measures), "There is no measure `%s`.", c.measure)
 	}
-	if directions := []string{"drops", "rises", "worsens"}; !slices.Contains(directions, c.direction) {
-		return c, usageError(failure.DidYouMean(c.direction, directions), "`%s` is not a direction of change.", c.direction)
+	directions := []string{drops, rises, worsens}
+	if !slices.Contains(directions, c.direction) {
+		return c, usageError(failure.DidYouMean(c.direction, directions),
+			"`%s` is not a direction of change.", c.direction)
 	}
 	if len(words) == 2 {
 		return c, nil
@@ -92,8 +102,9 @@ func (c *condition) setAmount(amount string) error {
 }
 
 const (
-	conditionHint = "Write a condition such as 'requirement breaks', 'single point appears' or 'availability drops 10m/y'."
-	amountHint    = "Write the amount like `5%` or `10m/y`."
+	conditionHint = "Write a condition such as 'requirement breaks', 'single point appears' or " +
+		"'availability drops 10m/y'."
+	amountHint = "Write the amount like `5%` or `10m/y`."
 )
 
 // check returns the conditions that are true, and those that the results are too imprecise to decide. d is the
@@ -105,13 +116,14 @@ func (c conditions) check(d *report.Diff, before, after *report.Report) (failed,
 		var certain, possible []string
 		switch condition.text {
 		case requirementBreaks:
-			certain = d.Broken(false) // only requirements that were met before
+			certain = d.Broken(false /* only requirements that were met before */)
 		case requirementFails:
-			certain = d.Broken(true) // also new requirements that are not met
+			certain = d.Broken(true /* also new requirements that are not met */)
 		case singlePointAppears:
 			certain = d.NewSingles() // single points of failure that are new or worse
-		default:
-			certain, possible = condition.violations(before, after, len(d.Changes) > 0)
+		default: // The condition is about a measure.
+			edited := len(d.Changes) > 0
+			certain, possible = condition.violations(before, after, edited)
 		}
 		if len(certain) > 0 {
 			failed = append(failed, fmt.Sprintf("%s (%s)", condition.text, strings.Join(certain, ", ")))
@@ -131,28 +143,50 @@ func (c *condition) violations(before, after *report.Report, edited bool) (certa
 		if old == nil {
 			continue
 		}
-		oldValue, oldKnown := old.Measures.Find(c.measure)
-		newValue, newKnown := result.Measures.Find(c.measure)
-		if !oldKnown || !newKnown {
-			// If the solver found only bounds, the measure may be missing for that reason. An edit may have changed it.
-			if edited && (onlyBounded(old.Measures) || onlyBounded(result.Measures)) {
-				possible = append(possible, result.Name)
-			}
-			continue
-		}
-		leastAllowed, mostAllowed := c.allowedChange(oldValue)
-		leastChange, mostChange := c.change(oldValue, newValue)
-		moved := report.Moved(old.Measures, result.Measures, c.measure) // by more than the error of the values
-		switch {
-		// Even the smallest change that the bounds allow is too large.
-		case leastChange > mostAllowed && moved:
+		switch c.judge(old.Measures, result.Measures, edited) {
+		case violated:
 			certain = append(certain, result.Name)
-			// The largest change that the bounds allow is too large, and a change cannot be ruled out.
-		case mostChange > leastAllowed && (moved || report.MayHaveMoved(old.Measures, result.Measures, c.measure, edited)):
+		case maybeViolated:
 			possible = append(possible, result.Name)
 		}
 	}
 	return certain, possible
+}
+
+// A judgment says whether a measure has changed more than a condition allows.
+type judgment int
+
+const (
+	notViolated   judgment = iota
+	maybeViolated          // the results are too imprecise to tell
+	violated
+)
+
+// judge compares the measure of c in the old and the new results of one service. The flag edited says whether any
+// statement of the model has changed.
+func (c *condition) judge(before, after report.Measures, edited bool) judgment {
+	oldValue, oldKnown := before.Find(c.measure)
+	newValue, newKnown := after.Find(c.measure)
+	if !oldKnown || !newKnown {
+		// If the solver found only bounds, the measure may be missing for that reason. An edit may have changed it.
+		if edited && (onlyBounded(before) || onlyBounded(after)) {
+			return maybeViolated
+		}
+		return notViolated
+	}
+	// The values may be known only within bounds, so the allowed change and the actual change are both ranges.
+	leastAllowed, mostAllowed := c.allowedChange(oldValue)
+	leastChange, mostChange := c.change(oldValue, newValue)
+	surelyTooLarge := leastChange > mostAllowed
+	maybeTooLarge := mostChange > leastAllowed
+	moved := report.Moved(before, after, c.measure) // by more than the error of the values
+	switch {
+	case surelyTooLarge && moved:
+		return violated
+	case maybeTooLarge && (moved || report.MayHaveMoved(before, after, c.measure, edited)):
+		return maybeViolated
+	}
+	return notViolated
 }
 
 // allowedChange returns bounds on how much the --fail-if condition c lets its measure change, in the unit of the
@@ -175,8 +209,8 @@ func (c *condition) allowedChange(old model.Value) (least, most float64) {
 // loses fewer digits to rounding.
 func (c *condition) change(before, after model.Value) (least, most float64) {
 	// falls says whether the condition is about a decrease of the value.
-	falls := c.direction == "drops"
-	if c.direction == "worsens" {
+	falls := c.direction == drops
+	if c.direction == worsens {
 		falls = c.measure.MoreIsBetter()
 	}
 	if c.measure.NearOne() && before.Value > 0.5 {

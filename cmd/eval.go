@@ -9,17 +9,18 @@ import (
 	"nines/model"
 )
 
+// evalFlags holds the flags of `nines eval`.
 type evalFlags struct {
 	modelFlags
 	outputFlags
 	limitFlags
 	method choice
-	verify bool
+	verify bool // cross-check the results by simulation
 	seed   uint64
 	until  share // the precision that a simulation must reach, relative to each value
 	each   bool  // list every cause of downtime instead of grouping similar ones
-	ranges bool
-	all    bool
+	ranges bool  // calculate the likely ranges that follow from uncertain params, even if that is slow
+	all    bool  // print every table and note
 }
 
 // allUsage describes the flag --all of eval, simulate and render.
@@ -81,7 +82,8 @@ func (p *program) eval(files []string, f *evalFlags) error {
 	p.showDiagnostics(e.Notes, model.Warning)
 	var v *analyze.Verification
 	if f.verify {
-		v, err = a.Verify(p.ctx, e.Results, 0) // 0 sets no limit on the runs
+		const unlimitedRuns = 0
+		v, err = a.Verify(p.ctx, e.Results, unlimitedRuns)
 		if err != nil {
 			return err
 		}
@@ -102,15 +104,8 @@ func (p *program) evalOutcome(e *analyze.Evaluation, v *analyze.Verification) er
 	simulation := e.Simulation
 	if v != nil {
 		simulation = v.Simulation
-		// Some disagreements may concern calculated values that are only approximations.
-		disagreements, ofApproximations := v.Disagreements()
-		if disagreements > 0 {
-			hint := "One of the two methods is wrong. Please report this as a bug in nines, with the model."
-			if ofApproximations == disagreements {
-				hint = "Only approximate values are affected. Use the simulated values above, or run `nines simulate`."
-			}
-			return usageError(hint, "The simulation disagrees with %d of the calculated values.", disagreements).
-				withCode(exitUnmet)
+		if err := disagreementError(v); err != nil {
+			return err
 		}
 	}
 	switch {
@@ -118,12 +113,27 @@ func (p *program) evalOutcome(e *analyze.Evaluation, v *analyze.Verification) er
 		return interruptedAfter(simulation.Runs)
 	case simulation != nil && simulation.Unfinished != "":
 		return undecided("Allow more time with `--timeout`.",
-			"The simulation did not finish (%s). The results are based on %d runs.", simulation.Unfinished, simulation.Runs)
+			"The simulation did not finish (%s). The results are based on %d runs.",
+			simulation.Unfinished, simulation.Runs)
 	case len(e.Unanswered) > 0: // some services have no result, because a limit was reached
-		return p.incomplete(len(e.Unanswered), len(e.Results))
+		return p.missingResultsError(len(e.Unanswered), len(e.Results))
 	case e.Inexact > 0:
 		return undecided("Leave out `--method exact` to get approximations for them.",
 			"Some values are left out, because they cannot be calculated exactly (%d in all).", e.Inexact)
 	}
 	return nil
+}
+
+// disagreementError returns an error with the code exitUnmet if the simulation of --verify contradicts any calculated
+// value. Otherwise it returns nil.
+func disagreementError(v *analyze.Verification) error {
+	disagreements, ofApproximations := v.Disagreements()
+	if disagreements == 0 {
+		return nil
+	}
+	hint := "One of the two methods is wrong. Please report this as a bug in nines, with the model."
+	if ofApproximations == disagreements {
+		hint = "Only approximate values are affected. Use the simulated values above, or run `nines simulate`."
+	}
+	return unmet(hint, "The simulation disagrees with %d of the calculated values.", disagreements)
 }

@@ -11,18 +11,22 @@ import (
 	"nines/model"
 )
 
+// explainFlags holds the flags of `nines explain`.
 type explainFlags struct {
 	modelFlags
 	outputFlags
 	limitFlags
-	cuts, order, paths int
-	importance         wordList
-	each, all          bool
+	cuts       int      // the number of minimal cut sets to list
+	order      int      // the most failures in a cut set; 0 if the flag is not set
+	paths      int      // the number of minimal path sets to list
+	importance wordList // the importance measures to show for each component
+	each       bool     // list every cause of downtime instead of grouping similar ones
+	all        bool     // show every top-level service, fix, column and note
 }
 
 // explainCommand defines `nines explain`.
 func (p *program) explainCommand() *cobra.Command {
-	f := &explainFlags{importance: wordList{among: report.ImportanceMeasures()}}
+	f := &explainFlags{importance: wordList{options: report.ImportanceMeasures()}}
 	c := &cobra.Command{
 		Use:   "explain FILE",
 		Short: "Show the causes of downtime and rank possible fixes",
@@ -47,7 +51,7 @@ another. --all and --format json also cover the model's other top-level results.
 	flags.IntVar(&f.paths, "paths", 0,
 		"list the `N` likeliest sets of components that keep the service up (minimal path sets)")
 	flags.Var(&f.importance, "importance",
-		"show importance `MEASURES` for every component: "+strings.Join(f.importance.among, ", "))
+		"show importance `MEASURES` for every component: "+strings.Join(f.importance.options, ", "))
 	flags.BoolVar(&f.each, "each", false, "list every cause of downtime instead of grouping similar ones")
 	flags.BoolVar(&f.all, "all", false, "show every top-level service, fix, column and note")
 	f.limitFlags.bind(c)
@@ -84,13 +88,13 @@ func (p *program) explain(files []string, f *explainFlags, cutsAsked bool) error
 	r.CutsAsked = cutsAsked
 	r.Each = f.each
 	r.Complete = f.all
-	r.Stopped = p.ctx.Err() != nil
+	r.Stopped = p.mustStop()
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err
 	}
 	// Wanted is the number of services and systems that should have an explanation.
 	if missing := e.Wanted - len(e.Explanations); missing > 0 {
-		return p.incomplete(missing, e.Wanted)
+		return p.missingResultsError(missing, e.Wanted)
 	}
 	if r.Stopped {
 		return p.asExitError(p.ctx.Err())

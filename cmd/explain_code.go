@@ -19,7 +19,7 @@ func (p *program) explainCodeCommand() *cobra.Command {
 "warning[W103]". Without CODE, list all codes.`,
 		Example: `  nines explain-code W103
   nines explain-code`,
-		Args: arguments(0, 1, "one code", "Give one code at a time, as in `nines explain-code W103`."),
+		Args: optionalArgument("one code", "Give one code at a time, as in `nines explain-code W103`."),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return codeIDs(), cobra.ShellCompDirectiveNoFileComp
 		},
@@ -50,8 +50,9 @@ func codeIDs() []string {
 	return ids
 }
 
-// rules returns a description of each diagnostic code. Some output formats of `nines check`, such as SARIF, list them.
-func rules() []report.Rule {
+// diagnosticRules returns a description of each diagnostic code. Some output formats of `nines check`, such as SARIF,
+// list them.
+func diagnosticRules() []report.Rule {
 	var rules []report.Rule
 	for _, code := range dsl.Codes() {
 		rules = append(rules, report.Rule(code))

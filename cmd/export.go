@@ -47,34 +47,39 @@ Formats:` + formats.help(),
 	f.bindScenario(c)
 	out.bindFile(c)
 	c.RunE = func(_ *cobra.Command, args []string) error {
-		a, err := p.load(args[1:], f)
-		if err != nil {
-			return err
-		}
-		sys := a.System
-		// Targets are the services and systems that get results. Keep only those that --system selects.
-		if len(f.systems) > 0 {
-			unselected := func(t model.Target) bool { return !slices.Contains(f.systems, t.Name) }
-			sys.Targets = slices.DeleteFunc(sys.Targets, unselected)
-		}
-		return p.encode(out.file, sys, formats[args[0]].Encode)
+		formatName, files := args[0], args[1:]
+		return p.export(formats[formatName], files, f, out.file)
 	}
 	return c
+}
+
+// export runs `nines export`. It converts the model in files to a format, and writes the result to the file output.
+func (p *program) export(format *load.Format, files []string, f *modelFlags, output string) error {
+	a, err := p.load(files, f)
+	if err != nil {
+		return err
+	}
+	sys := a.System
+	// Targets are the services and systems that get results. Keep only those that --system selects.
+	if len(f.systems) > 0 {
+		unselected := func(t model.Target) bool { return !slices.Contains(f.systems, t.Name) }
+		sys.Targets = slices.DeleteFunc(sys.Targets, unselected)
+	}
+	return p.encode(output, sys, format.Encode)
 }
 
 // encode writes a model to a file with the encoder of some format. If encoding fails, it writes no file, shows
 // everything that the format cannot express, and returns the error that ends the command.
 func (p *program) encode(file string, sys *model.System, encode func(io.Writer, *model.System) error) error {
 	var text bytes.Buffer
-	err := encode(&text, sys)
-	if err == nil {
-		return p.write(file, text.Bytes())
+	if err := encode(&text, sys); err != nil {
+		return p.refuseConversion(err)
 	}
-	return p.refuseConversion(err)
+	return p.write(file, text.Bytes())
 }
 
 // refuseConversion shows err, the reason why a model cannot be written in another format. It returns an error without
-// a message that ends the command with exitWrong.
+// a message that ends the command with exitInvalid.
 func (p *program) refuseConversion(err error) error {
 	// The encoder may have combined several errors with errors.Join. Each gets its own diagnostic.
 	all := []error{err}
@@ -93,5 +98,5 @@ func (p *program) refuseConversion(err error) error {
 		diagnostics = append(diagnostics, d)
 	}
 	p.showDiagnostics(diagnostics, model.Error)
-	return &exitError{code: exitWrong}
+	return &exitError{code: exitInvalid}
 }

@@ -19,10 +19,11 @@ import (
 	"nines/model/history"
 )
 
+// fitFlags holds the flags of `nines fit`.
 type fitFlags struct {
 	outputFlags
-	from, to       string // the observed period, or ""
-	forecast       bool
+	from, to       string         // the observed period, or ""
+	forecast       bool           // give the params ranges that forecast the next year
 	component      string         // the name for all incidents of a table without a component column
 	deploys        int            // the number of all deploys in the period, good and bad
 	known          []string       // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
@@ -71,7 +72,7 @@ service that had incidents gets its own params in addition to the shared ones.`,
   nines fit outages.csv --from 2025-01-01 --component shop --forecast
   nines fit incidents.csv --from 2025-01-01 --units pump=50
   nines fit incidents.csv --known db=host.node`,
-		Args: arguments(1, 1, "one CSV file", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
+		Args: exactArguments(1, "one CSV file", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
 	}
 	f.bindFile(c)
 	flags := c.Flags()
@@ -80,7 +81,8 @@ service that had incidents gets its own params in addition to the shared ones.`,
 	flags.BoolVar(&f.forecast, "forecast", false, "give the params ranges that forecast the next year")
 	flags.StringVar(&f.component, "component", "", "`NAME` of the service, if the table has no component column")
 	flags.IntVar(&f.deploys, "deploys", 0, "estimate the share of bad deploys, given `N` deploys in the period")
-	flags.StringArrayVar(&f.known, "known", nil, "start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
+	flags.StringArrayVar(&f.known, "known", nil,
+		"start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
 	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
 	flags.Var(&f.dates, "dates",
 		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+joinAlternatives(f.dates.options))
@@ -137,19 +139,20 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 	if err != nil {
 		return nil, err
 	}
-	units, err := p.unitsOf(f.units, f.update)
+	units, err := p.instanceCounter(f.units, f.update)
 	if err != nil {
 		return nil, err
 	}
 	reading := history.Reading{Dates: f.dates.value, Decimal: f.decimal.value, Component: f.component, Units: units}
 	incidents, diagnostics := history.Read(file, text, reading)
 	if incidents == nil {
-		return nil, p.refuse([]string{file}, diagnostics...)
+		return nil, p.rejectFiles([]string{file}, diagnostics...)
 	}
 	p.showDiagnostics(diagnostics, model.Note)
-	// If the table has no component column, every incident gets the name from --component.
-	hasOtherNames := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
-	if f.component != "" && hasOtherNames {
+	// If the table has no component column, every incident gets the name from --component. Any other name must
+	// therefore come from such a column.
+	hasComponentColumn := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
+	if f.component != "" && hasComponentColumn {
 		return nil, usageError("Remove --component, or delete that column.",
 			"--component cannot be used, because %s has a component column.", file)
 	}
@@ -168,15 +171,21 @@ func (f *fitFlags) addUnits(s string) error {
 	name, digits, _ := strings.Cut(s, "=")
 	n, err := strconv.Atoi(strings.TrimSpace(digits))
 	if err != nil || n < 1 || n > 1e9 || name == "" {
-		return usageError("Write it like `--units pump=50`.", "It must be a component name, `=` and a positive whole number.")
+		return usageError("Write it like `--units pump=50`.",
+			"It must be a component name, `=` and a positive whole number.")
 	}
 	f.units[strings.TrimSpace(name)] = n
 	return nil
 }
 
-// unitsOf returns a function that gives the number of instances behind a component name. It looks first in the map
-// given, which holds the values of --units, and then in the model in modelFile, which may be "". The default is 1.
-func (p *program) unitsOf(given map[string]int, modelFile string) (func(component string) int, error) {
+// instanceCounter returns a function that gives the number of instances behind a component name. The number comes from
+// the first of these sources that has the name:
+//
+//   - given, which holds the values of --units
+//   - the model in modelFile, unless that is "" or the model has errors
+//
+// For any other name, the number is 1.
+func (p *program) instanceCounter(given map[string]int, modelFile string) (func(component string) int, error) {
 	counts := map[string]int{}
 	// normalize turns a name from the incidents or the model into a lowercase identifier, so that the two match.
 	normalize := func(name string) string { return strings.ToLower(syntax.NameFor(name)) }
@@ -204,7 +213,7 @@ func (p *program) priors(pairs, components []string, modelFile string) (map[stri
 	if pairs == nil {
 		return nil, nil
 	}
-	catalog, err := p.knownFigures(modelFile)
+	catalog, err := p.readCatalog(modelFile)
 	if err != nil {
 		return nil, err
 	}
@@ -241,18 +250,19 @@ func (p *program) priorOf(entry *figures.Figure) (history.Prior, error) {
 	// Write the entry as model text and compile that, to get its times as numbers.
 	text, problem := draft.Figure(entry)
 	if problem != nil {
-		return history.Prior{}, p.refuse([]string{entry.Pos.File}, *problem)
+		return history.Prior{}, p.rejectFiles([]string{entry.Pos.File}, *problem)
 	}
 	sys, _ := dsl.Load("", text, dsl.Options{})
-	// The entry must be one component with one failure mode. The flag Bought means that it has only a provider's SLA.
-	hasFailureRate := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1 && !sys.Parts[0].Bought
-	if !hasFailureRate {
+	// The entry must be one component with one failure mode.
+	hasOneMode := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1
+	if !hasOneMode || sys.Parts[0].Bought { // A bought component has only a provider's SLA.
 		return history.Prior{}, usageError("Choose an entry that uses `fails every`, such as host.node.",
 			"--known cannot use %s, because that entry has no failure rate.", entry.Key)
 	}
 	mode := &sys.Parts[0].Modes[0]
 	prior := history.Prior{Every: mode.Every.Mean()} // the mean time between failures
-	if entry.Low != "" {                             // The entry gives a range, from Low to High.
+	hasRange := entry.Low != ""
+	if hasRange {
 		// The entry has compiled, so an error here only means that the ends of its range are not durations.
 		prior.Low, _ = dsl.Duration(entry.Low)
 		prior.High, _ = dsl.Duration(entry.High)
@@ -271,11 +281,11 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 	if err != nil {
 		return err
 	}
-	// Two steps apply only to a model from `nines import`. The first fits its param for the deploy rate. The second
-	// gives each service that had incidents its own params.
-	if releases := draft.Releases(text, fit); releases != nil {
-		params = append(params, *releases)
+	// A model from `nines import` has a param for the deploy rate, which can be fitted too.
+	if deployRate := draft.Releases(text, fit); deployRate != nil {
+		params = append(params, *deployRate)
 	}
+	// The services of such a model share their params. Give each service that had incidents its own.
 	updated, serviceChanges := draft.Measured(text, fit)
 
 	// Set the fitted params. The list absent names those that the model does not have.
@@ -290,7 +300,8 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 			"There is nothing to update: %s has no param named %s.", modelFile, joinAlternatives(absent))
 	}
 	if absent != nil {
-		changes = append(changes, "Some results were not used: the model has no param named "+joinAlternatives(absent)+".")
+		changes = append(changes,
+			"Some results were not used: the model has no param named "+joinAlternatives(absent)+".")
 	}
 	if len(changes) > 0 {
 		// Start the list with the data behind the estimates for components that have several instances.

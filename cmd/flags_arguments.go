@@ -10,9 +10,26 @@ import (
 	"nines/cmd/internal/load"
 )
 
+// exactArguments returns a validator that accepts exactly count arguments. See arguments for what and hint.
+func exactArguments(count int, what, hint string) cobra.PositionalArgs {
+	return arguments(count, count, what, hint)
+}
+
+// optionalArgument returns a validator that accepts one argument or none. See arguments for what and hint.
+func optionalArgument(what, hint string) cobra.PositionalArgs { return arguments(0, 1, what, hint) }
+
+// oneOrMoreArguments returns a validator that accepts any arguments, but not an empty list. See arguments for what and
+// hint.
+func oneOrMoreArguments(what, hint string) cobra.PositionalArgs {
+	return arguments(1, math.MaxInt, what, hint)
+}
+
+// defaultHint is the hint that makes a validator suggest running the command with a file.
+const defaultHint = ""
+
 // arguments returns a validator for the number of arguments, which must be in the range [least, most]. Its error
-// message describes them with the text what, such as "one model file". If hint is "", the error suggests running the
-// command with a file.
+// message describes them with the text what, such as "one model file". hint is the action that the error suggests, or
+// defaultHint.
 func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if least <= len(args) && len(args) <= most {
@@ -25,15 +42,15 @@ func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 		case 1:
 			got = "1 argument"
 		}
-		defaultHint := fmt.Sprintf("Run `%s FILE`. Use - as FILE to read standard input.", c.CommandPath())
-		return usageError(cmp.Or(hint, defaultHint), "`%s` expects %s, but got %s.", c.CommandPath(), what, got)
+		runWithFile := fmt.Sprintf("Run `%s FILE`. Use - as FILE to read standard input.", c.CommandPath())
+		return usageError(cmp.Or(hint, runWithFile), "`%s` expects %s, but got %s.", c.CommandPath(), what, got)
 	}
 }
 
 // noArguments accepts only an empty list of arguments.
 func noArguments(c *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return usageError("", "`%s` takes no arguments, but got `%s`.", c.CommandPath(), args[0])
+		return usageError(noHint, "`%s` takes no arguments, but got `%s`.", c.CommandPath(), args[0])
 	}
 	return nil
 }
@@ -43,8 +60,8 @@ func oneModel(c *cobra.Command, args []string) error {
 	if load.IsOneFaultTree(args) {
 		return nil
 	}
-	return arguments(1, 1, "one model file", "")(c, args)
+	return exactArguments(1, "one model file", defaultHint)(c, args)
 }
 
 // someModels accepts one or more model files.
-var someModels = arguments(1, math.MaxInt, "a model file", "")
+var someModels = oneOrMoreArguments("a model file", defaultHint)

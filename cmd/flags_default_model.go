@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,36 +42,58 @@ func (p *program) addDefaultModel(c *cobra.Command) {
 	c.Use = strings.NewReplacer(" FILE...", " [FILE...]", " FILE", " [FILE]").Replace(c.Use)
 	c.Annotations = map[string]string{defaultModelHelp: about}
 
-	// Cobra calls Args, PreRunE and RunE in this order. Args looks for the default model, and the other two add it to
-	// their arguments.
-	var found []string // the default model, or nothing if the user named a model
-	validate := c.Args
-	c.Args = func(c *cobra.Command, args []string) error {
-		if !omitted(args) {
-			return validate(c, args)
-		}
-		// Report errors in the other arguments first, with a placeholder for the model.
-		if err := validate(c, slices.Concat(args, []string{"model" + load.Extension})); err != nil {
-			return err
-		}
-		found = modelsInFolder()
-		if len(found) != 1 {
-			return noDefaultModel(c, args, found)
-		}
-		return nil
+	d := &defaultModel{stderr: p.stderr, omitted: omitted, ownArgs: c.Args, ownPreRun: c.PreRunE, ownRun: c.RunE}
+	c.Args = d.checkArgs
+	if c.PreRunE != nil {
+		c.PreRunE = d.preRun
 	}
-	// PreRunE must see the model too, because it keeps --output from overwriting it.
-	if prepare := c.PreRunE; prepare != nil {
-		c.PreRunE = func(c *cobra.Command, args []string) error { return prepare(c, slices.Concat(args, found)) }
+	c.RunE = d.run
+}
+
+// A defaultModel wraps the functions Args, PreRunE and RunE of one command, which cobra calls in this order. The first
+// wrapper looks for the default model, and the other two add it to the arguments.
+type defaultModel struct {
+	stderr  io.Writer
+	omitted func(args []string) bool // reports whether the model is missing from args
+
+	// The command's own functions.
+	ownArgs           cobra.PositionalArgs
+	ownPreRun, ownRun func(c *cobra.Command, args []string) error
+
+	found []string // the default model, or nothing if the user named a model
+}
+
+// checkArgs validates the arguments. If they name no model, it sets d.found, and returns an error unless the current
+// folder has exactly one model.
+func (d *defaultModel) checkArgs(c *cobra.Command, args []string) error {
+	if !d.omitted(args) {
+		return d.ownArgs(c, args)
 	}
-	run := c.RunE
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if len(found) > 0 && !printsModelName(c) {
-			// chart.Clean replaces control characters in the name.
-			fmt.Fprintf(p.stderr, "Using %s, the only model in this folder.\n", chart.Clean(found[0]))
-		}
-		return run(c, slices.Concat(args, found))
+	// Report errors in the other arguments first, with a placeholder for the model.
+	if err := d.ownArgs(c, slices.Concat(args, []string{"model" + load.Extension})); err != nil {
+		return err
 	}
+	d.found = modelsInFolder()
+	if len(d.found) != 1 {
+		return noDefaultModel(c, args, d.found)
+	}
+	return nil
+}
+
+// preRun calls the command's PreRunE with the default model added. PreRunE must see the model, because it keeps
+// --output from overwriting it.
+func (d *defaultModel) preRun(c *cobra.Command, args []string) error {
+	return d.ownPreRun(c, slices.Concat(args, d.found))
+}
+
+// run calls the command's RunE with the default model added. It first tells the user the name of that model, unless
+// the command prints the name anyway.
+func (d *defaultModel) run(c *cobra.Command, args []string) error {
+	if len(d.found) > 0 && !printsModelName(c) {
+		name := chart.Clean(d.found[0]) // without control characters
+		fmt.Fprintf(d.stderr, "Using %s, the only model in this folder.\n", name)
+	}
+	return d.ownRun(c, slices.Concat(args, d.found))
 }
 
 // modelsInFolder returns the model files in the current folder, sorted by name. It skips hidden files, such as the

@@ -28,17 +28,17 @@ func (f *limitFlags) bind(c *cobra.Command) {
 // decideFlags control how nines decides whether the requirements of a model are met.
 type decideFlags struct {
 	limitFlags
-	simulate   bool
-	confidence share
-	time       duration
+	simulate   bool     // simulate even the requirements that can be calculated
+	confidence share    // the confidence level of simulated verdicts
+	time       duration // the limit on real time for simulating one model
 	seed       uint64
-	workers    int
+	workers    int // the number of cores to use; 0 for all
 }
 
 // bind adds the flags for deciding requirements to a command: --simulate, --confidence, --time, --seed, --workers,
 // --max-nodes and --max-states.
 func (f *decideFlags) bind(c *cobra.Command) {
-	f.confidence = share{p: model.ProbOf(analyze.DefaultConfidence), text: "99%"}
+	f.confidence = share{prob: model.ProbOf(analyze.DefaultConfidence), text: "99%"}
 	flags := c.Flags()
 	flags.BoolVar(&f.simulate, "simulate", false, "simulate even the requirements that can be calculated")
 	flags.Var(&f.confidence, "confidence", "confidence level `P` of simulated verdicts")
@@ -48,29 +48,30 @@ func (f *decideFlags) bind(c *cobra.Command) {
 	f.limitFlags.bind(c)
 }
 
-// configure sets the solver's limits, the seed and the number of workers of the analyzer from the flags. It returns
+// applyTo sets the solver's limits, the seed and the number of workers of the analyzer from the flags. It returns
 // the options for deciding requirements that --simulate, --confidence and --time ask for.
-func (f *decideFlags) configure(a *analyze.Analyzer) analyze.DecideOptions {
+func (f *decideFlags) applyTo(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Limits = f.limits
 	a.Seed = f.seed
 	a.Workers = f.workers
 	return analyze.DecideOptions{
 		SimulateAll: f.simulate,
 		Confidence:  f.confidence.fraction(),
-		Time:        clockTime(f.time.seconds),
+		Time:        secondsToDuration(f.time.seconds),
 	}
 }
 
 // sampleFlags control the simulations behind the charts of plot and report.
 type sampleFlags struct {
-	runs   int
+	runs   int // the minimum number of simulated runs
 	seed   uint64
-	window duration
+	window duration // the length of the periods in which downtime is counted
 }
 
 // bind adds --runs, --seed and --window to a command.
 func (f *sampleFlags) bind(c *cobra.Command) {
-	f.window = duration{seconds: 30 * 86400, text: "30d"}
+	const day = 24 * 60 * 60 // in seconds
+	f.window = duration{seconds: 30 * day, text: "30d"}
 	c.Flags().IntVar(&f.runs, "runs", present.DefaultRuns, "simulate at least `N` runs")
 	c.Flags().Uint64Var(&f.seed, "seed", 1, "use `N` as the random seed")
 	c.Flags().Var(&f.window, "window", "count downtime in windows of length `T`")

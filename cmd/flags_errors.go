@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -37,11 +36,7 @@ func unknownCommand(parent *cobra.Command, name string) *exitError {
 			names = append(names, c.Name())
 		}
 	}
-	near := ""
-	if i := slices.IndexFunc(names, func(command string) bool { return strings.HasPrefix(command, name) }); i >= 0 {
-		near = names[i]
-	}
-	near = cmp.Or(near, model.Nearest(name, names))
+	near := similarCommand(name, names)
 
 	path := parent.CommandPath()
 	hint := fmt.Sprintf("Run `%s --help` to list the commands.", path)
@@ -51,6 +46,17 @@ func unknownCommand(parent *cobra.Command, name string) *exitError {
 		hint = fmt.Sprintf("Did you mean `nines eval %s`?", name)
 	}
 	return usageError(hint, "Unknown command `%s`.", name)
+}
+
+// similarCommand returns the first of commands that starts with typed, or else the one with the most similar spelling.
+// It returns "" if none is similar.
+func similarCommand(typed string, commands []string) string {
+	for _, command := range commands {
+		if strings.HasPrefix(command, typed) {
+			return command
+		}
+	}
+	return model.Nearest(typed, commands)
 }
 
 // flagFailure turns an error of the flag parser into a usage error.
@@ -63,7 +69,8 @@ func flagFailure(c *cobra.Command, err error) error {
 	case errors.As(err, &unknown):
 		name := unknown.GetSpecifiedName()
 		written := "--" + name
-		// For an unknown flag with one dash, use all the letters. They may be a long flag that lacks a dash.
+		// pflag reads -strct as the short flags -s, -t and so on. Use all the letters, because they may be a long flag
+		// that lacks a dash.
 		if group := unknown.GetSpecifiedShortnames(); group != "" {
 			name = group
 			written = "-" + group

@@ -26,11 +26,12 @@ func importFormats() foreignFormats {
 
 // help lists the formats for the help text, sorted by name. Each starts a new line with its name and description.
 func (all foreignFormats) help() string {
+	const nameWidth = 10
+	indent := strings.Repeat(" ", len("  ")+nameWidth+len(" ")) // up to the column in which a description starts
 	var list strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		// Indent further lines of the description to the column in which its first line starts.
-		about := strings.ReplaceAll(all[name].About, "\n", "\n             ")
-		fmt.Fprintf(&list, "\n  %-10s %s", name, about)
+		about := strings.ReplaceAll(all[name].About, "\n", "\n"+indent)
+		fmt.Fprintf(&list, "\n  %-*s %s", nameWidth, name, about)
 	}
 	return list.String()
 }
@@ -43,10 +44,12 @@ func (all foreignFormats) arguments(c *cobra.Command, args []string) error {
 		return usageError("Choose from "+strings.Join(names, ", ")+".",
 			"`%s` needs a format as its first argument.", c.CommandPath())
 	case !slices.Contains(names, args[0]):
-		return usageError(failure.DidYouMean(args[0], names), "`%s` has no format named `%s`.", c.CommandPath(), args[0])
+		return usageError(failure.DidYouMean(args[0], names),
+			"`%s` has no format named `%s`.", c.CommandPath(), args[0])
 	case len(args) == 1:
-		return usageError(fmt.Sprintf("Run `%s %s FILE`. Use - as FILE to read standard input.", c.CommandPath(), args[0]),
-			"`%s %s` needs a file to read.", c.CommandPath(), args[0])
+		typed := c.CommandPath() + " " + args[0] // such as "nines import compose"
+		return usageError("Run `"+typed+" FILE`. Use - as FILE to read standard input.",
+			"`%s` needs a file to read.", typed)
 	}
 	return nil
 }

@@ -15,10 +15,11 @@ const stdio = load.Stdin
 
 // modelFlags are the flags of commands that read a model and report on it.
 type modelFlags struct {
-	set         assignments // new values for params of the model
-	scenario    string
-	systems     []string // the selected systems and services; nil means all
-	at, mission duration // the period for reliability, and the period that the system must survive
+	set      assignments // new values for params of the model
+	scenario string      // the scenario to apply, or ""
+	systems  []string    // the selected systems and services; nil means all
+	at       duration    // the period over which reliability is reported
+	mission  duration    // the period that the system must survive
 }
 
 // bind adds --set, --system, --scenario, --mission and --at to a command.
@@ -79,7 +80,7 @@ func (p *program) load(files []string, f *modelFlags) (*analyze.Analyzer, error)
 	}
 	p.showDiagnostics(m.Diagnostics, model.Warning)
 	if m.System == nil { // The model has errors, which were just shown.
-		return nil, &exitError{code: exitWrong}
+		return nil, &exitError{code: exitInvalid}
 	}
 	f.systems, err = m.Select(f.systems)
 	if err != nil {
@@ -91,7 +92,12 @@ func (p *program) load(files []string, f *modelFlags) (*analyze.Analyzer, error)
 // analysisOptions returns the options for analyzing a model: the services of --system, the period of --at, the
 // progress display and the text of --timeout. The caller adds the limits and the seed.
 func (p *program) analysisOptions(f *modelFlags) analyze.Options {
-	return analyze.Options{Targets: f.systems, At: f.at.seconds, Observer: progressObserver{p}, Timeout: p.timeout.text}
+	return analyze.Options{
+		Targets:  f.systems,
+		At:       f.at.seconds,
+		Observer: progressObserver{p},
+		Timeout:  p.timeout.text,
+	}
 }
 
 // dslOptions returns the options for compiling a model as it is written.

@@ -26,22 +26,25 @@ func (f *variantFlags) bind(c *cobra.Command) {
 // scenario named "all", the value means only that scenario.
 const everyScenario = "all"
 
-// scenarios expands the values of --scenario for the model in file. In the result, "" means the unchanged model, which
-// is the only element if names is empty. "all" becomes "" and every declared scenario, unless a scenario has that
-// name. Other names pass through unchecked. It returns an error if the file cannot be read.
-func (p *program) scenarios(file string, names []string) ([]string, error) {
+// noScenario takes the place of a scenario's name for the model as it is written.
+const noScenario = ""
+
+// expandScenarios expands names, the values of --scenario, for the model in file. Without names, the result is only
+// noScenario. everyScenario becomes noScenario followed by each declared scenario. Other names pass through unchecked.
+// It returns an error if the file cannot be read.
+func (p *program) expandScenarios(file string, names []string) ([]string, error) {
 	text, err := p.files.Read(file)
 	if err != nil {
 		return nil, err
 	}
 	if len(names) == 0 {
-		return []string{""}, nil
+		return []string{noScenario}, nil
 	}
 	declared := dsl.Scenarios(file, text)
 	var scenarios []string
 	for _, name := range names {
 		if name == everyScenario && !slices.Contains(declared, name) {
-			scenarios = append(scenarios, "")
+			scenarios = append(scenarios, noScenario)
 			scenarios = append(scenarios, declared...)
 		} else {
 			scenarios = append(scenarios, name)

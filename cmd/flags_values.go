@@ -38,7 +38,7 @@ func (c *choice) Type() string { return "word" }
 // Set chooses the word s. It returns an error if s is not one of the options.
 func (c *choice) Set(s string) error {
 	if !slices.Contains(c.options, s) {
-		return usageError(failure.NearestOr("", s, c.options), "Choose from %s.", strings.Join(c.options, ", "))
+		return usageError(failure.NearestOr(noHint, s, c.options), "Choose from %s.", strings.Join(c.options, ", "))
 	}
 	c.value = s
 	return nil
@@ -46,9 +46,9 @@ func (c *choice) Set(s string) error {
 
 // A wordList is a flag whose value is some words of a list, separated by commas.
 type wordList struct {
-	chosen []string // without duplicates
-	among  []string // the valid words
-	former string   // an outdated word that is still accepted, or ""
+	chosen  []string // without duplicates
+	options []string // the valid words
+	oldWord string   // an outdated word that is still accepted, or ""
 }
 
 // String returns the chosen words, separated by commas.
@@ -58,12 +58,12 @@ func (l *wordList) String() string { return strings.Join(l.chosen, ",") }
 func (l *wordList) Type() string { return "words" }
 
 // Set adds the comma-separated words in s to the chosen words, without duplicates. It returns an error for a word that
-// is not one of the choices, unless it is l.former, an outdated word that is still accepted.
+// is not one of the choices, unless it is l.oldWord, an outdated word that is still accepted.
 func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
-		isFormer := l.former != "" && word == l.former
-		if !slices.Contains(l.among, word) && !isFormer {
-			return usageError(failure.DidYouMean(word, l.among), "`%s` is not one of the choices.", word)
+		isFormer := l.oldWord != "" && word == l.oldWord
+		if !slices.Contains(l.options, word) && !isFormer {
+			return usageError(failure.DidYouMean(word, l.options), "`%s` is not one of the choices.", word)
 		}
 		l.chosen = append(l.chosen, word)
 	}
@@ -74,9 +74,9 @@ func (l *wordList) Set(s string) error {
 // oldAvailability is the name that the measure availability had in version 1 of the results.
 const oldAvailability = "served"
 
-// currentMeasure returns name as a measure, without checking that it exists. For the outdated name "served", it prints
-// a note and returns model.Availability.
-func (p *program) currentMeasure(name string) model.Measure {
+// upgradeMeasureName returns name as a measure, without checking that it exists. For the outdated name "served", it
+// prints a note and returns model.Availability.
+func (p *program) upgradeMeasureName(name string) model.Measure {
 	if name != oldAvailability {
 		return model.Measure(name)
 	}
@@ -114,7 +114,8 @@ func (d *duration) Type() string { return "duration" }
 func (d *duration) Set(s string) error {
 	seconds, err := dsl.Duration(s)
 	if err != nil || !(seconds > 0) { // written this way to reject NaN too
-		return usageError("Write a number and a unit, such as 90s, 1h30m, 30d or 1y.", "Expected a duration above zero.")
+		return usageError("Write a number and a unit, such as 90s, 1h30m, 30d or 1y.",
+			"Expected a duration above zero.")
 	}
 	*d = duration{seconds: seconds, text: s}
 	return nil
@@ -122,12 +123,18 @@ func (d *duration) Set(s string) error {
 
 // A share is a flag whose value is a probability above 0 and below 1. It is zero if the flag is not set.
 type share struct {
-	p    model.Prob // P is the probability, and Q is 1 - P
+	prob model.Prob // P is the probability, and Q is 1 - P
 	text string
 }
 
+// isSet reports whether the flag has a value.
+func (p *share) isSet() bool { return p.text != "" }
+
 // fraction returns the probability as a number, such as 0.99 for 99%. It returns 0 if the flag is not set.
-func (p *share) fraction() float64 { return p.p.P }
+func (p *share) fraction() float64 { return p.prob.P }
+
+// complement returns 1 minus the probability, such as 0.01 for 99%. It returns 0 if the flag is not set.
+func (p *share) complement() float64 { return p.prob.Q }
 
 // String returns the probability as the user wrote it.
 func (p *share) String() string { return p.text }
@@ -138,17 +145,22 @@ func (p *share) Type() string { return "share" }
 // Set parses a probability such as 1% or 0.01, which must be above 0 and below 1.
 func (p *share) Set(s string) error {
 	v, err := dsl.Probability(s)
-	number, numberErr := strconv.ParseFloat(s, 64)
-	// A number such as 99 is probably a percentage without its sign.
-	if err != nil && numberErr == nil && number > 1 && number < 100 {
+	if err != nil && isBarePercentage(s) {
 		return usageError("If you mean a percentage, write "+s+"%.", "Expected a value above 0%% and below 100%%.")
 	}
-	if err != nil || v.P == 0 || v.Q == 0 {
+	isZeroOrOne := v.P == 0 || v.Q == 0
+	if err != nil || isZeroOrOne {
 		return usageError("Write a percentage such as 1%, or a fraction such as 0.01.",
 			"Expected a value above 0%% and below 100%%.")
 	}
-	*p = share{p: v, text: s}
+	*p = share{prob: v, text: s}
 	return nil
+}
+
+// isBarePercentage reports whether s is a number such as 99, which is probably a percentage without its sign.
+func isBarePercentage(s string) bool {
+	number, err := strconv.ParseFloat(s, 64)
+	return err == nil && number > 1 && number < 100
 }
 
 // A memory is a flag whose value is a number of bytes above zero. It is zero if the flag is not set.
@@ -176,8 +188,9 @@ func (m *memory) Set(s string) error {
 	}
 	exponent := 1 + strings.Index("kMGT", prefix) // 1 for k, 2 for M, and so on
 	bytes := number * math.Pow(base, float64(exponent))
-	// The upper limit leaves room to add to the size without overflow.
-	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) { // the negation rejects NaN too
+	const tooLarge = math.MaxInt64 / 2 // leaves room to add to the size without overflow
+	inRange := bytes >= 1 && bytes < tooLarge
+	if err != nil || !inRange {
 		return usageError(hint, "The size is out of range.")
 	}
 	*m = memory{bytes: int64(bytes), text: s}

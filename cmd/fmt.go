@@ -3,7 +3,6 @@ package cmd
 import (
 	"bytes"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -14,6 +13,7 @@ import (
 	"nines/model"
 )
 
+// fmtFlags holds the flags of `nines fmt`.
 type fmtFlags struct{ check, diff, write bool }
 
 // fmtCommand defines `nines fmt`.
@@ -30,7 +30,7 @@ searched for *.nines files, and files loaded with "use" are included too.`,
 		Example: `  nines fmt shop.nines
   nines fmt -w .
   nines fmt --check --diff models`,
-		Args: arguments(1, math.MaxInt, "files or folders", ""),
+		Args: oneOrMoreArguments("files or folders", defaultHint),
 	}
 	c.Flags().BoolVar(&f.check, "check", false, "list unformatted files, and exit with 1 if there are any")
 	c.Flags().BoolVar(&f.diff, "diff", false, "show the changes as a diff")
@@ -39,8 +39,8 @@ searched for *.nines files, and files loaded with "use" are included too.`,
 	return c
 }
 
-// prints reports whether the command prints the formatted model, which it does if it has no flags.
-func (f fmtFlags) prints() bool { return !f.write && !f.check && !f.diff }
+// printsModel reports whether the command prints the formatted model, which it does if it has no flags.
+func (f fmtFlags) printsModel() bool { return !f.write && !f.check && !f.diff }
 
 // formatAll runs `nines fmt` on the models in some files and folders. With --write, --check or --diff, it also formats
 // the files that they use. Without those flags there must be exactly one model, which it prints. It goes on after a
@@ -53,24 +53,19 @@ func (p *program) formatAll(args []string, f fmtFlags) error {
 	case f.write && f.check:
 		return usageError("Use --write to format the files, or --check to only list them.",
 			"--write and --check cannot be used together.")
-	case len(files) != 1 && f.prints():
+	case len(files) != 1 && f.printsModel():
 		return usageError("Name one file, or add --write, --check or --diff.",
 			"`nines fmt` can print only one model, but found %d.", len(files))
 	}
-	worstCode := 0
+	worstCode := exitOK
 	for i := 0; i < len(files); i++ { // The loop appends the files that `use` statements refer to.
 		file := files[i]
 		source, err := p.files.Read(file)
 		if err != nil {
 			return err
 		}
-		if !f.prints() {
-			for _, name := range dsl.Parse(file, source).Uses() {
-				// Other commands report a file that cannot be read.
-				if used, err := p.files.OpenUsed(file, name); err == nil && !slices.Contains(files, used.Name) {
-					files = append(files, used.Name)
-				}
-			}
+		if !f.printsModel() {
+			files = p.appendUsedFiles(files, file, source)
 		}
 		code, err := p.formatFile(file, source, f)
 		if err != nil {
@@ -78,15 +73,27 @@ func (p *program) formatAll(args []string, f fmtFlags) error {
 		}
 		worstCode = max(worstCode, code)
 	}
-	if worstCode > 0 {
+	if worstCode != exitOK {
 		return &exitError{code: worstCode}
 	}
 	return nil
 }
 
+// appendUsedFiles appends the files that the `use` statements of file refer to, unless files has them already. source
+// is the text of file. It skips a file that cannot be read, because other commands report that.
+func (p *program) appendUsedFiles(files []string, file string, source []byte) []string {
+	for _, name := range dsl.Parse(file, source).Uses() {
+		used, err := p.files.OpenUsed(file, name)
+		if err == nil && !slices.Contains(files, used.Name) {
+			files = append(files, used.Name)
+		}
+	}
+	return files
+}
+
 // formatFile formats the source of one file and, as f asks, prints the result, prints a diff, lists the file as
-// unformatted, or saves it. The exit code is exitWrong if the source has errors, exitUnmet if --check finds it
-// unformatted, and otherwise 0. It returns an error if the file cannot be saved.
+// unformatted, or saves it. The exit code is exitInvalid if the source has errors, exitUnmet if --check finds it
+// unformatted, and otherwise exitOK. It returns an error if the file cannot be saved.
 func (p *program) formatFile(file string, source []byte, f fmtFlags) (code int, err error) {
 	formatted, diagnostics := dsl.Format(file, source)
 	failed := load.HasError(diagnostics)
@@ -96,25 +103,27 @@ func (p *program) formatFile(file string, source []byte, f fmtFlags) (code int, 
 	// A file may be a symbolic link to a secret. load.Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact([]string{file}, diagnostics), model.Warning)
 	if failed {
-		return exitWrong, nil
+		return exitInvalid, nil
 	}
 	changed := !bytes.Equal(source, formatted)
 	if f.diff && changed {
-		_, patch, _ := bytes.Cut(diff.Diff(file, source, file, formatted), []byte("\n")) // without the line "diff a b"
+		fullDiff := diff.Diff(file, source, file, formatted)
+		_, patch, _ := bytes.Cut(fullDiff, []byte("\n")) // without the first line, "diff OLD NEW"
 		p.stdout.Write(patch)
 	}
 	switch {
 	case f.write && file == stdio:
-		return 0, usageError("Leave out --write to print the formatted model.", "--write cannot update standard input.")
+		return exitOK, usageError("Leave out --write to print the formatted model.",
+			"--write cannot update standard input.")
 	case f.write && changed:
-		return 0, p.write(file, formatted)
+		return exitOK, p.write(file, formatted)
 	case f.check && changed:
 		if !f.diff {
 			fmt.Fprintln(p.stdout, file)
 		}
 		return exitUnmet, nil
-	case f.prints():
+	case f.printsModel():
 		p.stdout.Write(formatted)
 	}
-	return 0, nil
+	return exitOK, nil
 }

@@ -9,6 +9,7 @@ import (
 	"nines/cmd/internal/present"
 )
 
+// graphFlags holds the flags of `nines graph`.
 type graphFlags struct {
 	modelFlags
 	pictureFlags
@@ -59,7 +60,7 @@ standard output if that is a pipe or a file.`,
 	}
 	f.pictureFlags.bind(c, textFormats...)
 	c.RunE = func(c *cobra.Command, files []string) error {
-		f.nameAfter(c, files[0], f.view.value) // sets the default file name, such as shop-depends.svg
+		f.setDefaultName(c, files[0], f.view.value) // sets the default file name, such as shop-depends.svg
 		return p.graph(files, f)
 	}
 	return c
@@ -68,7 +69,7 @@ standard output if that is a pipe or a file.`,
 // graph runs `nines graph` on the files of one model. It builds the chosen view, and writes it as DOT or Mermaid text
 // or draws it as a picture. A picture that is too large to lay out is an error.
 func (p *program) graph(files []string, f *graphFlags) error {
-	if err := f.findFormat(); err != nil {
+	if err := f.inferFormat(); err != nil {
 		return err
 	}
 	a, err := p.load(files, &f.modelFlags)

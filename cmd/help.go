@@ -83,17 +83,23 @@ func (p *program) manualCommand() *cobra.Command {
 	}
 }
 
+// roffEscaper escapes text for roff, the language of man pages.
+var roffEscaper = strings.NewReplacer(
+	`\`, `\e`,
+	"-", `\-`,
+	// A line that starts with . or ' would be a command, so it gets the zero-width character \& in front.
+	"\n.", "\n"+`\&.`,
+	"\n'", "\n"+`\&'`,
+)
+
 // manual returns the man page: the description of nines, the list of commands, and the help of each command.
 func manual(root *cobra.Command) []byte {
 	var b bytes.Buffer
-	// A man page is written in roff. There, backslashes and hyphens need escapes. A line that starts with . or ' would be
-	// a command, so it gets the zero-width character \& in front.
-	escape := strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")
-	// .SH starts a section, and the lines between .nf and .fi are printed as they are.
+	// .TH gives the title of the page, and .SH starts a section. Lines between .nf and .fi are printed as they are.
 	section := func(title, text string) {
-		fmt.Fprintf(&b, ".SH %s\n.nf\n%s\n.fi\n", title, escape.Replace(strings.TrimSpace(text)))
+		fmt.Fprintf(&b, ".SH %s\n.nf\n%s\n.fi\n", title, roffEscaper.Replace(strings.TrimSpace(text)))
 	}
-	fmt.Fprintf(&b, ".TH NINES 1\n.SH NAME\nnines \\- %s\n", escape.Replace(root.Short))
+	fmt.Fprintf(&b, ".TH NINES 1\n.SH NAME\nnines \\- %s\n", roffEscaper.Replace(root.Short))
 	section("DESCRIPTION", root.Long)
 	section("COMMANDS", commandList(root))
 	for _, c := range root.Commands() {

@@ -17,10 +17,17 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// importFlags holds the flags of `nines import`.
+type importFlags struct {
+	model     modelFlags  // only --mission
+	output    outputFlags // only --output
+	update    string      // the existing model to update, or "" to create a new one
+	terraform terraformFlags
+}
+
 // importCommand defines `nines import`.
 func (p *program) importCommand() *cobra.Command {
-	f := &modelFlags{}
-	out := &outputFlags{}
+	f := &importFlags{}
 	formats := importFormats()
 	c := &cobra.Command{
 		Use:   "import FORMAT FILE...",
@@ -54,36 +61,40 @@ Formats:` + formats.help(),
 		},
 		ValidArgsFunction: formats.complete,
 	}
-	f.bindMission(c)
-	out.bindFile(c)
-	update := ""
-	c.Flags().StringVar(&update, "update", "", "apply the changes to the existing model `FILE`, keeping your edits")
-	terraform := &terraformFlags{}
-	terraform.bind(c)
+	f.model.bindMission(c)
+	f.output.bindFile(c)
+	c.Flags().StringVar(&f.update, "update", "", "apply the changes to the existing model `FILE`, keeping your edits")
+	f.terraform.bind(c)
 	c.RunE = func(_ *cobra.Command, args []string) error {
-		format := formats[args[0]]
-		if format.Name == "terraform" {
-			return p.importTerraform(args[1:], terraform, out.file, update)
-		}
-		if len(terraform.variables) > 0 {
-			return usageError("Leave them out.", "--var and --var-file apply only to `nines import terraform`.")
-		}
-		if format.Topology != nil { // The format describes a deployment, not a fault tree.
-			return p.importTopology(format, args[1:], out.file, update)
-		}
-		if update != "" {
-			return usageError("Import the whole file again with `-o FILE`.",
-				"`nines import %s` does not support --update.", format.Name)
-		}
-		return p.importFaultTree(format, args[1:], out.file, f.variant())
+		formatName, files := args[0], args[1:]
+		return p.importFiles(formats[formatName], files, f)
 	}
 	return c
+}
+
+// importFiles runs `nines import` with the importer for a format. It returns an error if a flag does not apply to that
+// format.
+func (p *program) importFiles(format *load.Format, files []string, f *importFlags) error {
+	if format.Name == "terraform" {
+		return p.importTerraform(files, &f.terraform, f.output.file, f.update)
+	}
+	if len(f.terraform.variables) > 0 {
+		return usageError("Leave them out.", "--var and --var-file apply only to `nines import terraform`.")
+	}
+	if format.Topology != nil { // The format describes a deployment, not a fault tree.
+		return p.importTopology(format, files, f.output.file, f.update)
+	}
+	if f.update != "" {
+		return usageError("Import the whole file again with `-o FILE`.",
+			"`nines import %s` does not support --update.", format.Name)
+	}
+	return p.importFaultTree(format, files, f.output.file, f.model.variant())
 }
 
 // importFaultTree converts the files of a fault tree to a model, and writes it to the file output. v holds the
 // changes, such as a mission time, with which the tree is compiled.
 func (p *program) importFaultTree(format *load.Format, files []string, output string, v load.Variant) error {
-	for _, file := range files {
+	for _, file := range files { // Decode takes the texts from the cache of p.files.
 		if _, err := p.files.Read(file); err != nil {
 			return err
 		}
@@ -123,13 +134,7 @@ func (p *program) importTopology(format *load.Format, args []string, output, upd
 		return p.refuseImport(format, files, diagnostics)
 	}
 	if unconnected := t.Unconnected(); update == "" && len(unconnected) > 0 {
-		diagnostics = append(diagnostics, model.Diagnostic{
-			Severity: model.Warning,
-			Code:     "W166",
-			Summary: "The model is probably missing dependencies: the files show no calls to or from " +
-				joinAlternatives(unconnected) + ".",
-			Help: "Add the calls with `needs`, or import them with `nines import traces FILE --update MODEL`.",
-		})
+		diagnostics = append(diagnostics, missingCallsWarning(unconnected))
 	}
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Note)
 	if update == "" {
@@ -144,13 +149,24 @@ func (p *program) importTopology(format *load.Format, args []string, output, upd
 	return p.writeUpdated(update, output, updated, changes)
 }
 
+// missingCallsWarning returns the warning about services that neither make nor receive calls in the imported files.
+func missingCallsWarning(services []string) model.Diagnostic {
+	return model.Diagnostic{
+		Severity: model.Warning,
+		Code:     "W166",
+		Summary: "The model is probably missing dependencies: the files show no calls to or from " +
+			joinAlternatives(services) + ".",
+		Help: "Add the calls with `needs`, or import them with `nines import traces FILE --update MODEL`.",
+	}
+}
+
 // checkTopologyFiles checks the file names of an import. update is "" for a new model. It returns an error if
 //
 //   - output is one of the files to import, or its folder does not exist
 //   - a new model would overwrite an existing file
 //   - the model to update and a file to import are both standard input
 func checkTopologyFiles(files []string, output, update string) error {
-	if err := checkFile("output", output, files); err != nil {
+	if err := checkOutputFile("output", output, files); err != nil {
 		return err
 	}
 	if update == "" && output != stdio {
@@ -173,7 +189,8 @@ func (p *program) readImported(file string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	// An imported model has comments that record the previous import. draft.Newer returns their format if it is too new.
+	// An imported model has comments that record the previous import. draft.Newer returns their format if it is too
+	// new.
 	if recordFormat := draft.Newer(text); recordFormat != "" {
 		return nil, usageError("Upgrade nines.",
 			"%s was last updated by a newer version of nines. "+
@@ -245,8 +262,9 @@ func (p *program) readTopology(format *load.Format, files []string) (*topology.T
 		}
 		totalSize += len(text)
 		if totalSize > load.MaxFileSize {
+			const mebibyte = 1 << 20
 			return nil, nil, usageError("Import one application at a time.",
-				"The files are too large: their total size passes %d MiB at %s.", load.MaxFileSize>>20, file)
+				"The files are too large: their total size passes %d MiB at %s.", load.MaxFileSize/mebibyte, file)
 		}
 		inputs = append(inputs, topology.File{Name: file, Data: text})
 	}
@@ -264,9 +282,9 @@ func joinAlternatives(items []string) string {
 }
 
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that
-// ends the command with exitWrong.
+// ends the command with exitInvalid.
 func (p *program) refuseImport(from *load.Format, files []string, diagnostics []model.Diagnostic) error {
 	diagnostics = p.files.ExplainWrongFormat(from, files, diagnostics)
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Note)
-	return &exitError{code: exitWrong}
+	return &exitError{code: exitInvalid}
 }

@@ -27,26 +27,27 @@ type terraformFlags struct {
 // A variableFlag is one use of --var or --var-file.
 type variableFlag struct {
 	isFile bool
-	text   string
+	text   string // the name of the file, or NAME=VALUE
 }
 
 // bind adds --var and --var-file to c. Each use of either flag appends to f.variables.
 func (f *terraformFlags) bind(c *cobra.Command) {
-	add := func(isFile bool) func(string) error {
-		return func(text string) error {
-			f.variables = append(f.variables, variableFlag{isFile: isFile, text: text})
-			return nil
-		}
-	}
-	c.Flags().Func("var", "set a Terraform variable, as `NAME=VALUE`", add(false))
-	c.Flags().Func("var-file", "read Terraform variables from `FILE`", add(true))
+	c.Flags().Func("var", "set a Terraform variable, as `NAME=VALUE`", func(assignment string) error {
+		f.variables = append(f.variables, variableFlag{text: assignment})
+		return nil
+	})
+	c.Flags().Func("var-file", "read Terraform variables from `FILE`", func(file string) error {
+		f.variables = append(f.variables, variableFlag{isFile: true, text: file})
+		return nil
+	})
 }
 
 // importTerraform drafts a model from a root module or a plan, and writes it to the file output, which must not exist
 // yet. If update is not "", it updates the model in that file instead of starting a new one.
 func (p *program) importTerraform(args []string, f *terraformFlags, output, update string) error {
 	if len(args) > 1 {
-		return usageError("Name the folder of the root module, as in `nines import terraform "+filepath.Dir(args[0])+"`.",
+		folder := filepath.Dir(args[0])
+		return usageError("Name the folder of the root module, as in `nines import terraform "+folder+"`.",
 			"`nines import terraform` reads one folder or one plan, but you gave %d arguments.", len(args))
 	}
 	if err := checkTopologyFiles(args, output, update); err != nil {
@@ -54,26 +55,34 @@ func (p *program) importTerraform(args []string, f *terraformFlags, output, upda
 	}
 	// Do not read through p.files. Diagnostics quote the files that it has read, and Terraform files can hold secrets.
 	files := load.NewFiles(p.stdin)
+	source := args[0]
 	var config *tfconfig.Config
-	var inputs []string // where the values of the variables came from
-	info, err := os.Stat(args[0])
+	var origins []string // where the values of the variables came from
+	info, err := os.Stat(source)
 	if err == nil && info.IsDir() {
-		var closeFiles func()
-		config, inputs, closeFiles, err = readRootModule(files, args[0], f)
-		defer closeFiles() // the evaluation is lazy, so files are read until the import ends
+		top, inside := repositoryOf(source)
+		repository, err := os.OpenRoot(top)
+		if err != nil {
+			return load.Unreadable(source, err)
+		}
+		defer repository.Close() // The evaluation is lazy, so files are read until the import ends.
+		config, origins, err = readRootModule(files, moduleSource(repository, inside, source), source, f)
+		if err != nil {
+			return err
+		}
 	} else {
-		config, err = readPlan(files, args[0], f)
-		inputs = []string{"the plan"}
-	}
-	if err != nil {
-		return err
+		config, err = readPlan(files, source, f)
+		if err != nil {
+			return err
+		}
+		origins = []string{"the plan"}
 	}
 	cloud, diagnostics := terraform.Import(config)
 	p.showDiagnostics(diagnostics, model.Note)
 	if cloud == nil {
-		return &exitError{code: exitWrong}
+		return &exitError{code: exitInvalid}
 	}
-	cloud.Inputs = inputs
+	cloud.Inputs = origins
 	if update == "" {
 		return p.writeDraft(output, draft.NewCloud(cloud))
 	}
@@ -90,13 +99,15 @@ func (p *program) importTerraform(args []string, f *terraformFlags, output, upda
 	case err != nil:
 		return usageError("Import this root module into a file of its own with -o, and combine the two with `use`.",
 			"%s cannot be updated: it was imported from a root module that has no service in common with %s.",
-			update, args[0])
+			update, source)
 	}
 	return p.writeUpdated(update, output, updated, changes)
 }
 
-// planHelp is the format of the commands that write a plan as JSON. Its argument is "terraform" or "terragrunt".
-const planHelp = "`%[1]s plan -out tfplan && %[1]s show -json tfplan > plan.json`"
+// planCommands returns the shell commands that write a plan as JSON. tool is "terraform" or "terragrunt".
+func planCommands(tool string) string {
+	return "`" + tool + " plan -out tfplan && " + tool + " show -json tfplan > plan.json`"
+}
 
 // readPlan reads the JSON form of a plan from a file. It returns a usage error if the file is a Terraform source file,
 // or if f sets variables. If the plan is not valid, the field Err of the returned Config says so instead.
@@ -115,37 +126,35 @@ func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Conf
 	return tfconfig.LoadPlan(file, text), nil
 }
 
-// readRootModule reads the configuration in a folder. It also returns where the values of its variables came from. The
-// caller must call closeFiles when it no longer uses the configuration, even after an error.
-func readRootModule(
-	files *load.Files, folder string, f *terraformFlags,
-) (config *tfconfig.Config, from []string, closeFiles func(), err error) {
-	closeFiles = func() {}
-	top, inside := repositoryOf(folder)
-	root, err := os.OpenRoot(top)
-	if err != nil {
-		return nil, nil, closeFiles, load.Unreadable(folder, err)
-	}
-	closeFiles = func() { root.Close() }
-	source := tfconfig.Source{FS: workTree{root: root}, Root: inside}
-	// Name turns a path in the repository into a path for messages, which starts with the folder that the user typed.
-	source.Name = func(file string) string {
+// moduleSource gives access to a module and the other files of its repository. inside is the module's path within the
+// repository. folder is the module's path as the user typed it, with which the file names in messages start.
+func moduleSource(repository *os.Root, inside, folder string) tfconfig.Source {
+	nameInMessages := func(file string) string {
 		// Rel cannot fail, because both paths are relative and inside has no "..".
 		relative, _ := filepath.Rel(filepath.FromSlash(inside), filepath.FromSlash(file))
 		return filepath.Join(folder, relative)
 	}
-	if !hasFile(source.FS, inside, tfconfig.IsConfigFile) || hasFile(source.FS, inside, isTerragrunt) {
-		return nil, nil, closeFiles, noRootModule(source, folder)
+	return tfconfig.Source{FS: workTree{root: repository}, Root: inside, Name: nameInMessages}
+}
+
+// readRootModule reads the configuration in source, which the user named as folder. origins says where the values of
+// its variables came from, as in "prod.tfvars" or "--var stage". It returns an error if the folder has no Terraform
+// files or uses Terragrunt, or if a --var or --var-file is invalid.
+func readRootModule(
+	files *load.Files, source tfconfig.Source, folder string, f *terraformFlags,
+) (config *tfconfig.Config, origins []string, err error) {
+	if !hasFile(source.FS, source.Root, tfconfig.IsConfigFile) || hasFile(source.FS, source.Root, isTerragrunt) {
+		return nil, nil, noRootModule(source, folder)
 	}
 	inputs, options, err := f.readVariables(files)
 	if err != nil {
-		return nil, nil, closeFiles, err
+		return nil, nil, err
 	}
 	config = tfconfig.Load(source, inputs)
 	for _, file := range config.VarFiles {
-		from = append(from, filepath.Base(file))
+		origins = append(origins, filepath.Base(file))
 	}
-	return config, append(from, options...), closeFiles, nil
+	return config, append(origins, options...), nil
 }
 
 // readVariables returns one input for each --var and --var-file, in order. The result options describes each --var
@@ -184,19 +193,28 @@ func repositoryOf(folder string) (top, inside string) {
 	if err != nil {
 		return folder, "."
 	}
-	top, _ = os.Getwd()
-	top, _ = filepath.EvalSymlinks(top)
-	for dir := absolute; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			top = dir
-			break
-		}
+	top, found := nearestGitFolder(absolute)
+	if !found {
+		// After an error, top is not an absolute path, so Rel fails below.
+		workingDir, _ := os.Getwd()
+		top, _ = filepath.EvalSymlinks(workingDir)
 	}
 	inside, err = filepath.Rel(top, absolute)
 	if err != nil || !filepath.IsLocal(inside) {
 		return absolute, "."
 	}
 	return top, filepath.ToSlash(inside)
+}
+
+// nearestGitFolder returns the innermost folder that contains .git, among dir and the folders above it. It does not
+// look in the root of the file system.
+func nearestGitFolder(dir string) (folder string, found bool) {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
+			return dir, true
+		}
+	}
+	return "", false
 }
 
 // A workTree gives access to the files of a repository, except those of git itself, which can hold credentials.
@@ -242,12 +260,32 @@ func hasFile(files fs.FS, folder string, wanted func(name string) bool) bool {
 func isTerragrunt(name string) bool { return name == "terragrunt.hcl" }
 
 // noRootModule returns the usage error for a folder that is not a root module. The error names the root modules below
-// that folder, which are the modules that no other module calls. If it finds Terragrunt, it asks for a plan instead.
+// that folder. If it finds Terragrunt, it asks for a plan instead.
 func noRootModule(source tfconfig.Source, folder string) error {
+	roots, terragrunt := findRootModules(source)
+	if terragrunt {
+		return usageError("Import a plan instead. Create it with "+planCommands("terragrunt")+".",
+			"%s uses Terragrunt, whose files nines cannot read.", folder)
+	}
+	if roots == nil {
+		return usageError("Name a folder with .tf files, or a plan from "+planCommands("terraform")+".",
+			"Found no Terraform files in %s.", folder)
+	}
+	help := "Run `nines import terraform " + roots[0] + "`."
+	const mostAlternatives = 10
+	if len(roots) > mostAlternatives {
+		const named = mostAlternatives - 1 // The last alternative counts the rest.
+		roots = append(roots[:named], fmt.Sprintf("one of %d others", len(roots)-named))
+	}
+	return usageError(help, "%s is not a root module. Choose %s.", folder, joinAlternatives(roots))
+}
+
+// findRootModules searches source.Root and its subfolders for root modules, which are the modules that no other module
+// calls. It returns their names for messages, and whether any of the folders uses Terragrunt.
+func findRootModules(source tfconfig.Source) (roots []string, terragrunt bool) {
 	const mostFolders = 2000 // the limit on the number of folders to search
 	var modules []string
 	called := map[string]bool{}
-	terragrunt := false
 	searched := 0
 	fs.WalkDir(source.FS, source.Root, func(dir string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
@@ -267,24 +305,10 @@ func noRootModule(source tfconfig.Source, folder string) error {
 		}
 		return nil
 	})
-	if terragrunt {
-		return usageError("Import a plan instead. Create it with "+fmt.Sprintf(planHelp, "terragrunt")+".",
-			"%s uses Terragrunt, whose files nines cannot read.", folder)
-	}
-	var roots []string
 	for _, dir := range modules {
 		if !called[dir] {
 			roots = append(roots, source.Name(dir))
 		}
 	}
-	if roots == nil {
-		return usageError("Name a folder with .tf files, or a plan from "+fmt.Sprintf(planHelp, "terraform")+".",
-			"Found no Terraform files in %s.", folder)
-	}
-	help := "Run `nines import terraform " + roots[0] + "`."
-	const mostNames = 10
-	if len(roots) > mostNames {
-		roots = append(roots[:mostNames-1], fmt.Sprintf("one of %d others", len(roots)-mostNames+1))
-	}
-	return usageError(help, "%s is not a root module. Choose %s.", folder, joinAlternatives(roots))
+	return roots, terragrunt
 }

@@ -21,14 +21,14 @@ type improveFlags struct {
 	modelFlags
 	outputFlags
 	limitFlags
-	to       share    // the availability to reach
-	takeover duration // the failover time of an added replica
-	keep     []string // the names of what must not change
-	soften   softenings
-	fewest   bool
-	all      bool
-	write    string // the file for the changed model, or ""
-	picture  pictureFlags
+	to           share    // the availability to reach
+	failoverTime duration // the failover time of an added replica
+	keep         []string // the names of what must not change
+	soften       softenings
+	fewest       bool         // minimize the number of changes even if the model has prices
+	all          bool         // show every note
+	write        string       // the file for the changed model, or ""
+	picture      pictureFlags // --plot and the appearance of its chart
 }
 
 // softenings holds the values of --soften. Each names a hard dependency that a plan may make optional, or whose outages
@@ -53,7 +53,7 @@ func (s *softenings) Set(value string) error {
 
 // improveCommand defines `nines improve`.
 func (p *program) improveCommand() *cobra.Command {
-	f := &improveFlags{takeover: duration{seconds: 30, text: edit.Takeover}}
+	f := &improveFlags{failoverTime: duration{seconds: 30, text: edit.Takeover}}
 	c := &cobra.Command{
 		Use:   "improve FILE",
 		Short: "Find the fewest changes that reach an availability target",
@@ -74,16 +74,17 @@ improve exits with 1 if it finds no plan, and names the remaining causes.`,
 		Example: `  nines improve shop.nines --to 99.99%
   nines improve shop.nines --to 99.99% --keep payments --write better.nines
   nines improve shop.nines --to 99.99% --soften reviews --soften email=30m`,
-		Args: arguments(1, 1, "one model file", ""),
+		Args: exactArguments(1, "one model file", defaultHint),
 	}
 	f.bindModel(c)
 	f.bindScenario(c)
 	flags := c.Flags()
 	flags.Var(&f.to, "to", "the availability `P` to reach, such as 99.99% (default: the model's requirements)")
-	flags.Var(&f.takeover, "takeover", "assume that failover to an added replica takes `T`")
+	flags.Var(&f.failoverTime, "takeover", "assume that failover to an added replica takes `T`")
 	flags.StringArrayVar(&f.keep, "keep", nil,
 		"do not change the component or service `NAME`, or do not try the scenario with that title (repeatable)")
-	flags.Func("soften", "allow making the dependency `NAME` optional, or with NAME=T, riding out its outages for T (repeatable)",
+	flags.Func("soften",
+		"allow making the dependency `NAME` optional, or with NAME=T, riding out its outages for T (repeatable)",
 		f.soften.Set)
 	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes even if the model has prices")
 	flags.BoolVar(&f.all, "all", false, "show every note")
@@ -99,10 +100,12 @@ improve exits with 1 if it finds no plan, and names the remaining causes.`,
 // --plot also a chart. --write saves the changed model, but only if every plan reaches its target. If one does not,
 // the error has the code exitUnmet.
 func (p *program) improve(files []string, f *improveFlags) error {
-	if err := errors.Join(checkFile("write", f.write, files), f.picture.checkPlot(files, f.file, f.write)); err != nil {
+	writeErr := checkOutputFile("write", f.write, files)
+	plotErr := f.picture.checkPlot(files, f.file, f.write)
+	if err := errors.Join(writeErr, plotErr); err != nil {
 		return err
 	}
-	if _, err := p.files.Read(files[0]); err != nil {
+	if _, err := p.files.Read(files[0]); err != nil { // RequireEditable needs the text to recognize the format
 		return err
 	}
 	if err := analyze.RequireEditable(p.files, files[0]); err != nil {
@@ -115,10 +118,10 @@ func (p *program) improve(files []string, f *improveFlags) error {
 	a.Limits = f.limits
 	needsOnePlan := f.write != "" || f.picture.file != "" // --write or --plot
 	improved, err := a.Improve(p.ctx, analyze.ImproveOptions{
-		Allowed: f.to.p.Q, // Q is 1 minus the availability, so this is the allowed unavailability
+		Allowed: f.to.complement(), // the allowed unavailability
 		// JSON has a plan for every top-level service, because a program may look up any of them.
 		AllTargets: f.format.value == "json" && !needsOnePlan,
-		Failover:   f.takeover.text,
+		Failover:   f.failoverTime.text,
 		Keep:       f.keep,
 		Soften:     f.soften,
 		Fewest:     f.fewest,
@@ -152,14 +155,20 @@ func (p *program) improve(files []string, f *improveFlags) error {
 			return err
 		}
 	}
+	return p.improveOutcome(improved, f)
+}
+
+// improveOutcome returns the error that sets the exit code of improve. It is nil if the search was not cut short and
+// every plan reaches its target.
+func (p *program) improveOutcome(improved *analyze.Improved, f *improveFlags) error {
 	switch {
 	case improved.Partial(): // the search was interrupted
 		return p.asExitError(cmp.Or(p.ctx.Err(), context.Canceled))
-	case reached:
+	case improved.Reached():
 		return nil
 	case f.write != "":
-		return usageError("Choose a lower target with `--to`.",
-			"%s was not written, because no plan reaches the target.", f.write).withCode(exitUnmet)
+		return unmet("Choose a lower target with `--to`.",
+			"%s was not written, because no plan reaches the target.", f.write)
 	}
 	return &exitError{code: exitUnmet}
 }

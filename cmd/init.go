@@ -27,27 +27,35 @@ overwritten. Use - as FILE to print the model instead.`,
 		Example: `  nines init
   nines init shop.nines
   nines init -`,
-		Args: arguments(0, 1, "at most one file", "Run `nines init FILE`."),
+		Args: optionalArgument("at most one file", "Run `nines init FILE`."),
 		RunE: func(_ *cobra.Command, args []string) error {
 			file := "model.nines"
 			if len(args) > 0 {
 				file = args[0]
 			}
-			if file == stdio {
-				return p.write(file, starter)
-			}
-			if _, err := os.Lstat(file); err == nil {
-				return usageError("Choose another name: `nines init FILE`.", "%s already exists.", file)
-			} else if !os.IsNotExist(err) {
-				return usageError("", "Cannot write %s: %v.", file, failure.WithoutPath(err))
-			}
-			if err := p.write(file, starter); err != nil {
-				return err
-			}
-			_, err := fmt.Fprintf(p.stdout, initNextSteps, file, shell.QuoteFile(file))
-			return err
+			return p.writeStarter(file)
 		},
 	}
+}
+
+// writeStarter writes the starter model to a new file and prints the next steps. It returns an error if the file
+// exists. For "-", it prints only the model.
+func (p *program) writeStarter(file string) error {
+	if file == stdio {
+		return p.write(file, starter)
+	}
+	_, err := os.Lstat(file)
+	if err == nil {
+		return usageError("Choose another name: `nines init FILE`.", "%s already exists.", file)
+	}
+	if !os.IsNotExist(err) {
+		return usageError(noHint, "Cannot write %s: %v.", file, failure.WithoutPath(err))
+	}
+	if err := p.write(file, starter); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(p.stdout, initNextSteps, file, shell.QuoteFile(file))
+	return err
 }
 
 // initNextSteps is the message of init. Its arguments are the file name, and the file name quoted for a shell.

@@ -15,8 +15,8 @@ import (
 	"nines/model/figures"
 )
 
-// ownFigures is the file in which a team keeps its own catalog entries. The code calls such an entry a figure.
-const ownFigures = "figures.csv"
+// teamCatalogFile is the file in which a team keeps its own catalog entries. The code calls such an entry a figure.
+const teamCatalogFile = "figures.csv"
 
 // knownCommand defines `nines known`.
 func (p *program) knownCommand() *cobra.Command {
@@ -31,7 +31,7 @@ an assumption.
 
 An entry must match all the words. Without words, every entry is listed.
 
-To add your own entries, put them in ` + ownFigures + ` in the current folder.
+To add your own entries, put them in ` + teamCatalogFile + ` in the current folder.
 Use --format csv to see the columns.`,
 		Example: `  nines known postgres
   nines known aws load balancer
@@ -46,7 +46,7 @@ Use --format csv to see the columns.`,
 // known writes the catalog entries that match all the words in args, each with its model text. It returns a usage
 // error, which suggests a similar word where it can, if no entry matches.
 func (p *program) known(args []string, out *outputFlags) error {
-	catalog, err := p.knownFigures("")
+	catalog, err := p.readCatalog("" /* modelFile */)
 	if err != nil {
 		return err
 	}
@@ -63,18 +63,18 @@ func (p *program) known(args []string, out *outputFlags) error {
 	for _, entry := range found {
 		text, problem := draft.Figure(&entry)            // the entry as model text
 		if problem != nil && out.format.value != "csv" { // CSV output has no model text.
-			return p.refuse([]string{entry.Pos.File}, *problem)
+			return p.rejectFiles([]string{entry.Pos.File}, *problem)
 		}
 		entries = append(entries, report.Figure{Figure: entry, Model: string(text)})
 	}
 	return p.publish(report.NewFigures(entries), out)
 }
 
-// knownFigures returns the catalog: the team's entries from the working directory and from the folder of modelFile,
-// followed by the built-in entries. If several entries have the same key, it keeps the first.
-func (p *program) knownFigures(modelFile string) ([]figures.Figure, error) {
+// readCatalog returns the catalog: the team's entries from the working directory and from the folder of modelFile,
+// followed by the built-in entries. If several entries have the same key, it keeps the first. modelFile may be "".
+func (p *program) readCatalog(modelFile string) ([]figures.Figure, error) {
 	var list []figures.Figure
-	for _, file := range []string{ownFigures, filepath.Join(filepath.Dir(modelFile), ownFigures)} {
+	for _, file := range []string{teamCatalogFile, filepath.Join(filepath.Dir(modelFile), teamCatalogFile)} {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
@@ -84,9 +84,10 @@ func (p *program) knownFigures(modelFile string) ([]figures.Figure, error) {
 		}
 		own, problems := figures.Read(file, text)
 		if len(problems) > 0 {
-			return nil, p.refuse([]string{file}, problems...)
+			return nil, p.rejectFiles([]string{file}, problems...)
 		}
 		list = append(list, own...)
 	}
-	return lists.UniqueBy(append(list, figures.Known()...), func(f figures.Figure) string { return f.Key }), nil
+	list = append(list, figures.Known()...)
+	return lists.UniqueBy(list, func(f figures.Figure) string { return f.Key }), nil
 }

@@ -25,11 +25,8 @@ input and output. Setup instructions for common editors are in the nines
 repository, in docs/how-to/editor.md.`,
 		Args: noArguments,
 		RunE: func(*cobra.Command, []string) error {
-			debug.SetMemoryLimit(editorMemory)
-			// The server calls newOpener for each version of a document, and reads the files that the model uses
-			// through the result. A new Files has nothing cached, so it sees their current texts.
-			newOpener := func() func(from, name string) (dsl.File, error) { return load.NewFiles(nil).OpenUsed }
-			err := lsp.Serve(p.stdin, p.stdout, newOpener)
+			debug.SetMemoryLimit(languageServerMemory)
+			err := lsp.Serve(p.stdin, p.stdout, newFileOpener)
 			if errors.Is(err, lsp.ErrNoShutdown) {
 				return &exitError{code: exitUnmet} // the protocol asks for exit code 1 after an exit without a shutdown
 			}
@@ -38,5 +35,11 @@ repository, in docs/how-to/editor.md.`,
 	}
 }
 
-// editorMemory is the soft memory limit of the language server, in bytes.
-const editorMemory = 128 << 20
+// newFileOpener returns a function that reads the file that a `use` statement in the file from refers to. The language
+// server asks for a new one for each version of a document. It has nothing cached, so it sees the current texts.
+func newFileOpener() func(from, name string) (dsl.File, error) {
+	return load.NewFiles(nil /* stdin */).OpenUsed
+}
+
+// languageServerMemory is the soft memory limit of the language server, in bytes.
+const languageServerMemory = 128 << 20

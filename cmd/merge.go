@@ -3,8 +3,6 @@ package cmd
 import (
 	"fmt"
 	"maps"
-	"math"
-	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -29,7 +27,7 @@ the runs. The part files contain the model, so you do not need it here.`,
 		Example: `  nines simulate shop.nines --runs 1000000 --shard 1/2
   nines simulate shop.nines --runs 1000000 --shard 2/2
   nines merge shop.*.part`,
-		Args: arguments(1, math.MaxInt, "the part files of a simulation",
+		Args: oneOrMoreArguments("the part files of a simulation",
 			"Create them with `nines simulate --runs RUNS --shard I/N`."),
 	}
 	out.bind(c, report.Formats(new(report.Report))...)
@@ -46,16 +44,11 @@ func (p *program) merge(files []string, out *outputFlags) error {
 		return err
 	}
 
-	// Restore the flags and the model of the simulation. All parts have the same ones. The flags are bound to a throwaway
-	// command, so that they can be parsed as on the command line.
+	// Restore the flags and the model of the simulation. All parts have the same ones.
 	first := parts[0]
-	f := newSimulateFlags(&cobra.Command{})
-	for name, values := range first.Flags {
-		for _, value := range values {
-			if err := f.flags.Set(name, value); err != nil {
-				return err
-			}
-		}
+	f, err := restoreFlags(first.Flags)
+	if err != nil {
+		return err
 	}
 	f.outputFlags = *out
 	maps.Copy(p.files.Texts, first.Texts) // p.load then finds the model in this cache and does not read the disk
@@ -64,24 +57,43 @@ func (p *program) merge(files []string, out *outputFlags) error {
 		return err
 	}
 
-	var found *analyze.Simulated
-	if i := slices.IndexFunc(parts, func(part *record) bool { return part.otherVersion }); i >= 0 {
-		fmt.Fprintf(p.stderr, "The part files are from another version of nines (%s), "+
-			"so the whole simulation runs again.\nTo avoid that, merge them with the version that wrote them.\n",
-			chart.Clean(parts[i].Version)) // Clean replaces control characters
-		found, err = a.Simulate(p.ctx, f.options(a.System))
-	} else {
-		var states [][]byte
-		for _, part := range parts {
-			states = append(states, part.state)
-		}
-		found, err = a.MergeShards(p.ctx, f.options(a.System), states)
-	}
+	s := &simulation{program: p, simulateFlags: f, analyzer: a}
+	found, err := s.combine(parts)
 	if err != nil {
 		return err
 	}
-	s := &simulation{program: p, simulateFlags: f, analyzer: a}
 	return s.writeResult(found)
+}
+
+// restoreFlags returns the flags of simulate, set to the values that a part file has recorded for each name.
+func restoreFlags(recorded map[string][]string) (*simulateFlags, error) {
+	// Bind the flags to a throwaway command, so that they can be parsed as on the command line.
+	f := newSimulateFlags(&cobra.Command{})
+	for name, values := range recorded {
+		for _, value := range values {
+			if err := f.flags.Set(name, value); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return f, nil
+}
+
+// combine returns the result of the simulation whose shards are in parts. If another version of nines wrote any part,
+// it tells the user and runs the whole simulation again.
+func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
+	opts := s.options(s.analyzer.System)
+	var states [][]byte
+	for _, part := range parts {
+		if part.otherVersion {
+			fmt.Fprintf(s.stderr, "The part files are from another version of nines (%s), "+
+				"so the whole simulation runs again.\nTo avoid that, merge them with the version that wrote them.\n",
+				chart.Clean(part.Version)) // Clean replaces control characters
+			return s.analyzer.Simulate(s.ctx, opts)
+		}
+		states = append(states, part.state)
+	}
+	return s.analyzer.MergeShards(s.ctx, opts, states)
 }
 
 // readParts reads the part files of a simulation, in any order, and checks that they are complete and belong together.
@@ -93,8 +105,9 @@ func readParts(files []string) ([]*record, error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case r.Shard == 0: // Shards count from 1. A checkpoint has the same file format, but no shard number.
-			return nil, usageError("To continue from it, add `--resume "+file+"` to the original `nines simulate` command.",
+		case r.isCheckpoint(): // A checkpoint has the same file format as a part file.
+			return nil, usageError(
+				"To continue from it, add `--resume "+file+"` to the original `nines simulate` command.",
 				"%s is a checkpoint, not a part file.", file)
 		case fileOf[r.Shard] != "":
 			return nil, usageError("List each shard only once.",
@@ -111,18 +124,26 @@ func readParts(files []string) ([]*record, error) {
 			return nil, usageError(hint, "%s and %s are from different simulations: %s.", files[0], file, what)
 		}
 	}
+	if err := checkAllShardsPresent(parts[0].Shards, fileOf); err != nil {
+		return nil, err
+	}
+	return parts, nil
+}
+
+// checkAllShardsPresent returns an error that lists the shards from 1 to count that have no file in fileOf. It returns
+// nil if there are none.
+func checkAllShardsPresent(count int, fileOf map[int]string) error {
 	var missing []string
-	for i := 1; i <= parts[0].Shards; i++ {
+	for i := 1; i <= count; i++ {
 		if fileOf[i] == "" {
 			missing = append(missing, strconv.Itoa(i))
 		}
 	}
-	const listed = 10 // the most shard numbers in the message
-	if missing != nil {
-		hint := fmt.Sprintf("List all the part files. To create a missing one, run the simulation with `--shard %s/%d`.",
-			missing[0], parts[0].Shards)
-		return nil, usageError(hint, "The simulation has %d shards. Missing: %s.",
-			parts[0].Shards, lists.Join(missing, listed))
+	if missing == nil {
+		return nil
 	}
-	return parts, nil
+	const listed = 10 // the most shard numbers in the message
+	hint := fmt.Sprintf("List all the part files. To create a missing one, run the simulation with `--shard %s/%d`.",
+		missing[0], count)
+	return usageError(hint, "The simulation has %d shards. Missing: %s.", count, lists.Join(missing, listed))
 }

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"math"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,7 +25,7 @@ VALUE is a percentage, a number of nines, or a downtime per period, such as
   nines nines 3.5 nines
   nines nines 20m/mo
   nines nines 43m/30d`,
-		Args: arguments(1, math.MaxInt, "a value to convert", ninesHint),
+		Args: oneOrMoreArguments("a value to convert", ninesHint),
 		RunE: func(_ *cobra.Command, args []string) error {
 			a, err := parseAvailability(strings.Join(args, " "))
 			if err != nil {
@@ -65,13 +64,15 @@ func parseAvailability(text string) (model.Prob, error) {
 func parseDowntimePerPeriod(text string) (model.Prob, error) {
 	downtimeText, periodText, _ := strings.Cut(text, "/")
 	periodText = strings.TrimSpace(periodText)
-	if strings.IndexAny(periodText, "0123456789") != 0 { // A unit without a number, such as "mo", means "1mo".
+	startsWithDigit := strings.IndexAny(periodText, "0123456789") == 0
+	if !startsWithDigit { // A unit without a number, such as "mo", means "1mo".
 		periodText = "1" + periodText
 	}
 	downtime, downtimeErr := dsl.Duration(strings.TrimSpace(downtimeText))
 	period, periodErr := dsl.Duration(periodText)
 	if downtimeErr != nil || periodErr != nil {
-		return model.Prob{}, usageError(ninesHint, "`%s` is not a downtime per period. Both sides need a time unit.", text)
+		return model.Prob{}, usageError(ninesHint,
+			"`%s` is not a downtime per period. Both sides need a time unit.", text)
 	}
 	if fits := period > 0 && downtime <= period; !fits {
 		return model.Prob{}, usageError(ninesHint, "The downtime in `%s` does not fit in its period.", text)

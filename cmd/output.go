@@ -28,7 +28,7 @@ type standardOutput struct {
 func (o *standardOutput) Write(text []byte) (int, error) {
 	n, err := o.Writer.Write(text)
 	if err != nil && o.failed == nil {
-		o.failed = usageError("", "Cannot write standard output: %v.", failure.WithoutPath(err))
+		o.failed = usageError(noHint, "Cannot write standard output: %v.", failure.WithoutPath(err))
 	}
 	return n, err
 }
@@ -49,12 +49,12 @@ func (f *outputFlags) bind(c *cobra.Command, formats ...string) {
 // bindFile binds --output. The command refuses, before any work, to write over one of its arguments.
 func (f *outputFlags) bindFile(c *cobra.Command) {
 	c.Flags().StringVarP(&f.file, "output", "o", stdio, "write the result to `FILE`")
-	c.PreRunE = func(_ *cobra.Command, args []string) error { return checkFile("output", f.file, args) }
+	c.PreRunE = func(_ *cobra.Command, args []string) error { return checkOutputFile("output", f.file, args) }
 }
 
-// checkFile returns an error if an output file is one of the input files, or if its folder does not exist. flag is the
-// name of the flag that gave the file.
-func checkFile(flag, file string, inputs []string) error {
+// checkOutputFile returns an error if an output file is one of the input files, or if its folder does not exist. flag
+// is the name of the flag that gave the file.
+func checkOutputFile(flag, file string, inputs []string) error {
 	if file == "" || file == stdio {
 		return nil
 	}
@@ -62,9 +62,10 @@ func checkFile(flag, file string, inputs []string) error {
 	dirInfo, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return usageError("Create it with `mkdir -p "+dir+"`.", "Cannot write %s: the folder %s does not exist.", file, dir)
+		return usageError("Create it with `mkdir -p "+dir+"`.",
+			"Cannot write %s: the folder %s does not exist.", file, dir)
 	case err == nil && !dirInfo.IsDir():
-		return usageError("", "Cannot write %s: %s is not a folder.", file, dir)
+		return usageError(noHint, "Cannot write %s: %s is not a folder.", file, dir)
 	}
 	existing, err := os.Stat(file)
 	if err != nil {
@@ -106,8 +107,8 @@ func (p *program) publishAll(list []output, r report.Output) error {
 // write writes a text to a file, or to standard output for "-". A file that was read keeps its line endings. A file
 // that was compressed when it was read cannot be written.
 func (p *program) write(file string, text []byte) (err error) {
-	p.progressLine.Load().end() // erases the progress line from the terminal
-	p.writing.Lock()            // makes a timeout wait until the write is complete
+	p.endProgressLine()
+	p.writing.Lock() // makes a timeout wait until the write is complete
 	defer p.writing.Unlock()
 	switch {
 	case file == stdio:
@@ -118,7 +119,7 @@ func (p *program) write(file string, text []byte) (err error) {
 		err = replaceFile(file, textfile.WithEnds(text, p.files.LineEndings[file]))
 	}
 	if err != nil {
-		return usageError("", "Cannot write %s: %v.", file, failure.WithoutPath(err))
+		return usageError(noHint, "Cannot write %s: %v.", file, failure.WithoutPath(err))
 	}
 	return nil
 }
@@ -126,7 +127,7 @@ func (p *program) write(file string, text []byte) (err error) {
 // outputsFlags are like outputFlags, for commands that can write several formats at once.
 type outputsFlags struct {
 	format choice
-	files  []string
+	files  []string // the values of --output, each FILE or FORMAT:FILE
 }
 
 // An output is a format and the file to write it to.
@@ -149,29 +150,22 @@ func (f *outputsFlags) outputs(inputs []string) ([]output, error) {
 	var outputs []output
 	plainFile := "" // the file that was given without a format
 	for _, name := range f.files {
-		o := output{format: f.format.value, file: name}
-		prefix, file, hasPrefix := strings.Cut(name, ":")
-		// A format is a word of two or more lowercase letters. A single letter may be a Windows drive, and other
-		// characters suggest a path.
-		looksLikeFormat := len(prefix) > 1 && strings.Trim(prefix, "abcdefghijklmnopqrstuvwxyz") == ""
-		switch {
-		case hasPrefix && slices.Contains(f.format.options, prefix):
-			o = output{format: prefix, file: file}
-		case hasPrefix && looksLikeFormat:
-			hint := failure.DidYouMean(prefix, f.format.options) +
-				" If the colon is part of the file name, write ./" + name + "."
-			return nil, usageError(hint, "`--output %s` asks for the unknown format `%s`.", name, prefix)
-		case plainFile != "":
-			return nil, usageError("Give the second file a format, as in `--output json:"+name+"`.",
-				"--output accepts only one file without a format, but got %s and %s.", plainFile, name)
-		default:
+		o, hasFormat, err := f.parseOutput(name)
+		if err != nil {
+			return nil, err
+		}
+		if !hasFormat {
+			if plainFile != "" {
+				return nil, usageError("Give the second file a format, as in `--output json:"+name+"`.",
+					"--output accepts only one file without a format, but got %s and %s.", plainFile, name)
+			}
 			plainFile = name
 		}
 		if o.file == "" {
 			return nil, usageError("Write `--output FILE` or `--output FORMAT:FILE`.",
 				"`--output %s` has no file name.", name)
 		}
-		if err := checkFile("output", o.file, inputs); err != nil {
+		if err := checkOutputFile("output", o.file, inputs); err != nil {
 			return nil, err
 		}
 		sameFile := func(other output) bool { return filepath.Clean(other.file) == filepath.Clean(o.file) }
@@ -185,4 +179,26 @@ func (f *outputsFlags) outputs(inputs []string) ([]output, error) {
 		outputs = slices.Insert(outputs, 0, output{format: f.format.value, file: stdio})
 	}
 	return outputs, nil
+}
+
+// parseOutput parses one value of --output. hasFormat reports whether it has the form FORMAT:FILE. A plain FILE gets
+// the format of --format. It returns an error for an unknown FORMAT.
+func (f *outputsFlags) parseOutput(value string) (o output, hasFormat bool, err error) {
+	prefix, file, hasPrefix := strings.Cut(value, ":")
+	switch {
+	case hasPrefix && slices.Contains(f.format.options, prefix):
+		return output{format: prefix, file: file}, true, nil
+	case hasPrefix && looksLikeFormat(prefix):
+		hint := failure.DidYouMean(prefix, f.format.options) +
+			" If the colon is part of the file name, write ./" + value + "."
+		return output{}, false, usageError(hint, "`--output %s` asks for the unknown format `%s`.", value, prefix)
+	}
+	return output{format: f.format.value, file: value}, false, nil
+}
+
+// looksLikeFormat reports whether the text before a colon is a word of two or more lowercase letters. A single letter
+// may be a Windows drive, and other characters suggest a path.
+func looksLikeFormat(prefix string) bool {
+	onlyLetters := strings.Trim(prefix, "abcdefghijklmnopqrstuvwxyz") == ""
+	return onlyLetters && len(prefix) > 1
 }

@@ -22,26 +22,27 @@ import (
 // pictureFlags say how and where a picture is written.
 type pictureFlags struct {
 	outputFlags
-	theme choice
-	size  pictureSize
-	stem  string // the file name, without extension, to use if standard output is a terminal; "" if -o was given
+	theme       choice
+	size        pictureSize
+	defaultStem string // the file name, without extension, to use if standard output is a terminal; "" if -o was given
 }
 
 // bind adds the flags of a command whose output is a picture or one of textFormats.
 func (f *pictureFlags) bind(c *cobra.Command, textFormats ...string) {
 	f.format = choice{options: append(chart.Formats(), textFormats...)}
 	formats := strings.Join(f.format.options, ", ")
-	c.Flags().Var(&f.format, "format", "output `FORMAT`: "+formats+" (default: the extension of the output file, or svg)")
-	f.bindLook(c)
+	c.Flags().Var(&f.format, "format",
+		"output `FORMAT`: "+formats+" (default: the extension of the output file, or svg)")
+	f.bindAppearance(c)
 	f.bindFile(c)
 	output := c.Flags().Lookup("output")
 	output.Usage = "write the picture to `FILE`, or to standard output with -"
 	output.DefValue = "" // the help text explains the default
 }
 
-// bindLook adds the flags for the appearance of a picture.
-func (f *pictureFlags) bindLook(c *cobra.Command) {
-	f.theme = choice{value: chart.Themes()[0], options: chart.Themes()}
+// bindAppearance adds the flags for the appearance of a picture.
+func (f *pictureFlags) bindAppearance(c *cobra.Command) {
+	f.theme = newChoice(chart.Themes()...)
 	c.Flags().Var(&f.theme, "theme", "color `THEME`: "+strings.Join(chart.Themes(), ", "))
 	c.Flags().Func("size", "fill a picture of `WIDTHxHEIGHT`, such as 1280x720 for a slide", f.size.Set)
 }
@@ -51,7 +52,7 @@ func (f *pictureFlags) bindLook(c *cobra.Command) {
 func (f *pictureFlags) bindPlot(c *cobra.Command, subject string) {
 	f.format = choice{options: chart.Formats()}
 	c.Flags().StringVar(&f.file, "plot", "", "also draw "+subject+" in `FILE` (.svg, .png or .pdf)")
-	f.bindLook(c)
+	f.bindAppearance(c)
 }
 
 // checkPlot refuses a --plot file that cannot be written, or that is also an input or another output. It also sets the
@@ -64,12 +65,12 @@ func (f *pictureFlags) checkPlot(sources []string, outputs ...string) error {
 		return usageError("Give the chart its own file, such as `--plot chart.svg`.",
 			"The chart and another output would be written to the same place.")
 	}
-	return cmp.Or(checkFile("plot", f.file, sources), f.findFormat())
+	return cmp.Or(checkOutputFile("plot", f.file, sources), f.inferFormat())
 }
 
-// findFormat sets the format from the extension of the output file, unless --format was given. Standard output gets the
-// default format. An unknown extension is an error.
-func (f *pictureFlags) findFormat() error {
+// inferFormat sets the format from the extension of the output file, unless --format was given. Standard output gets
+// the default format. An unknown extension is an error.
+func (f *pictureFlags) inferFormat() error {
 	if f.format.value != "" {
 		return nil
 	}
@@ -87,9 +88,9 @@ func (f *pictureFlags) findFormat() error {
 	return nil
 }
 
-// nameAfter chooses the name of the file that is written when there is no -o and standard output is a terminal.
+// setDefaultName chooses the name of the file that is written when there is no -o and standard output is a terminal.
 // For example, the model models/shop.nines and the content "depends" give shop-depends.svg in the current directory.
-func (f *pictureFlags) nameAfter(c *cobra.Command, modelFile, content string) {
+func (f *pictureFlags) setDefaultName(c *cobra.Command, modelFile, content string) {
 	if c.Flags().Changed("output") {
 		return
 	}
@@ -97,7 +98,7 @@ func (f *pictureFlags) nameAfter(c *cobra.Command, modelFile, content string) {
 	if modelFile != stdio {
 		name = strings.TrimSuffix(filepath.Base(modelFile), filepath.Ext(modelFile))
 	}
-	f.stem = name + "-" + content
+	f.defaultStem = name + "-" + content
 }
 
 // draw renders a picture and writes it. It returns an error if the picture is empty or does not fit in --size.
@@ -127,22 +128,24 @@ func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 // there is no -o, the picture goes to a new file. With `-o -` a text format is printed to the terminal, and a binary
 // format is an error.
 func (p *program) writePicture(picture []byte, f *pictureFlags, terminal bool) error {
-	if !terminal || f.file != stdio { // The picture goes to a file or a pipe.
+	toTerminal := terminal && f.file == stdio
+	if !toTerminal {
 		return p.write(f.file, picture)
 	}
-	if f.stem != "" { // There is no -o.
+	if f.defaultStem != "" { // There is no -o.
 		return p.writeNewPicture(picture, f)
 	}
-	if !utf8.Valid(picture) {
+	isText := utf8.Valid(picture)
+	if !isText {
 		return usageError("Write it to a file with `-o picture."+f.format.value+"`.",
 			"A %s file is binary, so it cannot be printed to a terminal.", strings.ToUpper(f.format.value))
 	}
 	return p.write(f.file, picture)
 }
 
-// writeNewPicture writes a picture to a new file whose name starts with f.stem, and tells the user the name.
+// writeNewPicture writes a picture to a new file whose name starts with f.defaultStem, and prints that name.
 func (p *program) writeNewPicture(picture []byte, f *pictureFlags) error {
-	file, err := reserveFile(f.stem, f.format.value)
+	file, err := reserveFile(f.defaultStem, f.format.value)
 	if err != nil {
 		return usageError("Choose another place with `-o FILE`.",
 			"Cannot write %s: %v.", file, failure.WithoutPath(err))
@@ -184,7 +187,8 @@ func (a *pictureSize) Set(s string) error {
 	width, height, _ := strings.Cut(s, "x")
 	w, widthErr := strconv.Atoi(width)
 	h, heightErr := strconv.Atoi(height)
-	if widthErr != nil || heightErr != nil || min(w, h) < smallestSide || max(w, h) > largestSide {
+	inRange := min(w, h) >= smallestSide && max(w, h) <= largestSide
+	if widthErr != nil || heightErr != nil || !inRange {
 		return usageError("Write it as in `--size 1280x720`.",
 			"A size is a width and a height, each from %d to %d.", smallestSide, largestSide)
 	}

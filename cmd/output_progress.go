@@ -24,14 +24,24 @@ type progress struct {
 	columns int       // the width of the terminal
 	start   time.Time
 
-	mutex        sync.Mutex // guards the fields below
-	shown, ended bool       // whether text has been written to the terminal, and whether end has been called
-	count        string     // such as "3 of 8 done, "
+	mutex sync.Mutex // guards the fields below
+	shown bool       // text has been written to the terminal
+	ended bool       // end has been called
+	count string     // such as "3 of 8 done, "
 }
 
-// progress ends the current progress line and returns a new one. The new line shows nothing unless standard error is a
-// terminal and TERM is not "dumb".
-func (p *program) progress() *progress {
+// Control sequences of the terminal.
+const (
+	toLineStart     = "\r"
+	eraseRestOfLine = "\x1b[K"
+)
+
+// endProgressLine erases the current progress line from the terminal, if there is one, and keeps it from reappearing.
+func (p *program) endProgressLine() { p.progressLine.Load().end() }
+
+// startProgressLine ends the current progress line and returns a new one. The new line shows nothing unless standard
+// error is a terminal and TERM is not "dumb".
+func (p *program) startProgressLine() *progress {
 	columns, terminal := terminalSize(p.stderr)
 	line := &progress{columns: columns, start: time.Now()}
 	if terminal && os.Getenv("TERM") != "dumb" {
@@ -47,11 +57,11 @@ func (p *program) progress() *progress {
 func (line *progress) show(text string) {
 	line.mutex.Lock()
 	defer line.mutex.Unlock()
-	if line.w != nil && !line.ended && time.Since(line.start) >= progressDelay {
-		// \r returns to the start of the line, and \x1b[K erases the rest of it.
-		fmt.Fprintf(line.w, "\r%s\x1b[K", ansi.Truncate(text, line.columns-1, "…"))
-		line.shown = true
+	if line.w == nil || line.ended || time.Since(line.start) < progressDelay {
+		return
 	}
+	fmt.Fprint(line.w, toLineStart+ansi.Truncate(text, line.columns-1, "…")+eraseRestOfLine)
+	line.shown = true
 }
 
 // end erases the line, and makes later calls of show do nothing. It may be called on nil.
@@ -62,29 +72,33 @@ func (line *progress) end() {
 	line.mutex.Lock()
 	defer line.mutex.Unlock()
 	if line.shown && !line.ended {
-		fmt.Fprint(line.w, "\r\x1b[K")
+		fmt.Fprint(line.w, toLineStart+eraseRestOfLine)
 	}
 	line.ended = true
 }
 
 // showProgress shows an activity and its elapsed time, until other work begins or a result is written.
 func (p *program) showProgress(activity string) {
-	line := p.progress()
+	line := p.startProgressLine()
 	if line.w == nil {
 		return
 	}
-	go func() {
-		for range time.Tick(progressDelay / 4) {
-			if p.progressLine.Load() != line { // Other work has begun.
-				return
-			}
-			line.mutex.Lock()
-			count := line.count
-			line.mutex.Unlock()
-			elapsed := quantity.Duration(time.Since(line.start).Round(progressDelay).Seconds())
-			line.show(fmt.Sprintf("%s: %s%s elapsed (Ctrl-C to stop)", activity, count, elapsed))
+	go p.keepShowing(line, activity)
+}
+
+// keepShowing rewrites line several times per second with an activity, the line's count and the elapsed time. It
+// returns when another line has taken the place of this one.
+func (p *program) keepShowing(line *progress, activity string) {
+	for range time.Tick(progressDelay / 4) {
+		if p.progressLine.Load() != line {
+			return
 		}
-	}()
+		line.mutex.Lock()
+		count := line.count
+		line.mutex.Unlock()
+		elapsed := quantity.Duration(time.Since(line.start).Round(progressDelay).Seconds())
+		line.show(fmt.Sprintf("%s: %s%s elapsed (Ctrl-C to stop)", activity, count, elapsed))
+	}
 }
 
 // showCount sets the count, such as "3 of 8 done", that the progress line shows with the current activity. It replaces
@@ -124,24 +138,24 @@ func (o progressObserver) RatedFixes(target string, done, all int) {
 // BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The two arguments are
 // the fields of a stoppingRule: the precision to reach and the time limit. They serve to estimate the time left.
 func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
-	// "auto" is the default of --progress, which shows a line on a terminal.
-	return o.p.simulationProgress("auto", stoppingRule{until: until, time: limit})
+	return o.p.simulationProgress(progressAuto, stoppingRule{until: until, time: limit})
 }
 
 // BeginBatch starts a new progress line for a batch of evaluations. The argument is their total number. The first
 // function shows how many are done and an estimate of the time left. The second erases the line.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
-	line := o.p.progress()
+	line := o.p.startProgressLine()
 	finished = func(done int) {
-		secondsLeft := time.Since(line.start).Seconds() / float64(done) * float64(all-done)
+		secondsEach := time.Since(line.start).Seconds() / float64(done)
+		secondsLeft := secondsEach * float64(all-done)
 		left := quantity.Duration(math.Floor(secondsLeft + 1)) // rounded up, and never 0
 		line.show(fmt.Sprintf("%d of %d evaluations done, %s left (Ctrl-C to stop)", done, all, left))
 	}
 	return finished, line.end
 }
 
-// clockTime converts s seconds to a time.Duration. It caps the result at about 146 years, to avoid overflow.
-func clockTime(s float64) time.Duration {
+// secondsToDuration converts s seconds to a time.Duration. It caps the result at about 146 years, to avoid overflow.
+func secondsToDuration(s float64) time.Duration {
 	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }
 
@@ -163,16 +177,16 @@ func (r stoppingRule) describe(now analyze.SimulationProgress) string {
 			line += fmt.Sprintf(" (goal %s %%)", quantity.Number(100*r.until))
 		}
 	}
-	if left := r.left(now); quantity.Finite(left) {
+	if left := r.secondsLeft(now); quantity.Finite(left) {
 		line += fmt.Sprintf(", %s left", quantity.Duration(math.Ceil(left)))
 	}
 	return line
 }
 
-// left estimates the seconds until the simulation stops. It takes the smallest of the time until the time limit, the
-// time for the remaining runs at the speed so far, and the simulator's own estimate. It returns +Inf if there is none
-// of these, and never a negative number.
-func (r stoppingRule) left(now analyze.SimulationProgress) float64 {
+// secondsLeft estimates the seconds until the simulation stops. It takes the smallest of the time until the time limit,
+// the time for the remaining runs at the speed so far, and the simulator's own estimate. It returns +Inf if there is
+// none of these, and never a negative number.
+func (r stoppingRule) secondsLeft(now analyze.SimulationProgress) float64 {
 	left := math.Inf(1)
 	if r.time > 0 {
 		left = (r.time - now.Elapsed).Seconds()
@@ -213,7 +227,7 @@ func (r stoppingRule) json(now analyze.SimulationProgress) []byte {
 		Speed:     math.Round(now.Speed),
 		Elapsed:   now.Elapsed.Seconds(),
 		Precision: ifFinite(now.Precision),
-		Left:      ifFinite(r.left(now)),
+		Left:      ifFinite(r.secondsLeft(now)),
 	})
 	if err != nil {
 		panic(err) // Finite numbers can always be encoded.
@@ -221,31 +235,49 @@ func (r stoppingRule) json(now analyze.SimulationProgress) []byte {
 	return append(text, '\n')
 }
 
+// The values of --progress.
+const (
+	progressAuto = "auto" // a line on the terminal, if there is one
+	progressJSON = "json" // a line of JSON on standard error, at most once per progressDelay
+	progressNone = "none"
+)
+
 // simulationProgress ends the current progress line and returns the callback that shows the progress of a simulation.
-// mode is the value of --progress. For "none" the callback is nil. For "json" it writes a line of JSON to standard
-// error at most once per progressDelay. Otherwise it updates a line on the terminal.
+// mode is the value of --progress. For progressNone the callback is nil.
 func (p *program) simulationProgress(mode string, r stoppingRule) func(analyze.SimulationProgress) {
 	switch mode {
-	case "none":
-		p.progress() // ends the current line
+	case progressNone:
+		p.startProgressLine() // replaces the current line with one that stays empty
 		return nil
-	case "json":
-		p.progress() // ends the current line
-		var last time.Time
-		return func(now analyze.SimulationProgress) {
-			if time.Since(last) >= progressDelay {
-				last = time.Now()
-				p.stderr.Write(r.json(now)) // A failure to show progress is not worth an error.
-			}
+	case progressJSON:
+		p.startProgressLine() // likewise
+		return p.jsonProgress(r)
+	}
+	return p.terminalProgress(r)
+}
+
+// jsonProgress returns a callback that writes the progress of a simulation to standard error as a line of JSON. It
+// writes at most once per progressDelay.
+func (p *program) jsonProgress(r stoppingRule) func(analyze.SimulationProgress) {
+	var lastWrite time.Time
+	return func(now analyze.SimulationProgress) {
+		if time.Since(lastWrite) >= progressDelay {
+			lastWrite = time.Now()
+			p.stderr.Write(r.json(now)) // A failure to show progress is not worth an error.
 		}
 	}
+}
+
+// terminalProgress shows "preparing the simulation", and returns a callback that shows the progress of the simulation
+// in place of that text.
+func (p *program) terminalProgress(r stoppingRule) func(analyze.SimulationProgress) {
 	p.showProgress("preparing the simulation")
-	// The first progress report replaces the "preparing" line with a new one. The new line inherits the start time, so it
-	// appears without another delay.
-	before := p.progressLine.Load()
+	preparing := p.progressLine.Load()
+	// The first call of the callback starts a new line. That line inherits the start time, so it appears without
+	// another delay.
 	simulationLine := sync.OnceValue(func() *progress {
-		line := p.progress()
-		line.start = before.start
+		line := p.startProgressLine()
+		line.start = preparing.start
 		return line
 	})
 	return func(now analyze.SimulationProgress) { simulationLine().show(r.describe(now)) }

@@ -88,7 +88,7 @@ func TestFullDisk(t *testing.T) {
 		var stderr bytes.Buffer
 		args := strings.Fields(strings.ReplaceAll(line, "FILE", file))
 		code := Run(args, strings.NewReader(""), fullDisk{}, &stderr)
-		if code != exitWrong || !strings.Contains(stderr.String(), "Cannot write standard output: no space left on device") {
+		if code != exitInvalid || !strings.Contains(stderr.String(), "Cannot write standard output: no space left on device") {
 			t.Errorf("nines %s: exit %d, %s", line, code, &stderr)
 		}
 	}

@@ -19,7 +19,7 @@ func (p *program) readForUpdate(file string) ([]byte, error) {
 	}
 	// Formatting serves only to find syntax errors.
 	if _, problems := dsl.Format(file, text); len(problems) > 0 {
-		return nil, p.refuse([]string{file}, problems...)
+		return nil, p.rejectFiles([]string{file}, problems...)
 	}
 	return text, nil
 }
@@ -31,14 +31,8 @@ func (p *program) readForUpdate(file string) ([]byte, error) {
 // It refuses an update that makes a valid model invalid. For example, a `survives` requirement is invalid if it is
 // about losing more instances than the updated model has.
 func (p *program) writeUpdated(source, destination string, updated []byte, changes []string) error {
-	// validate reports whether text is a valid model.
-	validate := func(text []byte) (bool, []model.Diagnostic) {
-		sys, diagnostics := dsl.Load(source, text, p.dslOptions())
-		hasErrors := load.PromoteErrors(diagnostics) // turns the warnings about invalid requirements into errors
-		return sys != nil && !hasErrors, diagnostics
-	}
-	wasValid, _ := validate(p.files.Texts[source])
-	isValid, diagnostics := validate(updated)
+	wasValid, _ := p.validateModel(source, p.files.Texts[source])
+	isValid, diagnostics := p.validateModel(source, updated)
 	if err := p.ctx.Err(); err != nil {
 		return err
 	}
@@ -46,7 +40,8 @@ func (p *program) writeUpdated(source, destination string, updated []byte, chang
 		p.files.Texts[source] = updated // The diagnostics quote the updated lines.
 		p.showDiagnostics(diagnostics, model.Error)
 		return usageError("Make these changes by hand, fix the errors, then run the update again.",
-			"%s was not updated, because these changes would cause the errors above: %s", source, strings.Join(changes, " "))
+			"%s was not updated, because these changes would cause the errors above: %s",
+			source, strings.Join(changes, " "))
 	}
 	if destination == stdio {
 		if source == stdio {
@@ -54,12 +49,19 @@ func (p *program) writeUpdated(source, destination string, updated []byte, chang
 		}
 		destination = source
 	}
-	// Do not rewrite a file that would stay the same.
-	if destination != source || !bytes.Equal(updated, p.files.Texts[source]) {
+	isUpToDate := destination == source && bytes.Equal(updated, p.files.Texts[source])
+	if !isUpToDate {
 		if err := p.write(destination, updated); err != nil {
 			return err
 		}
 	}
 	_, err := fmt.Fprintln(p.stdout, cmp.Or(strings.Join(changes, "\n"), "No changes to apply."))
 	return err
+}
+
+// validateModel compiles text as the content of file. It reports whether the model and all its requirements are valid.
+func (p *program) validateModel(file string, text []byte) (valid bool, diagnostics []model.Diagnostic) {
+	sys, diagnostics := dsl.Load(file, text, p.dslOptions())
+	hasErrors := load.PromoteErrors(diagnostics) // turns the warnings about invalid requirements into errors
+	return sys != nil && !hasErrors, diagnostics
 }

@@ -34,10 +34,10 @@ func TestPictureOnTerminal(t *testing.T) {
 		if err := c.ParseFlags(test.args); err != nil {
 			t.Fatal(err)
 		}
-		if err := f.findFormat(); err != nil {
+		if err := f.inferFormat(); err != nil {
 			t.Fatal(err)
 		}
-		f.nameAfter(c, test.model, "budget")
+		f.setDefaultName(c, test.model, "budget")
 		var stdout, stderr bytes.Buffer
 		p := newProgram(nil, &standardOutput{Writer: &stdout}, &stderr)
 		err := p.writePicture([]byte(test.picture), f, test.terminal)

@@ -19,9 +19,9 @@ type plotFlags struct {
 	pictureFlags
 	limitFlags
 	sampleFlags
-	kind       choice
-	importance choice
-	simulate   bool
+	kind       choice // the kind of chart
+	importance choice // the measure for `--kind importance`
+	simulate   bool   // simulate the curves over time, even if they can be calculated
 }
 
 // plotCommand defines `nines plot`.
@@ -67,7 +67,7 @@ output if that is a pipe or a file.`,
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c)
 	c.RunE = func(c *cobra.Command, files []string) error {
-		f.nameAfter(c, files[0], f.kind.value) // sets the default file name, such as shop-nines.svg
+		f.setDefaultName(c, files[0], f.kind.value) // sets the default file name, such as shop-nines.svg
 		return p.plot(files, f)
 	}
 	return c
@@ -75,7 +75,7 @@ output if that is a pipe or a file.`,
 
 // plot loads each model in each selected scenario, and writes one chart of them all, of the kind that --kind names.
 func (p *program) plot(files []string, f *plotFlags) error {
-	if err := cmp.Or(f.findFormat(), f.sampleFlags.check()); err != nil {
+	if err := cmp.Or(f.inferFormat(), f.sampleFlags.check()); err != nil {
 		return err
 	}
 	models, labels, err := p.loadVariants(files, &f.variantFlags)
@@ -105,7 +105,7 @@ func (p *program) plot(files []string, f *plotFlags) error {
 func (p *program) loadVariants(files []string, f *variantFlags) (models []*load.Model, labels []string, err error) {
 	groups := load.GroupByModel(files) // A model is one file, or the several files of a fault tree.
 	for _, paths := range groups {
-		scenarios, err := p.scenarios(paths[0], f.scenarios)
+		scenarios, err := p.expandScenarios(paths[0], f.scenarios)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -117,7 +117,7 @@ func (p *program) loadVariants(files []string, f *variantFlags) (models []*load.
 			label := cmp.Or(scenario, "as written")
 			if len(groups) > 1 {
 				label = shortName(paths[0], files)
-				if scenario != "" {
+				if scenario != noScenario {
 					label += ", " + scenario
 				}
 			}

@@ -21,7 +21,7 @@ func (p *program) renderCommand() *cobra.Command {
 --format json, and writes it in another format without calculating it again.`,
 		Example: `  nines render result.json
   nines render result.json --format markdown -o comment.md`,
-		Args: arguments(1, 1, "one JSON file", "Write `nines render RESULT.json`, or use - for standard input."),
+		Args: exactArguments(1, "one JSON file", "Write `nines render RESULT.json`, or use - for standard input."),
 	}
 	// Offer the formats of all kinds of results. p.render checks later that the format suits the file.
 	formats := slices.Concat(
@@ -44,7 +44,7 @@ func (p *program) render(file string, f *outputsFlags, all bool) error {
 	if err != nil {
 		return err
 	}
-	result, err := report.Read(text, rules()) // rules() returns a description of each diagnostic code
+	result, err := report.Read(text, diagnosticRules())
 	if err != nil {
 		hint := "Use a file that eval, simulate, check, diff or sweep wrote with `--format json`."
 		if errors.Is(err, report.ErrNewer) {

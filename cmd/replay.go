@@ -21,14 +21,14 @@ import (
 type replayFlags struct {
 	modelFlags
 	outputFlags
-	options        analyze.ReplayOptions // the flags that need no conversion
+	options        analyze.ReplayOptions // filled in from the flags, and later from the files that they name
 	observed       string                // the file of observations, or ""
 	from, to       string                // the period to replay, or ""
 	slack          duration              // outages this close in time are merged and matched
 	tolerance      share                 // the allowed error, as a share of the observed downtime
 	dates, decimal choice                // how to read ambiguous dates and numbers
-	chart          pictureFlags
-	all            bool
+	chart          pictureFlags          // --chart and the appearance of its timeline
+	all            bool                  // list every outage, including the explained ones
 }
 
 // maxReplayRuns limits --runs, because the outages of all runs are kept in memory.
@@ -68,7 +68,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
   nines replay shop.nines faults.csv --observed sli.csv --chart replay.svg
   nines replay shop.nines faults.csv --observed errors.json --threshold 1%
   nines replay shop.nines incidents.csv --map 'pg-prod-*=db' --tolerance 20%`,
-		Args: arguments(2, 2, "a model file and a log of faults", "Run `nines replay MODEL.nines FAULTS.csv`."),
+		Args: exactArguments(2, "a model file and a log of faults", "Run `nines replay MODEL.nines FAULTS.csv`."),
 	}
 	f.bindModel(c)
 	f.bindScenario(c)
@@ -77,12 +77,14 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 	flags.StringVar(&f.observed, "observed", "", "read the observed SLI or outages from `FILE`")
 	flags.StringVar(&f.from, "from", "", "`TIME` at which the period begins (default: the start of the data)")
 	flags.StringVar(&f.to, "to", "", "`TIME` at which the period ends (default: the end of the data)")
-	flags.Func("map", "rename components of the log, as `PATTERN=NAME`, where * matches any text (repeatable)", f.addRename)
+	flags.Func("map", "rename components of the log, as `PATTERN=NAME`, where * matches any text (repeatable)",
+		f.addRename)
 	flags.Func("threshold", "count a failed `SHARE` above this as an outage (default: what 'up at' allows, or 0)",
 		f.setThreshold)
 	flags.Var(&f.slack, "slack",
 		"merge and match outages that are within `DURATION` (default: the shortest row of the SLI, or 5m)")
-	flags.Var(&f.tolerance, "tolerance", "exit with 1 if the model is off by more than `SHARE` of the observed downtime")
+	flags.Var(&f.tolerance, "tolerance",
+		"exit with 1 if the model is off by more than `SHARE` of the observed downtime")
 	flags.IntVar(&f.options.Runs, "runs", analyze.DefaultReplayRuns, "replay the log `N` times")
 	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
 	flags.Var(&f.dates, "dates",
@@ -92,7 +94,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 	flags.BoolVar(&f.all, "all", false, "list every outage, including the explained ones")
 	f.chart.format = choice{options: chart.Formats()}
 	flags.StringVar(&f.chart.file, "chart", "", "also draw a timeline in `FILE` (.svg, .png or .pdf)")
-	f.chart.bindLook(c)
+	f.chart.bindAppearance(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Replay))...)
 	c.RunE = func(_ *cobra.Command, args []string) error { return p.replay(args[0], args[1], f) }
 	return c
@@ -103,7 +105,8 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 func (f *replayFlags) addRename(s string) error {
 	at := strings.LastIndex(s, "=")
 	if at <= 0 || at == len(s)-1 {
-		return usageError("Write it like `--map 'pg-prod-*=db'`.", "It must be a pattern, `=` and a name from the model.")
+		return usageError("Write it like `--map 'pg-prod-*=db'`.",
+			"It must be a pattern, `=` and a name from the model.")
 	}
 	rename := analyze.Rename{Pattern: strings.TrimSpace(s[:at]), To: strings.TrimSpace(s[at+1:])}
 	f.options.Renames = append(f.options.Renames, rename)
@@ -129,13 +132,15 @@ func (f *replayFlags) setThreshold(s string) error {
 // written or would overwrite an input or another output. It also sets the format of the chart from its file name.
 func (f *replayFlags) check(modelFile, faultsFile string) error {
 	inputs := []string{modelFile, faultsFile, f.observed}
-	if first := slices.Index(inputs, stdio); first >= 0 && slices.Contains(inputs[first+1:], stdio) {
+	firstStdin := slices.Index(inputs, stdio)
+	readsStdinTwice := firstStdin >= 0 && slices.Contains(inputs[firstStdin+1:], stdio)
+	if readsStdinTwice {
 		return usageError("Save the others as files.", "Only one of the inputs can be standard input.")
 	}
 	if f.options.Runs < 1 || f.options.Runs > maxReplayRuns {
-		return usageError("", "--runs must be from 1 to %d.", maxReplayRuns)
+		return usageError(noHint, "--runs must be from 1 to %d.", maxReplayRuns)
 	}
-	if err := checkFile("output", f.file, inputs); err != nil {
+	if err := checkOutputFile("output", f.file, inputs); err != nil {
 		return err
 	}
 	if f.chart.file == "" {
@@ -145,7 +150,7 @@ func (f *replayFlags) check(modelFile, faultsFile string) error {
 		return usageError("Give the chart its own file, such as `--chart replay.svg`.",
 			"The chart and the report would be written to the same place.")
 	}
-	return cmp.Or(checkFile("chart", f.chart.file, inputs), f.chart.findFormat())
+	return cmp.Or(checkOutputFile("chart", f.chart.file, inputs), f.chart.inferFormat())
 }
 
 // replay runs a log of faults through a model, and writes the report and, with --chart, a timeline. With --tolerance,
@@ -169,7 +174,7 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 		return err
 	}
 	p.showDiagnostics(slices.Concat(tableNotes, result.Notes), model.Warning)
-	if f.tolerance.text != "" && result.Observed == nil {
+	if f.tolerance.isSet() && result.Observed == nil {
 		return usageError("Add `--observed FILE`, or add the service's outages to the log.",
 			"--tolerance needs observations of `%s`, but there are none.", result.Target.Name)
 	}
@@ -183,13 +188,15 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err
 	}
-	if f.tolerance.text == "" || result.Within(f.tolerance.fraction()) {
+	if !f.tolerance.isSet() || result.Within(f.tolerance.fraction()) {
 		return nil
 	}
-	return usageError("", "The model is off by more than the tolerance of %s, which allows %s of downtime. "+
+	allowed := quantity.ProseDuration(f.tolerance.fraction() * result.Observed.Downtime)
+	difference := quantity.ProseDuration(result.Difference())
+	mismatched := quantity.ProseDuration(result.Mismatched())
+	return unmet(noHint, "The model is off by more than the tolerance of %s, which allows %s of downtime. "+
 		"The totals differ by %s, and the mismatched outages add up to %s.",
-		f.tolerance.text, quantity.ProseDuration(f.tolerance.fraction()*result.Observed.Downtime),
-		quantity.ProseDuration(result.Difference()), quantity.ProseDuration(result.Mismatched())).withCode(exitUnmet)
+		f.tolerance.text, allowed, difference, mismatched)
 }
 
 // readReplayTables reads the faults, the period and the observations into f.options. It returns the warnings and notes
@@ -204,7 +211,7 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 	var faultNotes []model.Diagnostic
 	o.Faults, faultNotes = history.Read(faultsFile, text, reading)
 	if o.Faults == nil {
-		return nil, p.refuse([]string{faultsFile}, faultNotes...)
+		return nil, p.rejectFiles([]string{faultsFile}, faultNotes...)
 	}
 	var fromErr, toErr error
 	o.From, fromErr = periodBound(o.Faults, "--from", f.from)
@@ -215,20 +222,32 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 	if f.observed == "" {
 		return faultNotes, nil
 	}
+	observedNotes, err := p.readObservedFile(faultsFile, reading, f)
+	if err != nil {
+		return nil, err
+	}
+	return append(faultNotes, observedNotes...), nil
+}
 
-	text, err = p.files.ReadTable(f.observed)
+// readObservedFile reads the file of --observed into f.options, which must already hold the faults from faultsFile. It
+// returns the warnings and notes about the file. It returns an error if the file is invalid, or if it has dates while
+// the faults have plain seconds.
+func (p *program) readObservedFile(
+	faultsFile string, reading history.Reading, f *replayFlags,
+) ([]model.Diagnostic, error) {
+	text, err := p.files.ReadTable(f.observed)
 	if err != nil {
 		return nil, err
 	}
 	// Relative means that the faults have plain seconds instead of dates. A number such as 45000 must then be read as
 	// seconds here too, and not as a spreadsheet's date.
 	likeFaults := reading
-	if o.Faults.Relative {
+	if f.options.Faults.Relative {
 		likeFaults.Dates = history.Seconds
 	}
-	observedNotes, ok := f.readObservations(text, likeFaults)
+	notes, ok := f.readObservations(text, likeFaults)
 	if ok {
-		return append(faultNotes, observedNotes...), nil
+		return notes, nil
 	}
 	// The file is invalid. Find out whether the only reason is that it has dates instead of seconds.
 	if likeFaults.Dates != reading.Dates {
@@ -237,7 +256,7 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 				"The files cannot be compared: %s has plain seconds, but %s has dates.", faultsFile, f.observed)
 		}
 	}
-	return nil, p.refuse([]string{f.observed}, observedNotes...)
+	return nil, p.rejectFiles([]string{f.observed}, notes...)
 }
 
 // readObservations parses the file of observations into f.options.Series if it is a time series, and otherwise into

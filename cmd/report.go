@@ -18,8 +18,8 @@ type reportFlags struct {
 	outputFlags
 	limitFlags
 	sampleFlags
-	flags    *pflag.FlagSet
-	simulate bool
+	flags    *pflag.FlagSet // all flags of the command, from which commandLine reads their texts
+	simulate bool           // add simulated distributions of downtime and outage length
 }
 
 // reportCommand defines `nines report`.
@@ -85,18 +85,22 @@ func (f *reportFlags) commandLine(files []string) string {
 	for _, file := range files {
 		words = append(words, shell.QuoteFile(file))
 	}
-	addFlags := func(names ...string) {
-		for _, name := range names {
-			for _, value := range flagValues(f.flags, name) {
-				words = append(words, "--"+name, shell.Quote(value))
-			}
-		}
-	}
-	addFlags("scenario", "set", "system", "at", "mission")
+	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission")...)
 	if f.simulate {
 		words = append(words, "--simulate")
-		addFlags("runs", "window")
+		words = append(words, f.flagWords("runs", "window")...)
 	}
-	addFlags("seed")
+	words = append(words, f.flagWords("seed")...)
 	return strings.Join(words, " ")
+}
+
+// flagWords returns the words "--NAME" and "VALUE" for each value of the named flags, quoted for a shell.
+func (f *reportFlags) flagWords(names ...string) []string {
+	var words []string
+	for _, name := range names {
+		for _, value := range flagValues(f.flags, name) {
+			words = append(words, "--"+name, shell.Quote(value))
+		}
+	}
+	return words
 }

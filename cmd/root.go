@@ -15,12 +15,10 @@ import (
 	"io"
 	"runtime"
 	"runtime/debug"
-	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/load"
 )
@@ -36,10 +34,14 @@ type program struct {
 	timeout   duration
 	maxMemory memory
 
-	ctx          context.Context          // ends on a timeout or a signal
-	end          func()                   // releases the resources of ctx
-	abandoned    context.Context          // ends when Run must stop waiting for a command that is too slow or too large
-	abandon      context.CancelCauseFunc  // cancels the context above, with the error to report
+	ctx            context.Context // ends on a timeout or a signal, which asks the command to stop
+	releaseContext func()          // releases the resources of ctx
+
+	// A command is abandoned if it uses too much memory, or does not stop soon after ctx has ended. Run then returns
+	// without waiting for it.
+	abandoned context.Context         // ends when the command is abandoned
+	abandon   context.CancelCauseFunc // ends abandoned, with the error to report
+
 	writing      sync.Mutex               // held while a result is written
 	progressLine atomic.Pointer[progress] // the current progress line on the terminal, or nil
 }
@@ -48,16 +50,19 @@ type program struct {
 // time or memory limit until startLimits is called.
 func newProgram(stdin io.Reader, stdout, stderr io.Writer) *program {
 	p := &program{
-		stdin:  stdin,
-		stdout: stdout,
-		stderr: stderr,
-		files:  load.NewFiles(stdin),
-		ctx:    context.Background(),
-		end:    func() {},
+		stdin:          stdin,
+		stdout:         stdout,
+		stderr:         stderr,
+		files:          load.NewFiles(stdin),
+		ctx:            context.Background(),
+		releaseContext: func() {},
 	}
 	p.abandoned, p.abandon = context.WithCancelCause(p.ctx)
 	return p
 }
+
+// mustStop reports whether a timeout or a signal has asked the command to stop.
+func (p *program) mustStop() bool { return p.ctx.Err() != nil }
 
 // ballastSize is the size of an allocation that is never touched and so takes no physical memory. It raises the heap
 // size at which the garbage collector first runs. Small models then never collect garbage, which saves a fifth of the
@@ -72,7 +77,7 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	defer runtime.KeepAlive(ballast())
 	out := &standardOutput{Writer: stdout}
 	p := newProgram(stdin, out, stderr)
-	defer func() { p.end() }() // a closure, because startLimits replaces p.end later
+	defer func() { p.releaseContext() }() // a closure, because startLimits replaces the function later
 	root := p.root()
 	root.SetArgs(joinStoryValue(args))
 	err := p.runGuarded(func() error {
@@ -82,9 +87,9 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		}
 		return explainCobraError(called, err)
 	})
-	p.progressLine.Load().end()
+	p.endProgressLine()
 	if err == nil {
-		return 0
+		return exitOK
 	}
 	return p.printError(err)
 }
@@ -97,7 +102,8 @@ func joinStoryValue(args []string) []string {
 	joined := []string{}
 	for _, arg := range args {
 		last := len(joined) - 1
-		if last >= 0 && joined[last] == "--story" && (arg == "first" || arg == "worst") {
+		followsStoryFlag := last >= 0 && joined[last] == "--story"
+		if followsStoryFlag && (arg == storyFirst || arg == storyWorst) {
 			joined[last] += "=" + arg
 		} else {
 			joined = append(joined, arg)
@@ -145,7 +151,8 @@ func (p *program) root() *cobra.Command {
 		p.initCommand(), p.watchCommand(), p.importCommand(), p.knownCommand(), p.fitCommand(), p.replayCommand(),
 		p.fmtCommand())
 	addGroup(root, "Analyze it",
-		p.evalCommand(), p.explainCommand(), p.improveCommand(), p.sweepCommand(), p.simulateCommand(), p.mergeCommand())
+		p.evalCommand(), p.explainCommand(), p.improveCommand(), p.sweepCommand(), p.simulateCommand(),
+		p.mergeCommand())
 	addGroup(root, "Check it in CI", p.checkCommand(), p.diffCommand())
 	addGroup(root, "Share results",
 		p.reportCommand(), p.plotCommand(), p.graphCommand(), p.renderCommand(), p.exportCommand())
@@ -153,10 +160,7 @@ func (p *program) root() *cobra.Command {
 	root.AddCommand(p.manualCommand())
 	for _, c := range root.Commands() {
 		p.addDefaultModel(c)
-		if c.ValidArgsFunction == nil && strings.Contains(c.Use, "FILE") {
-			c.ValidArgsFunction = completeFile
-		}
-		c.Flags().VisitAll(func(f *pflag.Flag) { completeFlag(c, f) })
+		addCompletions(c)
 	}
 	root.SetHelpCommand(helpCommand())
 	addCompletionCommand(root)

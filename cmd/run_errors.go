@@ -13,12 +13,13 @@ import (
 	"nines/model"
 )
 
-// The exit codes of all commands. 0 means success.
+// The exit codes of all commands.
 const (
+	exitOK          = 0   // success
 	exitUnmet       = 1   // the model is valid, but a requirement or another check failed
-	exitWrong       = 2   // the model or the command line has an error
+	exitInvalid     = 2   // the model or the command line has an error
 	exitUndecided   = 3   // there is no result: it did not converge, a limit was reached, or no method applies
-	exitFault       = 70  // a bug in nines
+	exitBug         = 70  // a bug in nines
 	exitInterrupted = 130 // interrupted; the results so far were printed
 )
 
@@ -40,19 +41,22 @@ func (e *exitError) Error() string {
 // Unwrap returns the error that has the message, or nil.
 func (e *exitError) Unwrap() error { return e.err }
 
-// withCode changes the exit code of an error.
-func (e *exitError) withCode(code int) *exitError {
-	e.code = code
-	return e
-}
+// noHint is the hint of an error whose remedy is obvious.
+const noHint = ""
 
 // sentence returns an error that is shown to the user as it is. Unlike other errors, it is a full sentence.
 func sentence(format string, args ...any) error { return fmt.Errorf(format, args...) }
 
 // usageError returns the error for a mistake on the command line or in a file that it names. The message and the hint
-// are full sentences. The hint may be empty if the way out is obvious.
+// are full sentences. The hint may be noHint.
 func usageError(hint, format string, args ...any) *exitError {
-	return &exitError{code: exitWrong, err: sentence(format, args...), hint: hint}
+	return &exitError{code: exitInvalid, err: sentence(format, args...), hint: hint}
+}
+
+// unmet returns the error of a command whose check of a valid model failed. It has the exit code exitUnmet, the
+// formatted message, and the hint.
+func unmet(hint, format string, args ...any) *exitError {
+	return &exitError{code: exitUnmet, err: sentence(format, args...), hint: hint}
 }
 
 // undecided returns the error of a command that could not reach a result. It has the exit code exitUndecided, the
@@ -62,7 +66,7 @@ func undecided(hint, format string, args ...any) *exitError {
 }
 
 // asExitError gives any error an exit code, a message and a hint. An exitError is returned as it is. Invalid input gets
-// exitWrong, a recovered panic exitFault, and a canceled context exitInterrupted. Anything else, such as a timeout or a
+// exitInvalid, a recovered panic exitBug, and a canceled context exitInterrupted. Anything else, such as a timeout or a
 // limit of the solver, gets exitUndecided.
 func (p *program) asExitError(err error) *exitError {
 	var exit *exitError
@@ -72,7 +76,7 @@ func (p *program) asExitError(err error) *exitError {
 	case errors.As(err, &exit):
 		return exit
 	case errors.As(err, &explained):
-		code := exitWrong
+		code := exitInvalid
 		if explained.Kind == failure.Unanswered { // The input is valid, but no result was found.
 			code = exitUndecided
 		}
@@ -81,7 +85,7 @@ func (p *program) asExitError(err error) *exitError {
 		return usageError(failure.UnsettledHint, "The model cannot be evaluated: %w.", err)
 	case errors.As(err, &fault): // a recovered panic
 		return &exitError{
-			code: exitFault,
+			code: exitBug,
 			err:  sentence("This is a bug in nines, not an error in your model: %w", fault),
 			hint: "Please report it, and include the model, the command line and the output of `nines version`.",
 		}
@@ -96,7 +100,7 @@ func (p *program) asExitError(err error) *exitError {
 		return undecided("Run `nines simulate`, which has no such limit, or raise --max-nodes or --max-states.",
 			"The model is too large for the solver: %w.", err)
 	}
-	return undecided("", "Cannot finish: %w.", err)
+	return undecided(noHint, "Cannot finish: %w.", err)
 }
 
 // errInterrupted is the message for Ctrl-C.
@@ -104,13 +108,16 @@ var errInterrupted = sentence("Interrupted.")
 
 // interruptedAfter returns the error of a command whose simulation was stopped by the user.
 func interruptedAfter(runs int) *exitError {
-	return usageError("", "The simulation was interrupted. The results are based on %d runs.", runs).
-		withCode(exitInterrupted)
+	return &exitError{
+		code: exitInterrupted,
+		err:  sentence("The simulation was interrupted. The results are based on %d runs.", runs),
+	}
 }
 
-// incomplete returns the error of a command that has results for only some of its systems and services. The arguments
-// count those without a result and all of them. After a timeout or an interruption, the error reports that instead.
-func (p *program) incomplete(missing, all int) *exitError {
+// missingResultsError returns the error of a command that has results for only some of its systems and services. The
+// arguments count those without a result and all of them. After a timeout or an interruption, the error reports that
+// instead.
+func (p *program) missingResultsError(missing, all int) *exitError {
 	if err := p.ctx.Err(); err != nil {
 		return p.asExitError(err)
 	}
@@ -134,12 +141,12 @@ func (p *program) printError(err error) int {
 	return e.code
 }
 
-// refuse writes the errors among diagnostics, which are about the given files, to standard error. It returns an error
-// without a message that ends the command with exitWrong.
-func (p *program) refuse(files []string, diagnostics ...model.Diagnostic) error {
+// rejectFiles writes the errors among diagnostics, which are about the given files, to standard error. It returns an
+// error without a message that ends the command with exitInvalid.
+func (p *program) rejectFiles(files []string, diagnostics ...model.Diagnostic) error {
 	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Error)
-	return &exitError{code: exitWrong}
+	return &exitError{code: exitInvalid}
 }
 
 // showDiagnostics ends the progress line and writes the diagnostics with at least the given severity to standard error.
@@ -158,6 +165,7 @@ func (p *program) showDiagnostics(diagnostics []model.Diagnostic, least model.Se
 		}
 		shown = append(shown, d)
 	}
-	p.progressLine.Load().end()
-	report.Diagnostics(p.stderr, shown, func(file string) []byte { return p.files.Texts[file] }, p.style(p.stderr))
+	p.endProgressLine()
+	textOf := func(file string) []byte { return p.files.Texts[file] } // for quoting the lines of a diagnostic
+	report.Diagnostics(p.stderr, shown, textOf, p.style(p.stderr))
 }

@@ -21,8 +21,8 @@ const gracePeriod = time.Second
 // and one to its process group.
 const signalDebounce = 100 * time.Millisecond
 
-// softMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
-const softMemory = 900 << 20
+// defaultSoftMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
+const defaultSoftMemory = 900 << 20
 
 // startLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
 // second signal ends the program at once. A command that is still running gracePeriod after its context has ended is
@@ -32,28 +32,32 @@ func (p *program) startLimits() {
 	lifetime, end := context.WithCancel(context.Background())
 	ctx, stop := signal.NotifyContext(lifetime, os.Interrupt, syscall.SIGTERM)
 	// Soon after the first signal, stop catching signals, so that the next one kills the process.
-	context.AfterFunc(ctx, func() { time.AfterFunc(signalDebounce, stop) })
+	afterEnd(ctx, signalDebounce, stop)
 	if p.timeout.seconds > 0 {
-		timed, cancel := context.WithTimeout(ctx, clockTime(p.timeout.seconds))
+		timed, cancel := context.WithTimeout(ctx, secondsToDuration(p.timeout.seconds))
 		context.AfterFunc(lifetime, cancel)
 		ctx = timed
 	}
-	context.AfterFunc(ctx, func() {
-		time.AfterFunc(gracePeriod, func() { p.abandon(p.asExitError(ctx.Err())) })
-	})
+	abandon := func() { p.abandon(p.asExitError(ctx.Err())) }
+	afterEnd(ctx, gracePeriod, abandon)
 	setSoftMemoryLimit(p.maxMemory.bytes)
 	if p.maxMemory.bytes > 0 {
 		go p.enforceMaxMemory(lifetime)
 	}
 	p.ctx = ctx
-	p.end = end
+	p.releaseContext = end
 }
 
-// setSoftMemoryLimit makes the garbage collector aim for 90 % of maxBytes, or for softMemory if maxBytes is 0. A lower
-// limit from GOMEMLIMIT stays in effect.
+// afterEnd returns at once. In the background, it waits for ctx to end, waits for delay, and then calls f.
+func afterEnd(ctx context.Context, delay time.Duration, f func()) {
+	context.AfterFunc(ctx, func() { time.AfterFunc(delay, f) })
+}
+
+// setSoftMemoryLimit makes the garbage collector aim for 90 % of maxBytes, or for defaultSoftMemory if maxBytes is 0. A
+// lower limit from GOMEMLIMIT stays in effect.
 func setSoftMemoryLimit(maxBytes int64) {
 	// The ballast is an untouched allocation that counts as heap but takes no physical memory, so it is added on top.
-	limit := cmp.Or(maxBytes/10*9, softMemory) + ballastSize
+	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + ballastSize
 	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
 	debug.SetMemoryLimit(min(current, limit))
 }
@@ -64,7 +68,9 @@ func (p *program) enforceMaxMemory(ctx context.Context) {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for ctx.Err() == nil {
 		metrics.Read(samples)
-		used := samples[0].Value.Uint64() - samples[1].Value.Uint64() // mapped, and not yet returned to the system
+		mapped, released := samples[0].Value.Uint64(), samples[1].Value.Uint64()
+		used := mapped - released // Released memory has been returned to the operating system.
+		// The ballast counts as used, but takes no physical memory.
 		if used > uint64(p.maxMemory.bytes+ballastSize) {
 			p.abandon(undecided("Raise --max-memory, or select a single service with `--system NAME`.",
 				"Stopped because the calculation needs more than %s of memory.", p.maxMemory.text))
@@ -87,7 +93,8 @@ func (p *program) runGuarded(work func() error) error {
 	case err := <-done:
 		return err
 	case <-p.abandoned.Done():
-		if !errors.Is(p.ctx.Err(), context.Canceled) { // The cause is a timeout or --max-memory, not a signal.
+		stoppedBySignal := errors.Is(p.ctx.Err(), context.Canceled) // rather than by --timeout or --max-memory
+		if !stoppedBySignal {
 			p.writing.Lock() // waits for the current write; never unlocked, so that no further write can start
 		}
 		// If the command has finished in the meantime, prefer its own result.

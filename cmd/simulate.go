@@ -23,30 +23,39 @@ import (
 type simulateFlags struct {
 	modelFlags
 	outputFlags
-	flags             *pflag.FlagSet
-	until, confidence share // the relative precision to reach, and the confidence level of the intervals
-	runs, workers     int
-	time, horizon     duration // the limit on real time, and the simulated length of each run
-	method            choice
-	window            duration
-	seed              uint64
-	story             choice // which run to print as a timeline; "" for none
-	trace             string // the CSV file for the events of that run
-	shard             shard  // the share of the runs to simulate here; it is saved as a part file for `nines merge`
-	checkpoint        string // the file in which to save the progress, or ""
-	resume            string // the checkpoint to continue from, or ""
-	progress          choice
-	all               bool
+	flags        *pflag.FlagSet // all flags of the command, for saving and restoring their texts
+	until        share          // the precision to reach, relative to each value
+	confidence   share          // the confidence level of the intervals
+	runs         int            // the limit on the number of runs; 0 if the flag is not set
+	workers      int            // the number of cores to use; 0 for all
+	time         duration       // the limit on real time
+	horizon      duration       // the simulated length of each run
+	method       choice
+	window       duration // the length of the periods in which downtime is counted
+	seed         uint64
+	story        choice // which run to print as a timeline; "" for none
+	trace        string // the CSV file for the events of that run
+	shard        shard  // the share of the runs to simulate here; it is saved as a part file for `nines merge`
+	checkpoint   string // the file in which to save the progress, or ""
+	resume       string // the checkpoint to continue from, or ""
+	progressMode choice // how to show the progress
+	all          bool   // print every table and note
 }
+
+// The values of --story.
+const (
+	storyFirst = "first"
+	storyWorst = "worst"
+)
 
 // newSimulateFlags adds the flags of simulate to a command. `nines merge` uses it too, to restore the saved flags.
 func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	f := &simulateFlags{
-		flags:      c.Flags(),
-		confidence: share{p: model.ProbOf(0.95), text: "95%"},
-		method:     newChoice(analyze.SimulationMethods()...),
-		story:      choice{options: []string{"first", "worst"}},
-		progress:   newChoice("auto", "json", "none"),
+		flags:        c.Flags(),
+		confidence:   share{prob: model.ProbOf(0.95), text: "95%"},
+		method:       newChoice(analyze.SimulationMethods()...),
+		story:        choice{options: []string{storyFirst, storyWorst}},
+		progressMode: newChoice(progressAuto, progressJSON, progressNone),
 	}
 	f.modelFlags.bind(c)
 	flags := c.Flags()
@@ -61,14 +70,16 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` for the random numbers")
 	flags.IntVar(&f.workers, "workers", 0, "use `N` cores, which does not change the result (default all)")
 	flags.Var(&f.story, "story", "print the timeline of one `RUN` instead: first, or the worst of --runs")
-	flags.Lookup("story").NoOptDefVal = f.story.options[0] // --story without a value means "first"
+	flags.Lookup("story").NoOptDefVal = storyFirst // the meaning of --story without a value
 	flags.StringVar(&f.trace, "trace", "", "write every event of that run to `FILE` as CSV")
 	flags.Func("shard",
-		"simulate share `I/N` of --runs and write a part file for nines merge (auto or auto/N reads I from the job array)",
+		"simulate share `I/N` of --runs and write a part file for nines merge "+
+			"(auto or auto/N reads I from the job array)",
 		f.shard.Set)
 	flags.StringVar(&f.checkpoint, "checkpoint", "", "save the progress to `FILE` every few seconds")
 	flags.StringVar(&f.resume, "resume", "", "continue from the checkpoint `FILE`, and keep saving to it")
-	flags.Var(&f.progress, "progress", "`HOW` to show progress: auto (on a terminal), json (a line per second), or none")
+	flags.Var(&f.progressMode, "progress",
+		"`HOW` to show progress: auto (on a terminal), json (a line per second), or none")
 	f.outputFlags.bind(c, report.Formats(new(report.Report))...)
 	return f
 }
@@ -93,7 +104,7 @@ func (f *simulateFlags) options(sys *model.System) analyze.SimulateOptions {
 	return analyze.SimulateOptions{
 		Runs:       f.runs,
 		Until:      f.until.fraction(),
-		Time:       clockTime(f.time.seconds),
+		Time:       secondsToDuration(f.time.seconds),
 		Horizon:    f.horizon.seconds,
 		Method:     analyze.SimulationMethod(f.method.value),
 		At:         f.at.seconds,
@@ -105,6 +116,9 @@ func (f *simulateFlags) options(sys *model.System) analyze.SimulateOptions {
 	}
 }
 
+// isShard reports whether only a share of the runs is simulated here, as --shard asks.
+func (f *simulateFlags) isShard() bool { return f.shard.count > 0 }
+
 // usesCheckpoint reports whether the simulation saves or resumes a checkpoint.
 func (f *simulateFlags) usesCheckpoint() bool { return f.checkpoint != "" || f.resume != "" }
 
@@ -115,19 +129,19 @@ func (f *simulateFlags) wantsTimeline() bool { return f.story.value != "" || f.t
 // input files. --shard needs --runs and excludes --until and --time. At most one of a shard, a checkpoint and a
 // timeline may be requested.
 func (f *simulateFlags) check(files []string) error {
-	isShard := f.shard.count > 0
+	hasFixedRuns := f.runs != 0 && !f.until.isSet() && f.time.seconds == 0
 	switch {
-	case isShard && (f.runs == 0 || f.until.text != "" || f.time.seconds > 0):
+	case f.isShard() && !hasFixedRuns:
 		return usageError("Write, for example, `--shard 3/10 --runs 1000000`.",
 			"--shard needs --runs, and cannot be combined with --until or --time.")
-	case isShard && (f.usesCheckpoint() || f.wantsTimeline()):
+	case f.isShard() && (f.usesCheckpoint() || f.wantsTimeline()):
 		return usageError("Leave out either --shard or the other flag.",
 			"--shard cannot be combined with --checkpoint, --resume, --story or --trace.")
 	case f.usesCheckpoint() && f.wantsTimeline():
 		return usageError("Run them as separate commands.",
 			"--story and --trace cannot be combined with --checkpoint or --resume.")
 	}
-	return cmp.Or(checkFile("trace", f.trace, files), checkFile("checkpoint", f.checkpoint, files))
+	return cmp.Or(checkOutputFile("trace", f.trace, files), checkOutputFile("checkpoint", f.checkpoint, files))
 }
 
 // simulateCommand defines `nines simulate`.
@@ -170,7 +184,7 @@ func (p *program) simulate(files []string, f *simulateFlags) error {
 	switch {
 	case f.story.value != "": // The timeline takes the place of the results.
 		return nil
-	case f.shard.count > 0:
+	case f.isShard():
 		return s.writeShard()
 	case f.usesCheckpoint():
 		return s.runWithCheckpoints()
@@ -188,8 +202,7 @@ type simulation struct {
 // run simulates the loaded model with opts, shows the progress as --progress asks, and writes the report. It returns
 // an error if the simulation fails, is interrupted, or does not reach the precision of --until.
 func (s *simulation) run(opts analyze.SimulateOptions) error {
-	// The program and the flags both have a member named progress, so the selector must be written in full.
-	opts.Progress = s.simulationProgress(s.simulateFlags.progress.value, stoppingRule{until: opts.Until, time: opts.Time})
+	opts.Progress = s.simulationProgress(s.progressMode.value, stoppingRule{until: opts.Until, time: opts.Time})
 	found, err := s.analyzer.Simulate(s.ctx, opts)
 	if err != nil {
 		return err
@@ -229,25 +242,36 @@ func (s *simulation) runWithCheckpoints() error {
 	if err != nil {
 		return err
 	}
-	file := cmp.Or(s.checkpoint, s.resume)
-	var saveErr error // from saving the latest checkpoint
-	opts.Save = func(state []byte) {
-		r.state = state
-		s.writing.Lock()
-		defer s.writing.Unlock()
-		err := replaceFile(file, r.bytes())
-		if err != nil && saveErr == nil { // Show only the first of several failures in a row.
-			s.showSaveError(file, err)
-		}
-		saveErr = err
-	}
+	saver := &checkpointSaver{simulation: s, file: cmp.Or(s.checkpoint, s.resume), checkpoint: r}
+	opts.Save = saver.save
 	if err := s.run(opts); err != nil {
 		return err
 	}
-	if saveErr != nil {
-		return &exitError{code: exitWrong} // The error has been shown.
+	if saver.lastFailed {
+		return &exitError{code: exitInvalid} // The error has been shown.
 	}
 	return nil
+}
+
+// A checkpointSaver writes the checkpoints of one simulation to a file.
+type checkpointSaver struct {
+	simulation *simulation
+	file       string
+	checkpoint *record // the model and the flags; save adds the state
+	lastFailed bool    // the latest checkpoint could not be saved
+}
+
+// save replaces the file with a checkpoint of the simulator's state. Of several failures in a row, it shows only the
+// first.
+func (c *checkpointSaver) save(state []byte) {
+	c.checkpoint.state = state
+	c.simulation.writing.Lock() // makes a timeout wait until the write is complete
+	defer c.simulation.writing.Unlock()
+	err := replaceFile(c.file, c.checkpoint.bytes())
+	if err != nil && !c.lastFailed {
+		c.simulation.showSaveError(c.file, err)
+	}
+	c.lastFailed = err != nil
 }
 
 // stateToResume returns the simulator's state from the checkpoint of --resume. It returns an error unless that
@@ -303,7 +327,7 @@ const defaultStoryRuns = 1000
 func (s *simulation) writeTimeline() error {
 	opts := s.options(s.analyzer.System)
 	// Story returns the worst of opts.Runs runs, so a single run gives the first.
-	if s.story.value == "worst" {
+	if s.story.value == storyWorst {
 		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
 	} else {
 		opts.Runs = 1

@@ -29,6 +29,9 @@ type record struct {
 	otherVersion bool   // another version of nines wrote it, so its state cannot be used
 }
 
+// isCheckpoint reports whether r is a checkpoint rather than a part file.
+func (r *record) isCheckpoint() bool { return r.Shard == 0 }
+
 // recordedFlags are the flags of simulate that the result depends on.
 var recordedFlags = []string{
 	"set", "scenario", "system", "mission", "at", "horizon", "method", "window", "runs", "until", "confidence", "seed",
@@ -84,8 +87,8 @@ func (r *record) bytes() []byte {
 	return append(start, body...)
 }
 
-// readRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file is
-// not a record, has a newer format, or is damaged.
+// readRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
+// is not a record, has a newer format, or is damaged.
 func readRecord(file string) (*record, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -108,24 +111,33 @@ func readRecord(file string) (*record, error) {
 			file, formatText, recordFormat)
 	}
 
-	checksum, body, _ := bytes.Cut(text, []byte("\n"))
-	header, state, _ := bytes.Cut(body, []byte("\n"))
-	r := &record{state: state}
-	damaged := usageError("Run the simulation that wrote it again.",
-		"%s is damaged: its checksum does not match.", file)
-	if fmt.Sprintf("%x", sha256.Sum256(body)) != string(checksum) {
-		return nil, damaged
+	r, ok := decodeRecord(text, format)
+	if !ok {
+		return nil, usageError("Run the simulation that wrote it again.",
+			"%s is damaged: its checksum does not match.", file)
 	}
+	return r, nil
+}
+
+// decodeRecord decodes what follows the first line of a record's file: the checksum, the JSON and the simulator's
+// state. format is the number from that first line. ok is false if the text is damaged.
+func decodeRecord(text []byte, format int) (r *record, ok bool) {
+	checksum, body, _ := bytes.Cut(text, []byte("\n"))
+	if fmt.Sprintf("%x", sha256.Sum256(body)) != string(checksum) {
+		return nil, false
+	}
+	header, state, _ := bytes.Cut(body, []byte("\n"))
+	r = &record{state: state}
 	if err := json.Unmarshal(header, r); err != nil {
-		return nil, damaged
+		return nil, false
 	}
 	if format == 1 {
 		if err := r.readVersion1(header); err != nil {
-			return nil, damaged
+			return nil, false
 		}
 	}
 	r.otherVersion = format < recordFormat || r.Version != version()
-	return r, nil
+	return r, true
 }
 
 // readVersion1 sets r.Flags from the JSON header of format 1, which had a field for each flag.

@@ -72,8 +72,9 @@ func (s *shard) setFromEnvironment(countText string) error {
 		return usageError(fmt.Sprintf("Set %s to the number of jobs, or give it as in `--shard auto/10`.", array.count),
 			"%s is set, but the number of shards is unknown.", array.index)
 	}
-	step = max(1, step)                                     // an unset variable gave 0
-	*s = shard{index: (index-first)/step + 1, count: count} // numbers the jobs 1, 2, 3 and so on
+	step = max(1, step) // an unset variable gave 0
+	// Number the jobs from 1. For example, the Slurm array 10-30:10 has the indexes 10, 20 and 30, which become 1 to 3.
+	*s = shard{index: (index-first)/step + 1, count: count}
 	if s.index < 1 || s.index > count {
 		return usageError("Make the number of shards equal to the number of jobs in the array.",
 			"%s is %d, which is out of range for %d jobs numbered from %d.", array.index, index, count, first)
@@ -89,7 +90,7 @@ func environmentInt(name string) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil {
-		return 0, usageError("", "The environment variable %s is %q, which is not a number.", name, text)
+		return 0, usageError(noHint, "The environment variable %s is %q, which is not a number.", name, text)
 	}
 	return n, nil
 }
@@ -99,7 +100,7 @@ func environmentInt(name string) (int, error) {
 func (s *simulation) writeShard() error {
 	opts := s.options(s.analyzer.System)
 	// The empty stoppingRule means that there is no precision goal or time limit to show progress toward.
-	opts.Progress = s.simulationProgress(s.simulateFlags.progress.value, stoppingRule{})
+	opts.Progress = s.simulationProgress(s.progressMode.value, stoppingRule{})
 	state, err := s.analyzer.SimulateShard(s.ctx, opts, s.shard.index-1, s.shard.count) // counts shards from 0
 	if err != nil {
 		return err
@@ -107,7 +108,8 @@ func (s *simulation) writeShard() error {
 	file := s.file
 	if file == stdio { // -o names no file
 		base := filepath.Base(s.analyzer.Paths[0])
-		file = fmt.Sprintf("%s.%d-of-%d.part", strings.TrimSuffix(base, filepath.Ext(base)), s.shard.index, s.shard.count)
+		stem := strings.TrimSuffix(base, filepath.Ext(base))
+		file = fmt.Sprintf("%s.%d-of-%d.part", stem, s.shard.index, s.shard.count)
 	}
 	r := s.record() // the model and the flags, which merge needs
 	r.Shard = s.shard.index

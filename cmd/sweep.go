@@ -28,8 +28,7 @@ const maxPoints = 10_000
 
 // sweepCommand defines `nines sweep`.
 func (p *program) sweepCommand() *cobra.Command {
-	// among lists the names that --measure accepts, and former covers outdated names.
-	f := &sweepFlags{measures: wordList{among: measureNames(), former: oldAvailability}}
+	f := &sweepFlags{measures: wordList{options: measureNames(), oldWord: oldAvailability}}
 	c := &cobra.Command{
 		Use:   "sweep FILE",
 		Short: "Show how the results change as a param varies",
@@ -54,7 +53,7 @@ first measure as a chart too.`,
 	flags := c.Flags()
 	flags.Var(&f.varied, "vary", "the param to vary and its values, as `NAME=VALUES` (at most twice)")
 	flags.Var(&f.measures, "measure", "comma-separated `MEASURES` to show: "+
-		strings.Join(f.measures.among, ", ")+" (default availability,nines,downtime)")
+		strings.Join(f.measures.options, ", ")+" (default availability,nines,downtime)")
 	f.picture.bindPlot(c, "the first measure")
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Sweep))...)
@@ -97,19 +96,12 @@ func (p *program) sweep(files []string, f *sweepFlags) error {
 		return err
 	}
 	a.Limits = f.limits
-	var measures []model.Measure
-	for _, name := range f.measures.chosen {
-		measures = append(measures, p.currentMeasure(name)) // replaces an outdated name
-	}
-	if measures == nil {
-		measures = []model.Measure{model.Availability, model.Nines, model.Downtime}
-	}
-	s, err := present.NewSweep(a.Model, f.varied, lists.Unique(measures))
+	s, err := present.NewSweep(a.Model, f.varied, p.sweepMeasures(f.measures.chosen))
 	if err != nil {
 		return err
 	}
 	// A chart of two params can show only one service. Choose it now, so that an error comes before the slow work.
-	var charted string
+	var charted string // the name of that service, or "" for other charts
 	if len(f.varied) > 1 && f.picture.file != "" {
 		charted, err = analyze.OnlyHeadline(a.System, a.Targets, "A chart of two params")
 		if err != nil {
@@ -125,4 +117,17 @@ func (p *program) sweep(files []string, f *sweepFlags) error {
 		}
 	}
 	return p.publish(s, &f.outputFlags)
+}
+
+// sweepMeasures converts the names that --measure has chosen to measures, without duplicates. It replaces an outdated
+// name and prints a note about it. Without names, it returns availability, nines and downtime.
+func (p *program) sweepMeasures(names []string) []model.Measure {
+	if len(names) == 0 {
+		return []model.Measure{model.Availability, model.Nines, model.Downtime}
+	}
+	var measures []model.Measure
+	for _, name := range names {
+		measures = append(measures, p.upgradeMeasureName(name))
+	}
+	return lists.Unique(measures)
 }

@@ -81,7 +81,7 @@ func parseValueOrRange(item string) (values []string, log bool, err error) {
 		}
 		return []string{item}, false, nil
 	}
-	count := 0
+	count := autoCount
 	for _, option := range strings.Split(options, ":") {
 		n, err := strconv.Atoi(option)
 		switch {
@@ -101,41 +101,30 @@ func parseValueOrRange(item string) (values []string, log bool, err error) {
 	return values, log, err
 }
 
+// autoCount is the count of a range that does not end with :COUNT.
+const autoCount = 0
+
 // valuesBetween returns count evenly spaced values from one quantity to another, both included, without duplicates.
 // With log, they are evenly spaced on a logarithmic scale.
 //
-// If count is 0, a short linear range of whole numbers gives every whole number in it. Any other range gives
+// With autoCount, a short linear range of whole numbers gives every whole number in it. Any other range gives
 // defaultValues values.
 //
 // It returns an error if the ends are not numbers, if their units do not match, or if a logarithmic range includes
 // zero.
 func valuesBetween(from, to string, count int, log bool) ([]string, error) {
-	if !present.NumberAndUnit.MatchString(from) || !present.NumberAndUnit.MatchString(to) {
-		return nil, usageError(varyHint, "Both ends of the range `%s..%s` must be numbers.", from, to)
+	r, err := parseRangeEnds(from, to)
+	if err != nil {
+		return nil, err
 	}
-	ends, unit := present.ParseSameUnit(from, to) // ends is nil if the units differ
-	unitless := ends != nil && unit == ""
-	format := func(x float64) string { return strconv.FormatFloat(fourDigits(x), 'g', -1, 64) + unit }
-	if ends == nil { // Only durations can have different units.
-		fromSeconds, fromErr := dsl.Duration(from)
-		toSeconds, toErr := dsl.Duration(to)
-		if fromErr != nil || toErr != nil {
-			return nil, usageError("Write both ends with the same unit.",
-				"The units of `%s` and `%s` do not match.", from, to)
-		}
-		ends = []float64{fromSeconds, toSeconds}
-		format = formatDuration
-	}
-	first, last := ends[0], ends[1]
-	if log && min(first, last) <= 0 {
+	if log && min(r.first, r.last) <= 0 {
 		return nil, usageError("Use values above zero, or remove `:log`.",
 			"The logarithmic range `%s..%s` cannot include zero.", from, to)
 	}
-	wholeEnds := unitless && first == math.Trunc(first) && last == math.Trunc(last)
-	if count == 0 {
+	if count == autoCount {
 		count = defaultValues
-		steps := math.Abs(last - first)
-		if wholeEnds && !log && steps <= maxWholeSteps {
+		steps := math.Abs(r.last - r.first)
+		if r.areWholeNumbers() && !log && steps <= maxWholeSteps {
 			count = int(steps) + 1
 		}
 	}
@@ -143,16 +132,60 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 	values := []string{from}
 	for i := 1; i < count-1; i++ {
 		fraction := float64(i) / float64(count-1)
-		x := first + fraction*(last-first)
-		if log {
-			x = first * math.Pow(last/first, fraction)
-		}
-		if log && wholeEnds {
-			x = math.Round(x)
-		}
-		values = append(values, format(x))
+		values = append(values, r.format(r.interpolate(fraction, log)))
 	}
 	return slices.Compact(append(values, to)), nil
+}
+
+// rangeEnds holds the two ends of a range as numbers.
+type rangeEnds struct {
+	first, last float64
+	unit        string // the unit of both ends, or "" for plain numbers and for mixedUnits
+	mixedUnits  bool   // the ends are durations with different units, as in 1s..5m; first and last are in seconds
+}
+
+// parseRangeEnds parses the ends of the range from..to. They must be numbers with the same unit, or both be durations.
+func parseRangeEnds(from, to string) (rangeEnds, error) {
+	if !present.NumberAndUnit.MatchString(from) || !present.NumberAndUnit.MatchString(to) {
+		return rangeEnds{}, usageError(varyHint, "Both ends of the range `%s..%s` must be numbers.", from, to)
+	}
+	if numbers, unit := present.ParseSameUnit(from, to); numbers != nil {
+		return rangeEnds{first: numbers[0], last: numbers[1], unit: unit}, nil
+	}
+	fromSeconds, fromErr := dsl.Duration(from)
+	toSeconds, toErr := dsl.Duration(to)
+	if fromErr != nil || toErr != nil {
+		return rangeEnds{}, usageError("Write both ends with the same unit.",
+			"The units of `%s` and `%s` do not match.", from, to)
+	}
+	return rangeEnds{first: fromSeconds, last: toSeconds, mixedUnits: true}, nil
+}
+
+// areWholeNumbers reports whether both ends are whole numbers without a unit.
+func (r rangeEnds) areWholeNumbers() bool {
+	unitless := r.unit == "" && !r.mixedUnits
+	return unitless && r.first == math.Trunc(r.first) && r.last == math.Trunc(r.last)
+}
+
+// interpolate returns the value at a fraction of the way from the first end to the last. With log, the scale is
+// logarithmic, and a value between two whole numbers is rounded to a whole number.
+func (r rangeEnds) interpolate(fraction float64, log bool) float64 {
+	if !log {
+		return r.first + fraction*(r.last-r.first)
+	}
+	x := r.first * math.Pow(r.last/r.first, fraction)
+	if r.areWholeNumbers() {
+		return math.Round(x)
+	}
+	return x
+}
+
+// format writes a value of the range as in a model file, with its unit.
+func (r rangeEnds) format(x float64) string {
+	if r.mixedUnits {
+		return formatDuration(x)
+	}
+	return strconv.FormatFloat(fourDigits(x), 'g', -1, 64) + r.unit
 }
 
 // formatDuration writes a duration as in a model file, in the largest unit from milliseconds to days that does not

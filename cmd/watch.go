@@ -36,8 +36,7 @@ The file changes only when you click Save. The page is served to this machine
 only, until you press Ctrl-C.`,
 		Example: `  nines watch shop.nines
   nines watch shop.nines --terminal`,
-		// The command takes at least 1 and at most 1 argument.
-		Args: arguments(1, 1, "one model file", "Run `nines watch FILE`, or create a first model with `nines init`."),
+		Args: exactArguments(1, "one model file", "Run `nines watch FILE`, or create a first model with `nines init`."),
 	}
 	c.Flags().BoolVar(&noBrowser, "no-browser", false, "print the page's address without opening a browser")
 	c.Flags().BoolVar(&terminal, "terminal", false, "rerun nines eval in the terminal instead of serving a page")
@@ -77,7 +76,8 @@ func (p *program) checkWatchable(file string) error {
 func (p *program) rerunEval(watched *watchedModel) {
 	const clearScreen = "\x1b[H\x1b[2J\x1b[3J" // moves the cursor home, then erases the screen and the scrollback
 	fmt.Fprint(p.stdout, clearScreen)
-	fresh := newProgram(nil, p.stdout, p.stderr) // A new program has no cached files, so it reads the current ones.
+	// A new program has no cached files, so it reads the current ones.
+	fresh := newProgram(nil /* stdin */, p.stdout, p.stderr)
 	fresh.ctx = p.ctx
 	fresh.noColor = p.noColor
 	c := fresh.evalCommand()
@@ -137,10 +137,11 @@ func (f *watchedModel) read() (text, others []byte, err error) {
 		others = append(others, usedText...)
 		others = append(others, 0)
 	}
-	fresh := load.NewFiles(nil) // has nothing cached, so it reads from disk
+	fresh := load.NewFiles(nil /* stdin */) // has nothing cached, so it reads from disk
 	_, err = fresh.Read(f.file)
 	if fresh.Texts[f.file] != nil {
-		err = nil // the page reports problems in the text, such as merge conflict markers
+		// The file was read, so any error is about its text, such as merge conflict markers. The page reports those.
+		err = nil
 	}
 	f.lineEnding = fresh.LineEndings[f.file]
 	return fresh.Texts[f.file], others, err
@@ -156,7 +157,7 @@ func (f *watchedModel) write(text []byte) error {
 // request prepares the evaluation of a text from the page. It normalizes the text as if it had been read from the file.
 // The evaluation rereads each file that the text includes with `use`, and adds it to the watched files.
 func (f *watchedModel) request(text []byte) live.Request {
-	fresh := load.NewFiles(nil)
+	fresh := load.NewFiles(nil /* stdin */)
 	if normal, err := fresh.Add(f.file, text); err == nil {
 		text = normal
 	}

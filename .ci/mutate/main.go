@@ -69,49 +69,73 @@ func main() {
 		log.Fatal("usage: mutate [-n 1500] [-seed 1] NINES")
 	}
 	program, err := filepath.Abs(flag.Arg(0))
-	check(err)
+	exitOnError(err)
 	folder, err := os.MkdirTemp("", "nines-mutate-")
-	check(err)
+	exitOnError(err)
 	files := readCorpus()
 	log.Printf("seed %d, %d files", *seed, len(files))
-	var next, failures atomic.Int64
-	var codes [256]atomic.Int64 // how often each exit code occurred
+	c := &campaign{program: program, folder: folder, files: files, seed: *seed}
+	c.tryAll(*count)
+	for code := range c.exitCodes {
+		if n := c.exitCodes[code].Load(); n > 0 {
+			log.Printf("exit %d: %d", code, n)
+		}
+	}
+	if n := c.failures.Load(); n > 0 {
+		log.Fatalf("%d failed, see %s", n, folder)
+	}
+	exitOnError(os.Remove(folder))
+}
+
+// A campaign runs nines on many mutated models, and counts the outcomes.
+type campaign struct {
+	program string   // the path of nines
+	folder  string   // the temporary folder for the mutated models
+	files   []source // the corpus
+	seed    uint64
+
+	failures  atomic.Int64      // the number of commands that misbehaved
+	exitCodes [256]atomic.Int64 // how often each exit code occurred
+}
+
+// tryAll tries the models with the numbers from 1 to count, on all cores.
+func (c *campaign) tryAll(count int64) {
+	var taken atomic.Int64 // the highest number that a worker has taken
 	var workers sync.WaitGroup
 	for range runtime.NumCPU() {
 		workers.Go(func() {
-			// Each model has its own generator, so it does not depend on which worker takes it.
-			for number := next.Add(1); number <= *count; number = next.Add(1) {
-				r := rand.New(rand.NewPCG(*seed, uint64(number)))
-				from := files[r.IntN(len(files))]
-				model := filepath.Join(folder, strconv.FormatInt(number, 10)+filepath.Ext(from.name))
-				check(os.WriteFile(model, mutated(r, from.tokens, files), 0o666))
-				args := strings.Fields(strings.Replace(commands[r.IntN(len(commands))], "ORIGINAL", from.name, 1))
-				args = append(args, model, "--timeout", timeout)
-				code, complaint := run(program, args, model)
-				codes[code&255].Add(1) // A process that was killed has the code -1, which counts as 255.
-				if complaint == "" {
-					check(os.Remove(model))
-					continue
-				}
-				failures.Add(1)
-				log.Printf("%s\n    nines %s", complaint, strings.Join(args, " "))
+			for number := taken.Add(1); number <= count; number = taken.Add(1) {
+				c.try(number)
 			}
 		})
 	}
 	workers.Wait()
-	for code := range codes {
-		if n := codes[code].Load(); n > 0 {
-			log.Printf("exit %d: %d", code, n)
-		}
-	}
-	if n := failures.Load(); n > 0 {
-		log.Fatalf("%d failed, see %s", n, folder)
-	}
-	check(os.Remove(folder))
 }
 
-// check exits the program if err is not nil.
-func check(err error) {
+// try writes the mutated model with the given number, runs a random command on it, and counts the outcome. If the
+// command misbehaves, try logs it and keeps the model. Otherwise it deletes the model.
+func (c *campaign) try(number int64) {
+	// Each model has its own generator, so it does not depend on which worker takes it.
+	r := rand.New(rand.NewPCG(c.seed, uint64(number)))
+	original := c.files[r.IntN(len(c.files))]
+	model := filepath.Join(c.folder, strconv.FormatInt(number, 10)+filepath.Ext(original.name))
+	exitOnError(os.WriteFile(model, mutated(r, original.tokens, c.files), 0o666))
+
+	command := commands[r.IntN(len(commands))]
+	args := strings.Fields(strings.Replace(command, "ORIGINAL", original.name, 1))
+	args = append(args, model, "--timeout", timeout)
+	code, complaint := run(c.program, args, model)
+	c.exitCodes[code&255].Add(1) // A process that was killed has the code -1, which counts as 255.
+	if complaint == "" {
+		exitOnError(os.Remove(model))
+		return
+	}
+	c.failures.Add(1)
+	log.Printf("%s\n    nines %s", complaint, strings.Join(args, " "))
+}
+
+// exitOnError exits the program if err is not nil.
+func exitOnError(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -123,21 +147,27 @@ type source struct {
 	tokens []string
 }
 
-// token matches one token. Its alternatives are, in order, a name, a number with an optional exponent, a quoted
-// string, a comment, white space and any other character.
-var token = regexp.MustCompile(`[A-Za-z_][\w-]*|\d[\d.]*(?:e-?\d+)?|"[^"\n]*"|#[^\n]*|\s+|(?s:.)`)
+// token matches one token.
+var token = regexp.MustCompile(strings.Join([]string{
+	`[A-Za-z_][\w-]*`,     // a name
+	`\d[\d.]*(?:e-?\d+)?`, // a number with an optional exponent
+	`"[^"\n]*"`,           // a quoted string
+	`#[^\n]*`,             // a comment
+	`\s+`,                 // white space
+	`(?s:.)`,              // any other character
+}, "|"))
 
 // readCorpus reads and tokenizes all files of the corpus. It exits the program if there are none.
 func readCorpus() []source {
 	var files []source
 	for _, pattern := range strings.Fields(corpus) {
 		names, err := filepath.Glob(pattern)
-		check(err)
+		exitOnError(err)
 		for _, name := range names {
 			text, err := os.ReadFile(name)
-			check(err)
+			exitOnError(err)
 			name, err = filepath.Abs(name)
-			check(err)
+			exitOnError(err)
 			files = append(files, source{name: name, tokens: token.FindAllString(string(text), -1)})
 		}
 	}
@@ -185,7 +215,7 @@ func mutated(r *rand.Rand, tokens []string, files []source) []byte {
 			tokens[at] += "\n" + pick(lines) + "\n"
 		case 4: // append a random byte
 			tokens[at] += string([]byte{byte(r.IntN(256))})
-		default: // replace it with a token from the same file
+		default: // replace it with a token from the same file, which is twice as likely as each other change
 			tokens[at] = pick(tokens)
 		}
 	}
@@ -215,10 +245,13 @@ func run(program string, args []string, model string) (code int, complaint strin
 		log.Fatal(err)
 	}
 	text, err := os.ReadFile(model)
-	check(err)
+	exitOnError(err)
 	code = c.ProcessState.ExitCode()
 	cpu := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-	usage, _ := c.ProcessState.SysUsage().(*syscall.Rusage)
+	var peakKiB int64 // the most physical memory that the program used, or 0 if that is unknown
+	if usage, ok := c.ProcessState.SysUsage().(*syscall.Rusage); ok && usage != nil {
+		peakKiB = int64(usage.Maxrss)
+	}
 	switch {
 	case ctx.Err() != nil:
 		complaint = "did not end"
@@ -226,8 +259,8 @@ func run(program string, args []string, model string) (code int, complaint strin
 		complaint = fmt.Sprintf("exit %d: %s", code, crashLine.FindString(stderr.String()))
 	case cpu > maxCPU:
 		complaint = fmt.Sprintf("took %v", cpu)
-	case usage != nil && usage.Maxrss<<10 > maxRSS: // Maxrss is in KiB
-		complaint = fmt.Sprintf("took %d MB", usage.Maxrss>>10)
+	case peakKiB*1024 > maxRSS:
+		complaint = fmt.Sprintf("took %d MB", peakKiB/1024)
 	case notANumber.MatchString(out.String()) && !notANumber.Match(text):
 		// The output may quote a NaN or an infinity only if the model itself contains one.
 		complaint = "printed " + notANumber.FindString(out.String())

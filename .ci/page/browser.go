@@ -24,18 +24,34 @@ type object = map[string]any
 
 // openBrowser starts chromedriver and a Chromium session. The browser can reach only files and 127.0.0.1.
 func openBrowser() (*browser, error) {
-	// Find a free port: let the system choose one, and release it for chromedriver.
-	free, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := freePort()
 	if err != nil {
 		return nil, err
 	}
-	port := free.Addr().(*net.TCPAddr).Port
-	free.Close()
 	b := &browser{driver: exec.Command("chromedriver", fmt.Sprintf("--port=%d", port), "--log-level=SEVERE")}
 	if err := b.driver.Start(); err != nil {
 		return nil, err
 	}
-	args := []string{
+	if err := b.startSession(port); err != nil {
+		b.driver.Process.Kill()
+		return nil, err
+	}
+	return b, nil
+}
+
+// freePort lets the system choose a free port of 127.0.0.1, and releases it for another program to use.
+func freePort() (int, error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return 0, err
+	}
+	defer listener.Close()
+	return listener.Addr().(*net.TCPAddr).Port, nil
+}
+
+// chromiumFlags returns the command line flags of a headless Chromium that makes no requests of its own.
+func chromiumFlags() []string {
+	flags := []string{
 		"--headless=new",
 		"--disable-gpu",
 		"--disable-quic",
@@ -46,23 +62,27 @@ func openBrowser() (*browser, error) {
 		"--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1", // no other host resolves
 	}
 	if os.Geteuid() == 0 {
-		args = append(args, "--no-sandbox") // Chromium refuses to start as root with its sandbox
+		flags = append(flags, "--no-sandbox") // Chromium refuses to start as root with its sandbox
 	}
-	options := object{"capabilities": object{"alwaysMatch": object{"goog:chromeOptions": object{"args": args}}}}
+	return flags
+}
 
-	// Retry until chromedriver is listening.
-	var made struct{ SessionID string }
-	b.session = fmt.Sprintf("http://127.0.0.1:%d/session", port)
+// startSession asks the chromedriver on a port to start Chromium, and sets b.session. It retries for up to stepTimeout
+// while chromedriver is not listening yet.
+func (b *browser) startSession(port int) error {
+	chromium := object{"goog:chromeOptions": object{"args": chromiumFlags()}}
+	options := object{"capabilities": object{"alwaysMatch": chromium}}
+	b.session = fmt.Sprintf("http://127.0.0.1:%d/session", port) // A POST to this URL creates a session.
 	deadline := time.Now().Add(stepTimeout)
 	for {
-		err := b.call("POST", "", options, &made)
+		var created struct{ SessionID string }
+		err := b.call("POST", "", options, &created)
 		if err == nil {
-			b.session += "/" + made.SessionID
-			return b, nil
+			b.session += "/" + created.SessionID
+			return nil
 		}
 		if !errors.Is(err, errNoDriver) || time.Now().After(deadline) {
-			b.driver.Process.Kill()
-			return nil, err
+			return err
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -77,8 +97,9 @@ func (b *browser) close() {
 
 var errNoDriver = errors.New("chromedriver does not respond")
 
-// call sends a WebDriver command with body as JSON. It decodes the result into value, unless that is nil. The error
-// wraps errNoDriver if the request gets no response. Any status other than 200 is an error too.
+// call sends a WebDriver command with body as JSON. command is a path below the session's URL, or "" for the session
+// itself. call decodes the result into value, unless that is nil. The error wraps errNoDriver if the request gets no
+// response. Any status other than 200 is an error too.
 func (b *browser) call(method, command string, body, value any) error {
 	if body == nil {
 		body = object{}

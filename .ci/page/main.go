@@ -19,6 +19,7 @@ import (
 	"time"
 )
 
+// stepTimeout is how long a step waits for the browser or the page.
 const stepTimeout = 30 * time.Second
 
 // model is the file that `nines watch` starts with.
@@ -34,6 +35,7 @@ func main() {
 	if len(os.Args) < 3 {
 		log.Fatal("go run ./.ci/page ./nines FOLDER [PICTURES]")
 	}
+	nines, standaloneDir := os.Args[1], os.Args[2]
 	b, err := openBrowser()
 	if err != nil {
 		log.Fatal(err)
@@ -42,12 +44,12 @@ func main() {
 	if len(os.Args) > 3 {
 		t.pictures = os.Args[3]
 	}
-	err = t.testWatch(os.Args[1])
+	err = t.testWatch(nines)
 	if err == nil {
-		err = t.testStandalone(os.Args[2])
+		err = t.testStandalone(standaloneDir)
 	}
 	if err == nil {
-		err = t.testReport(os.Args[1])
+		err = t.testReport(nines)
 	}
 	b.close()
 	if err != nil {
@@ -88,6 +90,10 @@ func (t *trial) testWatch(nines string) error {
 	if err != nil {
 		return err
 	}
+	readFile := func() (string, error) {
+		saved, err := os.ReadFile(file)
+		return string(saved), err
+	}
 	return t.runSteps("watch",
 		func() error { return t.show(strings.TrimSpace(address)) },
 		func() error { return t.expectDowntime("shop", "13 h 25 m") },
@@ -97,15 +103,11 @@ func (t *trial) testWatch(nines string) error {
 		func() error { return t.testEditing("watch") },
 		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // must not discard the unsaved edits
 		func() error { return t.expect("changed", "The file changed on disk") },
-		func() error { return t.run(`document.getElementById("mine").click()`, nil) }, // "Keep my edits"
+		func() error { return t.clickOn("#mine") }, // "Keep my edits"
 		func() error { return t.expectDowntime("shop", "1 m 35 s") },
-		func() error { return t.run(`document.getElementById("save").click()`, nil) },
-		func() error {
-			return wait("the file", "require shop.availability", func() (string, error) {
-				saved, err := os.ReadFile(file)
-				return string(saved), err
-			})
-		},
+		// Saving must write the edits, which include a requirement, to the file.
+		func() error { return t.clickOn("#save") },
+		func() error { return wait("the file", "require shop.availability", readFile) },
 		func() error { return t.testPlan("watch") })
 }
 
@@ -155,9 +157,10 @@ func (t *trial) testReport(nines string) error {
 	}
 	for _, width := range []int{320, 390, 768, 1280} {
 		var shown struct{ Width, Cut int } // the width of the page in pixels, and the number of tables that are cut off
-		err := errors.Join(t.resize(width, 900, "light"), t.run(`return {
+		const measurePage = `return {
 			Width: document.documentElement.scrollWidth,
-			Cut: [...document.querySelectorAll(".table")].filter(t => t.scrollWidth > t.clientWidth).length}`, &shown))
+			Cut: [...document.querySelectorAll(".table")].filter(t => t.scrollWidth > t.clientWidth).length}`
+		err := errors.Join(t.resize(width, 900, "light"), t.run(measurePage, &shown))
 		if err != nil {
 			return err
 		}
@@ -165,7 +168,8 @@ func (t *trial) testReport(nines string) error {
 			return err
 		}
 		if shown.Width > width || shown.Cut > 0 {
-			err := fmt.Errorf("report: %d pixels wide on a screen of %d, %d tables are cut", shown.Width, width, shown.Cut)
+			err := fmt.Errorf("report: %d pixels wide on a screen of %d, %d tables are cut",
+				shown.Width, width, shown.Cut)
 			return errors.Join(err, t.picture("report-failed"))
 		}
 	}
@@ -188,7 +192,9 @@ func (t *trial) testEditing(name string) error {
 	const selectAll = "\ue009a\ue000" // WebDriver key codes: press Ctrl, type a, release Ctrl
 	const backspace = "\ue003"
 	return t.runSteps(name+", the page",
-		func() error { return t.resize(1280, 900, "light") },
+		t.useDesktopScreen,
+
+		// Type a model whose title contains HTML tags.
 		func() error {
 			return t.typeText(selectAll + "component db { fails every 120d repair 25m }\n" +
 				"service shop \"<b>Shop</b>\" { needs db }\n")
@@ -198,46 +204,47 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.expectDowntime("shop", "1 h 16 m") },
 		func() error { return t.expect("headline", "shop (<b>Shop</b>): 99.9855 % available") },
 		func() error { return t.expect("lines", "120 d on average (MTTF)") },
-		// Make the page's function showGraph throw twice. The following steps check that the page recovers.
-		func() error {
-			return t.run(`const draw = showGraph
-				let times = 2
-				showGraph = graph => { if (times-- > 0) throw new Error("on purpose"); draw(graph) }`, nil)
-		},
+
+		// Add a requirement. The page must recover from the exceptions on the way.
+		t.breakGraphTwice,
 		func() error { return t.typeText("require shop.availability >= 99.9%\n") },
 		func() error { return t.expect("requirements", "uses 14 % of the error budget") },
+
+		// Make a typo. The page must show the error, and keep the last results but mark them as stale.
 		func() error { return t.typeText("service admin { needs shpo }") },
 		func() error { return t.expect("problems", "line 4: shpo is not declared") },
 		func() error { return t.expect("colors", "service admin { needs shpo }  ← `shpo` is not declared") },
 		func() error { return t.expectDowntime("shop", "1 h 16 m") },
 		func() error { return t.expect("stale", "before the error on line 4") },
 		func() error { return t.picture(name + "-mistake") },
-		func() error { return t.run(`document.querySelector("#problems .fix").click()`, nil) },
+
+		// Apply the suggested correction. shop has the requirement, so it keeps the headline until admin is picked.
+		func() error { return t.clickOn("#problems .fix") },
 		func() error { return t.expect("service", "admin") },
-		// shop has the requirement, so it keeps the headline.
 		func() error { return t.expectDowntime("shop", "1 h 16 m") },
 		func() error { return t.pick("service", "admin") },
 		func() error { return t.expectDowntime("admin", "1 h 16 m") },
-		func() error {
-			return t.run(`const drag = [...document.querySelectorAll("#params input")].find(i => i.ariaLabel === "db: repair")
-				drag.value = drag.max
-				drag.dispatchEvent(new Event("input"))`, nil)
-		},
+
+		// Try a longer repair time.
+		func() error { return t.dragToMaximum("db: repair") },
 		func() error { return t.expectDowntime("admin", "12 h 39 m") },
+
 		// Load one of the page's example models.
 		func() error { return t.pick("examples", "1") },
 		func() error { return t.expectDowntime("shop", "24 m 24 s") },
 		func() error { return t.picture(name + "-wide") },
-		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-narrow")) },
-		func() error { return t.resize(1280, 900, "light") },
+		func() error { return t.pictureOnPhone(name + "-narrow") },
+		t.useDesktopScreen,
+
+		// Delete everything, and build a model with buttons alone.
 		func() error { return t.typeText(selectAll + backspace) },
 		func() error { return t.expect("headline", "The model is empty") },
-		func() error { return t.click("Database") },
+		func() error { return t.addBlock("Database") },
 		func() error { return t.expectDowntime("shop", "3 h 02 m") },
 		func() error { return t.expect("fixes", "add a second db") },
-		func() error { return t.run(`document.querySelector("#fixes button").click()`, nil) },
+		func() error { return t.clickOn("#fixes button") },
 		func() error { return t.expectDowntime("shop", "1 m 35 s") },
-		func() error { return t.click("SLO") },
+		func() error { return t.addBlock("SLO") },
 		func() error { return t.expect("verdicts", "Requirements: 1 of 1 met") })
 }
 
@@ -254,26 +261,56 @@ require shop.availability >= 99.99%
 service teller { needs db  hours mon-fri 08:00-18:00 }
 `
 	return t.runSteps(name+", the plan",
-		// put is the page's JavaScript function that replaces the whole model.
-		func() error { return t.run(`put(arguments[0])`, nil, priced) },
+		func() error { return t.replaceModel(priced) },
 		func() error {
 			return t.expect("outcome", "With these 3 changes, downtime falls to 45 m 21 s per year")
 		},
 		func() error { return t.expect("outcome", "450 EUR more per month") },
 		func() error { return t.picture(name + "-plan-wide") },
-		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-plan-narrow")) },
-		func() error { return t.resize(1280, 900, "light") },
-		func() error { return t.run(`document.querySelector("#steps button").click()`, nil) },
+		func() error { return t.pictureOnPhone(name + "-plan-narrow") },
+		t.useDesktopScreen,
+		func() error { return t.clickOn("#steps button") }, // applies the first change
 		func() error { return t.expect("outcome", "costs 30 EUR more per month") },
-		func() error { return t.run(`document.getElementById("all").click()`, nil) },
+		func() error { return t.clickOn("#all") }, // applies the remaining changes
 		func() error { return t.expectDowntime("shop", "45 m 21 s") },
 		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
-		func() error { return t.run(`put(arguments[0])`, nil, officeHours) },
+		func() error { return t.replaceModel(officeHours) },
 		func() error { return t.expect("legend", "± is a 95 % confidence interval") })
 }
 
-// click clicks the button with the given text, among the buttons that add to the model.
-func (t *trial) click(button string) error {
+// useDesktopScreen switches to a wide screen with the light color scheme.
+func (t *trial) useDesktopScreen() error { return t.resize(1280, 900, "light") }
+
+// pictureOnPhone switches to a phone's screen with the dark color scheme, and saves a screenshot like picture.
+func (t *trial) pictureOnPhone(name string) error {
+	return errors.Join(t.resize(390, 844, "dark"), t.picture(name))
+}
+
+// replaceModel replaces the whole text in the editor, by calling the page's JavaScript function put.
+func (t *trial) replaceModel(text string) error { return t.run(`put(arguments[0])`, nil, text) }
+
+// breakGraphTwice makes the next two calls of the page's JavaScript function showGraph throw an exception.
+func (t *trial) breakGraphTwice() error {
+	return t.run(`const draw = showGraph
+		let times = 2
+		showGraph = graph => { if (times-- > 0) throw new Error("on purpose"); draw(graph) }`, nil)
+}
+
+// dragToMaximum moves the slider with the given label to its largest value, and fires its input event.
+func (t *trial) dragToMaximum(label string) error {
+	return t.run(`const sliders = [...document.querySelectorAll("#params input")]
+		const slider = sliders.find(input => input.ariaLabel === arguments[0])
+		slider.value = slider.max
+		slider.dispatchEvent(new Event("input"))`, nil, label)
+}
+
+// clickOn clicks the first element that matches a CSS selector.
+func (t *trial) clickOn(selector string) error {
+	return t.run(`document.querySelector(arguments[0]).click()`, nil, selector)
+}
+
+// addBlock clicks the button with the given text, among the buttons that add to the model.
+func (t *trial) addBlock(button string) error {
 	const script = `[...document.querySelectorAll("#blocks button")].find(b => b.textContent === arguments[0]).click()`
 	return t.run(script, nil, button)
 }

@@ -55,13 +55,13 @@ type Model struct {
 // If the file cannot be read, the model has errors, or the options do not fit it, the error is an [*Error]. The names
 // in Options.Keep and Options.Soften are checked later, by [Model.Improve].
 func Open(ctx context.Context, file string, opts Options) (*Model, error) {
-	return open(ctx, load.NewFiles(nil), file, opts)
+	return open(ctx, load.NewFiles(nil /* stdin */), file, opts)
 }
 
 // Parse is like [Open] for a model that is in memory. The argument file is the name that appears in diagnostics. The
 // files that the model uses are read relative to it.
 func Parse(ctx context.Context, file string, text []byte, opts Options) (*Model, error) {
-	files := load.NewFiles(nil)
+	files := load.NewFiles(nil /* stdin */)
 	if _, err := files.Add(file, bytes.Clone(text)); err != nil {
 		return nil, publicError(err)
 	}
@@ -82,7 +82,7 @@ func open(ctx context.Context, files *load.Files, file string, opts Options) (_ 
 	if err != nil {
 		return nil, publicError(err)
 	}
-	if loaded.System == nil {
+	if loaded.System == nil { // The model has errors.
 		return nil, invalidModel(loaded.Diagnostics)
 	}
 	targets, err := loaded.Select(opts.Services)
@@ -99,8 +99,7 @@ func open(ctx context.Context, files *load.Files, file string, opts Options) (_ 
 }
 
 // run runs one operation on a model. It turns a panic into an error, and converts errors for the caller.
-//
-// Each operation gets an empty cache, as each command does, so that its result does not depend on earlier operations.
+// If ctx ends, it returns the context's error and no result.
 func run[T any](ctx context.Context, m *Model, operation func(*analyze.Analyzer) (*T, error)) (_ *T, err error) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
@@ -108,17 +107,7 @@ func run[T any](ctx context.Context, m *Model, operation func(*analyze.Analyzer)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	a := &analyze.Analyzer{Model: m.loaded}
-	a.Limits = analyze.NewLimits() // includes the empty cache
-	a.MaxNodes = m.options.MaxNodes
-	a.MaxStates = m.options.MaxStates
-	a.Targets = m.targets
-	a.At = m.options.Period.Seconds()
-	a.Seed = cmp.Or(m.options.Seed, 1)
-	if m.options.Progress != nil {
-		a.Observer = &observer{callback: m.options.Progress}
-	}
-	result, err := operation(a)
+	result, err := operation(m.newAnalyzer())
 	if ctx.Err() != nil { // The result would be incomplete.
 		return nil, ctx.Err()
 	}
@@ -126,4 +115,21 @@ func run[T any](ctx context.Context, m *Model, operation func(*analyze.Analyzer)
 		return nil, publicError(err)
 	}
 	return result, nil
+}
+
+// newAnalyzer returns an analyzer with the model's options. Each operation gets a new one with an empty cache, as each
+// command does, so that its result does not depend on earlier operations.
+func (m *Model) newAnalyzer() *analyze.Analyzer {
+	const defaultSeed = 1
+	a := &analyze.Analyzer{Model: m.loaded}
+	a.Limits = analyze.NewLimits() // includes the empty cache
+	a.MaxNodes = m.options.MaxNodes
+	a.MaxStates = m.options.MaxStates
+	a.Targets = m.targets
+	a.At = m.options.Period.Seconds()
+	a.Seed = cmp.Or(m.options.Seed, defaultSeed)
+	if m.options.Progress != nil {
+		a.Observer = &observer{callback: m.options.Progress}
+	}
+	return a
 }

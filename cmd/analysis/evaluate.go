@@ -129,7 +129,8 @@ func (m *Model) Verify(ctx context.Context) (*Verification, error) {
 		if err != nil {
 			return nil, err
 		}
-		verified, err := a.Verify(ctx, found.Results, 0) // 0 sets no limit on the runs
+		const unlimitedRuns = 0
+		verified, err := a.Verify(ctx, found.Results, unlimitedRuns)
 		if err != nil {
 			return nil, err
 		}

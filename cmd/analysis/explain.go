@@ -34,7 +34,7 @@ func (m *Model) Explain(ctx context.Context) (*Explanations, error) {
 			return nil, err
 		}
 		for i := range found.Explanations {
-			countServiceHours(&found.Explanations[i])
+			scaleToServiceHours(&found.Explanations[i])
 		}
 		return &Explanations{
 			Services:    found.Explanations,
@@ -44,9 +44,9 @@ func (m *Model) Explain(ctx context.Context) (*Explanations, error) {
 	})
 }
 
-// countServiceHours scales the downtime that each fix in x saves to the service's hours of operation, as the command
+// scaleToServiceHours scales the downtime that each fix in x saves to the service's hours of operation, as the command
 // does. The solver reports the savings for a whole calendar year, even for a service that runs only in office hours.
-func countServiceHours(x *model.Explanation) {
+func scaleToServiceHours(x *model.Explanation) {
 	share := x.Target.Year() / model.Year // Target.Year is the service's time of operation in one year
 	for _, fixes := range [][]model.Improvement{x.Improvements, x.Softenings} {
 		for i := range fixes {

@@ -44,9 +44,11 @@ func (m *Model) Improve(ctx context.Context) (*Improvements, error) {
 // complement returns 1 - p for the decimal number that p was written as. In floating point, 1 - 0.9999 is a little less
 // than 0.0001, so a service with exactly four nines would miss that goal.
 func complement(p float64) float64 {
-	// Subtract exactly, using the shortest decimal that gives p.
-	decimal, _ := new(big.Rat).SetString(strconv.FormatFloat(p, 'g', -1, 64))
-	q, _ := decimal.Sub(big.NewRat(1, 1), decimal).Float64()
+	// Subtract exactly, using the shortest decimal that gives p. That text always parses, because p is finite.
+	written := strconv.FormatFloat(p, 'g', -1, 64)
+	exactP, _ := new(big.Rat).SetString(written)
+	one := big.NewRat(1, 1)
+	q, _ := new(big.Rat).Sub(one, exactP).Float64() // rounds to the nearest float64
 	return q
 }
 

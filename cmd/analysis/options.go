@@ -56,8 +56,8 @@ type Options struct {
 	// Keep names the components, services and scenarios that Improve must leave alone (--keep).
 	Keep []string
 
-	// Soften names the hard dependencies that Improve may soften (--soften). A duration of 0 allows making the dependency
-	// optional. A longer one allows a queue or cache that rides out its outages for that long.
+	// Soften names the hard dependencies that Improve may soften (--soften). A duration of 0 allows making the
+	// dependency optional. A longer one allows a queue or cache that rides out its outages for that long.
 	Soften map[string]time.Duration
 
 	// Progress, if not nil, is called now and then while an operation runs. The calls can come from any goroutine, but

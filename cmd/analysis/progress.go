@@ -19,6 +19,9 @@ type Progress struct {
 	Total int
 }
 
+// unknownTotal is the Total of an activity whose number of steps is unknown.
+const unknownTotal = 0
+
 // An observer passes the progress of one operation on to Options.Progress. It implements analyze.Observer.
 type observer struct {
 	mutex    sync.Mutex // held during a call of callback
@@ -34,14 +37,14 @@ func (o *observer) report(activity string, done, total int) {
 }
 
 // Begin reports an activity that has no finished steps yet.
-func (o *observer) Begin(activity string) { o.report(activity, 0, 0) }
+func (o *observer) Begin(activity string) { o.report(activity, 0, unknownTotal) }
 
 // Answered reports how many services and systems have a result.
 func (o *observer) Answered(done, all int) { o.report("evaluating", done, all) }
 
 // Tried reports how many combinations of changes have been tried. Their total is unknown.
 func (o *observer) Tried(combinations int, _ float64) {
-	o.report("looking for changes", combinations, 0)
+	o.report("looking for changes", combinations, unknownTotal)
 }
 
 // RatedFixes reports how many of the steps that rate the fixes for a service or system are done.
@@ -51,11 +54,13 @@ func (o *observer) RatedFixes(target string, done, all int) {
 
 // BeginSimulation returns a function that reports the number of simulated runs.
 func (o *observer) BeginSimulation(float64, time.Duration) func(analyze.SimulationProgress) {
-	return func(now analyze.SimulationProgress) { o.report("simulating", now.Runs, 0) }
+	return func(now analyze.SimulationProgress) { o.report("simulating", now.Runs, unknownTotal) }
 }
 
 // BeginBatch returns a function that reports how many samples of the params have been evaluated. all is the number of
 // samples. The function end does nothing.
 func (o *observer) BeginBatch(all int) (finished func(done int), end func()) {
-	return func(done int) { o.report("sampling the params", done, all) }, func() {}
+	finished = func(done int) { o.report("sampling the params", done, all) }
+	end = func() {}
+	return finished, end
 }

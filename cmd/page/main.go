@@ -42,12 +42,7 @@ func writePage(dir string) error {
 	if err != nil {
 		return err
 	}
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		return err
-	}
-	// wasm_exec.js is the script that Go's WebAssembly programs need to run in a browser.
-	support, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
+	support, err := readWasmSupport()
 	if err != nil {
 		return err
 	}
@@ -55,24 +50,10 @@ func writePage(dir string) error {
 	if len(engine) > maxEngineSize {
 		return fmt.Errorf("the engine is too large at %.2f MB: check what cmd/internal/live imports", megabytes)
 	}
-	files := watch.Files()
-	parts, err := json.Marshal(struct {
-		Support string `json:"support"`
-		Engine  []byte `json:"engine"` // a page at file:// can load a script, but not a .wasm file
-	}{Support: string(support), Engine: engine})
+	files, err := standaloneFiles(engine, support)
 	if err != nil {
 		return err
 	}
-	// The page loads engine.js to evaluate models. The script browser.js does that with the two files that it finds in
-	// the JavaScript constant `parts`.
-	files["engine.js"] = slices.Concat([]byte("const parts = "), parts, []byte("\n"), files["browser.js"])
-	// Forbid all connections, so that the model stays in the browser.
-	const policy = `<meta http-equiv="Content-Security-Policy" ` +
-		`content="connect-src 'none'; img-src data:; form-action 'none'">`
-	files["index.html"] = bytes.Replace(files["index.html"], []byte("<title>"), []byte(policy+"\n<title>"), 1)
-	// browser.js is now inside engine.js, and server.js is only for `nines watch`.
-	delete(files, "browser.js")
-	delete(files, "server.js")
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
@@ -83,6 +64,49 @@ func writePage(dir string) error {
 	return err
 }
 
+// readWasmSupport returns wasm_exec.js, the script that Go's WebAssembly programs need to run in a browser.
+func readWasmSupport() ([]byte, error) {
+	root, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		return nil, err
+	}
+	return os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
+}
+
+// standaloneFiles returns the files of the page by name, changed to work without a server. engine is the compressed
+// WebAssembly program, and support is the script that runs it.
+func standaloneFiles(engine, support []byte) (map[string][]byte, error) {
+	files := watch.Files()
+	parts, err := json.Marshal(struct {
+		Support string `json:"support"`
+		Engine  []byte `json:"engine"` // a page at file:// can load a script, but not a .wasm file
+	}{Support: string(support), Engine: engine})
+	if err != nil {
+		return nil, err
+	}
+	// The page loads engine.js to evaluate models. The script browser.js does that with the two files that it finds in
+	// the JavaScript constant `parts`.
+	files["engine.js"] = slices.Concat([]byte("const parts = "), parts, []byte("\n"), files["browser.js"])
+	// Forbid all connections, so that the model stays in the browser. The policy goes in front of the title.
+	const policy = `<meta http-equiv="Content-Security-Policy" ` +
+		`content="connect-src 'none'; img-src data:; form-action 'none'">`
+	files["index.html"] = bytes.Replace(files["index.html"], []byte("<title>"), []byte(policy+"\n<title>"), 1)
+	// browser.js is now inside engine.js, and server.js is only for `nines watch`.
+	delete(files, "browser.js")
+	delete(files, "server.js")
+	return files, nil
+}
+
+// notInlined lists the packages to compile without inlining. They are outside the solver's innermost loops, and the
+// engine becomes several percent smaller.
+var notInlined = []string{
+	"nines/dsl/...", "nines/cmd/...",
+	"github.com/...", "encoding/...", "regexp/...", "text/...",
+	"fmt", "reflect", "time", "os", "math/big", "strings", "bytes", "strconv", "syscall/...", "crypto/...",
+	"nines/model/analytic/internal/...", "nines/model/analytic",
+	"gonum.org/v1/gonum/mat", "gonum.org/v1/gonum/lapack/...",
+}
+
 // buildEngine compiles cmd/page/engine to WebAssembly and returns it compressed with gzip.
 func buildEngine() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "")
@@ -91,16 +115,12 @@ func buildEngine() ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	file := filepath.Join(dir, "engine.wasm")
-	// The flag -l turns off inlining. Using it for packages outside the solver's innermost loops makes the engine
-	// several percent smaller.
-	build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w",
-		"-gcflags=nines/dsl/...=-l", "-gcflags=nines/cmd/...=-l",
-		"-gcflags=github.com/...=-l", "-gcflags=encoding/...=-l", "-gcflags=regexp/...=-l", "-gcflags=text/...=-l",
-		"-gcflags=fmt=-l", "-gcflags=reflect=-l", "-gcflags=time=-l", "-gcflags=os=-l", "-gcflags=math/big=-l",
-		"-gcflags=strings=-l", "-gcflags=bytes=-l", "-gcflags=strconv=-l", "-gcflags=syscall/...=-l",
-		"-gcflags=crypto/...=-l", "-gcflags=nines/model/analytic/internal/...=-l",
-		"-gcflags=nines/model/analytic=-l", "-gcflags=gonum.org/v1/gonum/mat=-l", "-gcflags=gonum.org/v1/gonum/lapack/...=-l",
-		"-o", file, "nines/cmd/page/engine")
+	args := []string{"build", "-trimpath", "-ldflags=-s -w"} // -s and -w leave out symbols and debug information
+	for _, pattern := range notInlined {
+		args = append(args, "-gcflags="+pattern+"=-l") // -l turns off inlining
+	}
+	args = append(args, "-o", file, "nines/cmd/page/engine")
+	build := exec.Command("go", args...)
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	build.Stderr = os.Stderr
 	if err := build.Run(); err != nil {

@@ -16,12 +16,15 @@ func Agree(calculated, simulated model.Value) bool {
 	if !overlap(calculated, simulated) {
 		return false
 	}
-	return !calculated.Measure.NearOne() || overlap(calculated.Not(), simulated.Not())
+	if calculated.Measure.NearOne() {
+		return overlap(calculated.Not(), simulated.Not())
+	}
+	return true
 }
 
 // overlap reports whether calculated, or its bounds, overlaps the interval of simulated, allowing for rounding.
 func overlap(calculated, simulated model.Value) bool {
-	const rounding = 1e-9
+	const rounding = 1e-9 // the relative error to tolerate at each bound
 	low, high := calculated.Value, calculated.Value
 	if calculated.Bounded {
 		low = min(low, calculated.Low)

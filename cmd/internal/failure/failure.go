@@ -58,9 +58,12 @@ func IsNoResult(err error) bool {
 // UnsettledHint is the hint for model.ErrUnsettled, which reports a dependency cycle that has no stable state.
 const UnsettledHint = "Break the cycle, or remove the rule that lets a service in it do better when a dependency fails."
 
-// Reason returns err as a phrase for use inside another message. A deadline gives "timed out after" and timeout, which
-// is the time limit as the user wrote it, or just "timed out" if timeout is "". A cancellation gives "interrupted".
-// Any other error gives its own text.
+// Reason returns err as a phrase for use inside another message. timeout is the time limit as the user wrote it, such
+// as "30s". The phrase is:
+//
+//   - "timed out after 30s" for a deadline, or just "timed out" if timeout is ""
+//   - "interrupted" for a cancellation
+//   - the error's own text for anything else
 func Reason(err error, timeout string) string {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && timeout == "":

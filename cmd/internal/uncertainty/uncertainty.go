@@ -46,12 +46,16 @@ func Params(systems ...*model.System) []string {
 }
 
 // Quick reports whether a model is small enough to be evaluated for all 1,024 samples of its uncertain params in
-// about a second. It may have at most 130 components and nodes of its dependency graph together, and an estimated 130
-// Markov states. A model with latencies or scheduled maintenance is never quick.
+// about a second. That is the case if all of these hold:
+//
+//   - Its components and the nodes of its dependency graph are at most 130 together.
+//   - It has at most 130 Markov states, by estimate.
+//   - It has no latencies and no scheduled maintenance.
 func Quick(s *model.System) bool {
 	const maxSize, maxStates = 130, 130
+	size := len(s.Parts) + len(s.Nodes)
 	hasLatencies := len(s.Answers) > 0
-	if len(s.Parts)+len(s.Nodes) > maxSize || hasLatencies || len(s.Maintenances) > 0 {
+	if size > maxSize || hasLatencies || len(s.Maintenances) > 0 {
 		return false
 	}
 	states := 0.0
@@ -84,7 +88,8 @@ func estimateStates(c *model.Coupled) float64 {
 			replicas[part.Template]++
 		}
 		// n identical components with k states each have (n+k-1 choose n) lumped states. One more multiplies that by
-		// (n+k)/(n+1).
+		// (n+k)/(n+1). For example, replicas with 2 states give the factors 2/1, 3/2 and 4/3, so three of them have 4
+		// states. A component that is not lumped has n = 0, and so gives the factor k.
 		k := float64(len(part.Automaton.States))
 		states *= (n + k) / (n + 1)
 	}
@@ -101,10 +106,13 @@ func Choices(params []string) []Choice {
 	if len(params) > maxParams {
 		return nil
 	}
-	source := rand.NewPCG(1, 1) // a fixed seed
-	batch := mat.NewDense(Points, len(params), nil)
-	// Fill each row of batch with one point of the unit cube.
-	samplemv.Halton{Kind: samplemv.Owen, Q: distmv.NewUnitUniform(len(params), nil), Src: source}.Sample(batch)
+	sampler := samplemv.Halton{
+		Kind: samplemv.Owen,
+		Q:    distmv.NewUnitUniform(len(params), nil), // the unit cube, with one dimension for each param
+		Src:  rand.NewPCG(1, 1),                       // a fixed seed for the scrambling
+	}
+	batch := mat.NewDense(Points, len(params), nil) // one row for each point
+	sampler.Sample(batch)
 	all := make([]Choice, Points)
 	for i := range all {
 		all[i] = Choice{}
@@ -130,7 +138,7 @@ func Of(t model.Target, results []model.Result) *model.Result {
 func Spread(results []model.Result, samples [][]model.Result) {
 	for i := range results {
 		r := &results[i]
-		sampled := make([][]float64, len(r.Values))
+		sampled := make([][]float64, len(r.Values)) // sampled[k] holds the samples of r.Values[k]
 		for _, sample := range samples {
 			other := Of(r.Target, sample)
 			for k, v := range r.Values {
@@ -154,9 +162,10 @@ func RangeOf(all []float64) *model.Range {
 	quantile := func(share float64) float64 {
 		// sorted[i] stands for the middle of the i-th of Points equal slices, which is the quantile (i+0.5)/Points.
 		// Solve that for a fractional index.
-		at := share*Points - 0.5
-		i := int(at)
-		return sorted[i] + (at-float64(i))*(sorted[i+1]-sorted[i])
+		index := share*Points - 0.5
+		i := int(index)
+		fraction := index - float64(i)
+		return sorted[i] + fraction*(sorted[i+1]-sorted[i])
 	}
 	return &model.Range{Low: quantile(Low), High: quantile(High)}
 }

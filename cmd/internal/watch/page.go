@@ -75,32 +75,45 @@ var blocks = []Block{
 // Files returns the embedded files of the page by name, and a generated start.js with the example models, the snippets
 // for the buttons and the help for each keyword. The caller adds engine.js, which evaluates models.
 func Files() map[string][]byte {
-	type example struct {
-		Name string `json:"name"`
-		Text string `json:"text"`
+	all := map[string][]byte{}
+	// Reading embedded files cannot fail.
+	entries, _ := fs.ReadDir(files, "page")
+	for _, f := range entries {
+		all[f.Name()], _ = files.ReadFile(path.Join("page", f.Name()))
 	}
-	// start is the data that the page's scripts get through start.js.
+	all["start.js"] = startScript()
+	return all
+}
+
+// startScript returns the text of start.js. It defines the constant `start`, which holds data for the page's scripts.
+func startScript() []byte {
 	start := struct {
 		Examples []example         `json:"examples"`
 		Blocks   []Block           `json:"blocks"`
 		Words    map[string]string `json:"words"` // each keyword with its explanation
-	}{Blocks: blocks, Words: map[string]string{}}
+	}{Examples: readExamples(), Blocks: blocks, Words: map[string]string{}}
 	for _, word := range syntax.Words() {
 		start.Words[word] = dsl.About(word)
 	}
-	all := map[string][]byte{}
-	// Reading embedded files cannot fail.
-	pages, _ := fs.ReadDir(files, "page")
-	for _, f := range pages {
-		all[f.Name()], _ = files.ReadFile(path.Join("page", f.Name()))
-	}
-	examples, _ := fs.ReadDir(files, "examples")
-	for _, f := range examples {
+	data, _ := json.Marshal(start) // Strings can always be encoded.
+	return append([]byte("const start = "), data...)
+}
+
+// An example is a model that the user can load from the page's menu.
+type example struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
+}
+
+// readExamples returns the embedded example models in the order of their file names. Each is named after its title.
+func readExamples() []example {
+	var examples []example
+	// Reading embedded files cannot fail, and the examples are valid models.
+	entries, _ := fs.ReadDir(files, "examples")
+	for _, f := range entries {
 		text, _ := files.ReadFile(path.Join("examples", f.Name()))
-		sys, _ := dsl.Load(f.Name(), text, dsl.Options{}) // only for the title; the examples are valid models
-		start.Examples = append(start.Examples, example{Name: sys.Title, Text: string(text)})
+		sys, _ := dsl.Load(f.Name(), text, dsl.Options{})
+		examples = append(examples, example{Name: sys.Title, Text: string(text)})
 	}
-	data, _ := json.Marshal(start)
-	all["start.js"] = append([]byte("const start = "), data...)
-	return all
+	return examples
 }

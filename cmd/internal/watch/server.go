@@ -28,7 +28,7 @@ const (
 	pollInterval  = 25 * time.Millisecond // between checks of the file
 	answerTimeout = 10 * time.Second      // for one evaluation
 	maxText       = 4 << 20               // bytes in a model
-	tokenBytes    = 16
+	tokenBytes    = 16                    // random bytes in the secret token
 )
 
 // securityPolicy lets the page load only its own scripts and styles, and connect only to this server.
@@ -38,14 +38,22 @@ const securityPolicy = "default-src 'none'; script-src 'self'; style-src 'self';
 // A Server serves the page for one file on the loopback interface. A request needs the secret token in the address.
 // Requests with another Origin or Host are refused, so that other web pages cannot reach it through the browser.
 type Server struct {
-	File    string
-	Read    func() (text, others []byte, err error) // returns the current file, and the files that it uses
-	Write   func(text []byte) error                 // saves the file
-	Request func(text []byte) live.Request          // prepares to evaluate text as if it were the file
+	// File is the name of the model file.
+	File string
 
-	token string // first element of the path of every request
-	host  string // the address that the server listens on
-	files map[string][]byte
+	// Read returns the current text of the file. others holds the texts of the files that the model uses, and serves
+	// only to notice when one of them changes.
+	Read func() (text, others []byte, err error)
+
+	// Write saves the file.
+	Write func(text []byte) error
+
+	// Request prepares to evaluate text as if it were the file.
+	Request func(text []byte) live.Request
+
+	token string            // first element of the path of every request
+	host  string            // the address that the server listens on
+	files map[string][]byte // the page's HTML, CSS and scripts, by name
 
 	saving sync.Mutex // held between comparing and writing the file
 }
@@ -82,7 +90,8 @@ func (s *Server) Serve(ctx context.Context, ready func(address string)) error {
 func (s *Server) allows(r *http.Request, token string) bool {
 	origin := r.Header.Get("Origin")
 	sameOrigin := origin == "" || origin == "http://"+s.host
-	return r.Host == s.host && sameOrigin && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) == 1
+	hasToken := subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) == 1
+	return r.Host == s.host && sameOrigin && hasToken
 }
 
 // ServeHTTP checks that a request is allowed, and then evaluates a model, saves the file, streams its changes, or
@@ -94,7 +103,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("X-Content-Type-Options", "nosniff")
-	token, name, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	token, name, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/") // The path is /TOKEN/NAME.
 	if !s.allows(r, token) {
 		const denied = "Access denied. Open the full address that nines watch printed in the terminal."
 		http.Error(w, denied, http.StatusForbidden)
@@ -112,15 +121,19 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "GET events":
 		s.follow(w, r)
 	default:
-		name = cmp.Or(name, "index.html")
-		text, known := s.files[name]
-		if !known || r.Method != http.MethodGet {
-			http.NotFound(w, r)
-			return
-		}
-		h.Set("Content-Type", mime.TypeByExtension(path.Ext(name)))
-		w.Write(text)
+		s.serveFile(w, r, cmp.Or(name, "index.html"))
 	}
+}
+
+// serveFile responds with one of the page's files. An unknown name, or a method other than GET, gets the status 404.
+func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, name string) {
+	text, known := s.files[name]
+	if !known || r.Method != http.MethodGet {
+		http.NotFound(w, r)
+		return
+	}
+	w.Header().Set("Content-Type", mime.TypeByExtension(path.Ext(name)))
+	w.Write(text)
 }
 
 // evaluate responds with the result of calculate, as JSON, for the model in the body of r and the query parameter
@@ -154,14 +167,21 @@ func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	}
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	now, _, err := s.Read()
-	if err == nil && string(now) != change.Before { // a file that cannot be read is written anyway
+	onDisk, _, err := s.Read()
+	if err == nil && string(onDisk) != change.Before { // a file that cannot be read is written anyway
 		http.Error(w, filepath.Base(s.File)+" has changed on disk.", http.StatusConflict)
 		return
 	}
 	if err := s.Write([]byte(change.Text)); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 	}
+}
+
+// A fileEvent gives the page a new version of the model file, together with its results.
+type fileEvent struct {
+	Name   string      `json:"name"`
+	Text   string      `json:"text"`
+	Answer live.Answer `json:"answer"`
 }
 
 // follow streams the file's text and results as server-sent events, now and after each change.
@@ -171,11 +191,8 @@ func (s *Server) follow(w http.ResponseWriter, r *http.Request) {
 	Follow(r.Context(), s.Read, func(text []byte) {
 		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
 		defer cancel()
-		data, err := json.Marshal(struct {
-			Name   string      `json:"name"`
-			Text   string      `json:"text"`
-			Answer live.Answer `json:"answer"`
-		}{Name: s.File, Text: string(text), Answer: live.Of(ctx, s.Request(text))})
+		answer := live.Of(ctx, s.Request(text))
+		data, err := json.Marshal(fileEvent{Name: s.File, Text: string(text), Answer: answer})
 		if err == nil {
 			fmt.Fprintf(w, "data: %s\n\n", data)
 			out.Flush()
@@ -184,7 +201,7 @@ func (s *Server) follow(w http.ResponseWriter, r *http.Request) {
 }
 
 // Follow calls changed with the text of a file, now and whenever it or a file that it uses changes, until ctx ends.
-// While the file is missing, as when an editor replaces it, it waits.
+// While read returns an error, as when an editor replaces the file, it waits. read is like the field Server.Read.
 func Follow(ctx context.Context, read func() (text, others []byte, err error), changed func(text []byte)) {
 	var lastText, lastOthers []byte
 	first := true
@@ -205,14 +222,15 @@ func Follow(ctx context.Context, read func() (text, others []byte, err error), c
 
 // Browse opens an address in the user's browser, if there is one.
 func Browse(address string) {
-	command := []string{"xdg-open"}
+	var c *exec.Cmd
 	switch runtime.GOOS {
 	case "darwin":
-		command = []string{"open"}
+		c = exec.Command("open", address)
 	case "windows":
-		command = []string{"rundll32", "url.dll,FileProtocolHandler"}
+		c = exec.Command("rundll32", "url.dll,FileProtocolHandler", address)
+	default:
+		c = exec.Command("xdg-open", address)
 	}
-	c := exec.Command(command[0], append(command[1:], address)...)
 	if err := c.Start(); err == nil {
 		go c.Wait()
 	}
