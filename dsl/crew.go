@@ -14,8 +14,8 @@ func needsRepairer(p *model.Part) bool {
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 }
 
-// readCrews adds the repair crews to the system. It reports a part (a component or anything else that fails) that is
-// assigned to two crews, and warns about a part that never needs its crew.
+// readCrews adds the repair crews to the system. It reports an error for a part that is assigned to two crews, and
+// warns about a part that never needs its crew.
 func (b *builder) readCrews() {
 	crewOf := map[int]*symbol{} // by part
 	for sym, c := range declaredAs[*syntax.Crew](b) {
@@ -101,11 +101,11 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	}
 }
 
-// limitCrewToFailures handles a crew that is named for some failures only, as in `repair 3h by ops`. It returns the
-// clauses of the component, rewritten so that the other failures do not wait for that crew.
+// limitCrewToFailures rewrites the clauses of a component in which only some failures name a crew, as in
+// `repair 3h by ops`. In the result, the other failures do not wait for that crew.
 //
-// A crew repairs every failure of its component except restarts. So each failure that names no crew is turned into a
-// restart. It is an error if that failure has a mode or an option that a restart cannot have.
+// A crew repairs every failure of its component except restarts, so the other failures are turned into restarts. It is
+// an error if one of them has a mode or an option that a restart cannot have.
 func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	isBy := func(c syntax.Clause) bool { // a `by CREW` after one failure
 		by, ok := c.(*syntax.RepairedBy)
@@ -137,8 +137,9 @@ func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	return limited
 }
 
-// noteGroupWithoutCrew adds a note if a service has a `crew` clause and needs a named group with members that no crew
-// repairs. A model gets this note at most once.
+// noteGroupWithoutCrew points out that the `crew` clause of a service does not cover groups that are declared
+// separately. It adds the note if the service has such a group as a hard dependency, and a member of the group lacks a
+// crew. A model gets this note at most once.
 func (b *builder) noteGroupWithoutCrew(service *symbol) {
 	clause, ok := b.crewClauses[service.name.Span] // the position of the service's `crew` clause
 	if !ok {
@@ -146,7 +147,6 @@ func (b *builder) noteGroupWithoutCrew(service *symbol) {
 	}
 	lacksCrew := func(member int) bool {
 		n := &b.sys.Nodes[member]
-		// A Leaf is the node of a single component.
 		if n.Kind != model.Leaf || !needsRepairer(&b.sys.Parts[n.Part]) {
 			return false
 		}

@@ -8,11 +8,8 @@ import (
 	"nines/model"
 )
 
-// Demand is the request rate that a model declares. A load is the part of a demand that reaches one node. A front is a
-// cache or a primary that is asked first, and so intercepts some of the requests of a load.
-//
-// A node is an index into b.sys.Nodes, the dependency graph. A leaf is the node of one component. A Mix node splits the
-// requests among its children.
+// This file calculates how many requests reach each node of the dependency graph, b.sys.Nodes. It starts from the
+// `demand` clauses of the model, and passes the requests from callers to their dependencies as [model.Load] values.
 
 // An edge leads from a service to a node that it sends requests to.
 type edge struct{ service, callee int }
@@ -23,7 +20,7 @@ type dependencyAt struct{ node, position int }
 // traffic holds the demands and capacities of a model, in requests per second.
 type traffic struct {
 	demand         map[int]float64        // by service node
-	edgeDemands    map[edge][]float64     // one entry each time the dependency is listed; 0 if it has no `demand`
+	edgeDemands    map[edge][]float64     // a `demand`, or 0, for each time that the service lists the callee
 	capacity       map[int]float64        // by service node
 	weekly         map[int]*model.Traffic // by service node, if its demand varies over the week
 	passesFullLoad map[int]bool           // the Mix nodes that pass their whole load to every branch
@@ -31,7 +28,7 @@ type traffic struct {
 	firstDemand    syntax.Node            // the first `demand` that was read; nil if the model has none
 
 	priorities   map[string]declaredPriority // by full name of a service
-	hasOwnDemand map[dependencyAt]bool       // the dependencies whose load is a `demand`, and not what the callers send
+	hasOwnDemand map[dependencyAt]bool       // the load on the dependency comes from a `demand`, not from callers
 }
 
 // readCapacity returns the `capacity` among the clauses of s in requests per second, or 0 if there is none. A
@@ -117,9 +114,7 @@ func (t *traffic) moveDemand(from, to edge) {
 	}
 }
 
-// addLoads adds loads (streams of requests) to t.inflow[node], the requests that reach the node. It adds up the
-// demand of loads with the same hours, priority and fronts, which are the caches and primaries that the requests try
-// first.
+// addLoads adds loads to t.inflow[node]. Loads that differ only in their demand are merged into one.
 func (t *traffic) addLoads(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
@@ -135,8 +130,8 @@ func (t *traffic) addLoads(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaledLoads returns a copy of loads (streams of requests) with each demand multiplied by share. It appends fronts to
-// each load's list of the caches and primaries that its requests try first.
+// scaledLoads returns a copy of loads in which each Demand is multiplied by share, and fronts are appended to each
+// list of Fronts.
 func scaledLoads(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
@@ -160,9 +155,9 @@ func (b *builder) propagateDemand() {
 	flow := b.applyDeclaredDemand()
 	st := model.NewStructure(flow)
 
-	// st.Components lists the strongly connected components of the graph, with dependencies first. st.Component gives
-	// the index in that list for each node.
-	limited := make([]bool, len(st.Components)) // one of its nodes has a capacity, or depends on a node that has one
+	// st.Components lists the strongly connected components (SCCs) of the graph, with dependencies first. An SCC is
+	// limited if one of its nodes has a capacity, or depends on a node that has a capacity.
+	limited := make([]bool, len(st.Components))
 	isLimited := func(node int) bool { return limited[st.Component[node]] }
 	for c, nodes := range st.Components {
 		for _, node := range nodes {
@@ -194,8 +189,8 @@ func (b *builder) propagateDemand() {
 	b.warnUnusedCapacity()
 }
 
-// passOnLoads adds the loads that reach node to the inflow of its children. n is that node with only the children that
-// it passes its load to. isLimited reports whether a node has a capacity, or depends on a node that has one.
+// passOnLoads adds the loads that reach node to the inflow of its children. n is the copy of node in the result of
+// applyDeclaredDemand. isLimited reports whether a node has a capacity, or depends on a node that has one.
 func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) bool) {
 	if n.Kind == model.Connected { // a condition on a network, which sends no requests
 		return
@@ -226,8 +221,8 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 // applyDeclaredDemand adds each declared `demand` to the inflow of the dependency that it goes to. A `demand` on a
 // dependency takes precedence over the `demand` of its service.
 //
-// It returns a copy of the system that has only the edges along which a node passes on the load that it receives. An
-// edge with a declared demand is not among them. A group of components has no children in the copy, because the group
+// It returns a copy of the system with only the edges that still need a load from the caller. So the copy lacks the
+// edges with a declared demand. It also lacks the edges from a group of components to its members, because the group
 // carries the load as a whole.
 func (b *builder) applyDeclaredDemand() *model.System {
 	t := &b.traffic
@@ -259,15 +254,15 @@ func (b *builder) applyDeclaredDemand() *model.System {
 	return flow
 }
 
-// hasCompositeChild reports whether n has a child that is not a leaf, the node of a single component. All children must
-// be valid nodes.
+// hasCompositeChild reports whether any child of n is more than a single component. All children must be valid nodes.
 func (b *builder) hasCompositeChild(n *model.Node) bool {
 	return slices.ContainsFunc(n.Children, func(child int) bool { return b.sys.Nodes[child].Kind != model.Leaf })
 }
 
-// assignLoads stores in each node with a capacity the streams of requests that reach it, from b.traffic.inflow. A
-// service's own `demand` replaces what its callers send. The node of a single component cannot hold a load, so it is
-// wrapped in a pool of one.
+// assignLoads copies the loads in b.traffic.inflow to the nodes that have a capacity. If a service has its own
+// `demand`, that replaces the loads from its callers.
+//
+// The leaf node of a single component cannot hold a load, so assignLoads wraps it in a pool with one member.
 func (b *builder) assignLoads() {
 	for service := range b.traffic.demand {
 		b.traffic.inflow[service] = b.ownLoads(service)
@@ -322,16 +317,17 @@ func (b *builder) referToWrappers(pools map[int]int) {
 				if !wrapped {
 					continue
 				}
-				if n.Kind != model.Standby || b.canBeWrapped(node) {
-					nodes[k] = pool
+				if n.Kind == model.Standby && !b.canBeWrapped(node) {
+					continue
 				}
+				nodes[k] = pool
 			}
 		}
 	}
 }
 
-// canBeWrapped reports whether a component in a standby of services behaves the same inside a pool of one. It does not
-// if it starts on demand or is a shared spare.
+// canBeWrapped reports whether a standby still behaves the same if its member leaf is wrapped in a pool of one. It
+// returns false if the component may fail to start, or if several standbys share it.
 func (b *builder) canBeWrapped(leaf int) bool {
 	part := &b.sys.Parts[b.sys.Nodes[leaf].Part]
 	standbys := 0
@@ -341,7 +337,7 @@ func (b *builder) canBeWrapped(leaf int) bool {
 		}
 	}
 	hasStartFailure := part.Start() != model.None // it has a `fails to start` mode
-	// Static is set for a part that has only an availability. As a spare, it fails to start with the probability Q.
+	// Static is set if the part has only an availability. Such a spare fails to start when it is unavailable.
 	mayNotStart := part.Static != nil && part.Static.Q != 0
 	return standbys == 1 && !hasStartFailure && !mayNotStart
 }

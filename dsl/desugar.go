@@ -32,10 +32,10 @@ func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 		return statements
 	}
 	// Index the declarations, find the dependencies between them, make the copies, and update references to them.
-	p := &copier{builder: b, copyDomains: map[string]bool{}}
-	top := p.newLevel(nil, nil, statements)
-	p.link(top)
-	return p.redirectLists(top, p.expand(top, nil))
+	c := &copier{builder: b, copyDomains: map[string]bool{}}
+	top := c.newLevel(nil, nil, statements)
+	c.link(top)
+	return c.redirectLists(top, c.expand(top, nil))
 }
 
 // splitNames returns list with each declaration such as `component a, b` split into one declaration for each name.
@@ -61,9 +61,12 @@ func splitNames(list []syntax.Statement) []syntax.Statement {
 	return plain
 }
 
-// resolvePlurals rewrites a plural such as `3 seats` to the declared name `seat`. If pod is declared as an array of 5,
-// it also makes `4 of 5 pod` refer to that array, not to 5 new replicas. The set copied holds the names that the file
-// replicates. resolvePlurals returns the rewritten statements, and that set with the singular names added.
+// resolvePlurals returns list with two kinds of member lists rewritten:
+//
+//   - A plural is replaced by the declared name, so `3 seats` refers to `seat`.
+//   - If pod is declared as an array of 5, then `4 of 5 pod` refers to that array and creates no new replicas.
+//
+// copied holds the names that the file replicates. The second result is copied with the singular names added.
 func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
 	if len(copied) == 0 {
 		return list, copied
@@ -118,7 +121,7 @@ func withNested(list []syntax.Statement) []syntax.Statement {
 // resolvePlural applies the rewriting of resolvePlurals to one member list, and returns m itself if nothing changes.
 // The map singulars gives the declared name for each plural, and sizes gives the size of each array as written.
 func resolvePlural(m *syntax.Members, singulars, sizes map[string]string) *syntax.Members {
-	// Only a size with a simple name qualifies. In `pod x 3`, Part is pod and Size is 3.
+	// Only the form `pod x 3` is rewritten, where Part is pod and Size is 3. The name must not contain a dot.
 	if m.Size == nil || m.Part == nil || len(m.Part.Path) > 1 {
 		return m
 	}
@@ -215,8 +218,8 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 // splitMembers splits the list of a `runs` clause without parentheses into separate groups. For example,
 // `2 of pod x 3, db` gives `2 of pod x 3` and `db`, but `2 of a, b, c` stays one group.
 //
-// A `k of` before replicas, such as `pod x 3`, applies only to them. Before a plain name, it applies to all items up to
-// the next `k of`.
+// A count such as `2 of` covers only the next item if that item is replicated, like `pod x 3`. If the next item is a
+// plain name, the count covers all items up to the next count.
 func splitMembers(m *syntax.Members) []*syntax.Members {
 	first, length := firstGroup(m)
 	if first == nil { // the list starts with an expression, which the builder checks later
@@ -283,9 +286,11 @@ func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 	})
 }
 
-// clausesWithInherited returns the clauses that s inherits through `like`, followed by those that it declares. services
-// holds the possible parents by name. heirs holds the services whose `like` has led to s, to detect cycles. If the
-// parent is unknown or closes a cycle, it reports an error and s inherits nothing.
+// clausesWithInherited returns the clauses that s inherits through `like`, followed by its own clauses. If the parent
+// of s is unknown or closes a cycle, it reports an error and s inherits nothing.
+//
+// The map services holds the possible parents by name. To detect cycles, heirs lists the services that the recursion
+// has passed through on its way to s.
 func (b *builder) clausesWithInherited(
 	s *syntax.Service, services map[string]*syntax.Service, heirs []*syntax.Service,
 ) []syntax.Clause {

@@ -27,8 +27,8 @@ type ignoreComment struct {
 
 // applyIgnoreComments runs applyIgnoreCommentsIn on every file, in the order in which the files were read.
 func (r *reporter) applyIgnoreComments() {
-	byNumber := func(a, b *includedFile) int { return cmp.Compare(a.readOrder, b.readOrder) }
-	for _, file := range slices.SortedFunc(maps.Values(r.files), byNumber) {
+	byReadOrder := func(a, b *includedFile) int { return cmp.Compare(a.readOrder, b.readOrder) }
+	for _, file := range slices.SortedFunc(maps.Values(r.files), byReadOrder) {
 		r.applyIgnoreCommentsIn(file.Source)
 	}
 }
@@ -89,17 +89,17 @@ func (r *reporter) readIgnoreComments(src *Source) []*ignoreComment {
 				help("Write it as `# nines: ignore W103 REASON`. Errors and notes cannot be ignored.")
 			continue
 		}
-		last := c.Pos.Line
-		for commentOnly[last] {
-			last++
+		lastLine := c.Pos.Line
+		for commentOnly[lastLine] { // skip ahead to the line that the comment applies to
+			lastLine++
 		}
-		first := last
+		firstLine := lastLine
 		// A comment after the end of a statement covers all lines of that statement.
-		followsCode := last == c.Pos.Line
-		if start, endsStatement := startLines[last]; endsStatement && followsCode {
-			first = start
+		followsCode := lastLine == c.Pos.Line
+		if start, endsStatement := startLines[lastLine]; endsStatement && followsCode {
+			firstLine = start
 		}
-		comments = append(comments, &ignoreComment{comment: c, code: code, firstLine: first, lastLine: last})
+		comments = append(comments, &ignoreComment{comment: c, code: code, firstLine: firstLine, lastLine: lastLine})
 	}
 	return comments
 }

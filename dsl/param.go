@@ -11,10 +11,7 @@ import (
 	"nines/model"
 )
 
-// A param is a named value in a model. A quantity is an exact number with a dimension (dim), such as a duration or a
-// rate. It is invalid after an error.
-
-// The type param holds the evaluation state of one `param` declaration. Params are evaluated on first use.
+// A param holds the evaluation state of one `param` declaration. Params are evaluated on first use.
 type param struct {
 	declared      syntax.Quantity
 	bounds        *syntax.Range   // the uncertainty range; nil if the value is exact
@@ -101,7 +98,7 @@ func (v *evaluator) computeParam(sym *symbol) {
 	}
 	switch {
 	case value.valid() && p.override != nil:
-		v.here = p.overrideSpace
+		v.here = p.overrideSpace       // look up names where the override is written
 		v.uncertainReads = readsBefore // the uncertainty of the replaced value does not count
 		value = v.evalOverride(sym, p.override, value.dim)
 	case value.valid() && p.bounds != nil:
@@ -116,9 +113,9 @@ func (v *evaluator) computeParam(sym *symbol) {
 	}
 }
 
-// declareInlineRange declares a param in s for g, an uncertainty range inside a clause, as in
-// `repair 30m (10m to 90m)`. The argument place describes that clause, and becomes the param's name. A number is added
-// if that name is taken.
+// declareInlineRange declares a param in s for the uncertainty range g, which is written inside a clause such as
+// `repair 30m (10m to 90m)`. The param is named after place, a description of that clause. If the name is taken, it
+// gets a number at the end.
 func (b *builder) declareInlineRange(s *namespace, place string, g *syntax.Guess) {
 	unique := place
 	for n := 2; ; n++ {
@@ -143,8 +140,8 @@ func (b *builder) declareInlineRange(s *namespace, place string, g *syntax.Guess
 	b.declare(s, paramKind, name, &syntax.Param{Name: name, Value: value, Range: g.Range})
 }
 
-// medianFunc is the name of an internal function that gives the value of a range written without one; see rangeMedian.
-// It contains spaces, so a model cannot call it.
+// medianFunc is the name of an internal function that supplies the value when a model gives only a range; see
+// rangeMedian. The name contains spaces, so a model cannot call the function.
 const medianFunc = "the middle of"
 
 // evalInlineRange returns the value of an inline uncertainty range. It reports an error if ranges are not allowed
@@ -207,8 +204,8 @@ func (v *evaluator) checkRange(sym *symbol, value, low, high quantity) bool {
 	return false
 }
 
-// rangeQuantile returns the quantile at share, from 0 to 1, of the lognormal distribution whose 5th and 95th
-// percentiles are low and high. If probability is true, the odds p/(1-p) are lognormal instead.
+// rangeQuantile returns a quantile of the lognormal distribution whose 5th and 95th percentiles are low and high. share
+// selects the quantile, so 0.5 gives the median. If probability is true, the odds p/(1-p) are lognormal instead.
 func rangeQuantile(low, high *big.Rat, share float64, probability bool) *big.Rat {
 	if !probability {
 		x := normalQuantile(logOf(low), logOf(high), share)

@@ -11,10 +11,6 @@ import (
 	"nines/model"
 )
 
-// A target is a service, system, store or standby for which results are reported. A measure is one kind of result, such
-// as availability. In a model.Prob, P is the probability and Q is its complement. The Bound of a requirement is a
-// model.Prob, but its P holds the limit for every measure, even for one that is not a probability.
-
 // The units of measures, as returned by model.Measure.Unit.
 const (
 	unitNumber         = "1" // a probability, or a number of nines
@@ -24,7 +20,7 @@ const (
 	unitMoneyPerMonth  = "money/mo"
 )
 
-// readRequirement checks a requirement, and adds it to the system once for each target that it applies to.
+// readRequirement checks a requirement, and adds it to the system once for each [model.Target] that it applies to.
 func (b *builder) readRequirement(r *syntax.Require) {
 	text := strings.Join(strings.Fields(syntax.Text(r)), " ")
 	r = b.defaultMeasure(r)
@@ -126,8 +122,9 @@ func (b *builder) defaultMeasure(r *syntax.Require) *syntax.Require {
 	if r.Subject != nil || m == nil || isMeasure(model.Measure(m.Name.Text)) {
 		return r
 	}
-	// At is a time argument, and Against is another measure in place of the limit.
-	isPlainMinimum := m.Op == ">=" && m.At == nil && m.Against == nil
+	hasTimeArgument := m.At != nil
+	comparesTwoMeasures := m.Against != nil
+	isPlainMinimum := m.Op == ">=" && !hasTimeArgument && !comparesTwoMeasures
 	sym := b.here.lookup(m.Name.Text)
 	namesNode := sym != nil && sym.node != model.None // only groups, services and systems have a node
 	if !isPlainMinimum || !namesNode || !isAvailabilityLiteral(m.Bound) {
@@ -309,9 +306,10 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 	}
 }
 
-// readBound sets q.Bound to the limit of a requirement, in the unit of q.Measure. A limit on downtime, such as
-// `20m/mo`, is converted to seconds per window, and also sets q.Window. It reports a limit that is negative or has the
-// wrong unit.
+// readBound sets q.Bound to the limit of a requirement, in the unit of q.Measure. The limit is stored in q.Bound.P even
+// if it is not a probability. readBound reports a limit that is negative or has the wrong unit.
+//
+// A limit on downtime, such as `20m/mo`, is converted to seconds per window, and also sets q.Window.
 func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 	what := "`" + string(q.Measure) + "`"
 	switch q.Measure.Unit() {
@@ -420,7 +418,7 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 	var lost float64 // the share of the window that may be down
 	switch {
 	case q.Measure == model.Availability && q.AtLeast:
-		lost = q.Bound.Q
+		lost = q.Bound.Q // 1 minus the availability
 	case q.Measure == model.Unavailability && !q.AtLeast:
 		lost = q.Bound.P
 	case q.Measure == model.Downtime && !q.AtLeast && periodOf(m.Bound) == "": // `downtime <= 4h in 1y`
@@ -462,9 +460,10 @@ func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 	} else if !s.Any {
 		count = len(parts) // without `any`, they all fail at once
 	}
-	// For `any component` or `any domain`, errors in other declarations may have left the list incomplete.
+	// Errors in other declarations may have left out parts that `any component` or `any domain` would include.
 	isInvalid := func(sym *symbol) bool { return !sym.valid }
-	incomplete := s.Kind != "" && (len(b.maybeUnparsed) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
+	wantsAllOfKind := s.Kind != ""
+	incomplete := wantsAllOfKind && (len(b.maybeUnparsed) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
 	tooFewParts := count > len(parts) || len(parts) == 0
 	if b.errorCount == errorsBefore && !incomplete && tooFewParts {
 		b.report("E064", s.Span,
@@ -475,8 +474,8 @@ func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 	return &model.Survival{Count: count, Parts: parts}
 }
 
-// survivalParts returns the components or domains that s names, including those after `except`. It reports a name of
-// another kind, and a missing `any`.
+// survivalParts returns the components or domains that s names, before `except` is applied. It reports an error if s
+// names something else, or lacks a necessary `any`.
 func (b *builder) survivalParts(s *syntax.Survives) []int {
 	if s.Kind != "" {
 		return b.allPartsOfKind(s)
@@ -493,7 +492,7 @@ func (b *builder) survivalParts(s *syntax.Survives) []int {
 			help("Name the component or domain that fails, or write `survives any component`.")
 		return nil
 	}
-	// A whole array needs `any`. A template, which is a component that exists only as replicas, does not.
+	// The name of an array must follow `any`. Templates, the components that exist only as replicas, are exempt.
 	if r.isMultiple && !s.Any && !r.symbol.isTemplate() {
 		b.report("E023", s.What.Span,
 			"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).
@@ -552,9 +551,10 @@ func (b *builder) exceptParts(parts []int, except []*syntax.Ref, canWarn bool) [
 	return slices.DeleteFunc(parts, func(part int) bool { return excepted[part] })
 }
 
-// thresholdTargets applies `counting outages over` in the requirement m. For each of the targets, it returns the index
-// of a variant that counts only longer outages, and adds that variant to the system if it is new. If the time is
-// invalid or the measure does not support the option, it reports an error and returns targets.
+// thresholdTargets applies the option `counting outages over` of m. It replaces each of the targets by a copy that
+// ignores shorter outages, and returns the indexes of the copies. A copy is added to the system unless it exists.
+//
+// If the time is invalid or the measure does not support the option, it reports an error and returns targets.
 func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure model.Measure) []int {
 	over := b.evalPositive(m.Over, "`counting outages over`", durationDim)
 	if over == 0 {

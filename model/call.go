@@ -9,9 +9,6 @@ import (
 	"nines/model/dist"
 )
 
-// In this file, P of a Prob is the probability of an event, and Q is 1 - P. A node of the kind Called represents a
-// call, and its only child is the callee.
-
 // A Call describes how a request from one service to another can fail although the callee is up. A message may be lost,
 // or the response may be an error or come too late.
 type Call struct {
@@ -36,7 +33,7 @@ func (s *System) arrivalChance(c *Call) Prob {
 func (s *System) Lost(c *Call) (lost Prob, late float64) {
 	arrives := s.arrivalChance(c)
 	// A try is lost if the request is lost, or if the request arrives and the response is lost. That has the
-	// probability arrives.Q + arrives.P*arrives.Q. It is not lost if both messages arrive.
+	// probability arrives.Q + arrives.P*arrives.Q, where Q is 1 - P. In the opposite case, both messages arrive.
 	lost = Prob{P: arrives.Q * (1 + arrives.P), Q: arrives.P * arrives.P}
 	if c.Errors.P > 0 {
 		// A try now succeeds only if it is not lost and gets no error.
@@ -76,7 +73,7 @@ type TryLoss struct {
 // A reason that does not apply to the call is left out.
 func (s *System) TryLosses(node int) []TryLoss {
 	call := s.Nodes[node].Call
-	callee := s.Nodes[node].Children[0]
+	callee := s.Nodes[node].Children[0] // a Called node has only this child
 	pos := s.Nodes[callee].Pos
 	if s.Nodes[callee].Kind == Leaf {
 		pos = s.Parts[s.Nodes[callee].Part].Pos
@@ -90,10 +87,10 @@ func (s *System) TryLosses(node int) []TryLoss {
 	}
 
 	var losses []TryLoss
-	notOnlyTimeouts := timeoutShare < 1
-	// A network that loses nothing is left out if errors explain the failed tries. If no try fails, it is listed.
+	hasOtherFailures := timeoutShare < 1 // not all failed tries are timeouts
+	// A network that loses nothing is still listed, unless errors or timeouts explain the failed tries.
 	mayBlameNetwork := errorShare == 0 || arrives.Q > 0
-	if call.Network != None && notOnlyTimeouts && mayBlameNetwork {
+	if call.Network != None && hasOtherFailures && mayBlameNetwork {
 		net := &s.Networks[call.Network]
 		event := Event{Name: net.Name, Cause: "messages", Pos: net.Pos}
 		losses = append(losses, TryLoss{Event: event, Share: max(0, 1-timeoutShare-errorShare)})
@@ -128,8 +125,8 @@ func (s *System) AnswersIn(node int) dist.Law {
 	}
 }
 
-// RoundTrip lists the distributions of the times that add up to one try of the Called node, as far as they are known:
-// the latency of the callee, and the network delay in each direction.
+// RoundTrip returns the distributions of the delays in one try of a call. These are the latency of the callee, and the
+// network delay in each direction. Unknown delays are left out. The node must be of the kind Called.
 func (s *System) RoundTrip(node int) []dist.Law {
 	n := &s.Nodes[node]
 	var laws []dist.Law

@@ -25,8 +25,8 @@ type bin struct {
 }
 
 const (
-	// ignoredBits is the number of trailing bits in which the durations of one bin can differ. A float64 has 52 bits
-	// after the point, so a bin is at most 0.4% wide.
+	// Durations share a bin if they differ only in the last ignoredBits of the 52 fraction bits of a float64. The
+	// other 8 bits give 256 bins per octave, so a bin is at most 0.4% wide.
 	ignoredBits   = 44
 	binsPerOctave = 1 << (52 - ignoredBits)
 	octaveCount   = 1 << 11 // a float64 has 11 bits for the exponent
@@ -90,23 +90,24 @@ func (h *histogram) law(source dist.Law) dist.Law {
 	return h.empirical()
 }
 
-// empirical divides the histogram into slices of equal weight, and returns the distribution of their means.
+// empirical returns an empirical distribution for the histogram. It divides the sorted durations into empiricalSamples
+// groups of equal weight, and uses the mean of each group as a sample.
 func (h *histogram) empirical() dist.Law {
-	sliceWeight := h.weight / empiricalSamples
-	samples := make([]float64, empiricalSamples) // the weighted mean of each slice
-	i := 0                                       // the slice that is being filled
-	room := sliceWeight                          // the weight that it still lacks
+	groupWeight := h.weight / empiricalSamples
+	samples := make([]float64, empiricalSamples) // the weighted mean of each group
+	i := 0                                       // the group that is being filled
+	room := groupWeight                          // the weight that it still lacks
 	for _, b := range h.filledBins() {
 		mean := b.sum / b.weight
 		unplaced := b.weight
-		// Spread the weight of the bin over as many slices as it fills. The last slice takes whatever remains.
+		// Spread the weight of the bin over as many groups as it fills. The last group takes whatever remains.
 		for unplaced > room && i < empiricalSamples-1 {
-			samples[i] += mean * room / sliceWeight
+			samples[i] += mean * room / groupWeight
 			unplaced -= room
-			room = sliceWeight
+			room = groupWeight
 			i++
 		}
-		samples[i] += mean * unplaced / sliceWeight
+		samples[i] += mean * unplaced / groupWeight
 		room -= unplaced
 	}
 	slices.Sort(samples) // rounding can put equal means out of order
@@ -132,8 +133,10 @@ func (h *histogram) filledBins() []bin {
 // withMean returns a distribution with nearly the shape of law and with the given mean, or nil if there is none. It
 // shifts law if its family allows that, and otherwise stretches it by a few percent at most.
 func withMean(law dist.Law, mean float64) dist.Law {
+	// Both limits are relative to the mean. A tiny shift is done by stretching, which is just as accurate and keeps an
+	// exponential distribution memoryless.
 	const (
-		tinyShift   = 1e-3 // below this share of the mean, stretching is as good, and keeps an exponential memoryless
+		tinyShift   = 1e-3
 		mostStretch = 0.05
 	)
 	shift := mean - law.Mean()
@@ -157,7 +160,7 @@ func withMean(law dist.Law, mean float64) dist.Law {
 // stretched returns the distribution of a duration from law times a positive factor, or nil if that is out of range.
 func stretched(law dist.Law, factor float64) dist.Law {
 	family := law.Family()
-	// A family of distributions has several forms, or ways to give its parameters. law.Parameters uses the last.
+	// A family may accept its parameters in several forms. law.Parameters returns them in the last form.
 	form := len(family.Forms) - 1
 	kinds := family.Forms[form].Parameters
 	values := law.Parameters()

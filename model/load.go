@@ -15,14 +15,15 @@ type Load struct {
 	Priority Priority // matters only to a node that represents the requests of one priority; see View
 }
 
-// A Front is a node that is asked first, so that only some requests pass on to the loaded node. It is either a cache,
-// which answers the share Hit while it is ok, or the primary side of a fallback. It must not depend on the loaded node.
+// A Front is a node that requests try before they reach the loaded node. It is a cache, or the primary side of a
+// fallback. For example, a cache that answers 90% of the requests leaves 10% for the database behind it. A Front must
+// not depend on the loaded node.
 type Front struct {
-	Cache int // the node that is asked first
-	Hit   Prob
+	Cache int  // the node that requests try first; it can be of any kind if Overflow is set
+	Hit   Prob // the share of requests that a working cache answers; unused if Overflow is set
 
-	// Overflow marks the primary side of a fallback. Cache may then be a node of any kind, and Hit is unused. Exactly
-	// the requests that get no answer pass on. A wrong answer is final.
+	// Overflow marks the primary side of a fallback. A request then passes on only if it gets no answer. A wrong
+	// answer is final.
 	Overflow bool
 }
 
@@ -62,14 +63,13 @@ func (n *Node) Caches() []int {
 	return caches
 }
 
-// Load returns the requests per second that reach n: the sum over n.Loads of the demand that passes all Fronts. It
-// leaves out the loads with a higher priority (see LoadAhead). The argument of gives the outcome distribution of a
-// Front's node.
-func (n *Node) Load(of func(cache int) Shares) float64 {
+// Load returns the requests per second that reach n after the Fronts have answered their share. It leaves out the
+// loads with a higher priority; see LoadAhead. sharesOf returns the outcome distribution of a Front's node.
+func (n *Node) Load(sharesOf func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {
 		if !n.ServesFirst(l) {
-			total += l.arriving(of)
+			total += l.arriving(sharesOf)
 		}
 	}
 	return total
@@ -85,10 +85,11 @@ func (l *Load) arriving(sharesOf func(cache int) Shares) float64 {
 	return demand
 }
 
-// Carries returns the requests per second that n can serve, or +Inf if there is no limit. That is n.Capacity if it is
-// set. Otherwise the capacity of a pool is the sum over its members that answer. The function condition gives the state
-// of each member. For a standby whose members differ in capacity, the result is the capacity of the members that are
-// active at time 0; see ActiveCapacity.
+// Carries returns the requests per second that n can serve, or +Inf if there is no limit. The function condition gives
+// the state of each member.
+//
+// If n.Capacity is set, it is the result. Otherwise a pool has the total capacity of its members that answer. A standby
+// whose members differ in capacity has the capacity of the members that are active at time 0; see ActiveCapacity.
 func (s *System) Carries(n *Node, condition func(part int) Condition) float64 {
 	if n.Capacity > 0 {
 		return n.Capacity
@@ -139,8 +140,8 @@ func (e *Evaluation) sharesAfterShedding(node int) Shares {
 	if n.Loads == nil {
 		return s
 	}
-	// The load is an average over all requests. So it comes from the base evaluation, which has fixed none of the
-	// random choices of a single request.
+	// e may have fixed the random choices of a single request, such as a cache hit. The load is an average over all
+	// requests, so use e.base, in which no choice is fixed.
 	frontShares := func(front int) Shares { return e.base.nodeValue(front).Shares }
 	capacity := e.structure.System.Carries(n, e.effectiveCondition)
 	if n.CapacityVaries() && e.active != nil { // e.active holds the active members of each standby, if they are known
@@ -149,10 +150,11 @@ func (e *Evaluation) sharesAfterShedding(node int) Shares {
 	return s.ShedAfter(capacity, n.LoadAhead(frontShares), n.Load(frontShares))
 }
 
-// sharesBeforeShedding returns the outcome distribution of a group or service with unlimited capacity. A standby or
-// electing quorum gives every request the outcome in e.groupOutcomes. Any other group is evaluated from the conditions
-// of its members. For a service, the result ignores the dependencies: a request succeeds unless it is hit by a live bad
-// deploy, which is one that has not been rolled back yet.
+// sharesBeforeShedding returns the outcome distribution that a group or service would have with unlimited capacity.
+//
+// A standby or electing quorum gives every request the outcome in e.groupOutcomes. The outcome of any other group
+// follows from the conditions of its members. For a service, the result covers only the bad deploys that have not been
+// rolled back yet, and ignores the dependencies.
 func (e *Evaluation) sharesBeforeShedding(node int) Shares {
 	n := &e.structure.System.Nodes[node]
 	switch {

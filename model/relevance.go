@@ -6,12 +6,9 @@ import "slices"
 //
 //   - everything that the targets depend on,
 //   - the other members of their standbys and electing quorums,
-//   - the start dependencies and cold starts of any of these,
+//   - whatever any of these need in order to restart (see startup.go),
 //   - the parts that share a repair crew or a maintenance with any of these, and
 //   - other maintenance, if it delays the maintenance of these parts in a way that matters (see delays.go).
-//
-// A part is anything that can fail, a node is a gate of the dependency graph, and a target is a node for which results
-// are reported. A start dependency must be up for a part to restart. A cold start is a restart without it.
 type relevance struct {
 	*System
 	groupsOf      [][]int // by part: the standbys and electing quorums that affect it
@@ -64,13 +61,16 @@ func newRelevance(s *System, targets []Target) *relevance {
 
 // indexGroup adds a standby or electing quorum to r.groupsOf for each part that it affects.
 func (r *relevance) indexGroup(node int) {
-	if timer := r.ReducedTimer(node); timer != None { // the part that times its reduced service after a failover
+	// A standby may serve only some requests for a while after a failover. A timer part tracks that period.
+	if timer := r.ReducedTimer(node); timer != None {
 		r.groupsOf[timer] = []int{node}
 	}
 	for _, child := range r.Nodes[node].Children {
 		for _, part := range r.partsBelow([]int{child}) {
-			// If a member is a whole service, the standby affects its parts only by revealing their hidden failures.
-			if r.Nodes[child].Kind == Leaf || r.Parts[part].hasHiddenMode() {
+			// A member is a single component or a whole service. The standby affects the parts of a service only by
+			// revealing their hidden failures.
+			isComponent := r.Nodes[child].Kind == Leaf
+			if isComponent || r.Parts[part].hasHiddenMode() {
 				r.groupsOf[part] = append(r.groupsOf[part], node)
 			}
 		}
@@ -90,8 +90,8 @@ func (r *relevance) add(targets ...Target) {
 	}
 }
 
-// expand marks everything that shares a group, crew or maintenance with a relevant part, or that such a part needs to
-// start, until nothing new is found.
+// expand follows the links of each relevant part until it finds nothing new. It marks the groups of the part, whatever
+// the part needs in order to restart, and the parts that share its crew or maintenance.
 func (r *relevance) expand() {
 	for ; r.expanded < len(r.partList); r.expanded++ {
 		part := r.partList[r.expanded]
@@ -147,8 +147,9 @@ func (r *relevance) addNode(node int) {
 	}
 }
 
-// addPart marks a part as relevant, with its failure domains (Place) and the other parts that take it down (Causes).
+// addPart marks a part as relevant, together with its failure domains and the other parts that take it down.
 func (r *relevance) addPart(part int) {
+	// Walk outward from the part through its enclosing failure domains.
 	for ; part != None && !r.hasPart[part]; part = r.Parts[part].Place {
 		r.hasPart[part] = true
 		r.partList = append(r.partList, part)

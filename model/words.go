@@ -49,17 +49,17 @@ func distinct(words []string) []string {
 	})
 }
 
-// The names of some generated parts are built from the names in the model file. They appear in stored results, so they
-// are identifiers and must not be reworded. A "cause" here is an entry in a result's list of the causes of downtime.
+// These strings are used to build the names of generated parts. The names appear in stored results, so they must not be
+// reworded.
 const (
-	// DetectionSuffix ends the name of a cause that represents undetected failures, as in "db: not noticed".
+	// DetectionSuffix marks undetected failures among the causes of downtime, as in "db: not noticed".
 	DetectionSuffix = ": not noticed"
 
-	// DropsSuffix ends the name of a cause that represents the requests dropped during deploys, as in "shop: drops".
+	// DropsSuffix marks requests dropped during deploys among the causes of downtime, as in "shop: drops".
 	DropsSuffix = ": drops"
 
-	// RoutingPrefix begins the name of a generated failover group (standby). That group moves the requests of one
-	// active member to the other members. The name of that member follows the prefix.
+	// RoutingPrefix begins the name of a generated standby. For example, the standby "requests of east" moves the
+	// requests of the active member east to the other members.
 	RoutingPrefix = "requests of "
 
 	slotSeparator = " of " // between a maintenance and the component that it works on
@@ -87,8 +87,8 @@ func Array(name string) string {
 	return name
 }
 
-// JointName abbreviates names that differ only in their indexes, as in web[1..3]. It returns "" unless the names fill
-// the whole range. All names must have the same number of indexes.
+// JointName abbreviates names that differ only in their indexes. For web[1], web[2] and web[3], it returns web[1..3].
+// It returns "" if there is a gap, as in web[1] and web[3]. All names must have the same number of indexes.
 func JointName(names []string) string {
 	low, high := indexRanges(names)
 	combinations := 1

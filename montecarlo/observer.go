@@ -1,23 +1,19 @@
 package montecarlo
 
-// A target is a system or service whose results are reported. An evaluator calculates how well each node of the
-// dependency graph serves requests. A call is lost in transit if it fails at random, although the service that it calls
-// is up.
-
-// These constants are the indexes in a vector of the statistics that a run collects for each target. The statistics are
+// These constants index a vector, which holds the statistics that a run collects for one target. The statistics are
 // integrals and counts over the time that the run represents. All times are in seconds.
 const (
 	simulatedTime = iota // the time of the run
 	downTime             // the time in which the target is down
 
-	// unservedTime is time weighted by the share of requests that fail. It leaves out the periods in which lost calls
-	// are the only cause of failed requests.
+	// unservedTime is time weighted by the share of requests that fail. It leaves out the periods that count as
+	// transitLossTime.
 	unservedTime
 	wrongAnswerTime // time weighted by the share of requests that get a wrong answer
 	degradedTime    // the time in which the target is up but degraded
 
-	// transitLossTime is time weighted by the share of requests that fail. It covers only the periods in which lost
-	// calls are the only cause of failed requests.
+	// transitLossTime is like unservedTime, but covers the periods in which requests fail only because calls are lost
+	// in transit. Such a call fails at random, although the service that it calls is up.
 	transitLossTime
 	outageCount         // transitions from up to down
 	completeOutageCount // transitions to a state in which all requests fail
@@ -26,10 +22,10 @@ const (
 	timeToOutage     // the time until the target's first outage, or the whole run if it has no outage
 	firstOutageCount // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
 
-	// The next two are used to estimate the share of requests that fail at the last moment of a run. They are
-	// multiplied by simulatedTime, so that they are times like unservedTime and transitLossTime.
-	unservedAtEnd    // that share times simulatedTime, or 0 if lost calls are the only cause
-	transitLossAtEnd // that share times simulatedTime if lost calls are the only cause, and otherwise 0
+	// The next two hold the share of requests that fail at the last moment of a run. The share is multiplied by
+	// simulatedTime, so that they are times like unservedTime and transitLossTime. At most one of them is not 0.
+	unservedAtEnd    // used unless lost calls are the only cause
+	transitLossAtEnd // used if lost calls are the only cause
 
 	failoverCount // failovers of the target's standby
 	neverFails    // 1 if the target has not failed and no further event is possible, so it can never fail
@@ -94,12 +90,11 @@ func (p *program) newObservers() []observer {
 	return all
 }
 
-// read sets w.targetAnswer to what the target delivers in the current state of the evaluators. Calls that are lost in
-// transit do not affect whether the target is up or degraded. The requests that they fail count as transitLossTime if
-// no request fails for another reason, and as unservedTime otherwise.
+// read updates w.targetAnswer from the current state of the evaluators. Calls that are lost in transit count as failed
+// requests, but do not affect whether the target is up or degraded.
 //
-// With a second evaluator, which ignores announced maintenance, the rates count only the requests that fail because of
-// that maintenance.
+// If evs includes the unannouncedEvaluator, w.rates counts only the requests that fail because of announced
+// maintenance.
 func (w *observer) read(evs []*evaluator) {
 	actual := &evs[mainEvaluator].nodes[w.node].value
 	lossless := &evs[mainEvaluator].nodes[w.losslessNode].answer
@@ -119,9 +114,9 @@ func (w *observer) read(evs []*evaluator) {
 		w.rates[transitLossTime] = w.rates[unservedTime]
 		w.rates[unservedTime] = 0
 	}
-	if len(evs) > unannouncedEvaluator {
-		// Replace the rates to measure only announced maintenance. The difference is the share of requests that this
-		// maintenance fails. downTime now counts the time in which it fails any request.
+	if measuresMaintenance := len(evs) > unannouncedEvaluator; measuresMaintenance {
+		// Count only the requests that would succeed without announced maintenance. The target counts as down while
+		// there are any.
 		withoutMaintenance := &evs[unannouncedEvaluator].nodes[w.node].value
 		w.rates = timeRates{unservedTime: max(0, withoutMaintenance.OK-actual.OK)}
 		if w.rates[unservedTime] > 0 {

@@ -9,17 +9,15 @@ import (
 	"nines/model"
 )
 
-// A study is a number of independent runs of one kind. Each worker simulates in a process of its own. The moments of a
-// target are the means and covariances of its statistics over many runs. Its record holds the individual observations
-// that distributions need.
-
-// A stage is a number of runs after which the results of a study are examined. It is divided into batches, each of
-// which one worker does. The division depends on the model and the number of runs, but not on the workers. So the sums
-// do not depend on the workers either.
+// A stage is a series of runs, after which the results of a study are examined. The runs are divided into batches, and
+// one worker simulates each batch. The batches depend only on the model and the number of runs, so the results are the
+// same for any number of workers.
 type stage struct {
-	first, runs   int // the number of runs before it, and in it
-	base, batches int // the number of batches before it, and in it
-	next          int // the index of its next batch to be added to the sums
+	first   int // the number of runs in earlier stages
+	runs    int // the number of runs in this stage
+	base    int // the number of batches in earlier stages
+	batches int // the number of batches in this stage
+	next    int // the index of the next batch to add to the sums
 }
 
 // A stage has at least usualBatches batches, if it has that many runs. With many targets it has fewer, down to
@@ -151,16 +149,15 @@ func (s *study) processFor(ctx context.Context, worker int) *process {
 		x.answers.causes = x.causes
 	}
 	x.usesMeanStays = s.meanStays()
-	// Only plain runs of the steady state draw the parts that have just a probability with a bias.
+	// Static parts have only a probability of being down. Plain steady-state runs sample them with a bias.
 	x.biasesStatics = s.kind == steadyPlain
 	x.ctx = ctx
 	x.nextCheck = 0
 	x.stopped = ctx.Err() != nil
 	for t := range x.lives {
 		scope := s.program.scopes[t]
-		// A target is mortal if the run tracks its first outage. That is so if it has a time to failure. In a mission
-		// (a run of a fixed length from a new system), it is also so if the target depends on parts that have only a
-		// probability. An abandoned target is never mortal, because it takes too long to fail.
+		// The run tracks the first outage of a target that has an MTTF. A mission also tracks it for a target that
+		// depends on static parts. Abandoned targets are left out, because they take too long to fail.
 		tracked := scope.hasMTTF || (scope.hasStatics && s.kind == mission)
 		x.lives[t].mortal = tracked && !s.abandoned[t]
 	}
@@ -226,8 +223,7 @@ func (s *study) collectRun(x *process, c *batch) {
 	}
 }
 
-// updateTotals recalculates s.totals, each target's statistics over all runs, by merging the partial sums of batches of
-// runs in s.batchSums.
+// updateTotals recalculates s.totals from the partial sums in s.batchSums.
 func (s *study) updateTotals() {
 	for t := range s.totals {
 		s.totals[t] = moments{}
@@ -237,9 +233,9 @@ func (s *study) updateTotals() {
 	}
 }
 
-// batchSums adds up the moments of batches in a fixed binary tree: in pairs by their numbers, then in pairs of pairs,
-// and so on. So the rounding errors of the total are the same if the simulation is split into shards, each of which
-// adds up some of the batches first.
+// batchSums adds up the moments of batches in a fixed binary tree. Batches 0 and 1 form a pair, and so do 2 and 3. Then
+// these two pairs are added, and so on. The fixed order gives the same rounding errors even if the simulation is split
+// into shards that each add up some of the batches.
 type batchSums []block
 
 // A block is the sum of 2^level consecutive batches. The number of its first batch is divisible by 2^level.
@@ -255,9 +251,9 @@ func (b *block) numBatches() int { return 1 << b.level }
 // memory for each batch would take a tenth of the time.
 var spareMoments = sync.Pool{New: func() any { return new([]moments) }}
 
-// push appends b, the summed statistics of some consecutive batches of runs, to p. b must come after all blocks in p.
-// Batches are summed in a fixed binary tree, so push merges b with the last block of p for as long as the two are
-// siblings in that tree. It takes ownership of b.sums.
+// push adds b to p, and takes ownership of b.sums. The batches of b must come after all batches in p.
+//
+// If b and the last block of p are siblings in the tree, push merges them. It then repeats that with the merged block.
 func (p *batchSums) push(b block) {
 	for n := len(*p); n > 0; n-- {
 		last := &(*p)[n-1]

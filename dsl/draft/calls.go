@@ -10,16 +10,14 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// "The files" are the imported files, such as Kubernetes manifests or traces. A marker is a tag in brackets that nines
-// can read back from a comment. Its method prefixComment returns a comment that begins with it.
-
-// dependencyClauses returns the lines that declare the dependencies of a service. They cover its calls, and the extra
-// names in the argument needs. A Kubernetes service that receives user traffic also gets the load balancer. Calls to
-// hosts that the files do not define become comments.
-func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string {
-	// s.Entry says how users reach the service. s.Behind is true if it already depends on their ingress controller.
-	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
-		needs = append(needs, d.loadBalancer())
+// dependencyClauses returns the lines that declare the dependencies of s. These are the services that s calls, and the
+// hard dependencies named in extraNeeds. A Kubernetes service that receives user traffic also depends on the load
+// balancer. A call to a host that the imported files do not define becomes a comment.
+func (d *drafter) dependencyClauses(s *topology.Service, extraNeeds ...string) string {
+	receivesUserTraffic := s.Entry != ""
+	dependsOnIngressController := s.Behind
+	if receivesUserTraffic && !dependsOnIngressController && d.topology.Platform == topology.Kubernetes {
+		extraNeeds = append(extraNeeds, d.loadBalancer())
 	}
 	unknown := ""
 	for i := range s.Calls {
@@ -27,7 +25,7 @@ func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string
 			unknown += notModeledComment(c, d.topology) + "\n"
 		}
 	}
-	return d.callClauses(d.declaredCalls(s), needs...) + unknown
+	return d.callClauses(d.declaredCalls(s), extraNeeds...) + unknown
 }
 
 // loadBalancer returns the name of the load balancer. It declares one, unless the model already has something named lb
@@ -40,9 +38,9 @@ func (d *drafter) loadBalancer() string {
 		`component lb "Load balancer" { availability 99.99% repair 1h }  # a typical cloud SLA`)
 }
 
-// callClauses returns the `needs` and `optional` lines for calls. The argument needs names further hard dependencies.
+// callClauses returns the `needs` and `optional` lines for calls and for the hard dependencies named in extraNeeds.
 // Calls with the same keyword and comment share a line. Calls with the same Group are alternatives, joined with `else`.
-func (d *drafter) callClauses(calls []*topology.Call, needs ...string) string {
+func (d *drafter) callClauses(calls []*topology.Call, extraNeeds ...string) string {
 	var grouped, single []*topology.Call
 	for _, c := range calls {
 		if c.Group != "" {
@@ -51,7 +49,7 @@ func (d *drafter) callClauses(calls []*topology.Call, needs ...string) string {
 			single = append(single, c)
 		}
 	}
-	return d.alternativeClauses(grouped) + d.listClauses(single, needs)
+	return d.alternativeClauses(grouped) + d.listClauses(single, extraNeeds)
 }
 
 // alternativeClauses returns a line such as "needs a else b" for each Group among the calls, sorted by group. The
@@ -72,12 +70,12 @@ func (d *drafter) alternativeClauses(calls []*topology.Call) string {
 	return text
 }
 
-// listClauses returns a line such as "needs a, b" for each clauseStyle among the calls. The names in needs come first
-// in the plain `needs` line.
-func (d *drafter) listClauses(calls []*topology.Call, needs []string) string {
+// listClauses returns a line such as "needs a, b" for each clauseStyle among the calls. The names in extraNeeds come
+// first in the `needs` line that has no comment.
+func (d *drafter) listClauses(calls []*topology.Call, extraNeeds []string) string {
 	plainNeeds, plainOptional := clauseStyle{keyword: "needs"}, clauseStyle{keyword: "optional"}
 	order := []clauseStyle{plainNeeds, plainOptional} // the lines without a comment come first
-	names := map[clauseStyle][]string{plainNeeds: needs}
+	names := map[clauseStyle][]string{plainNeeds: extraNeeds}
 	for _, c := range calls {
 		style := styleOf(c)
 		if !slices.Contains(order, style) {
@@ -107,8 +105,8 @@ func (s clauseStyle) line(dependencies string) string {
 	return strings.TrimSpace(s.keyword+" "+dependencies+"  "+s.comment) + "\n"
 }
 
-// unknownCallsComment returns the comment that lists the services for which the files show no calls. The list has at
-// most eight items; see firstFew. It returns "" if there are no such services, or if the files are traces.
+// unknownCallsComment returns a comment that lists the services that have no calls in the imported files. The list has
+// at most eight items; see firstFew. It returns "" if there are no such services, or if the files are traces.
 func (d *drafter) unknownCallsComment() string {
 	const most = 8
 	names := d.topology.Unconnected()
@@ -169,7 +167,7 @@ func callComment(c *topology.Call) string {
 	return ""
 }
 
-// declaredCalls returns those calls of s whose callees the files define.
+// declaredCalls returns the calls from s to services that the imported files define.
 func (d *drafter) declaredCalls(s *topology.Service) (calls []*topology.Call) {
 	for i := range s.Calls {
 		if d.services[s.Calls[i].To] != nil {

@@ -15,9 +15,9 @@ type marker struct {
 	value string
 }
 
-// These tags begin a comment. A record is the comment that lists what the last import found.
+// These tags begin a comment.
 const (
-	tagRecord       = "import-record"   // the first line of a record; the value is the kind of files
+	tagRecord       = "import-record"   // starts the list of what the last import found; the value is the kind of files
 	tagSettings     = "import-settings" // the value is a service and its settings at the last import; see schedule
 	tagNotModeled   = "not-modeled"     // the value is a host that is called, but that the files do not define
 	tagUnknownCalls = "unknown-calls"   // the value lists the services whose calls the files do not show
@@ -43,10 +43,10 @@ func (m marker) String() string {
 	return "[" + m.tag + ": " + strings.NewReplacer("[", "(", "]", ")").Replace(m.value) + "]"
 }
 
-// prefixComment returns the comment "# [tag] text", where [tag] is m, the machine-readable part of a generated comment.
+// prefixComment returns a comment that begins with m: "# [tag] text".
 func (m marker) prefixComment(text string) string { return "# " + m.String() + " " + text }
 
-// suffixComment returns the comment "# text [tag]", where [tag] is m, the machine-readable part of a generated comment.
+// suffixComment returns a comment that ends with m: "# text [tag]".
 func (m marker) suffixComment(text string) string { return "# " + text + " " + m.String() }
 
 // markerPattern matches "[tag]" or "[tag: value]". Its submatches are the tag and the value.
@@ -59,9 +59,8 @@ var (
 	})
 )
 
-// leadingMarker returns the marker, a tag in brackets such as [entry], that begins a comment. For a comment that an
-// earlier release wrote without a marker, it returns the marker that the comment would have today. For any other
-// comment, it returns the zero marker.
+// leadingMarker returns the marker at the start of a comment, or the zero marker if there is none. It also recognizes
+// generated comments from releases without markers, and returns the equivalent marker.
 func leadingMarker(comment string) marker {
 	if m := leadingPattern().FindStringSubmatch(comment); m != nil {
 		return marker{tag: m[1], value: m[2]}
@@ -75,9 +74,8 @@ func textAfterMarker(comment string) string {
 	return text
 }
 
-// trailingMarker returns the text of a comment and the marker that ends it, a tag in brackets such as [guess]. Both
-// are zero if there is no marker. A comment that an earlier release wrote without a marker gives the text and marker
-// that it would have today.
+// trailingMarker splits a comment into its text and the marker at its end. Both are zero if there is no marker. It also
+// recognizes generated comments from releases without markers, and returns the equivalent text and marker.
 func trailingMarker(comment string) (text string, _ marker) {
 	if m := trailingPattern().FindStringSubmatch(comment); m != nil {
 		return m[1], marker{tag: m[2], value: m[3]}
@@ -91,9 +89,9 @@ func (m marker) isDefault() bool {
 	return m.tag == tagGuess || m.tag == tagSource || m.tag == tagImported
 }
 
-// countsAsMention reports whether the names in a comment show that the model's author knows about those services.
-// That is true of every comment except those that begin with [import-settings], [not-modeled], [unknown-calls],
-// [entry] or [unconfirmed]. An import writes these, and names services in them for other reasons.
+// countsAsMention reports whether a service name in the comment shows that the model's author knows about the service.
+// It returns false for the comments in which an import lists services by itself. These begin with [import-settings],
+// [not-modeled], [unknown-calls], [entry] or [unconfirmed].
 func countsAsMention(comment string) bool {
 	switch leadingMarker(comment).tag {
 	case tagSettings, tagNotModeled, tagUnknownCalls, tagEntry, tagUnconfirmed:

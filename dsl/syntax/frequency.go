@@ -121,9 +121,10 @@ func (r *reader) rate() (Quantity, error) {
 	}
 }
 
-// rateHelp returns the help for a rate without a unit, which has just been read. It normally returns help unchanged.
-// But an unknown word after the number may change its scale, as in "120 fpmh" (failures per million hours). rateHelp
-// then returns general advice, which does not repeat the user's number.
+// rateHelp chooses the help text after the reader has read a rate without a unit. It normally returns its argument.
+//
+// The exception is a number followed by an unknown word, as in "120 fpmh" (failures per million hours). The word may
+// change the scale of the number, so rateHelp returns general advice that does not repeat the number.
 func (r *reader) rateHelp(help string) string {
 	unknownWordFollows := r.peekWord() != "" && !r.firstOnLine() && !continuesClause(r.peekWord())
 	if !unknownWordFollows {

@@ -8,14 +8,12 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// This file gives help for a word that is not valid in its position, by naming the construct that expresses the same
-// idea. Most functions are methods of errorSite, which is the unexpected token with its neighbors. The clause or
-// statement before the word shows what the user is describing, and supplies the names for the help. The methods return
-// "" if they do not recognize the word.
+// This file gives help when a user writes a sensible word that the language does not accept in that position. For
+// example, "retry" after a `needs` clause gets help that shows the `calls` clause.
 
-// ideaAdvice guesses what the user meant by the unexpected token at s, such as a "retry" on a dependency, and returns
-// help that shows how the language expresses it. The guess depends on s.node, the statement or clause being read. The
-// help is "" if there is no guess. It also returns an edit if the text can have only one meaning.
+// ideaAdvice guesses what the user meant by the unexpected token at s, and returns help that shows how to write it. The
+// guess depends on s.node, the statement or clause being read. The help is "" if there is no guess. If the source can
+// have only one meaning, ideaAdvice also returns an edit that corrects it.
 func (s errorSite) ideaAdvice() (help string, edit Edit) {
 	if help := s.startIdea(); help != "" {
 		return help, Edit{}
@@ -60,8 +58,8 @@ func (s errorSite) ideaAdvice() (help string, edit Edit) {
 	return help, edit
 }
 
-// startIdea returns help for `cold start` written as one word, for a misplaced `cold start` outside a standby, and for
-// `to start` inside a standby. It returns "" for anything else.
+// startIdea returns help for three mistakes: `cold start` written as one word, a misplaced `cold start`, and `to start`
+// inside a standby. It returns "" for anything else.
 func (s errorSite) startIdea() string {
 	_, inStandby := s.node.(*Standby)
 	switch {
@@ -174,9 +172,9 @@ func asDependency(m *Members) string {
 	return brief(m)
 }
 
-// deploysIdea returns help for a word that follows the options of d on the same line, and that seems to give hours, a
-// rollback time or the share of bad deploys. For a rollback time, it may also return an edit that corrects the keyword.
-// It returns "" for any other word.
+// deploysIdea returns help for a word after the clause d on the same line. It recognizes attempts to give hours, a
+// rollback time or the share of bad deploys, and returns "" for any other word. For a rollback time, it may also return
+// an edit that corrects the keyword.
 func (s errorSite) deploysIdea(d *Deploys) (string, Edit) {
 	if !s.continuesLine() { // a word on a new line is not about the deploys
 		return "", Edit{}
@@ -194,9 +192,9 @@ func (s errorSite) deploysIdea(d *Deploys) (string, Edit) {
 	return "", Edit{}
 }
 
-// failureIdea returns help for a token after the options of f that seems to give a proof test, a probability or a
-// lifetime in place of a frequency, or a missing repair time. For a repair time, as in "rebuild 4h", it may also return
-// an edit that corrects the keyword. It returns "" for any other token.
+// failureIdea returns help for a token after the clause f. It recognizes attempts to give a proof test, a probability,
+// a lifetime or a repair time, and returns "" for any other token. For a repair time, as in "rebuild 4h", it may also
+// return an edit that corrects the keyword.
 func (s errorSite) failureIdea(f *Fails) (string, Edit) {
 	if s.want.kind != wantClause {
 		return "", Edit{}
@@ -266,9 +264,14 @@ func (s errorSite) maintenanceIdea(m *Maintenance) string {
 	return ""
 }
 
-// standbyIdea returns help for an invalid word in the standby group g: another word for a failover time, such as
-// "promote", a "tolerates", an "or" between members, or a name after a role such as "primary". It may also return an
-// edit that corrects the keyword or replaces "or" with a comma. It returns "" for any other word.
+// standbyIdea returns help for an invalid word in the standby g, or "" if it has none. It recognizes:
+//
+//   - a synonym for a failover time, such as "promote"
+//   - "tolerates", which belongs to the service that depends on the standby
+//   - "or" between members
+//   - a name after a role, as in "primary db"
+//
+// It may also return an edit that corrects the keyword or replaces "or" with a comma.
 func (s errorSite) standbyIdea(g *Standby) (string, Edit) {
 	if g.Members == nil {
 		return "", Edit{}
@@ -335,9 +338,9 @@ func (s errorSite) clauseIdea() (string, Edit) {
 	return "", Edit{}
 }
 
-// suggestFailsForShock sets the help and the edit of e, the error for a shock in a service, if the shock lists no
-// components. Such a shock describes a failure of the service itself. The tokens are the rest of the service, from the
-// word "shock".
+// suggestFailsForShock adds help and an edit to e, which is the error for a `shock` inside a service. A shock that
+// lists no components describes a failure of the service itself, so the help suggests `fails`. If the shock does list
+// components, e is left unchanged. tokens holds the rest of the service, starting at the word "shock".
 func (e *Error) suggestFailsForShock(tokens []lexer.Token) {
 	for _, t := range tokens {
 		if isAnyOf(t, "hits", "each") && t.Pos.Line == tokens[0].Pos.Line {

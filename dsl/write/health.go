@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// withDeclaredModes returns s with the failure modes that were declared for its parts (the things that can fail). It
-// undoes the changes that health checks and timeouts made to those modes. It does not modify s.
+// withDeclaredModes returns s with the failure modes of its parts as they were declared. It undoes the changes that
+// health checks and timeouts made to those modes. It does not modify s.
 func withDeclaredModes(s *model.System) *model.System {
 	if !slices.ContainsFunc(s.Parts, func(p model.Part) bool { return p.Declared != nil }) {
 		return s
@@ -48,7 +48,7 @@ func (w *writer) poolStatement(n *model.Node, poolName string, m *syntax.Members
 	if h == nil {
 		return pool
 	}
-	if h.Gap > 0 { // the time between two requests to the same member
+	if dependsOnRequestRate := h.Gap > 0; dependsOnRequestRate {
 		w.reportUnwritable(n.Pos, "the demand on %s cannot be written yet", poolName)
 	}
 	pool.Check = healthCheck(h)

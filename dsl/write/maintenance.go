@@ -12,8 +12,7 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		if m.Inspects { // an inspection is written as the `detect every` option of a failure
 			continue
 		}
-		// A part is anything that can be down. A slot is an auxiliary part that is down during the work, so its repair
-		// time is the duration of the work.
+		// A slot is a generated part that is down during the work. Its repair time is the duration of the work.
 		slot := &w.system.Parts[m.Slots[0]]
 		s := &syntax.Maintenance{
 			Name:  nameNode(w.maintenanceLabels[i].name),
@@ -42,8 +41,8 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 	return list
 }
 
-// takesList returns references to the parts that a maintenance takes out, in order. A part that represents a whole
-// service is referred to by the name of the service.
+// takesList returns the `takes` list of a maintenance, which has a reference to each of the parts, in order. For a part
+// that represents a whole service, it uses the name of the service.
 func (w *writer) takesList(parts []int) []*syntax.Ref {
 	var list []*syntax.Ref
 	for start := 0; start < len(parts); {

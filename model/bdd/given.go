@@ -1,12 +1,14 @@
 package bdd
 
-// Given returns the conditional probabilities of f for each case of each group of variables. A group of n variables
-// encodes one variable with n+1 values, called its cases. In case i only the i-th variable is true, and in the last
-// case none is.
+// Given returns the conditional probabilities of f for each case of each group of variables. A group of n variables has
+// n+1 cases. For example, a group of the variables x and y has the cases "only x is true", "only y is true" and
+// "neither is true", in that order.
 //
-// prob[g][i] is the probability of f given case i of the group whose first variable is g. rises[g][i] is
-// prob[g][i] - prob[g][0]. Both are nil for a group that f does not depend on. Each probability is a sum of positive
-// terms, so it keeps its relative accuracy. The rises are summed separately, as in Manager.Birnbaum.
+// Both results are indexed by the first variable g of a group, and then by a case i. prob[g][i] is the probability of f
+// given that case, and rises[g][i] is prob[g][i] - prob[g][0]. Both are nil for a group that f does not depend on.
+//
+// Each probability is a sum of positive terms, so it keeps its relative accuracy. The rises are summed separately, as
+// in [Manager.Birnbaum].
 func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	m := w.m
 	w.dropStaleCache()
@@ -53,9 +55,9 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	return prob, rises
 }
 
-// addSkippedLevels records an edge to child that a path takes with the probability p. The edge skips the levels
-// (positions in the variable order) from firstSkipped down to the group of child. Each of these levels in skipping gets
-// the probability that a path takes the edge and ends in True.
+// addSkippedLevels accounts for an edge to child, which a path takes with the probability p. The edge skips the levels
+// of the variable order from firstSkipped down to the group of child. For each of these levels, addSkippedLevels adds
+// to skipping the probability that a path takes the edge and ends in True.
 func (w *Weights) addSkippedLevels(skipping segmentTree, firstSkipped int, child Ref, p float64) {
 	if end := w.m.groupLevel(child); firstSkipped < end {
 		skipping.add(firstSkipped, end, p*w.prob(child).P)

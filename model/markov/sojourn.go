@@ -14,11 +14,9 @@ import (
 //
 // where Q has the rates between the states of the set, the diagonal matrix D has the total rates out of them, and start
 // has the probabilities of starting in them. All steady-state and first-passage results come from such problems.
-//
-// The "local number" of a state is its position in states.
 type sojourn struct {
 	chain  *Chain
-	states []int32   // the states of the set
+	states []int32   // the states of the set; an index into this slice is called a local number
 	local  []int32   // by state of the chain: its local number, or outside
 	exit   []float64 // by local number: the rate of leaving the set
 	start  []float64 // by local number: the probability of starting there
@@ -29,17 +27,16 @@ type sojourn struct {
 // outside is the local number of a state that is not in the set of a sojourn.
 const outside = -1
 
-// newSojourn returns the sojourn problem for the given states of c: how long the chain stays in each of them before it
-// leaves them all. The caller must fill in the field start with the probability of starting in each.
+// newSojourn returns the sojourn problem for the given set of states of c. The caller must fill in the start
+// probabilities.
 func newSojourn(ctx context.Context, c *Chain, states []int32) *sojourn {
 	p := &sojourn{chain: c, ctx: ctx, local: slices.Repeat([]int32{outside}, c.Len())}
 	p.setStates(states)
 	return p
 }
 
-// setStates makes p the problem of how long the chain stays in each of the given states before it leaves them all. It
-// recalculates their rates of leaving the set, and discards the cached solver. It zeroes p.start, the start
-// probabilities, which the caller must fill in.
+// setStates replaces the set of states of p. It recalculates p.exit, discards the cached solver and zeroes p.start.
+// The caller must then fill in p.start.
 func (p *sojourn) setStates(states []int32) {
 	for _, i := range p.states {
 		p.local[i] = outside
@@ -123,8 +120,8 @@ func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error)
 	if slices.ContainsFunc(x, hasOverflowed) {
 		return nil, 0, 0, ErrRange
 	}
-	// The residual acts like a relative change of the rates. By O'Cinneide's bound, such a change alters each result
-	// by at most about twice the number of states times as much.
+	// A residual of r acts like a relative change of r in the rates. By O'Cinneide's bound, that changes each result
+	// by a relative amount of at most about 2nr, where n is the number of states.
 	relErr = p.solver.iterationError() + 2*float64(len(x)+1)*p.residual(x, exponent)
 	return x, exponent, relErr, nil
 }
@@ -156,10 +153,12 @@ func (p *sojourn) residual(x []float64, exponent int) float64 {
 	return residual
 }
 
-// untilExit follows the chain from the distribution initial until it is first outside the set of p. time holds the
-// expected time in each state of the set, by local number. hit holds, for each state of the chain, the probability that
-// it is the first state outside the set. relErr estimates the largest relative error. untilExit returns the errors of
-// times, and ErrRange if the probabilities in hit do not add up to 1.
+// untilExit starts the chain in the distribution initial, and follows it until it first leaves the set of p.
+//
+// time[k] is the expected time in the state with the local number k. hit[i] is the probability that the chain leaves
+// the set by entering its state i. relErr estimates the largest relative error.
+//
+// untilExit fails if p.times does. It returns ErrRange if the probabilities in hit do not add up to 1.
 func (p *sojourn) untilExit(initial []float64) (time, hit []float64, relErr float64, err error) {
 	for k, i := range p.states {
 		p.start[k] = initial[i]

@@ -18,8 +18,8 @@ import (
 	"testing"
 )
 
-// ballast is an unused block of heap memory, like the one in the program itself. It makes the garbage collector run far
-// less often for small models, which saves the tests a quarter of their time.
+// ballast is an unused block of heap memory. The nines command has one too. It makes the garbage collector run far less
+// often for small models, which saves the tests a quarter of their time.
 var ballast = make([]byte, 64<<20)
 
 // init refers to ballast, so that the linker does not drop it.
@@ -38,7 +38,8 @@ func SkipUnlessLong(t testing.TB) {
 	}
 }
 
-// Cases returns the number of cases that a test should try: all if LONG is set, and otherwise few.
+// Cases chooses the number of cases that a test should try. It returns its first argument normally, and its second if
+// the environment variable LONG is set.
 func Cases(few, all int) int {
 	if Long() {
 		return all

@@ -9,8 +9,8 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// canvas is the state that pdf and svg share: the pen, and the transform from drawing coordinates (y up) to those of
-// the document (y down).
+// A canvas holds the drawing state that the PDF and SVG writers share. It converts drawing coordinates, in which y
+// points up, to document coordinates, in which y points down.
 type canvas struct {
 	width, height vg.Length
 	pen           pen

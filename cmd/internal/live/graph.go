@@ -63,15 +63,16 @@ const maxGraphNodes = 150
 func (e *evaluation) layOut(ctx context.Context) *Graph {
 	options := e.options
 	options.Targets = []string{e.shown.Target.Name}
-	// The colors need the causes of downtime. Without those, the diagram shows only the result. Order limits the cut
-	// sets to single failures, because the diagram marks only single points of failure.
-	explained, err := answer.Outlines(ctx, e.sys, analytic.ExplainOptions{Options: options, Order: 1}, e.results)
+	// The colors show the causes of downtime. If these cannot be found, the diagram shows only the result.
+	const cutSetSize = 1 // the diagram marks only single points of failure
+	explainOptions := analytic.ExplainOptions{Options: options, Order: cutSetSize}
+	explained, err := answer.Outlines(ctx, e.sys, explainOptions, e.results)
 	if err != nil || len(explained) == 0 {
 		explained = []model.Explanation{{Result: *e.shown}}
 	}
-	// Each component is labeled with its own steady-state unavailability. That does not apply if the explanation is
-	// about the end of a mission, whose length is At.
-	steadyState := explained[0].At == 0
+	// Label each component with its own steady-state unavailability, unless the explanation is about a mission.
+	missionTime := explained[0].At
+	steadyState := missionTime == 0
 	ownUnavailability := func(part int) (down float64, applies bool) {
 		return analytic.Down(&e.sys.Parts[part]), steadyState
 	}

@@ -70,8 +70,8 @@ func (f *Files) DSLOptions(ctx context.Context, v Variant) dsl.Options {
 	return dsl.Options{Set: v.Set, Scenario: v.Scenario, Quantiles: v.Quantiles, Context: ctx, Open: f.OpenUsed}
 }
 
-// Declarations returns the statements of an opened model and of the files that it uses. Other formats than Native have
-// no statements.
+// Declarations returns the statements of an opened model and of the files that it uses. It returns nil unless the model
+// is in the Native format.
 func (f *Files) Declarations(file string) []dsl.Declaration {
 	if source := f.parsed[file]; source != nil {
 		return source.Declarations()
@@ -97,7 +97,7 @@ func (m *Model) Recompile(ctx context.Context, v Variant) (*model.System, []mode
 	return m.Files.decodeNative(ctx, m.Paths, v)
 }
 
-// Editable returns the model as a text that fixes can edit, or nil if it is not in the Native format.
+// Editable returns the source of the model, ready for applying fixes. It returns nil unless the format is Native.
 func (m *Model) Editable(ctx context.Context) *edit.Text {
 	if m.Format() != Native {
 		return nil

@@ -85,8 +85,7 @@ func Plot(ctx context.Context, models []*load.Model, names []string, opts PlotOp
 	return PlotKinds[kind].draw(p, ctx)
 }
 
-// newVariant wraps the report r as a variant with the given name. A variant is one of the model files or scenarios
-// that a chart compares.
+// newVariant wraps the report r for comparison with other model files or scenarios, under the given name.
 func newVariant(name string, r report.Report) report.Variant {
 	return report.Variant{Name: name, Explained: &report.Explained{Report: r}}
 }
@@ -138,8 +137,8 @@ func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 	return report.CostChart(p.variants), nil
 }
 
-// evaluateVariants gives steady-state results to each variant (a model file or scenario of the chart) that has none
-// yet. targetsOf chooses its targets.
+// evaluateVariants calculates steady-state results for each of p.variants that has no results yet. targetsOf chooses
+// the targets to evaluate in a variant.
 func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(report.Variant) ([]string, error)) error {
 	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
 		v := p.variants[i]
@@ -231,8 +230,8 @@ func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
 	return report.RangesChart(&p.variants[0], result), nil
 }
 
-// drawDistribution simulates one target of every variant, and draws the distribution that the kind of chart names: of
-// the downtime per window, the length of outages, or the time to failure. Several variants become curves in one chart.
+// drawDistribution simulates one target of every variant, and draws a distribution. Depending on p.Kind, it shows the
+// downtime per window, the length of outages, or the time to failure. Several variants become curves in one chart.
 // It returns an error if too few outages occur.
 func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	moreRuns := fmt.Sprintf("If the service can fail, simulate longer with `--runs %d`.", 10*p.Runs)
@@ -264,7 +263,7 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	if len(charts) > 1 {
 		return report.SpreadCurves(p.variants, charts), nil
 	}
-	if len(charts[0].Above) < 2 { // Above holds the points of the curve, which needs at least two.
+	if points := charts[0].Above; len(points) < 2 {
 		return nil, failure.NoResult(moreRuns,
 			"There is nothing to draw, because the simulation saw almost no downtime.")
 	}

@@ -27,10 +27,11 @@ const (
 // maxCurveEvents is the number of events that are simulated for each point of a curve.
 const maxCurveEvents = 300_000
 
-// A curve ends when it has almost settled, which is when only tailShare of its total change is still to come.
-// A curve of the time to failure ends at about maxMTTFMultiple times the MTTF at the latest.
 const (
-	tailShare       = 0.02
+	// tailShare decides where a curve ends. It ends when only this share of its total change is still to come.
+	tailShare = 0.02
+
+	// maxMTTFMultiple limits a curve of the time to failure to about this multiple of the MTTF.
 	maxMTTFMultiple = 32
 )
 
@@ -44,14 +45,14 @@ func (p *plot) drawAvailability(ctx context.Context) (chart.Picture, error) {
 	return p.drawOverTime(ctx, model.PointAvailability)
 }
 
-// drawOverTime draws a measure over time for the main services of each variant (a model or scenario). If there are too
-// many services, it draws the least available ones.
+// drawOverTime draws a measure over time for the main services of each of p.variants. If there are too many services,
+// it draws the least available ones.
 func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
 	maxCurves := report.MaxLines // for each variant
 	if p.Targets == nil {        // unless the user named the services, the variants share that limit
 		maxCurves = max(1, maxCurves/len(p.variants))
 	}
-	var curves []report.Course // A Course is the curve of one target, which is a service or system.
+	var curves []report.Course
 	omitted := 0
 	for i, v := range p.variants {
 		names := summary.Choose(v.System, p.Targets)
@@ -80,9 +81,10 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 	return picture, nil
 }
 
-// curvesOf returns a measure over time for some targets of a variant. The curves cover the mission, which is the period
-// that the user asked about. Without one, they end where they have settled. curvesOf simulates if the options ask for
-// that, or if the solver has no precise answer. It records any simulation in v.
+// curvesOf returns a curve of the measure m over time for each of the targets of v. If the user gave a mission time,
+// the curves end there. Otherwise they end where they have settled.
+//
+// curvesOf simulates if p.Simulate is set, or if the solver has no precise answer. It records the simulation in v.
 func (p *plot) curvesOf(
 	ctx context.Context, v report.Variant, targets []string, m model.Measure,
 ) ([]report.Course, error) {
@@ -234,11 +236,12 @@ func sampleTimes(end float64, steps int, m model.Measure) (times []float64) {
 func withMaintenanceDates(sys *model.System, times []float64) []float64 {
 	calendar, ok := model.NewCalendar(sys.Maintenances)
 	end := times[len(times)-1]
-	if !ok || len(calendar.Dues) == 0 { // Dues holds the starts of maintenance within one Period of the calendar.
+	if !ok || len(calendar.Dues) == 0 {
 		return times
 	}
 	periods := end / calendar.Period
-	if periods*float64(len(calendar.Dues)) > maxMaintenanceDates {
+	startsPerPeriod := float64(len(calendar.Dues))
+	if periods*startsPerPeriod > maxMaintenanceDates {
 		return times
 	}
 	for begin := 0.0; begin < end; begin += calendar.Period {
@@ -340,8 +343,8 @@ func (p *plot) solveTimeToFailure(ctx context.Context, v report.Variant, target 
 	return report.LifetimeChart(v, curves[0], mttf), nil
 }
 
-// timeThatFewOutlast returns a time at which the reliability of the only target of opts is below 2 % (tailShare). It
-// searches upward from the MTTF, to about maxMTTFMultiple times as much.
+// timeThatFewOutlast returns a time at which the reliability is below tailShare. opts must have exactly one target.
+// The search starts at mttf and gives up at about maxMTTFMultiple*mttf.
 func timeThatFewOutlast(ctx context.Context, sys *model.System, opts analytic.Options, mttf float64) (float64, error) {
 	const growth = 1.25 // from one time that is tried to the next
 	for opts.At = mttf; opts.At < maxMTTFMultiple*mttf; opts.At *= growth {
@@ -356,8 +359,8 @@ func timeThatFewOutlast(ctx context.Context, sys *model.System, opts analytic.Op
 	return opts.At, nil
 }
 
-// settlingTime returns how much of the time up to opts.At is worth drawing. It keeps halving that time while the
-// second half is almost flat, which means that every target has less than 2 % (tailShare) of its total change left.
+// settlingTime returns the time by which the curves of the measure m have become almost flat. It starts at opts.At,
+// and keeps halving that time as long as hasSettled is true for the halved time.
 func settlingTime(ctx context.Context, sys *model.System, opts analytic.Options, m model.Measure) (float64, error) {
 	const maxHalvings = 40
 	solve := solverOf(sys)

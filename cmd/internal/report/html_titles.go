@@ -38,7 +38,7 @@ func (v *pageData) titleOf(name string, numbered bool) string {
 	if title == "" {
 		return name
 	}
-	// In a name such as zone[1].web[2], the last segment has the index, and the rest names what contains it.
+	// In the name zone[1].web[2], the last segment is web[2], its index is 2, and its container is zone[1].
 	dot := strings.LastIndexByte(name, '.')
 	lastSegment := name[dot+1:]
 	if _, index, indexed := strings.Cut(lastSegment, "["); indexed && numbered {
@@ -54,8 +54,8 @@ func (v *pageData) titleOf(name string, numbered bool) string {
 // It uses the label of the cause if there is no title to use.
 func (v *pageData) causeTitle(c summary.Cause) string {
 	if len(c.Entries) > 1 { // the row adds up several causes
-		// Kind is a phrase such as "bad deploys", and is "" for the failure of a component.
-		if c.Kind() != "" || c.Title == "" {
+		isComponentFailure := c.Kind() == "" // other causes have a kind such as "bad deploys"
+		if !isComponentFailure || c.Title == "" {
 			return chart.Clean(c.Label())
 		}
 		return chart.Clean(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))

@@ -136,8 +136,9 @@ func (s *Sweep) subtitle(v model.Value) string {
 	return text + "."
 }
 
-// marks returns a horizontal line for each requirement of the service on the average of the measure m. If m is the
-// total cost and only one param varies, it adds a line at the lowest cost.
+// marks returns the horizontal lines for a chart of the measure m of a service. There is a line for each requirement
+// that limits the average of m. If m is the total cost and only one param varies, there is also a line at the lowest
+// cost.
 func (s *Sweep) marks(m model.Measure, service string) []chart.Mark {
 	var marks []chart.Mark
 	least, known := s.lowestCosts()[service]
@@ -186,9 +187,7 @@ func worstLines(lines []chart.Line, m model.Measure) []chart.Line {
 	return lines[:MaxLines]
 }
 
-// axisOf returns the axis on which a measure is drawn. A probability near 1 gets a scale of nines. Unavailability,
-// data loss and times in seconds get a logarithmic scale. Yearly downtime is labeled as a time, and wrong or degraded
-// answers as a share.
+// axisOf returns the axis on which a measure is drawn, with a label, scale and unit that suit the measure.
 func axisOf(m model.Measure) chart.Axis {
 	axis := chart.Axis{Label: chartWords[m].name}
 	switch {

@@ -95,18 +95,18 @@ func (r *decoder) mountPaths(entry projectNode) (source, target string) {
 var configLocation = regexp.MustCompile(`(?i)^/etc/|conf|setting|template|rules|routes`)
 
 // candidateFiles returns the files that may be configuration when source is mounted or copied to target in a
-// container. from names the file whose folder source is relative to.
+// container. The path source is relative to the folder of the file named referrer.
 //
-// Usually the result is source itself. But if source is not named like a configuration file and target matches
-// configLocation, source is taken to be a folder, and the result lists its files. A folder outside the project cannot
-// be read, and is noted for a warning.
-func (r *decoder) candidateFiles(from, source, target string) []string {
+// Usually the result is source itself. But source is treated as a folder if it is not named like a configuration file
+// and target matches configLocation, as in "./nginx:/etc/nginx". The result then lists the files in the folder. A
+// folder outside the project cannot be read, and is noted for a warning.
+func (r *decoder) candidateFiles(referrer, source, target string) []string {
 	if isConfigFile(source) || !configLocation.MatchString(target) {
 		return []string{source}
 	}
-	files := r.listFolder(from, source)
+	files := r.listFolder(referrer, source)
 	if files == nil {
-		if _, err := r.open(from, source); errors.Is(err, topology.ErrOutside) {
+		if _, err := r.open(referrer, source); errors.Is(err, topology.ErrOutside) {
 			r.noteUnread(source, err)
 		}
 	}
@@ -121,14 +121,14 @@ func isConfigFile(file string) bool {
 	return slices.Contains(configExtensions, filepath.Ext(file)) || filepath.Base(file) == "Caddyfile"
 }
 
-// configFile reads the configuration file with the given name. from names the file whose folder that name is relative
-// to. The result is nil if the name does not look like a configuration file, or if the file cannot be read. An
-// unreadable file gives only a warning, because it may be created during deployment.
-func (r *decoder) configFile(from, name string) *config {
+// configFile reads the configuration file with the given name, which is relative to the folder of referrer. The result
+// is nil if the name does not look like a configuration file, or if the file cannot be read. An unreadable file gives
+// only a warning, because it may be created during deployment.
+func (r *decoder) configFile(referrer, name string) *config {
 	if !isConfigFile(name) {
 		return nil
 	}
-	f, err := r.open(from, name)
+	f, err := r.open(referrer, name)
 	if err != nil {
 		if !strings.ContainsAny(name, "*?") { // a Dockerfile can copy a pattern, which names no single file
 			r.noteUnread(name, err)
@@ -192,9 +192,9 @@ func (r *decoder) callFromOwnConfig(s *service, u configUse, a topology.Address)
 	}
 }
 
-// callFromSharedConfig adds the calls to an address in a configuration file that s shares with other services. Such a
-// file does not show who calls whom, so the callee must also be in the depends_on list of s. The call is doubtful
-// unless that entry confirms it.
+// callFromSharedConfig adds the calls to an address in a configuration file that s shares with other services. A shared
+// file does not show who calls whom, so a call is added only if the callee is in the depends_on list of s. The call is
+// marked as doubtful unless the depends_on entry confirms it.
 func (r *decoder) callFromSharedConfig(s *service, u configUse, a topology.Address) {
 	for _, to := range r.hosts[a.Host] {
 		entry, declared := s.startDependency(to.Name)

@@ -30,9 +30,9 @@
 // of any gate applies to the and gate with the same inputs. Events that trigger each other are merged
 // into one node.
 //
-// A series is not enough if a trigger takes down only some members of a standby group, because the group
-// has to know which members are left. Such a trigger becomes a failure domain that contains its
-// dependent events.
+// An fdep trigger may take down only some members of a standby group, such as P1 but not P2 above. A
+// series is then not enough, because the group has to know which members are left. Such a trigger
+// becomes a failure domain that contains its dependent events.
 //
 // # Basic events
 //

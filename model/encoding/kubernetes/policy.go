@@ -9,9 +9,8 @@ import (
 	"nines/model/encoding/yaml"
 )
 
-// readPolicies uses the network policies as evidence for calls. It adds or confirms the calls that a
-// policy allows between specific pools, which are sets of interchangeable pods. It removes doubtful calls
-// that the callee's policies block.
+// readPolicies uses the network policies as evidence for calls. It adds or confirms the calls that a policy allows
+// between specific pools. It removes a doubtful call if the callee's policies block it.
 func (d *decoder) readPolicies() {
 	allowed := ingressRules{callers: map[*pool]map[*pool]bool{}, open: map[*pool]bool{}}
 	for _, o := range d.objectsOf("NetworkPolicy") {
@@ -81,10 +80,10 @@ func (r ingressRules) allowAll(callees []*pool) {
 	}
 }
 
-// blocks reports whether the pool to accepts only listed callers, and from is not one of them.
-func (r ingressRules) blocks(from, to *pool) bool {
-	hasAllowList := r.callers[to] != nil && !r.open[to]
-	return hasAllowList && !r.callers[to][from]
+// blocks reports whether callee accepts only listed callers, and caller is not one of them.
+func (r ingressRules) blocks(caller, callee *pool) bool {
+	hasAllowList := r.callers[callee] != nil && !r.open[callee]
+	return hasAllowList && !r.callers[callee][caller]
 }
 
 // peerPools returns the pools that a peer in the network policy o selects by pod labels. It returns nil
@@ -97,20 +96,22 @@ func (d *decoder) peerPools(o object, peer *yaml.Node) []*pool {
 	return poolsOf(d.selectWorkloads(peer.Get("podSelector"), namespace))
 }
 
-// addAllowedCalls adds a call from each pool in from to each pool in to, as the network policy o allows.
-// The calls are doubtful unless there is only one pair. A rule that covers more than 5 pairs adds nothing. It skips
-// calls from a pool to itself, and pools that are left out of the model.
-func (d *decoder) addAllowedCalls(o object, from, to []*pool) {
+// addAllowedCalls adds a call from each of the callers to each of the callees, because the network policy o allows
+// these calls. It skips calls from a pool to itself, and pools that are left out of the model.
+//
+// If there are several pairs of caller and callee, the calls are marked as doubtful. If there are more than 5, no call
+// is added.
+func (d *decoder) addAllowedCalls(o object, callers, callees []*pool) {
 	const maxPairs = 5
-	if len(from)*len(to) > maxPairs {
+	if len(callers)*len(callees) > maxPairs {
 		return
 	}
 	call := topology.Call{Source: "network policy", Pos: o.Pos()}
-	if len(from) > 1 || len(to) > 1 {
+	if len(callers) > 1 || len(callees) > 1 {
 		call.Doubt = "allowed by NetworkPolicy " + o.name + ", which covers several services"
 	}
-	for _, caller := range from {
-		for _, callee := range to {
+	for _, caller := range callers {
+		for _, callee := range callees {
 			if caller != callee && !caller.leftOut && !callee.leftOut {
 				d.addCall(caller, callee.Name, call)
 			}

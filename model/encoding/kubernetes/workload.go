@@ -13,8 +13,10 @@ import (
 // A label is a key and value on a pod.
 type label struct{ key, value string }
 
-// A workload is an object that runs identical pods, such as a Deployment. It is "left out" of the model if no user
-// request needs it, as with a job or a monitoring tool. software.LeftOut then gives the reason.
+// A workload is an object that runs identical pods, such as a Deployment.
+//
+// The model leaves out workloads that no user request needs, such as monitoring tools. For those, software.LeftOut
+// gives the reason.
 type workload struct {
 	object                      // its manifest: kind, API group, name, namespace and YAML
 	labels    map[string]string // the labels of its pods
@@ -114,12 +116,11 @@ func (d *decoder) findWorkloads() {
 	}
 }
 
-// addWorkload adds the workload o, whose pods have the given template, and indexes it by its pod labels. The number
-// of instances comes from overrides, which is the result of replicaOverrides, or else from spec.replicas. It is 1 by
-// default, and onePerNode for a DaemonSet. A workload that is scaled to zero is only recorded as left out.
+// addWorkload adds the workload o, whose pods have the given template, and indexes it by its pod labels. overrides is
+// the result of replicaOverrides, and takes precedence over spec.replicas.
 //
-// A workload that no request needs is added, but is also recorded as left out. That applies to known tools, and to
-// everything in the platformNamespaces except gateways.
+// Known tools are added, but are also recorded as left out of the model. So is everything in the platformNamespaces
+// except gateways. A workload that is scaled to zero is recorded as left out and is not added.
 func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]int) {
 	w := &workload{object: o, labels: map[string]string{}, podSpec: template.Get("spec"), instances: 1}
 	for key, value := range template.Get("metadata", "labels").Entries() {
@@ -154,9 +155,8 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 	}
 }
 
-// chooseMain sets the main container of w, and the software that it runs. If preferred is not "", the container with
-// that name has priority. Otherwise it takes the first container that is neither a sidecar nor a tool that no request
-// needs, such as a metrics exporter.
+// chooseMain sets w.main and w.software. It prefers the container named preferred, if there is one. Otherwise it takes
+// the first container that is neither a sidecar nor a tool such as a metrics exporter.
 func (w *workload) chooseMain(preferred string) {
 	containers := w.podSpec.Get("containers").Items()
 	for _, c := range containers {
@@ -165,7 +165,8 @@ func (w *workload) chooseMain(preferred string) {
 		}
 		noneYet := w.main == nil
 		currentIsTool := w.software.LeftOut != ""
-		if noneYet || currentIsTool || (preferred != "" && c.Get("name").Text() == preferred) {
+		isPreferred := preferred != "" && c.Get("name").Text() == preferred
+		if noneYet || currentIsTool || isPreferred {
 			w.setMain(c)
 		}
 	}
@@ -199,9 +200,9 @@ func (w *workload) isGateway() bool {
 	return w.software.Proxy || strings.Contains(text, "ingress") || strings.Contains(text, "gateway")
 }
 
-// keepPlatformIfAlone restores the workloads that were left out as cluster infrastructure, if every workload is a
-// tool or well-known software. The files then define no application of their own, so the infrastructure is what the
-// user wants to model.
+// keepPlatformIfAlone handles files that contain only tools and well-known software. Such files define no application,
+// so the user must want to model the cluster infrastructure itself. keepPlatformIfAlone puts the infrastructure
+// workloads back into the model. For any other files it does nothing.
 func (d *decoder) keepPlatformIfAlone() {
 	// The user's own application is neither a tool (LeftOut) nor well-known software (Title).
 	isApplication := func(w *workload) bool { return w.software.LeftOut == "" && w.software.Title == "" }
@@ -292,10 +293,10 @@ func (d *decoder) selectWorkloads(selector *yaml.Node, namespace string) []*work
 // template has.
 func (d *decoder) hasLabels(w *workload, labels *yaml.Node) bool {
 	for key, value := range labels.Entries() {
-		got, has := w.labels[key.Text()]
 		if !d.labelKeys[key.Text()] { // no pod template has this key
 			continue
 		}
+		got, has := w.labels[key.Text()]
 		if !has || got != value.Text() {
 			return false
 		}
@@ -382,12 +383,11 @@ func (d *decoder) hasDisk(w *workload) bool {
 	return false
 }
 
-// dataLossRemark returns a remark for the model if w is a data store without persistent storage, and "" otherwise.
-// Storage is persistent if w has a volume claim template. It also is if the main container mounts a volume other than
-// an emptyDir or configuration, anywhere but at /tmp.
+// dataLossRemark returns a remark that says when w loses its data, if w is a data store without persistent storage.
+// Otherwise it returns "".
 //
-// The remark says when the data is lost. With an emptyDir on disk, that happens when the pod is replaced. Otherwise it
-// happens whenever the container restarts.
+// A volume claim template counts as persistent storage. So does a volume that the main container mounts, unless the
+// volume is an emptyDir, holds only configuration, or is mounted at /tmp.
 func (w *workload) dataLossRemark() string {
 	if !w.software.Store || len(w.Get("spec", "volumeClaimTemplates").Items()) > 0 {
 		return ""

@@ -18,13 +18,15 @@ const (
 
 // A causeModel is a parametric model of common cause failures. The package comment has the formulas.
 //
-// A level is a count of members that fail together, and a factor is the model's parameter for one level.
+// A model has one parameter for each level, where level k stands for k members that fail together. The Open-PSA format
+// calls these parameters factors.
 type causeModel struct {
 	// lowestLevel returns the lowest level that has a factor, in a group of n members.
 	lowestLevel func(n int) int
-	// setProbabilities returns Q_k for each k from 0 to n: the probability that exactly one particular set of k
-	// members fails together. It is given the factor for each level from 0 to n, and the total failure
-	// probability q of one member.
+
+	// setProbabilities returns Q_0 to Q_n for a group of n members. Q_k is the probability that one particular set of
+	// k members fails together. factors holds the factors of levels 0 to n, and q is the total failure probability of
+	// one member.
 	setProbabilities func(factors []number, q number) []number
 }
 
@@ -36,11 +38,9 @@ var causeModels = map[string]causeModel{
 	"phi-factor":   {lowestLevel: func(int) int { return 1 }, setProbabilities: phiFactor},
 }
 
-// betaFactor returns, for each k from 0 to n, the probability that exactly one particular set of k members of a common
-// cause group fails together. The group has n = len(beta)-1 members, each with the total failure probability q. In the
-// beta-factor model, a member fails either alone, with (1-beta[n]) q, or with all the others, with beta[n] q.
+// betaFactor implements causeModel.setProbabilities for the beta-factor model. A member fails either alone or together
+// with all the others. The only factor, beta[n], is the share of its failures that involve all n members.
 func betaFactor(beta []number, q number) []number {
-	// The only factor is at level n. It is the share of a member's failures that involve all members.
 	n := len(beta) - 1
 	together := make([]number, n+1)
 	together[1] = beta[n].complement().times(q)
@@ -48,10 +48,8 @@ func betaFactor(beta []number, q number) []number {
 	return together
 }
 
-// multipleGreekLetter returns, for each k from 0 to n, the probability that exactly one particular set of k members of
-// a common cause group fails together. The group has n = len(rho)-1 members, each with the total failure probability
-// q. In the multiple Greek letter (MGL) model, rho[k] is the probability that a failure that involves at least k-1
-// members involves at least k.
+// multipleGreekLetter implements causeModel.setProbabilities for the multiple Greek letter (MGL) model. rho[k] is the
+// probability that a failure involves at least k members, given that it involves at least k-1.
 func multipleGreekLetter(rho []number, q number) []number {
 	n := len(rho) - 1
 	together := make([]number, n+1)
@@ -68,9 +66,8 @@ func multipleGreekLetter(rho []number, q number) []number {
 	return together
 }
 
-// alphaFactor returns, for each k from 0 to n, the probability that exactly one particular set of k members of a
-// common cause group fails together. The group has n = len(alpha)-1 members, each with the total failure probability
-// q. In the alpha-factor model, alpha[k] is the share of all failure events that involve exactly k members.
+// alphaFactor implements causeModel.setProbabilities for the alpha-factor model. alpha[k] is the share of all failure
+// events that involve exactly k members.
 func alphaFactor(alpha []number, q number) []number {
 	n := len(alpha) - 1
 	total := 0.0 // the mean number of members that a failure event involves
@@ -86,8 +83,7 @@ func alphaFactor(alpha []number, q number) []number {
 	return together
 }
 
-// phiFactor returns, for each k, the probability that exactly one particular set of k members of a common cause group
-// fails together. In the phi-factor model that is phi[k] q, where q is the total failure probability of one member. It
+// phiFactor implements causeModel.setProbabilities for the phi-factor model, in which Q_k is phi[k] times q. It
 // overwrites phi with the result.
 func phiFactor(phi []number, q number) []number {
 	for k := range phi {
@@ -192,8 +188,8 @@ func (r *decoder) expandGroup(g *definition) {
 	}
 }
 
-// probabilityIn evaluates the only child of e, which must be a probability. Otherwise an error is reported, and the
-// boolean is false. The argument what describes the value in the message.
+// probabilityIn evaluates the only child of e. If that is not a probability, it reports an error and returns false.
+// The argument what describes the value in the error message.
 func (r *decoder) probabilityIn(e *element, what string) (number, bool) {
 	args := r.evaluateArguments(e, exactly(1))
 	if args == nil {

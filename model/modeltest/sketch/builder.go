@@ -18,10 +18,7 @@ const (
 	day    = 24 * hour
 )
 
-// A Builder builds a system. Its methods take and return indexes of parts or nodes, and validate nothing.
-//
-// A part is anything that can fail. A node is a vertex of the dependency graph, and a leaf is the node of one part. A
-// target is a node for which results are reported. The index model.None means that there is no such element.
+// A Builder builds a [model.System]. Its methods take and return indexes into Parts or Nodes, and validate nothing.
 type Builder struct{ model.System }
 
 // Exp returns the exponential distribution with the given mean.
@@ -55,7 +52,8 @@ func (s *Builder) Part(name string, modes ...model.Mode) int {
 	return s.In(model.None, name, modes...)
 }
 
-// In adds a part inside the part place, and returns its index. It turns place into a failure domain, unless it is None.
+// In adds a part to a failure domain, and returns the index of the new part. place is the index of an existing part,
+// which In turns into a failure domain. It can also be model.None, for no domain.
 func (s *Builder) In(place int, name string, modes ...model.Mode) int {
 	p := model.NewPart(name, modes...)
 	p.Place = place
@@ -90,7 +88,7 @@ func (s *Builder) Add(n model.Node) int {
 	return len(s.Nodes) - 1
 }
 
-// Leaf adds a leaf for a part, and returns its node.
+// Leaf adds a leaf, which is the node of a single part, and returns its index.
 func (s *Builder) Leaf(part int) int { return s.Add(model.Node{Kind: model.Leaf, Part: part}) }
 
 // Leaves adds a leaf for each part, and returns their nodes.
@@ -117,8 +115,8 @@ func (s *Builder) Group(kind model.NodeKind, k int, children ...int) int {
 	return s.Add(model.Node{Kind: kind, K: k, Children: children})
 }
 
-// Fallback adds the node "first else second", in which the share covers of requests can use the fallback. It returns
-// the node.
+// Fallback adds the node "first else second", and returns it. covers is the share of requests that can use the
+// fallback.
 func (s *Builder) Fallback(first, second int, covers float64) int {
 	return s.Add(model.Node{Kind: model.Else, Children: []int{first, second}, Covers: model.ProbOf(covers)})
 }

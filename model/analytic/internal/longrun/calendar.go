@@ -14,19 +14,16 @@ import (
 	"nines/model/markov"
 )
 
-// A block is a component, or a group of interacting components, that is one variable of the decision diagram. Its
-// values are the classes of states that look the same from outside.
-//
-// A date is a fixed time of maintenance or inspection, and the dates repeat after a period. A shift is the jump that a
-// block's Markov chain makes at a date. A Scenario holds the distributions of the blocks at one time of the period. A
-// Situation is a set of targets together with the weighted scenarios over which their results are averaged.
+// This file handles maintenance and inspections that follow a calendar. They happen at fixed times, called dates, which
+// repeat after a period. A component is less likely to be down right after its inspection than right before it, so the
+// results are averaged over the period.
 
-// overCalendar solves each target that depends on several blocks with a calendar of inspections or maintenance. The
-// argument open lists the targets that are not solved yet. Targets with the same dates share a Situation.
+// overCalendar solves the targets in open that depend on several blocks with a calendar. It returns one Situation for
+// each set of targets that have the same dates.
 //
-// These blocks are independent at any given time, but all depend on the time since their last dates. So each result is
-// an integral over the common period, and the scenarios are the nodes of a quadrature. The method is exact to about
-// nine digits, and costs one pass over the diagram for each node.
+// At any given time, the blocks are independent. So each result is an integral over their common period, and each node
+// of the quadrature becomes a Scenario. The method is exact to about nine digits, and costs one pass over the decision
+// diagram for each scenario.
 func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err error) {
 	if !slices.ContainsFunc(l.Blocks, (*structure.Block).IsDated) {
 		return nil, nil
@@ -76,8 +73,7 @@ func (l *Solution) datedBlocks(functions ...bdd.Ref) []*structure.Block {
 	return slices.DeleteFunc(l.Support(functions...), func(b *structure.Block) bool { return !b.IsDated() })
 }
 
-// maintenancesOf lists the maintenance and inspections of the given blocks. Each must be a group of interacting
-// components.
+// maintenancesOf lists the maintenance and inspections of the given blocks. Every block must have a Group.
 func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance {
 	var all []model.Maintenance
 	for _, b := range blocks {
@@ -88,10 +84,11 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance
 	return all
 }
 
-// buildPeriodQuadrature prepares the averaging of results over the common period of maintenance and inspections. It
-// sets situation.Scenarios to the times and weights of a quadrature over that period, and fills situation.Dates. It
-// refines the quadrature until the curves of all targets are smooth on each panel (subinterval). It returns
-// markov.ErrWork if the scenarios would take too much memory.
+// buildPeriodQuadrature fills in situation.Scenarios and situation.Dates. The scenarios are the nodes of a quadrature
+// over the common period of maintenance and inspections. The quadrature is refined until the curves of all targets are
+// smooth on each of its panels.
+//
+// It returns markov.ErrWork if the scenarios would take too much memory.
 func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	const maxProbabilities = 1 << 24 // of all states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(situation.Blocks))
@@ -162,9 +159,6 @@ func periodicBehaviorKey(g *structure.Group) string {
 func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all []Scenario, err error) {
 	all = make([]Scenario, len(times))
 	for k := range all {
-		// For each block, Processes holds the probabilities of its values and the frequencies of its moves. States
-		// holds the probabilities of the states of its chain. Leaving holds the weights from which those frequencies
-		// follow.
 		all[k] = Scenario{
 			Processes: map[*structure.Block]renewal.Process{},
 			States:    map[*structure.Group][]float64{},
@@ -203,8 +197,7 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 }
 
 // addInspected adds the behavior of b at times[k] to scenarios[k], for each k. b must be an inspected component with
-// an exact solution. That solution gives one vector for the probabilities of the values, and another from which the
-// frequencies of the moves follow.
+// an exact solution; see [structure.Group.InspectedAt].
 func addInspected(scenarios []Scenario, b *structure.Block, times []float64) {
 	g := b.Group
 	processOf := g.Processes(nil) // converts state probabilities to the values and moves of the block
@@ -257,8 +250,8 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 	return all, nil
 }
 
-// shiftsAt returns the shifts (jumps between states) of g's chain that fall on date. A shift does so if its time and
-// the date differ by a whole number of the chain's periods.
+// shiftsAt returns the instant state changes that the Markov chain of g makes at date. Each shift repeats with the
+// period of the chain.
 func shiftsAt(g *structure.Group, date float64) []markov.Shift {
 	return slices.DeleteFunc(slices.Clone(g.Chain.Shifts), func(s markov.Shift) bool {
 		return math.Abs(math.Remainder(date-s.At, g.Chain.Period)) >= process.SameDate
@@ -290,15 +283,14 @@ func (c crossings) cancelable() float64 { return min(c.down, c.up) }
 
 // addOutagesAtDates adds the outages that begin at calendar dates to situation.means, the results of each target.
 //
-// A date may have both jumps that take a target down and jumps that bring it up. These may cancel out, so the jumps of
-// such a date are evaluated jointly. If that takes too much work, the smaller of the two frequencies is added to the
-// error.
+// One jump may take a target down while another jump at the same date brings it up, so that no outage begins. The jumps
+// of such a date are evaluated jointly. If that takes too much work, the outages that might cancel out are added to the
+// error instead.
 func (l *Solution) addOutagesAtDates(situation *Situation) {
-	var moves, reversed structure.Moves // of the current jump
-	// w gives the probabilities in one scenario, and set switches it to another scenario.
+	// For each jump, the loop below calls set to load its scenario into w, and assigns moves and reversed. Then
+	// exits(f) is how often that jump turns f false, and entries(f) is how often it turns f true.
+	var moves, reversed structure.Moves
 	w, set := l.scenarioWeights(situation)
-	// exits(f) is how often the current jump turns the function f false. entries(f) uses the reversed moves, so it is
-	// how often the jump turns f true. Both read the moves that the loop below assigns.
 	exits := l.ExitRates(w, &moves)
 	entries := l.ExitRates(w, &reversed)
 	pairsLeft := structure.MostPairs // the work budget of the joint evaluation, in pairs of functions visited
@@ -332,10 +324,12 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 	}
 }
 
-// netCrossings returns how often the jumps of one date, taken together, turn f false. separate holds their crossings
-// when each is taken by itself, and joint the distribution of each block's value before and after its jump.
+// netCrossings returns how often the jumps of one date, taken together, turn f false. The argument separate holds the
+// crossings when each jump is counted by itself. joint holds the distribution of each block's value before and after
+// its jump.
 //
-// It deducts its work from *pairsLeft. It returns separate if no jumps can cancel out, or if that budget runs out.
+// netCrossings deducts its work from *pairsLeft. It returns separate unchanged if that budget runs out, or if no jumps
+// can cancel out.
 func (l *Solution) netCrossings(f bdd.Ref, separate crossings, jumps []Jump, joint map[*structure.Block][][]float64,
 	pairsLeft *int) crossings {
 	mayCancel := separate.cancelable() > 0

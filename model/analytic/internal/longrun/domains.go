@@ -12,37 +12,34 @@ import (
 	"nines/model/markov"
 )
 
-// A cell is a submodel of interacting components, and identical cells are of one kind. A block is the variable that
-// represents a cell or a failure domain in the decision diagram. A move is a transition between two values of a block.
-//
-// A scenario is a recent history of the shared failure domains. A Situation holds targets, their scenarios, and the
-// means of their results over those scenarios. Each target has three Boolean functions. Right is true when a request
-// succeeds, Up while the target is up, and Serving while some requests succeed. Q is the probability that a function is
-// false.
+// This file solves systems in which several groups of components share failure domains, such as two database clusters
+// in the same three zones. Each such group is a submodel, called a cell. The cells are independent once the history of
+// the domains is known, so the results are averaged over the possible recent histories.
 
 // Events is how many of the latest events (failures and repairs) of the shared domains the scenarios distinguish.
 const Events = 2
 
-// Limits on what merging two scenarios may add to a probability. Between the two absolute limits, the tolerance is
-// relativeMergeTolerance times the smallest unavailability of a target.
+// The merge tolerance is the error that merging two scenarios may add to a probability. It is relativeMergeTolerance
+// times the smallest unavailability of any target, clamped between minMergeTolerance and maxMergeTolerance.
 const (
 	minMergeTolerance      = 1e-15
 	maxMergeTolerance      = 1e-10
 	relativeMergeTolerance = 1e-5
 )
 
-// strongCommonCause is the factor by which the history of the domains must raise a target's unavailability to make
-// finer scenarios necessary.
+// strongCommonCause is the threshold for finer scenarios. They are needed if the history of the domains raises a
+// target's unavailability by more than this factor.
 const strongCommonCause = 1.02
 
-// overDomainEvents solves all targets if the structure has cells (submodels) that share failure domains. Otherwise it
-// returns nil. The argument open lists the targets that are not solved yet. It returns an error if the cells are too
-// large, or if one of those targets depends on several groups with a maintenance calendar.
+// overDomainEvents solves all targets if the structure has cells, and otherwise returns nil. The argument open lists
+// the targets that are not solved yet. It is an error if the cells are too large, or if an open target depends on
+// several groups with a maintenance calendar.
 //
-// Cells are independent given the history of the domains. So the scenarios are the latest events of the domains and the
-// times since then; see package environment. The results are estimates. Their error is taken to be the difference
-// between following Events and Events-1 events. The method costs one pass over the diagram for each of a few hundred
-// scenarios.
+// Each Scenario consists of the latest events of the domains and the times since then; see package environment. The
+// method costs one pass over the decision diagram for each of a few hundred scenarios.
+//
+// The results are estimates, because older events are ignored. To estimate the error, the targets are also solved with
+// one event less.
 func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, error) {
 	if !l.HasCells {
 		return nil, nil
@@ -102,9 +99,9 @@ func (l *Solution) addDroppedStatesError(x *scenarioMeans, t *structure.Target) 
 	}
 }
 
-// RoughWillDo reports whether following only the latest event of the shared domains (Request.Rough) gives the
-// unavailability of t accurately enough to compare changes to the system. That is so if older events change it by less
-// than the fraction minRelativeError/4. It returns false if there are no shared domains.
+// RoughWillDo reports whether Request.Rough is accurate enough to compare changes to the target t. A rough solution
+// follows only the latest event of the shared domains. It will do if older events change the unavailability of t by
+// less than the fraction minRelativeError/4. RoughWillDo returns false if there are no shared domains.
 func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	if l.sharedDomains == nil {
 		return false
@@ -114,9 +111,10 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	return means.olderEventsError < minRelativeError/4*t.Down
 }
 
-// hasStrongCommonCause reports whether any target owes more than 2 % of its unavailability to cells (submodels) that
-// one event of a domain hits together. The argument rough holds the results when only the latest event is followed.
-// tolerance is the error that merging two scenarios may add.
+// hasStrongCommonCause reports whether the history of the domains raises any target's unavailability by more than the
+// factor strongCommonCause. That happens when one event of a domain affects several cells together.
+//
+// rough holds the results that follow only the latest event. tolerance is the merge tolerance.
 func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
 	functions := make([]bdd.Ref, len(rough.Targets))
 	for i, t := range rough.Targets {
@@ -138,22 +136,23 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 // returns the targets, these histories (the scenarios) and the means. events and tolerance select the histories, as in
 // ByEvents.
 //
-// An outage begins either with a move of one block, or with the failure of a domain, which affects all its cells at
-// once. The frequency of the second kind is that of being down right after a domain failure, minus that of being down
-// right before it. See nonCoherentMoves for the exceptions.
+// An outage begins in one of two ways. Either a single block changes its value, or a domain fails and affects all its
+// cells at once. To count outages of the second kind, take how often the target is down right after a domain fails, and
+// subtract how often it was already down. See nonCoherentMoves for the exceptions.
 func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	situation, mergeError := l.ByEvents(events, tolerance)
 	wantsFrequency := situation.countsOutages()
 	omitted := 1.0 // the weight of the scenarios that are left out
-	l.averageOverScenarios(situation, func(w *bdd.Weights) func(*Scenario) {
-		correct := l.frequencyCorrector(situation, w)
-		return func(s *Scenario) {
+	newVisitor := func(w *bdd.Weights) func(*Scenario) {
+		correctFrequencies := l.frequencyCorrector(situation, w)
+		return func(s *Scenario) { // called once for each scenario
 			omitted -= s.Weight
 			if wantsFrequency {
-				correct(s)
+				correctFrequencies(s)
 			}
 		}
-	})
+	}
+	l.averageOverScenarios(situation, newVisitor)
 	for i := range situation.means {
 		situation.means[i].failedShareError = mergeError + max(0, omitted)
 	}
@@ -170,9 +169,8 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 // when a domain fails, because addDownAfterDomainFailures counts those cases too.
 func (l *Solution) frequencyCorrector(situation *Situation, w *bdd.Weights) func(*Scenario) {
 	var failures, repairs structure.Moves
-	// ExitRates returns a function that gives how often the moves turn a Boolean function false. It reads the moves
-	// that are assigned for each scenario below. The failures are stored reversed, so their exit rate is how often a
-	// failure brings a target up.
+	// For each scenario, the function below assigns failures and repairs. Then downByRepair(f) is how often a repair
+	// turns f false. The failures are stored reversed, so upByFailure(f) is how often a failure turns f true.
 	downByRepair := l.ExitRates(w, &repairs)
 	upByFailure := l.ExitRates(w, &failures)
 	movesIn := l.nonCoherentMoves()
@@ -184,7 +182,7 @@ func (l *Solution) frequencyCorrector(situation *Situation, w *bdd.Weights) func
 				continue
 			}
 			x := &situation.means[i]
-			// Complete counts the outages in which all requests fail.
+			// Outages is based on t.Up. Complete counts the outages in which no request succeeds, so it uses t.Serving.
 			x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
 			x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
 			x.rateError += s.Weight * max(
@@ -214,13 +212,12 @@ func (l *Solution) addDownAfterDomainFailures(situation *Situation, events int) 
 	}
 }
 
-// nonCoherentMoves returns a function that gives two sets of moves for a scenario. The first set, failures, holds the
-// reversed moves that domain failures cause. The second, repairs, holds the moves that all other transitions of domains
-// cause.
+// nonCoherentMoves helps to count the cases in which a target comes up when a domain fails, or goes down when a domain
+// is repaired. For example, a hung member of a pool does no harm while its zone is known to be down. These cases are
+// counted as if one block changed at a time, and all of them are added to the error.
 //
-// They are used to count reversals, in which a target comes up when a domain fails, or goes down when one is repaired.
-// For example, a hung member of a pool does no harm while its zone is known to be down. Reversals are counted as if one
-// block changed at a time, and all of them are added to the error.
+// The returned function lists how the blocks change their values in a scenario. failures holds the changes that domain
+// failures cause, with From and To swapped. repairs holds the changes that all other transitions of domains cause.
 func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
 	// For each kind of cell, these functions convert state probabilities to the frequencies of the selected moves.
 	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
@@ -268,20 +265,18 @@ const (
 	causedByRepair                         // any other move of a domain
 )
 
-// causeOfTransition returns the cause of the transition from state i to state j in a cell (submodel) of kind c. That
-// is causedByFailure if a shared domain fails or a shock strikes, causedByRepair if a domain changes in another way,
-// and otherwise causedByCell.
-func (l *Solution) causeOfTransition(c *cellKind, i, j int) transitionCause {
-	// States gives the state of each domain around the cell.
-	for k, from := range c.States[i] {
-		if to := c.States[j][k]; to != from {
-			if l.isDomainFailure(c.Around[k], environment.Move{From: from, To: to}) {
+// causeOfTransition returns what makes a cell of the given kind go from state i to state j.
+func (l *Solution) causeOfTransition(kind *cellKind, i, j int) transitionCause {
+	domainsBefore, domainsAfter := kind.States[i], kind.States[j] // the states of the domains around the cell
+	for k, from := range domainsBefore {
+		if to := domainsAfter[k]; to != from {
+			if l.isDomainFailure(kind.Around[k], environment.Move{From: from, To: to}) {
 				return causedByFailure
 			}
 			return causedByRepair
 		}
 	}
-	if c.Shock(i, j) >= 0 { // Shock is negative if no shock causes the transition
+	if isShock := kind.Shock(i, j) >= 0; isShock {
 		return causedByFailure
 	}
 	return causedByCell

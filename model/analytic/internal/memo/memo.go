@@ -1,8 +1,8 @@
 // Package memo caches the results of calculations by key. Func memoizes a function within one calculation. A Memo is a
 // cache of limited size that concurrent calculations can share.
 //
-// Effort is the work that a calculation has done. Package effort counts it in the calculation's context, and ends the
-// context at a limit.
+// A Memo also remembers how much work each value took, so that the work limits of package effort apply equally to
+// cached and computed values.
 package memo
 
 import (
@@ -58,8 +58,8 @@ func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Conte
 	return m.GetMetered(counted, key, func() (V, error) { return find(counted) })
 }
 
-// GetMetered is like Get, but its callback find takes no context. The callback must spend its effort on ctx, which must
-// come from Metered. No other goroutine may spend effort on ctx.
+// GetMetered is like Get, but its callback find takes no context. ctx must come from Metered, and find must charge its
+// work to ctx. No other goroutine may charge work to ctx.
 func (m *Memo[K, V]) GetMetered(ctx context.Context, key K, find func() (V, error)) (V, error) {
 	type entryID struct {
 		memo *Memo[K, V]

@@ -7,10 +7,8 @@ import (
 	"nines/model/bdd"
 )
 
-// A coin is a variable of the decision diagram s.M that is drawn anew for each request, such as whether it hits a
-// cache. In a bdd.Prob, P is the probability that the coin is true, and Q is 1 - P.
-
-// newCoin creates a coin that is true with the probability p. A probability of 0 or 1 gives a constant instead.
+// newCoin creates a coin that is true with the probability p. A coin is a variable of the decision diagram that is
+// drawn anew for each request, such as whether the request hits a cache. If p is 0 or 1, newCoin returns a constant.
 func (s *Structure) newCoin(p bdd.Prob) bdd.Ref {
 	if p.P == 0 || p.Q == 0 {
 		return Constant(p.P != 0)
@@ -36,23 +34,23 @@ func (s *Structure) coinOf(node int) bdd.Ref { return s.nodeCoins[node][0] }
 // isCoin reports whether a variable of the diagram is a coin. s.Coins is zero for a variable of the system's state.
 func (s *Structure) isCoin(variable int) bool { return s.Coins[variable].P > 0 }
 
-// coinsByChance returns a function that creates one coin per distinct probability and reuses it on later calls. A
-// request meets only one system state, so different states can share a coin.
+// coinsByChance returns a version of newCoin that returns the same coin whenever it is given the same probability.
+// Different states of the system can share a coin, because a request sees only one state.
 func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref { return memo.Func(s.newCoin) }
 
 // newUniformDraw creates the coins that represent one uniform random number per request. The result below(p) is the
 // Boolean function "the number is less than p", where p must be 0, 1 or an element of probabilities. The slice
 // probabilities is overwritten.
 func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float64) bdd.Ref) {
-	ends := slices.DeleteFunc(probabilities, func(p float64) bool { return p <= 0 || p >= 1 })
-	slices.Sort(ends)
-	ends = slices.Compact(ends)
-	// The ends cut [0, 1] into intervals, and the coins choose one of them.
+	cuts := slices.DeleteFunc(probabilities, func(p float64) bool { return p <= 0 || p >= 1 })
+	slices.Sort(cuts)
+	cuts = slices.Compact(cuts)
+	// The cuts divide [0, 1] into intervals, and the coins choose one of the intervals.
 	var weights []float64
-	last := 0.0
-	for _, end := range append(slices.Clip(ends), 1) {
-		weights = append(weights, end-last)
-		last = end
+	start := 0.0
+	for _, end := range append(slices.Clip(cuts), 1) {
+		weights = append(weights, end-start)
+		start = end
 	}
 	// Encode makes coin i mean "interval i is chosen, given that no earlier one is".
 	coins := s.newCoins(Encode(weights)...)
@@ -61,7 +59,7 @@ func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float6
 			return Constant(p >= 1)
 		}
 		// The number is below p if one of the intervals up to p is chosen.
-		i, _ := slices.BinarySearch(ends, p)
+		i, _ := slices.BinarySearch(cuts, p)
 		return s.M.Or(coins[:i+1]...)
 	}
 }
@@ -77,10 +75,9 @@ func (s *Structure) coinVars() []int {
 	return vars
 }
 
-// A LossyCall is a call that may be lost in transit. Coin is the variable that is true if the call gets through. A call
-// may be tried several times, and each try may be lost.
+// A LossyCall is a call that fails if all its tries are lost in transit.
 type LossyCall struct {
-	Coin   int
+	Coin   int             // the variable that is true if the call gets through
 	Shares map[int]float64 // fraction of the lost tries due to each cause, by index of Structure.Losses
 }
 

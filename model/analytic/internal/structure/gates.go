@@ -9,13 +9,8 @@ import (
 	"nines/model/bdd"
 )
 
-// A node is an element of the system, such as a component (a leaf), a pool or a service. A gate is the rule by which a
-// node combines the answers of its children. The answers are Boolean functions in the decision diagram s.M. Their
-// variables describe the system's state, or are coins. A coin is drawn anew for each request, such as whether it hits a
-// cache.
-//
-// A stack is a member of a standby that is not a single component, but has dependencies of its own. A population is a
-// set of identical components of which only the number that work is tracked.
+// This file holds the gates. A gate is the rule by which a node of the system, such as a pool or a service, combines
+// the answers of its children.
 
 // An answer holds two Boolean functions: ok is true when a request to a node succeeds, and wrong when it gets a wrong
 // answer. The zero value means that the request never gets an answer.
@@ -39,18 +34,18 @@ func answersOf(indexes []int, of func(int) answer) []answer {
 	return answers
 }
 
-// applyGate returns the answer of node, by applying the rule of its kind to the answers of its children. of(child) must
-// return the answer of a child. A request gets no answer if a bad deploy or an overload of the node itself fails it.
+// applyGate returns the answer of node, given the answers of its children. of(child) must return the answer of a child.
+// The result includes the requests that fail because of the node's own bad deploys or overload.
 func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
-	// The node counts the members of a population, which have no answers of their own.
+	// If some children form a Population, they have no answers of their own. Only their number is known.
 	if counting := s.countingGates[node]; counting != nil {
 		enough := func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }
 		return s.onlyIf(s.Admitted[node], s.quorumAnswer(answersOf(counting.otherChildren, of), enough))
 	}
 	children := answersOf(n.Children, of)
-	// A group of components, such as a pool or quorum, got its answer when its variables were created.
-	// The switch below leaves that answer as it is.
+	// The answer of a group of components, such as a pool or quorum, was stored when its variables were created.
+	// The switch leaves such an answer unchanged.
 	a := s.answers[node]
 	switch n.Kind {
 	case model.Leaf:
@@ -81,13 +76,12 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 		a = answer{ok: s.answered(children[0]).Not(), wrong: children[0].wrong}
 	case model.Standby:
 		switch {
-		case s.Sys.Selects(node): // its stacks may answer only some requests, so the active members matter
+		case s.Sys.Selects(node): // a member may answer only some requests, so it matters which ones are active
 			a = s.activeMembersAnswer(node, children)
 		case !s.Sys.Timed(node): // failovers take no time, so the standby has no Markov chain
 			a = s.settledStandbyAnswer(n, children)
 		}
 	}
-	// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
 	return s.onlyIf(s.Admitted[node], a)
 }
 
@@ -105,12 +99,14 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 	return tree.AtLeast(max(n.K, 1), children)
 }
 
-// fullRule returns the states in which node is full (up and not degraded), computed from the states in which its hard
-// and soft dependencies are full.
+// fullRule returns the states in which node is full, which means up and not degraded. It derives them from the states
+// in which the node's hard and soft dependencies are full.
 //
-// A service is full if it is up, has no live bad deploy, is not overloaded, and all its dependencies are full. A
-// k-out-of-n gate needs k full children, and a fallback needs a full first side. A series, mix, cache or call needs all
-// its children full. Any other node is full while it serves all requests and is not overloaded.
+//   - A service must be up, with no live bad deploy and no overload. All its dependencies must be full.
+//   - A k-out-of-n gate needs k full children.
+//   - A fallback needs a full first side.
+//   - A series, mix, cache or call needs all its children full.
+//   - Any other node must serve all requests and not be overloaded.
 func (s *Structure) fullRule(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
@@ -137,9 +133,13 @@ func (s *Structure) fullRule(node int) bdd.Ref {
 	return s.M.And(s.Up(node, allRequests), s.Shedding[node].Not())
 }
 
-// memberGroupAnswer returns the answer of a pool, quorum, vote or Byzantine agreement, from the conditions of its
-// members. A pool follows poolAnswer. A quorum needs K members that are not stale, and a vote needs K right answers. A
-// Byzantine agreement tolerates model.MaxFaulty members that do not work, and is wrong if more than that are wrong.
+// memberGroupAnswer returns the answer of a group of components, from the conditions of its members.
+//
+//   - For a pool, see poolAnswer.
+//   - A quorum needs K members that are not stale.
+//   - A vote needs K right answers.
+//   - A Byzantine agreement tolerates up to model.MaxFaulty members that do not work. Its answer is wrong if a larger
+//     number of members answer wrongly.
 func (s *Structure) memberGroupAnswer(node int) answer {
 	n := &s.Sys.Nodes[node]
 	parts := make([]int, len(n.Children))
@@ -166,39 +166,39 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 	return answer{ok: s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), wrong: outvoted}
 }
 
-// activeMembersAnswer returns the answer of a standby whose members are stacks. children[i] is the answer of member i.
-// A request needs all active members. During a split brain, in which the old and the new member both answer, the answer
-// is wrong.
+// activeMembersAnswer returns the answer of a standby whose members are whole services. children[i] is the answer of
+// member i. A request needs all active members. The answer is wrong during a split brain, in which the old and the new
+// member both answer.
 func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) {
-	// g is the group of interacting components whose Markov chain tracks the active members. k is the standby's index
-	// in g. g.Visible has one state for each class of states that look the same from outside g.
-	g, k := s.GroupOf(node)
-	var done [][]int // the sets of active members handled so far
-	for _, state := range g.Visible {
-		active := g.Active(state, k)
+	group, standby := s.GroupOf(node) // the Markov chain of group tracks which members are active
+	var done [][]int                  // the sets of active members handled so far
+	for _, state := range group.Visible {
+		active := group.Active(state, standby)
 		same := func(other []int) bool { return slices.Equal(other, active) }
 		if active == nil || slices.ContainsFunc(done, same) {
 			continue
 		}
-		when := s.whenState(g, func(j model.Joint) bool { return same(g.Active(j, k)) })
-		a = s.ifThenElse(when, s.inSeries(lists.Pick(children, active)), a)
+		whenActive := s.whenState(group, func(j model.Joint) bool { return same(group.Active(j, standby)) })
+		a = s.ifThenElse(whenActive, s.inSeries(lists.Pick(children, active)), a)
 		done = append(done, active)
 	}
-	splitBrain := s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) })
+	splitBrain := s.whenState(group, func(j model.Joint) bool { return group.Doubled(j, standby) })
 	return s.ifThenElse(splitBrain, answer{wrong: bdd.True}, a)
 }
 
-// settledStandbyAnswer returns the answer of n, a standby of stacks, after all failovers are over (see
-// model.System.Settled). Any stack that answers well enough not to be replaced may be the active one, so the request
-// must succeed on every such stack. There must be at least n.K such stacks.
+// settledStandbyAnswer returns the answer of the standby n after all failovers are over; see [model.System.Settled].
+// The members of n are whole services.
+//
+// A member is healthy if it answers well enough not to be replaced. At least n.K members must be healthy. Any of them
+// may be the active one, so a request must succeed on all of them.
 func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answer {
 	// chance.Likely(f, p) gives the states in which f holds for at least the share p of the requests.
 	// chance.Possible(f) gives the states in which it holds for some.
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
-	healthy := make([]bdd.Ref, len(children)) // by stack: it would not be replaced
+	healthy := make([]bdd.Ref, len(children))
 	ok := bdd.True
 	for i, a := range children {
-		// With `up at`, a stack must serve that share of the requests. Otherwise any answer at all keeps it active.
+		// With `up at`, a member must serve that share of the requests. Otherwise any answer at all keeps it active.
 		if upAt := s.Sys.Nodes[n.Children[i]].UpAt; upAt > 0 {
 			healthy[i] = chance.Likely(a.ok, upAt-model.UpTolerance)
 		} else {
