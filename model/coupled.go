@@ -6,20 +6,17 @@ import (
 	"nines/model/internal/fields"
 )
 
-// A Coupled is a set of parts that interact over time, together with what couples them: repair crews, standbys, quorums
-// with a leader, the failure domains around their members, shocks, scheduled maintenance and start dependencies. It
-// implements the transition rule that the Markov chains and the simulator share. Its state is a Joint.
-//
-// A standby is a group in which spare members wait to replace the active ones. A shock fails several parts at once.
-// A start dependency must be up for a part to restart. The "causes" of a part are other parts that take it down.
+// A Coupled is a set of parts that interact over time, such as a database and its standby, or disks that share a repair
+// crew. It implements the transition rule that the Markov chains and the simulator share. Its state is a [Joint].
+// [Couplings] lists the ways in which parts can interact.
 //
 // The methods of a Coupled use these names for their arguments:
 //
-//	i  a part, as a "local index": its position in Parts
-//	g  a group, as its position in Groups
-//	m  a member, as its position among the children of its group
-//
-// A slot is the role of a leader or of one active member. It is identified by its position in slots.
+//	s     the state of the whole set
+//	i     a part, as its "local index": its position in Parts
+//	g     a standby or electing quorum, as its position in Groups
+//	m     a member, as its position among the children of its group
+//	slot  the role of a leader or of one active member, as its position in slots
 type Coupled struct {
 	System       *System
 	Parts        []int // indexes of System.Parts, in ascending order
@@ -88,10 +85,16 @@ func (c *Coupled) Local(part int) int {
 	return None
 }
 
-// Couplings finds the sets of parts that interact over time. Parts interact if they share a repair crew, a standby, an
-// electing quorum or a shock. The failure domains around the members of a group belong to the group's set, and sets
-// that overlap are merged. All scheduled maintenance and inspections form one set. A part with start dependencies is in
-// one set with them. A part that is in no set behaves independently of all other parts.
+// Couplings finds the sets of parts that interact over time. A part that is in no set behaves independently of all
+// other parts. Each of the following belongs to one set, and sets that overlap are merged:
+//
+//   - the parts that may have to wait for the same repair crew;
+//   - the parts of a standby or an electing quorum, with their failure domains;
+//   - the parts that one [Shock] fails;
+//   - a part and the dependencies that it needs in order to restart;
+//   - a part and the parts whose data its failure may destroy;
+//   - all parts with scheduled maintenance or inspections;
+//   - the parts that share a maintenance at random times.
 //
 // Groups and shocks count only as far as they are relevant to the targets. So two groups that share only a failure
 // domain do not interact if the targets depend on just one of them.
@@ -113,8 +116,7 @@ const (
 	inspectionsApart                          // each inspection ties only its own parts
 )
 
-// couplings finds the sets of parts that interact over time, by the rules at Couplings. Parts also interact if the
-// failure of one may destroy the data of the other, or if they share maintenance at random times.
+// couplings implements [Couplings] and [CouplingsGivenTime].
 func couplings(s *System, targets []Target, inspections inspectionRule) []*Coupled {
 	r := newRelevance(s, targets) // the parts and nodes that can affect the targets
 	groups := r.groups()
@@ -215,24 +217,22 @@ func setsOfParts(s *System, ties partTies) []*Coupled {
 	return sets
 }
 
-// Together returns all parts that are relevant to the targets as one set, whether they interact or not. A Coupled
-// tracks the joint state of its parts over time.
+// Together returns all parts that are relevant to the targets as one set, whether they interact or not.
 func Together(s *System, targets []Target) *Coupled {
 	c := &Coupled{System: s, Parts: s.Relevant(targets)}
 	c.buildIndexes(newRelevance(s, targets).groups(), targets)
 	return c
 }
 
-// Alone returns a Coupled, which tracks the state of a set of parts over time, for a single part without its failure
-// domain. part is an index of s.Parts.
+// Alone returns a set that holds only s.Parts[part], without its failure domain.
 func Alone(s *System, part int) *Coupled {
 	c := &Coupled{System: s, Parts: []int{part}}
 	c.buildIndexes(nil, nil) // it has no groups and no targets
 	return c
 }
 
-// In returns a copy of c, a set of interacting parts, that belongs to the system s. s may differ from c.System only in
-// the distributions of its parts.
+// In returns a copy of c that belongs to the system s. That system may differ from c.System only in the distributions
+// of its parts.
 func (c *Coupled) In(s *System) *Coupled {
 	like := *c
 	like.System = s
@@ -250,9 +250,8 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	// A crew with enough repairers has no effect. That may stop being true if Crew gets a new field, such as a
-	// priority. To be safe, the crew is kept if it sets a field that the solver and the simulator have not been
-	// reviewed for.
+	// A crew with enough repairers has no effect. A future field of Crew, such as a priority, could change that, so
+	// keep any crew that sets an unknown field.
 	enoughRepairers := len(parts) <= s.Crews[k].Size
 	if enoughRepairers && !setsUnreviewedField(&s.Crews[k]) {
 		return nil
@@ -425,9 +424,9 @@ func (c *Coupled) indexGroups(groups []int, targets []Target) {
 	}
 }
 
-// indexMembers records the members of group g, and adds the group to the Roles of their parts. Call it for the groups
-// in order. A member that is a whole service has no part of its own, and sets c.changesCascade. indexMembers also
-// records whether any member can fail to start.
+// indexMembers records the members of group g and whether any of them can fail to start. It also adds the group to the
+// Roles of their parts. It sets c.changesCascade if a member is a whole service instead of a part. Call it for the
+// groups in order.
 func (c *Coupled) indexMembers(g int) {
 	var members []member
 	var numbers []int

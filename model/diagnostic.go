@@ -59,7 +59,7 @@ type Problems struct {
 	Diagnostics []Diagnostic
 	Failed      bool // one of them is an error
 
-	kept [Note + 1]int // by Severity, of which Note is the last: the number of Diagnostics
+	kept [Note + 1]int // the number of Diagnostics of each Severity
 }
 
 const maxProblems = 100 // of each severity

@@ -6,11 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// A standby is a group in which spare members wait to replace the active ones. If it wrongly declares an active member
-// failed, the old and the new member may both run, which is a "split brain". A "fenced" standby stops the old member.
-//
-// A slot is the role of one active member of a standby (see slot.go). g is an index of Coupled.Groups.
-// s is the joint state of all parts. A slot's state is a few words of s, such as its phase and its active member.
+// This file handles the false positives of a standby, which declares a healthy active member failed and promotes a
+// spare. A fenced standby stops the old member. In any other standby both members run for a while, as a split brain.
 
 // A suspicion describes the false positives of a standby about one member: how often it declares the member failed
 // while the member is active and up, and how long the resulting split brain lasts.
@@ -59,8 +56,7 @@ func (s *System) combineFalsePositives(detectors []string, switchTime float64) s
 }
 
 // timeToSuspicion returns the distribution of the time until the active member of the slot is wrongly declared failed.
-// It returns nil if there are no false positives, if the member does not answer, or if no failover is possible in s. A
-// slot is an active position in a standby.
+// It returns nil if there are no false positives, if the member does not answer, or if no failover is possible in s.
 func (c *Coupled) timeToSuspicion(s Joint, slot int) dist.Law {
 	active := c.slotState(s, slot)[memberWord]
 	every := c.suspicions[c.slots[slot].group][active].interval
@@ -77,8 +73,7 @@ func (c *Coupled) timeToSuspicion(s Joint, slot int) dist.Law {
 }
 
 // suspectActive begins a failover of the slot although its active member is up. If the standby is fenced, the old
-// member stops. Otherwise it keeps running beside the new member, which is a split brain. A slot is an active position
-// in a standby.
+// member stops. Otherwise it keeps running beside the new member, which is a split brain.
 func (c *Coupled) suspectActive(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	active := state[memberWord]
@@ -117,17 +112,17 @@ func (c *Coupled) Agreement(s Joint, g int) Outcome {
 	return OK
 }
 
-// Mistaken reports whether the event timer with the number clock causes a false positive about an active member when it
-// fires. The timer must be running in s.
+// Mistaken reports whether the firing of clock in s is a false positive about an active member. The clock must be
+// running in s.
 func (c *Coupled) Mistaken(s Joint, clock int) bool {
 	slot := c.standbySlotOfClock(clock)
-	// While a slot is in the phase running, its clock is the time to a false positive.
+	// A slot with no failover under way uses its clock for the time to the next false positive.
 	return slot != None && c.slotState(s, slot)[phaseWord] == running
 }
 
-// Mistakes returns two upper bounds for the false positives in group g. rate is their number per second, if every
-// active member were suspected as often as the worst member. lasting is the longest mean duration of the split brain
-// after a false positive. It is 0 if the standby is fenced, which means that a replaced member stops at once.
+// Mistakes returns upper bounds on the false positives in group g: their rate per second, and the mean duration of the
+// split brain that follows one. Each bound is that of the worst member. The duration is 0 for a fenced standby, which
+// stops a replaced member at once.
 func (c *Coupled) Mistakes(g int) (rate, lasting float64) {
 	for _, d := range c.suspicions[g] {
 		if d.interval == nil {

@@ -9,13 +9,9 @@ import (
 	"nines/model/dist"
 )
 
-// A counted standby is simulated by counting how many of its members are in each state, instead of following each
-// member (counted.go). This file decides which standbys can be simulated in that way. Counting must not change the
-// distribution of any result, so the conditions are strict.
-//
-// A standby is a group whose spares take over from its active members. A part is a component, a failure domain or a
-// link, and its automaton lists its states. A set (model.Coupled) holds parts that interact in time. A law is a
-// probability distribution, and a program is a system that is compiled for simulation.
+// This file decides which standbys can be simulated by counting how many of their members are in each state, instead
+// of following each member (see counted.go). Counting must not change the distribution of any result, so the
+// conditions are strict.
 
 // minCountedMembers is the size from which a standby is counted. A smaller one has few enough states to be fast anyway.
 const minCountedMembers = 8
@@ -66,8 +62,9 @@ func (p *program) isCountable(set *model.Coupled) bool {
 	if len(set.Parts) < minCountedMembers || len(set.Groups) != 1 {
 		return false
 	}
-	// Nothing else may link the members. Risky means that a failure may or may not destroy a copy of data.
-	if len(set.Crews) > 0 || len(set.Shocks) > 0 || len(set.Maintenances) > 0 || set.Risky {
+	// Nothing but the standby may link the members.
+	mayDestroyData := set.Risky
+	if len(set.Crews) > 0 || len(set.Shocks) > 0 || len(set.Maintenances) > 0 || mayDestroyData {
 		return false
 	}
 	// Counting supports only these features of a system. See hasOnlyFields.
@@ -176,7 +173,7 @@ func hasOnlyFields(v any, names string) bool {
 	return true
 }
 
-// warmUpTime returns the seconds after which the state of the standby no longer depends on its having started new.
+// warmUpTime returns the seconds that a new standby needs to reach its steady state.
 // It adds up a very high quantile of the duration of each step of a recovery and a failover. That is enough because the
 // members do not age and do not wait for each other's repairs.
 func (c *countedStandby) warmUpTime() float64 {
@@ -194,14 +191,15 @@ func (c *countedStandby) warmUpTime() float64 {
 	return total
 }
 
-// The state of a counted standby has an entry for each member that it must follow individually, such as one that is
-// being promoted. entriesPerEvent is the number of entries that cost as much time as one event of a small system. It is
-// a rough figure from BenchmarkCountedStandby.
+// entriesPerEvent is the number of entries in the state of a [countedStandby] that take as long to process as one event
+// of a small system. It is a rough value from BenchmarkCountedStandby.
 const entriesPerEvent = 0.5
 
-// extraCost estimates the extra cost of an event of the standby, in events of a small system. member is the steady
-// state of one member. The cost is proportional to the mean number of failed members that the state must list one by
-// one, as entries. States with several entries seldom recur, and so must be built anew.
+// extraCost estimates how much longer an event of the standby takes than an event of a small system. The unit is the
+// time of such a small event. member is the steady state of one member.
+//
+// The cost is proportional to the mean number of entries in the standby's state, because states with several entries
+// seldom recur and must be built anew.
 func (c *countedStandby) extraCost(member *equilibrium) float64 {
 	entries := float64(len(c.members)) * member.recovery / member.cycle // the mean number of failed members
 	if c.countsFailed {

@@ -7,23 +7,26 @@ import (
 	"nines/model/dist"
 )
 
-// This file simulates a large standby by counting its members. A standby is a group whose spares take over from its
-// active members. Its general form, model.Coupled, records the state of every member, so the cost of an event grows
-// faster than the square of their number. But if the members are identical and do not age, it does not matter which of
-// them is healthy or active. It is then enough to list the few members and slots that are in trouble.
+// This file simulates a large standby by counting its members. The general simulation, [model.Coupled], records the
+// state of every member, so the cost of an event grows faster than the square of their number. But if the members are
+// identical and do not age, it does not matter which of them is healthy or active. It is then enough to list the few
+// members that are in trouble.
 //
 // The rules are those of model/standby.go for a standby with several active members, and TestCountedChain compares the
 // two. countable.go decides which standbys can be counted.
-//
-// A slot is the role of one active member. A member is free if no slot holds it or is promoting it. A clock is a
-// pending transition, such as a failure or a repair, and is identified by a number. A clock whose time is not
-// exponential needs a timer, which stores when it expires.
 
 // A countedStandby defines the states and transitions of a standby whose members are counted.
 //
-// Its state is a list of integers, called words. It begins with one counter for each state of a member's automaton: the
-// number of free members in that state. Then follow the entries, which describe single members and slots. Healthy
-// active members are not recorded, because they are all that remain.
+// A standby that needs 8 of its 10 members has 8 slots, each filled by one active member. The other 2 members are free.
+// When an active member fails, a free member is promoted into its slot.
+//
+// The state of the standby is a list of integers, called words, in two sections:
+//
+//   - The counters. Word i is the number of free members in state i of their automaton.
+//   - The entries, of entryWords words each. An entry follows a single member or slot, such as a member that is being
+//     promoted.
+//
+// Healthy active members are not recorded. They fill all the slots that have no entry.
 type countedStandby struct {
 	node           int   // the standby's index in System.Nodes
 	members        []int // indexes of System.Parts
@@ -36,9 +39,8 @@ type countedStandby struct {
 	countsFailed bool
 }
 
-// An entry of a counted standby describes a member, the slot that it belongs to, or both. It keeps its position in the
-// list, because the position identifies its timers. These constants are the offsets of its words. All words are 0 in an
-// unused entry.
+// These are the offsets of the words in an entry. An entry describes a member, a slot, or a member in its slot. An
+// entry never moves, because its position identifies its timers. All words of an unused entry are 0.
 const (
 	entryState = iota // the state of the member's automaton
 	entryRole
@@ -56,8 +58,9 @@ const (
 	roleVacant           // the slot has no member, and is in the queue for a spare
 )
 
-// firstSlotClock is the first clock of a slot. The clocks of members come before it, in blocks of
-// countedStandby.clocksPerBlock numbers. If a member has n states, the numbering is:
+// firstSlotClock is the lowest number of a slot's clock. Each pending transition, such as a failure or a repair, is a
+// clock with a number. The clocks of members come first, in blocks of countedStandby.clocksPerBlock numbers. If a
+// member has n states, the numbering is:
 //
 //	block 0             the healthy active members
 //	block 1+i           the free members in state i
@@ -90,13 +93,11 @@ func (c *countedStandby) start() model.Joint {
 	return s
 }
 
-// numEntries returns the number of entries in the standby's state s, including unused ones. An entry describes one
-// member or active position (slot) that the state lists individually, such as a member that is being promoted.
+// numEntries returns the number of entries in state s, including unused ones.
 func (c *countedStandby) numEntries(s model.Joint) int { return (len(s) - len(c.states)) / entryWords }
 
-// entry returns the slice of the standby's state s that holds entry e. An entry describes one member or active position
-// (slot) that the state lists individually. Changing the result changes s. If e is beyond the end of the list, the
-// result is a new, unused entry of zeros.
+// entry returns the words of entry e in state s. Changing the result changes s. If e is beyond the end of s, the result
+// is a new, unused entry.
 func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 	if e >= c.numEntries(s) {
 		return make(model.Joint, entryWords)
@@ -105,9 +106,8 @@ func (c *countedStandby) entry(s model.Joint, e int) model.Joint {
 	return s[first : first+entryWords]
 }
 
-// entryOf returns the index of the entry of the member that owns clock, the number of a pending failure or recovery. An
-// entry describes a member that the standby's state lists individually. The result is negative if the clock belongs to
-// members that are only counted. The numbering of clocks is described at firstSlotClock.
+// entryOf returns the index of the entry that a member's clock belongs to. The result is negative if the clock belongs
+// to members that are only counted. See firstSlotClock for the numbering.
 func (c *countedStandby) entryOf(clock int) int { return clock/c.clocksPerBlock - c.firstEntryBlock() }
 
 // troubledSlots returns the number of slots in s that lack a healthy active member.
@@ -249,9 +249,8 @@ func (c *countedStandby) next(s model.Joint, clock int, occurs func(model.Prob) 
 // isUnused reports whether the entry w describes neither a member nor a slot.
 func isUnused(w model.Joint) bool { return w[entryState] == memberUp && w[entryRole] == roleFree }
 
-// addEntry records a member or an active position (slot) in the first unused entry of the standby's state s. It returns
-// s, which may have grown. state is the state of the member's automaton, and role is its step in a failover, such as
-// roleDetecting. place is the slot's position in the queue for a spare, or notQueued.
+// addEntry fills the first unused entry of s with the given words, and returns s. It appends an entry if none is
+// unused.
 func (c *countedStandby) addEntry(s model.Joint, state, role, place uint16) model.Joint {
 	e := 0
 	for e < c.numEntries(s) && !isUnused(c.entry(s, e)) {
@@ -267,9 +266,9 @@ func (c *countedStandby) addEntry(s model.Joint, state, role, place uint16) mode
 	return s
 }
 
-// moveMember changes the standby's state s for the event with the number clock, which is a member's failure or a step
-// of its recovery. It returns s, which may have grown. The failure of an active member begins a detection. A member
-// that recovers before a spare is being promoted in its place becomes active again.
+// moveMember updates s when a member's clock fires, so that the member fails or takes a step in its recovery. It
+// returns s, which may have grown. The failure of an active member begins a detection. If that member recovers before
+// the promotion of a spare has begun, it becomes active again.
 func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	// after returns the state to which clock leads a member from the given state.
 	after := func(state int) uint16 { return uint16(c.states[state].Clocks[clock%c.clocksPerBlock].To) }
@@ -304,10 +303,11 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	return s
 }
 
-// endPhase ends the current step of the failover in entry e of the standby's state s. It returns s, which may have
-// grown. After a detection, the active position (slot) joins the queue for a spare. After a promotion, the member
-// becomes active, with two exceptions. If the member has failed meanwhile, the slot joins the queue again. If occurs
-// decides that an automatic promotion fails, a manual promotion begins.
+// endPhase ends the current step of the failover in entry e of s. It returns s, which may have grown.
+//
+// After a detection, the slot joins the queue for a spare. After a promotion, the member normally becomes active. But
+// if the member has failed meanwhile, the slot joins the queue again. And if occurs decides that an automatic promotion
+// fails, a manual promotion begins.
 func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) bool) model.Joint {
 	w := c.entry(s, e)
 	switch {
@@ -331,9 +331,8 @@ func promotionFails(succeeds model.Prob, occurs func(model.Prob) bool) bool {
 	return succeeds.Q > 0 && (succeeds.P == 0 || !occurs(succeeds))
 }
 
-// countFreeMembers shrinks the description of failed members in the standby's state s. For each one that is neither
-// active nor being promoted, it clears the member's own entry and increments the counter of the member's state. It does
-// nothing if failed members need timers (c.countsFailed is false).
+// countFreeMembers moves each failed free member in s from its own entry to the counter of its state. It does nothing
+// if failed members need their entries for timers.
 func (c *countedStandby) countFreeMembers(s model.Joint) {
 	if !c.countsFailed {
 		return
@@ -396,11 +395,10 @@ func (c *countedStandby) laws() []dist.Law {
 	return all
 }
 
-// Rare-event simulation (branches.go) prefers to fail the components that back up a failed component. It identifies
-// components by their index in System.Parts, but counted members are anonymous. So one index represents all failed
-// members, and another represents all healthy members.
-
-// failedPart returns the part that represents each failed member.
+// failedPart returns the index in System.Parts that represents every failed member.
+//
+// Rare-event simulation (branches.go) prefers to fail the components that back up a failed component. It needs their
+// indexes for that, but counted members are anonymous. So failedPart and healthyPart each borrow one member's index.
 func (c *countedStandby) failedPart() int32 { return int32(c.members[0]) }
 
 // healthyPart returns the part that represents all healthy members.

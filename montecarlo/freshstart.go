@@ -7,35 +7,32 @@ import (
 	"nines/model"
 )
 
-// A mission is a run of a fixed length that starts with a new system. Plain missions cannot measure a chance of failure
-// that is much smaller than one over their number. The steady state cannot replace them if the start matters: new
-// components that age fail less often than old ones, and a standby begins with its first member. So a run of the kind
-// freshBranches simulates one mission and begins branches from it. A branch is a forced failure and the recovery from
-// it, which are simulated and then undone.
+// This file estimates the probability of a rare outage during a mission, which is a run of a fixed length that starts
+// with a new system. A million plain missions cannot measure a probability much below one in a million. The steady
+// state is no substitute if the start matters: new components that age fail less often than old ones, and a standby
+// begins with its first member. So a run of the kind freshBranches simulates one mission and branches off from it.
+// Each branch forces a failure, simulates the recovery, and is then undone.
 //
-// A busy period lasts from a failure until all recoveries are over. At other times the system is idle. The first
-// outage of a target lies in some busy period. Consider each moment at which the system is idle and the target has not
-// failed yet. Multiply the rate at which busy periods begin by the probability that such a period has an outage before
-// the mission ends. The expected integral of that product is the probability that the target fails. The branches
-// estimate this integral without bias.
+// The estimate has no bias. A target's first outage lies in some busy period, which lasts from a failure until all
+// recoveries are over. So the probability that the target fails is the expected integral of
 //
-// A target is a system or service whose results are reported. A program is the compiled system, which consists of
-// independent state machines called modules. A process is the state of one worker's simulation of it. A part is a
-// component, a failure domain or a link. A timer is a pending transition whose time is not exponential. A study is a
-// number of independent runs of one kind.
+//	(rate at which busy periods begin) × (probability that such a period has an outage before the mission ends)
+//
+// over the time in which no recovery is under way and the target has not failed yet. The branches sample this integral.
 
 // needsFreshBranches reports whether the reliability over the given time in seconds should be estimated by
 // freshBranches. That requires that the method applies and that the start matters. The start matters if something ages,
 // if the members of a standby differ, or if the time is shorter than missionRecoveries times the longest recovery.
 func (p *program) needsFreshBranches(time float64) bool {
-	startIsIrrelevant := !p.hasAging && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time
-	return !startIsIrrelevant && p.freshBranchesApply()
+	missionIsLong := missionRecoveries*p.longestRecovery() <= time
+	startMatters := p.hasAging || p.hasMixedStandby() || !missionIsLong
+	return startMatters && p.freshBranchesApply()
 }
 
-// freshBranchesApply reports whether freshBranches can estimate the reliability, given that branches apply. Some target
-// must have a time to failure, no part may have only a probability, and branches must be able to force every failure.
+// freshBranchesApply reports whether freshBranches can estimate the reliability. Some target must have a time to
+// failure, no part may have only a probability, and branches must be able to force every failure. The caller must
+// check that p can be simulated with branches at all.
 func (p *program) freshBranchesApply() bool {
-	// Static parts have only a probability of being up, and so no time at which they fail.
 	return p.hasLifetime() && len(p.staticParts) == 0 && p.canForceAllFailures()
 }
 
@@ -56,7 +53,6 @@ func (p *program) canForceAllFailures() bool {
 			}
 		}
 	}
-	// An initiator is a failure that can begin a branch.
 	return !slices.ContainsFunc(p.initiators, func(o initiator) bool { return !o.canBeForced() })
 }
 
@@ -94,8 +90,7 @@ func (x *process) runFreshBranches(end float64) {
 	clear(b.firstFailures)
 	x.beginRun(fromNewSystem)
 	for t, l := range x.lives {
-		// A mortal target is one whose first outage is tracked. It is alive until that outage.
-		if l.mortal && !l.alive { // down from the start
+		if downFromStart := l.mortal && !l.alive; downFromStart {
 			b.firstFailures[t] = 1
 		}
 	}
@@ -168,25 +163,24 @@ func (x *process) followMission(until float64) {
 	}
 }
 
-// branchesPerTimer returns how many branches begin when a timer expires. That is b.branchesPerRun divided by the
-// expected number of timers in a mission of the given length in seconds, but at least 1. So the timers get about as
-// many branches as the random failures.
+// branchesPerTimer returns how many branches begin when a timer expires in a mission of the given length in seconds.
+// The result is at least 1. All timers together get about b.branchesPerRun branches, as many as the random failures.
 func (b *branching) branchesPerTimer(mission float64) int {
 	// b.interval*branchesPerEvent is the mean time between the events of the idle system.
 	timers := max(1, mission/b.interval/branchesPerEvent)
 	return max(1, int(float64(b.branchesPerRun)/timers))
 }
 
-// excludeFailedTargets sets x.branches.failed for exactly the targets that are not alive in the current mission. The
-// branches of rare-event simulation then count no first failure for a target that has already failed.
+// excludeFailedTargets records in x.branches.failed which targets are no longer alive in the current mission. Later
+// branches count no first failure for these targets.
 func (x *process) excludeFailedTargets() {
 	for t, l := range x.lives {
 		x.branches.failed[t] = !l.alive
 	}
 }
 
-// branchWithOtherFailures begins a branch with each failure that can occur now but not at the start. The branches
-// represent gap seconds of the mission.
+// branchWithOtherFailures covers the failures that beginNthBranch misses, because they are impossible in a new system.
+// It begins one branch for each such failure that is possible now. The branches represent gap seconds of the mission.
 func (x *process) branchWithOtherFailures(gap float64) {
 	for i := range x.modules {
 		m := &x.modules[i]
@@ -207,8 +201,8 @@ func (x *process) branchWithOtherFailures(gap float64) {
 	}
 }
 
-// allMixedStandbysMoved reports whether every standby whose members differ now has another first active member than it
-// had at the start.
+// allMixedStandbysMoved reports whether every standby with unequal members has changed its first active member since
+// the start.
 func (x *process) allMixedStandbysMoved() bool {
 	for i := range x.modules {
 		m := &x.modules[i]
@@ -225,8 +219,8 @@ func (x *process) allMixedStandbysMoved() bool {
 	return true
 }
 
-// minFreshRuns is the effective sample size below which a study of freshBranches is not trusted. So few runs say
-// nothing about the weights of the branches that were not drawn.
+// minFreshRuns is the smallest effective sample size at which a study of freshBranches is trusted. A smaller sample
+// says nothing about the weights of the branches that were not drawn.
 const minFreshRuns = 3
 
 // freshFailure returns the probability that target t fails in a mission, from a study of the kind freshBranches. It

@@ -8,13 +8,10 @@ import (
 	"nines/model"
 )
 
-// This file turns the sums of studies into measures. A study is a number of independent runs of one kind. A life is a
-// run until the first outage, and a mission is a run of a fixed length. Both start with a new system. Branches are the
-// rare-event simulation of branches.go. Fresh branches begin from a mission instead of from the steady state.
-//
-// A target is a system or service whose results are reported. A sample holds the statistics of a study's runs for one
-// target. A scope says which measures have a meaning for a target. A static part is a component that has only a
-// probability of being up. A busy period lasts from a failure until all recoveries are over and the system is idle.
+// This file turns the statistics that each [study] has collected into the measures of a [model.Result]. Missions, which
+// run for a fixed time, give the reliability. Lives, which run until the first outage, give the time to failure. Most
+// other measures come from the steady state. Where failures are too rare for these plain runs, the estimates come from
+// rare-event simulation with branches (branches.go, freshstart.go).
 
 // A finding collects the results of all studies for one target.
 type finding struct {
@@ -89,8 +86,7 @@ func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
 // addFirstFailure adds the mean time to the first failure in the sample s as measure m. If some life can never end, it
 // records m as absent instead. If some lives were cut short, it notes that the value is a lower bound.
 func (f *finding) addFirstFailure(s sample, m model.Measure) {
-	// nonzero counts the runs in which a statistic is not 0.
-	if s.nonzero[neverFails] > 0 {
+	if someLifeNeverEnds := s.nonzero[neverFails] > 0; someLifeNeverEnds {
 		f.markAbsent(model.MayNeverFail, m)
 		return
 	}
@@ -102,14 +98,15 @@ func (f *finding) addFirstFailure(s sample, m model.Measure) {
 	}
 }
 
-// addFailureInterval adds, as measure m, the steady-state mean time between busy periods in which target fails. That
-// approximates the mean time to the first failure if lives are too long to simulate. The interval is widened to allow
-// for the initial state.
+// addFailureInterval approximates the mean time to the first failure of target from the steady state, and adds it to f
+// as measure m. It is used when lives are too long to simulate. The value is the mean time between incidents, where
+// several outages count once if the system does not fully recover in between. The confidence interval is widened,
+// because a new system does not start in the steady state.
 func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, target int) {
 	e := s.rate(firstOutageCount, simulatedTime).mapDecreasing(inverse)
-	// Ignoring that the system starts new may cause a relative error, which is estimated in two ways. The system
-	// remembers its start for the mixing time. And the first members of its standbys are active, which changes the
-	// outage rate by up to startFactor. That weighs most on the shortest life.
+	// Estimate the relative error from ignoring the start in two ways, and take the larger. First, the system needs the
+	// mixing time to reach its steady state. Second, each standby starts with its first member active, which changes
+	// the outage rate by up to startFactor. The second effect is largest for the shortest life.
 	byMixing := p.mixingTime() / e.value
 	shortestLife := e.value / p.maxStartFactor(target)
 	byMembers := p.startFactor(target, shortestLife) - 1
@@ -187,8 +184,8 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	}
 }
 
-// leavesToBranches reports whether branches give the mean time to failure of target t instead of s, a study of lives.
-// That requires that s has given up on the target because its lives are too long to simulate.
+// leavesToBranches reports whether s, a study of lives, leaves the mean time to failure of target t to a study of
+// branches. It does if there is such a study and the lives of t are too long to simulate.
 func (s *study) leavesToBranches(t int) bool { return s.hasFallback && s.abandoned[t] }
 
 // addDataMeasures adds the measures of data loss that study s gives for its target t, the data of a store. found is
@@ -335,8 +332,8 @@ const (
 )
 
 // forecastMission estimates the results of a mission of target t, from the study of missions s. If few missions have
-// failed, it takes the probability of failure from the fresh branches, unless these are less precise or contradict the
-// missions.
+// failed, it prefers the probability of failure from rare-event simulation (the fresh branches of freshstart.go). That
+// estimate must be more precise than the missions, and must not contradict them.
 func (s *study) forecastMission(t int, confidence float64) forecast {
 	p := s.forecastWithoutFresh(t, confidence)
 	seen := s.sample(t, confidence)
@@ -410,7 +407,7 @@ func (s *study) forecastFromSteadyState(t int, steady sample, recovery float64) 
 	// Widen the intervals, because a mission begins with the first member of each standby active.
 	steady.widening = max(1, steady.widening) * s.program.startFactor(t, s.duration)
 	p := forecast{odds: steady.failedOdds()}
-	// At the Poisson rate r, the probability of at least one outage in the mission is 1 - exp(-r*end).
+	// At the Poisson rate r, the probability of at least one outage in the mission is 1 - exp(-r*duration).
 	atLeastOne := func(r float64) float64 { return -math.Expm1(-r * s.duration) }
 	p.failure = steady.rate(firstOutageCount, exposure).mapIncreasing(atLeastOne)
 	p.atEnd = p.odds.mapIncreasing(shareOfOdds)
@@ -436,9 +433,10 @@ func (p *program) longestRecovery() float64 {
 	return longest
 }
 
-// dataSubsystems returns a subsystem for the data of each chosen target that has stores. When requirements are decided,
-// the target must also have a requirement on data loss. In that subsystem the target is up as long as the data exists,
-// so its first failure is the loss of the data. See model.System.DataView.
+// dataSubsystems returns a subsystem for the data of each chosen target that has stores. In that subsystem the target
+// is up as long as the data exists, so its first failure is the loss of the data. See model.System.DataView.
+//
+// If s only decides requirements, dataSubsystems skips the targets that have no requirement on data loss.
 func (s *simulation) dataSubsystems(chosen []int) []*subsystem {
 	var pieces []*subsystem
 	for _, t := range chosen {

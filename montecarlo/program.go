@@ -11,25 +11,20 @@ import (
 	"nines/model"
 )
 
-// A target is a system or service whose results are reported. A subsystem holds some targets and everything that they
-// depend on. A part is a component, a failure domain or a link. A static part has only a probability of being up.
-//
-// A plain run simulates events in order, without any bias. A warm-up is simulated time that does not count, and brings
-// components to their steady state. A process is the state of one worker's simulation of a program.
-
-// A program is a subsystem that has been compiled for simulation. All workers share it, and it does not change during
-// runs.
+// A program is a [subsystem] that has been compiled for simulation. All workers share it, and it does not change during
+// runs. Each worker keeps the changing state in its own [process].
 type program struct {
 	*subsystem
 	graph       *graph // the dependency graph
-	unannounced *graph // the graph without announced maintenance, if the subsystem is for the measure Planned; else nil
+	unannounced *graph // the graph without announced maintenance; nil unless p measures planned downtime
 	parts       []part
 	staticParts []int   // the parts that have only a probability, and are drawn once at the start of a run
 	scopes      []scope // by target
 	hasAging    bool    // some time to failure is not exponential
 	rebaseAfter float64 // seconds after which the clock is reset, so that rounding does not lose short intervals
 
-	// Components that interact in time, and their warm-ups.
+	// Sets of components that interact in time. Each set reaches its steady state during a warm-up, which is simulated
+	// time that does not count.
 	sets         []*model.Coupled
 	counted      []*countedStandby // by set: its rule if it is a standby whose members are counted, else nil
 	everySet     []int             // the indexes of all sets
@@ -37,8 +32,8 @@ type program struct {
 	warmUpEvents float64           // the expected events before a plain run of the steady state starts to count
 	coupledRate  float64           // the approximate events per second in all sets
 
-	// Standbys that fail over too rarely for a warm-up.
-	// A placement or stratum says which members of these standbys are active; see placements.go and leaders.go.
+	// Standbys that fail over too rarely for a warm-up. Their active members are either drawn at random (placements.go)
+	// or enumerated as strata (leaders.go).
 	placements []*placementPlan // for the sets whose active members are drawn at the start of a run
 	widening   []float64        // by target: the factor by which widenFor widens its intervals; nil if there is none
 	slowStarts []slowStart      // how outage rates depend on the active members: one for the strata, one for each plan
@@ -56,8 +51,8 @@ type program struct {
 
 	slack []int64 // the redundancy that the groups have in a new system; see slack.go
 
-	// Importance sampling of failures in branches; see partners.go and initiating.go. A branch is a forced failure and
-	// the recovery from it. An initiator is a failure that can begin a branch.
+	// Importance sampling, which forces failures and follows the recovery from them in branches. See partners.go and
+	// initiating.go.
 	kinds               []int32   // by part: a number that parts from the same template share
 	partners            [][]int32 // by part: the parts that back it up
 	initiators          []initiator
@@ -97,8 +92,7 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	if err := p.addParts(); err != nil {
 		return nil, err
 	}
-	// A set is a group of components that interact in time. Its parts are always simulated, even those that have only
-	// a probability.
+	// Parts that interact in time are always simulated, even if they have only a probability.
 	p.sets = model.Couplings(p.sys, p.sys.Targets)
 	for k, set := range p.sets {
 		p.everySet = append(p.everySet, k)
@@ -144,9 +138,8 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	return p, nil
 }
 
-// classifyParts fills p.kinds with one number for each template, and p.staticParts with the parts that have only a
-// probability. It sets p.hasAging if the time to failure of another part, or the time between the strikes of a shock,
-// is not exponential.
+// classifyParts fills p.kinds and p.staticParts. It sets p.hasAging if some time to failure, or the time between the
+// strikes of a shock, is not exponential.
 func (p *program) classifyParts() {
 	kindOfTemplate := map[string]int32{}
 	for i := range p.sys.Parts {
@@ -168,11 +161,12 @@ func (p *program) classifyParts() {
 	}
 }
 
-// A scope says which measures have a meaning for a target.
+// A scope says which measures have a meaning for a target. Much depends on static parts, which have only a probability
+// of being up and so no time at which they fail.
 type scope struct {
-	hasMTTF     bool // it has a time to failure, because it depends on no part that has only a probability
+	hasMTTF     bool // it has a time to failure, which requires that it depends on no static part
 	hasStatics  bool // it has both static and dynamic parts, so results are means over the draws of the static ones
-	longRunOnly bool // it depends on no such static part, but only its steady-state measures are defined
+	longRunOnly bool // it depends on no static part, but defines only steady-state measures
 	canBeWrong  bool // it can give wrong answers
 	canDegrade  bool // it can be up but degraded
 	canFail     bool // some part that it depends on can be down
@@ -194,13 +188,14 @@ func (p *program) hasLifetime() bool {
 func (p *program) scope(t *model.Target) scope {
 	cone := p.graph.hardDependencies(t.Node)
 	// UpAt above 0 means that t can count as up although some of its requests fail.
-	s := scope{hasMTTF: true, canDegrade: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
+	s := scope{canDegrade: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
+	dependsOnStatic := false
 	changes := len(cone.deploys) > 0 // something that t depends on changes over time
 	for _, i := range cone.parts {
 		static := p.parts[i].static
-		// A static part that may be up (probability P) or down (Q) has no time at which it fails.
+		// A static part that is certainly up or certainly down does not count.
 		if chance := p.sys.Parts[i].Static; static && chance.P > 0 && chance.Q > 0 {
-			s.hasMTTF = false
+			dependsOnStatic = true
 		}
 		if !static && len(p.statesOf(i)) > 1 {
 			changes = true
@@ -219,12 +214,10 @@ func (p *program) scope(t *model.Target) scope {
 			}
 		}
 	}
-	s.hasStatics = changes && !s.hasMTTF
-	// A target that counts only long outages has no MTTF.
-	if !t.Defines(model.MTTF) {
-		s.longRunOnly = s.hasMTTF
-		s.hasMTTF = false
-	}
+	definesMTTF := t.Defines(model.MTTF) // false if t counts only long outages
+	s.hasStatics = dependsOnStatic && changes
+	s.hasMTTF = !dependsOnStatic && definesMTTF
+	s.longRunOnly = !dependsOnStatic && !definesMTTF
 	return s
 }
 
@@ -272,9 +265,9 @@ func (p *program) eventRate() float64 {
 	return total
 }
 
-// horizon returns the length of a plain run of the steady state, in seconds. asked is the requested length, or 0 to
-// choose one. A chosen length is long enough that setup and warm-up do not dominate the cost of the run. It is 1 second
-// if nothing ever happens. With a weekly schedule, any length is rounded up to whole weeks.
+// horizon returns the length of a plain run of the steady state, in seconds. If asked is positive, that is the length.
+// Otherwise horizon makes the run so long that setup and warm-up do not dominate its cost, or 1 second long if nothing
+// ever happens. With a weekly schedule, any length is rounded up to whole weeks.
 func (p *program) horizon(asked float64) float64 {
 	minEvents := 1000.0
 	if slices.ContainsFunc(p.scopes, func(s scope) bool { return s.hasStatics }) {

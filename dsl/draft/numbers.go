@@ -9,8 +9,8 @@ import (
 	"nines/model/history"
 )
 
-// formatShare formats a share as a percentage. It keeps two significant digits of the distance from 0% or 100%,
-// whichever is nearer, as in "0.12%" or "99.88%".
+// formatShare formats a share as a percentage with two significant digits, as in "0.12%". Above 50%, it keeps two
+// digits of the distance from 100% instead, as in "99.88%".
 func formatShare(x float64) string {
 	percent := significant(100*x, 2)
 	if x > 0.5 {

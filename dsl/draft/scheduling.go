@@ -91,9 +91,10 @@ func preferredZoneNumber(zone string) int {
 	return 0
 }
 
-// A schedule holds the settings that decide where and when Kubernetes runs the pods of a service. The record of an
-// import lists only services, replica counts and calls. A schedule that is not zero therefore has its own comment,
-// which the next update reads:
+// A schedule holds the settings that decide where and when Kubernetes runs the pods of a service.
+//
+// To detect changes, the next update must know the imported settings. The usual record of an import has only services,
+// replica counts and calls. So a schedule that differs from the default is saved in a comment of its own:
 //
 //	# [import-settings: web; zone eu-west-1a; moved after 90s; recreated]
 type schedule struct {
@@ -220,8 +221,8 @@ var generatedPlace = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(zone(\[\d\])?|extra-zone-\d+)$`)
 })
 
-// updateZone moves the replicas of the declaration b after the pinned zone of its service s has changed. If the user
-// has placed them, it only reports the change.
+// updateZone edits b, the declaration of service s, after the zone that s is pinned to has changed. It moves the
+// replicas and reports the change. If the user has placed the replicas by hand, it only reports the change.
 func (u *update) updateZone(b *block, s *topology.Service) {
 	change := fmt.Sprintf("%s is no longer pinned to one zone.", b.name)
 	if s.Zone != "" {

@@ -36,9 +36,6 @@ func Text(s Statement) string {
 }
 
 // A printer turns statements into lines, and puts each comment back near the node that it was next to.
-//
-// The layout of a node says how to print it. It has a fixed head, such as "component db", followed by parts. A part is
-// an option, a list item or a clause.
 type printer struct {
 	comments    []*Comment // the comments that have not been printed yet
 	lines       []line     // the finished lines
@@ -128,8 +125,10 @@ func (p *printer) keepBlankLine(n Node) {
 	}
 }
 
-// commentBoundary returns the source offset that divides the comments to be printed before n from those
-// that can be printed inside it. For a node that cannot be broken into lines, that is its end.
+// commentBoundary returns the source offset up to which comments are printed before n.
+//
+// If n can be broken into lines, as "series(a, b)" can, the comments inside n stay there, so the offset is the start
+// of n. If n must stay on one line, the comments inside n move above it, so the offset is the end of n.
 func commentBoundary(n Node) int {
 	at := n.Extent()
 	if open, _ := splitParenList(n); open != "" { // n is a list in parentheses, such as "series(a, b)"
@@ -168,11 +167,11 @@ func (p *printer) oneLine(n Node) (string, bool) {
 	return s, used+utf8.RuneCountInString(s) < maxLineWidth
 }
 
-// entry prints a statement, a clause or another node that has a layout. It uses one line if the node fits and has no
+// entry prints a statement, a clause or another node that has a [layout]. It uses one line if the node fits and has no
 // comment, no nested statement and at most one clause in its body.
 //
-// Otherwise it uses several lines. A node that was written with synonyms keeps its original line breaks. A list with
-// commas is wrapped. Any other node gets one line for each part.
+// Otherwise it uses several lines. A list with commas is wrapped, and any other node gets one line for each [part].
+// But if the user wrote a synonym in place of a standard keyword, the node keeps its original words and line breaks.
 func (p *printer) entry(n Node) {
 	l := layoutOf(n)
 	bodyNeedsLines := l.hasStatements || (l.partsAreClauses && len(l.parts) > 1)
@@ -183,7 +182,7 @@ func (p *printer) entry(n Node) {
 		p.put(s)
 		return
 	}
-	if l.sourceTokens != nil { // the user's own wording was stored
+	if hasSynonyms := l.sourceTokens != nil; hasSynonyms {
 		p.originalWords(l.sourceTokens)
 		return
 	}

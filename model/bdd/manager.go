@@ -21,7 +21,7 @@ func refTo(n uint32) Ref { return Ref(n << 1) }
 // node returns the index of the root node of f.
 func (f Ref) node() uint32 { return uint32(f >> 1) }
 
-// sign returns the complement bit of f. XOR it into a child of f's node to get the cofactor of f.
+// sign returns the complement bit of f. So g^f.sign() negates g exactly if f is complemented.
 func (f Ref) sign() Ref { return f & 1 }
 
 // isConstant reports whether f is True or False.
@@ -65,8 +65,7 @@ const (
 	initialSiftAt = 1 << 16 // the first value of Manager.siftAt, unless the node limit is low
 )
 
-// New returns a manager without variables. A manager builds and stores Boolean functions as binary decision diagrams,
-// within the limits in opts.
+// New returns a manager that has no variables yet and works within the limits in opts.
 func New(opts Options) *Manager {
 	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}}
 	m.interruptAt = m.maxNodes

@@ -2,9 +2,6 @@ package bdd
 
 import "slices"
 
-// A Ref is a Boolean function. Its lowest bit (its sign) says whether it is complemented, and the other bits are the
-// index of a node.
-
 // A node is the function "if v then hi else lo". lo is never complemented, so the function of a node is false if all
 // variables are false.
 type node struct {
@@ -38,10 +35,9 @@ func (t *table) bucket(lo, hi Ref) *uint32 {
 // hashPair returns a hash of two functions. For the same g, nearby values of f get nearby hashes. That saves cache
 // misses, because functions that were created in sequence tend to be looked up in sequence.
 func hashPair(f, g Ref) uint32 {
-	// Only the low 7 bits of f's node index are left out of the scrambled part. Adding the index afterward thus gives
-	// consecutive hashes to each run of 128 nodes.
+	// Nodes form runs of 128 consecutive indexes, and f>>8 is the number of f's run. Scramble that number together with
+	// g and the complement bit of f. Then add f>>1, the node's index, so that each run gets consecutive hashes.
 	const scramble = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
-	// From the top, the word holds g, the complement bit of f, and the number of f's run.
 	word := uint64(g)<<32 | uint64(f&1)<<31 | uint64(f>>8)
 	return uint32(word*scramble>>32) + uint32(f>>1)
 }

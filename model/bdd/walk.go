@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Manager.marks is a bit set over the nodes. Node n has the bit n%wordBits of the word n/wordBits.
+// wordBits is the number of bits in a word of the bit set Manager.marks. Node n has bit n%wordBits of word n/wordBits.
 const wordBits = 64
 
 // Size returns the number of distinct nodes in the diagrams of the functions, not counting the constant.

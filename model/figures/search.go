@@ -8,9 +8,9 @@ import (
 	"nines/model"
 )
 
-// synonyms maps a common name to other terms that it matches, which may be keys or the beginnings of keys. A synonym
-// must only find entries that really describe the named product. If the catalog has no entry for a product, add the
-// product to the map categories instead.
+// synonyms maps a search term to other terms to search for as well. These may be words, or catalog keys and their
+// prefixes, such as "aws.rds". A synonym must find only entries that really describe the named product. If the catalog
+// has no entry for a product, add the product to [categories] instead.
 //
 // Synonyms do not chain: "drive" matches "disk", but not "ebs". The names "alb" and "elb" point to each other's keys,
 // because the catalog has load balancer entries under both aws.alb and aws.elb.

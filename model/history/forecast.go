@@ -13,22 +13,23 @@ const (
 	maxRepairVariance = 2
 )
 
-// RareFailures is the number of failures per year below which more than 5% of years have none. No forecast range
-// contains zero downtime, so the forecast treats rarer failures as if they were this frequent.
+// RareFailures is the lowest number of failures per year that the forecast uses for the width of its ranges. At a lower
+// rate, more than 5% of years have no failure. The 90% range of the downtime would then have to start at zero, which a
+// log-normal range cannot do.
 const RareFailures = 3
 
 // forecast sets c.PerYear, the expected failures per year, and c.NextYear, the downtime in the next year. It uses n
 // past failures and a summary of their repair times. If widen is true, it also replaces the ranges of c.Every (the mean
 // time between failures) and c.Repair (the mean repair time) with ranges for the next year.
 //
-// Each range is value × exp(±1.645 √V), where V is the variance of the logarithm. With m failures per year, and
-// the squared coefficient of variation c² of the repair times (1 if there is only one):
+// Each range is value × exp(±1.645 √V), where V is the variance of the logarithm:
 //
-//	k = 1/n + 1/max(m, RareFailures)                            the sampling noise of the past and of the next year
 //	V = k + drift                                               for the time between failures
 //	V = min(tailFactor × c² × k, maxRepairVariance) + drift     for the repair time
+//	V = the sum of these two                                    for the downtime
 //
-// The variance for the downtime is the sum of the two.
+// Here k = 1/n + 1/max(c.PerYear, RareFailures) is the sampling noise of the past and of the next year. c² is the
+// squared coefficient of variation of the repair times, or 1 if there is only one repair.
 func (c *Component) forecast(n float64, repairs repairSummary, widen bool) {
 	// Units is the number of identical instances that c represents.
 	c.PerYear = float64(c.Units) * model.Year / (c.Every.Value + c.Repair.Value)

@@ -22,7 +22,7 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	if err != nil {
 		return nil, err
 	}
-	// Choose the solver as for a separate calculation for each class.
+	// The work is that of one forward calculation for each class, so scale the size of the problem accordingly.
 	s, err := c.newStepper(last*float64(classes), len(times)*classes, opts)
 	if err != nil {
 		return nil, err
@@ -75,9 +75,9 @@ func lastTime(times []float64) (float64, error) {
 	return last, nil
 }
 
-// stepBack covers as much of the time dt as it can in multiples of the shortest precomputed span. It returns the time
-// that is left as rest, and the matrix product P(dt-rest) × probs, where P(t) is the transition matrix. It may
-// overwrite probs. It fails only if the context is canceled.
+// stepBack multiplies probs from the left by precomputed transition matrices that cover as much of the time dt as
+// possible. It returns the product and the time that is not covered. So product is P(dt-rest) × probs, where P(t) is
+// the transition matrix for the time t. stepBack may overwrite probs. It fails only if the context is canceled.
 func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.General, rest float64, err error) {
 	if err := p.extendTo(dt); err != nil {
 		return probs, 0, err

@@ -49,9 +49,9 @@ func (r *Passage) From(initial []float64) (*Passage, error) {
 	return r.beforeTarget.passage(initial, r.target)
 }
 
-// passage calculates the first-passage time to target from the distribution initial. The states of p must be those that
-// the chain visits on the way. The mean and the variance are +Inf if the target may never be entered. The errors are
-// those of untilExit and times.
+// passage calculates the first-passage time to target from the distribution initial. p.states must include every state
+// that the chain visits on the way. The mean and the variance are +Inf if the target may never be entered. Any error
+// comes from untilExit or times.
 func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 	// time is indexed like p.states, and hit by the states of the chain.
 	time, hit, relErr, err := p.untilExit(initial)
@@ -79,8 +79,9 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 		return r, nil
 	}
 
-	// The variance needs E(T²), where T is the passage time. The mean residual time is E(T²) / (2 E(T)). It is the
-	// mean passage time of a chain that starts in each state with the share of the mean time that is spent there.
+	// The variance needs E(T²), where T is the passage time. Start a second passage, in which each state's initial
+	// probability is its share of the time of the first passage. The mean of that passage is the mean residual time,
+	// E(T²) / (2 E(T)).
 	for k, v := range time {
 		p.start[k] = v / r.Mean
 	}
@@ -95,8 +96,7 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 }
 
 // statesBefore lists, in ascending order, the states that the chain can visit on its way from the distribution initial
-// to the target. These are the states outside the target that can be reached before it, and from which it can be
-// reached.
+// to the target. It leaves out the target itself, and the states from which the target cannot be reached.
 func (c *Chain) statesBefore(initial []float64, target Set) []int32 {
 	sccs := c.findComponents(initial, target)   // strongly connected; each target state is a component by itself
 	reachesTarget := make([]bool, sccs.count()) // by component

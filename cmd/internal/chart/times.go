@@ -39,13 +39,13 @@ func unitForAxis(seconds float64) timeUnit {
 	return timeUnits[len(timeUnits)-1]
 }
 
-// logTimeTicks returns ticks at round times for a log axis, such as 10 s, 1 min and 10 min. s is the range of the axis,
-// as logarithms of seconds. It tries ever sparser sets of multiples until at most wanted ticks lie within s.
-func logTimeTicks(s span, wanted int) []tick {
+// logTimeTicks returns ticks at round times for a log axis, such as 10 s, 1 min and 10 min. The bounds of axis are
+// logarithms of seconds. It tries ever sparser ticks until there are no more than wanted.
+func logTimeTicks(axis span, wanted int) []tick {
 	var list []tick
 	// Each set lists the multiples of a unit that get a tick. For example, {1, 10, 100} gives 1 d, 10 d and 100 d.
 	for _, multiples := range [][]float64{{1, 2, 5, 10, 20, 30, 100}, {1, 10, 30, 100}, {1, 10, 100}, {1}} {
-		list = within(s, roundTimes(multiples))
+		list = within(axis, roundTimes(multiples))
 		if len(list) <= wanted {
 			break
 		}

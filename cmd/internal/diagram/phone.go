@@ -10,8 +10,8 @@ import (
 // phoneWidth is the width of a drawing for a phone.
 const phoneWidth = 360
 
-// Narrow returns the size of the drawing on a phone. The width is phoneWidth. The height is that of the caption plus
-// the layout from forPhone, scaled down if it is still too wide.
+// Narrow returns the size of the drawing on a phone, including its caption. The width is always phoneWidth. If even the
+// layout from forPhone is too wide, that layout is scaled down to fit, which reduces the height.
 func (d *drawing) Narrow() (width, height vg.Length) {
 	phone := d.forPhone()
 	scale := min(1, (phoneWidth-2*chart.Margin)/phone.layout.Width)

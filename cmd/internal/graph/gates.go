@@ -24,9 +24,9 @@ func isGroup(n *model.Node) bool { return groupNames[n.Kind] != "" }
 // a node, and links to its children instead.
 func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf && !isGroup(n) }
 
-// edgeToChild takes e, the edge that led to n, and returns the edge that continues to child i of n. Its label says how
-// n uses the child, such as "fallback" or "2 of 3". Its relation, which sets the line style, becomes Fallback for a
-// fallback and SomeOf for one of several alternatives. Where n has nothing to add, e keeps its label and relation.
+// edgeToChild continues e, an edge that leads to n, to child i of n. The label of the result says how n uses the child,
+// such as "fallback" or "2 of 3". The relation, which sets the line style, becomes Fallback for a fallback and SomeOf
+// for one of several alternatives. In other cases the result keeps the label or the relation of e.
 func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	const cacheChild, fallbackChild = 0, 1 // the cache of a Cached node, and the second choice of an Else node
 	label := ""
@@ -80,8 +80,8 @@ func callLabel(n *model.Node) string {
 }
 
 // expand adds the children of System.Nodes[node] to a reliability block diagram, in series or in parallel according to
-// the node's kind. ends are the loose ends of the diagram so far, which are edges that have no destination yet. expand
-// connects the children to them, and returns the new loose ends.
+// the node's kind. It connects them to the loose ends of the diagram so far, which are edges that have no destination
+// yet. It returns the new loose ends.
 //
 // A single component, or a redundant group of more than four members, becomes one block.
 func (d *blockDiagram) expand(node int, ends []Edge) []Edge {

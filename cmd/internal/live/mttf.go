@@ -11,9 +11,8 @@ import (
 	"nines/model/analytic"
 )
 
-// This file finds the time to failure for e.shown, the result of the service that the page of `nines watch` shows. A
-// quick attempt follows every keystroke, and a full one comes later. For a measure that has no value, a result lists
-// the reason in Absent.
+// This file finds the time to failure of the service that `nines watch` shows. A quick attempt follows every
+// keystroke, and a full one comes later.
 
 // Limits on solving the time to failure after every keystroke. They allow about 20 ms.
 const (
@@ -78,12 +77,16 @@ func copyMeasure(r, solved *model.Result, m model.Measure) (final bool) {
 		only.Measures = []model.Measure{m}
 		r.Absent = append(r.Absent, only)
 	}
-	return !reason.Open // Open means that a simulation may find the value.
+	simulationMayHelp := reason.Open
+	return !simulationMayHelp
 }
 
-// timedMeasures lists the measures in the summary of the shown service that depend on the time since the start. The
-// MTTF is always listed. A data store adds data loss and MTTDL. Components that are never repaired add reliability and
-// interval availability. Otherwise a mission time other than a year adds reliability.
+// timedMeasures lists the measures in the summary of the shown service that depend on the time since the start:
+//
+//   - the MTTF;
+//   - data loss and MTTDL, for a data store;
+//   - reliability, if some component is never repaired or the mission time is not a year;
+//   - interval availability, if some component is never repaired.
 func (e *evaluation) timedMeasures() []model.Measure {
 	measures := []model.Measure{model.MTTF}
 	if e.sys.StoreOf(e.shown.Target) != nil { // the service is a data store

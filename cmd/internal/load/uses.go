@@ -13,11 +13,11 @@ import (
 	"nines/model"
 )
 
-// OpenUsed reads a file that another file refers to. from is the referring file, and name is the path written in it.
-// If from came from a git revision, so does the result.
+// OpenUsed reads a file that another file refers to. The argument from is the referring file, and name is the path
+// written in it. If the referring file came from a git revision, OpenUsed reads from the same revision.
 //
-// A model may come from a stranger's pull request, so it must not reach arbitrary files. Another model must be in the
-// same repository. Any other file must be in the folder of from or below it. No symbolic link may lead out.
+// A model may come from a stranger's pull request, so it must not reach arbitrary files. It may use another model from
+// anywhere in the same repository, but other files only from its own folder or below. No symbolic link may lead out.
 func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	revision, fromGit := f.revisions[from]
 	// A file from git is recorded as REVISION:PATH. location is the path alone, and file is the recorded name.
@@ -51,8 +51,8 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	return dsl.File{Name: file, Text: text}, nil
 }
 
-// readUsed reads file from the disk. referrer is the file that refers to it, by the path name. A model must be in the
-// referrer's repository, and any other file in the referrer's folder or below it.
+// readUsed reads file from the disk on behalf of the file referrer. name is the path as it is written in referrer.
+// A model must be in the referrer's repository, and any other file in the referrer's folder or below it.
 func (f *Files) readUsed(referrer, name, file string) ([]byte, error) {
 	folder := filepath.Dir(referrer)
 	if ExtensionOf(name) == Extension {
@@ -129,9 +129,10 @@ func HasError(diagnostics []model.Diagnostic) bool {
 	return slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity == model.Error })
 }
 
-// Redact replaces the diagnostics with a single error if they include an error and one of the files is a symbolic link
-// out of its folder. The diagnostics would quote the content of that file, and the link may come from a stranger's pull
-// request and point to a secret. Links below /dev, such as /dev/stdin, are trusted.
+// Redact hides diagnostics that could leak a secret. Errors quote the file that they are about, and a stranger's pull
+// request can add a symbolic link to a private file. So if there is an error, and one of the files is a link out of
+// its folder, Redact returns a single error that quotes nothing. Otherwise it returns the diagnostics unchanged. Links
+// below /dev, such as /dev/stdin, are trusted.
 func Redact(files []string, diagnostics []model.Diagnostic) []model.Diagnostic {
 	if !HasError(diagnostics) {
 		return diagnostics

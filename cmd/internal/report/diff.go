@@ -180,7 +180,6 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 func (d *Diff) modelEdited() bool { return len(d.Changes) > 0 }
 
 // addResults records the change of each service of the new version, and then the services that were removed.
-// Throughout this file, "was" belongs to the old version and "is" to the new one.
 func (d *Diff) addResults(before, after *Side) {
 	for _, is := range after.Results {
 		c := resultChange{
@@ -292,11 +291,11 @@ func exceedsTolerance(x, y float64) bool {
 	return math.Abs(x-y) > sameTolerance*max(math.Abs(x), math.Abs(y))
 }
 
-// MayHaveMoved reports whether wide bounds could hide a change of the measure m. It is false unless both versions have
-// a value and at least one has wide bounds. It is then true if the values or their bounds differ at all.
+// MayHaveMoved reports whether wide bounds could hide a change of the measure m between the old values (was) and the
+// new ones (is). That requires a value in both versions, wide bounds in at least one, and some sign of a change.
 //
-// edited says whether the model's statements differ. If so, a steady-state measure may have moved even though its
-// values and bounds are the same.
+// Any difference in the values or their bounds is such a sign. For a steady-state measure, it is also enough that the
+// model's statements differ, which the caller indicates with edited.
 func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
@@ -355,8 +354,8 @@ func (d *Diff) addRequirements(before, after []requirement) {
 
 // addUnmatchedCuts records the cut sets that x has and other lacks, with how as the kind of change.
 //
-// A truncated list of cut sets does not prove that other lacks an unlikely set. In that case only single points of
-// failure are recorded, and the sets that are likelier than the last one listed.
+// If other lists only its likeliest cut sets, it may have an unlikely set without listing it. A cut set is then
+// recorded only if it is a single point of failure, or is likelier than the last set that other lists.
 func (d *Diff) addUnmatchedCuts(x, other *model.Explanation, how string) {
 	known := map[string]bool{}
 	for _, c := range other.Cuts.Listed {

@@ -178,8 +178,8 @@ func (r *Story) totals() (lines []string) {
 		text := "never down"
 		if s.Outages > 0 || s.Downtime > 0 {
 			outages := plural(s.Outages, "1 outage", "%d outages")
-			// The method Not returns 1 minus the share of time down.
-			availability := quantity.Share(model.ProbOf(s.Downtime / r.Length).Not())
+			shareDown := model.ProbOf(s.Downtime / r.Length)
+			availability := quantity.Share(shareDown.Not())
 			text = fmt.Sprintf("%s, %s of downtime, %s available", outages, quantity.Duration(s.Downtime), availability)
 		}
 		lines = append(lines, s.label+": "+text)

@@ -268,7 +268,7 @@ func (t table) writeRow(b *strings.Builder, style Style, i int, widths []int, in
 }
 
 // splitColumns divides a table of numbers that is wider than room into the columns that fit and the rest. Both keep the
-// first column. If t fits, has at most two columns or has an explicit alignment, split returns t and nil.
+// first column. If t fits, has at most two columns or has an explicit alignment, splitColumns returns t and nil.
 func (t table) splitColumns(room int) (first table, rest *table) {
 	columns := len(t.head)
 	if t.align != "" || columns <= 2 || lineWidth(t.widths()) <= room {
@@ -298,7 +298,7 @@ func (t table) selectColumns(from, to int) table {
 // fitted returns the table and its column widths, adjusted to fit into room terminal columns. Only the left-aligned
 // columns, which hold text, give way:
 //
-//  1. While the last column is text that is too narrow to wrap, such as "line 12", it is dropped. Two columns remain.
+//  1. Text columns that are too narrow to wrap, such as "line 12", are dropped from the right, down to two columns.
 //  2. If the table is still too wide, the widest text column is narrowed, so that its cells wrap.
 func (t table) fitted(room int) (table, []int) {
 	t.align = t.alignment()

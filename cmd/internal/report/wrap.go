@@ -23,8 +23,8 @@ func wrap(text string, width int) []string {
 	return fillPhrases(phrases, width)
 }
 
-// belongTogether reports whether words[n] should stay on the line of the words before it. It should if it is inside
-// backticks, follows "≈" or "±", is "±" itself, is the unit of a number, or continues a duration such as "4 h 25 m".
+// belongTogether reports whether words[n] should stay on the line of the words before it. It keeps together text in
+// backticks, and quantities such as "5 %", "≈ 3", "3 ± 1" and "4 h 25 m".
 func belongTogether(words []string, n int) bool {
 	before := words[n-1]
 	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open

@@ -1,6 +1,5 @@
-// Package copies finds targets that are copies of each other, such as region[1].shop and region[2].shop when both are
-// declared once, so that only one of them has to be evaluated. A target is a system, service or store whose results are
-// reported. It depends on nodes, which form a graph with components (parts) at its leaves.
+// Package copies finds services and systems that are copies of each other, so that only one of them has to be
+// evaluated. For example, region[1].shop and region[2].shop may be two targets that come from one declaration.
 //
 // Two targets are copies if a one-to-one map between the components and nodes that they depend on preserves all their
 // properties. Find takes the candidates from the names of the targets, and then walks the two structures side by side.
@@ -58,28 +57,28 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	type domainPair struct{ ofOriginal, ofCopy string }
 	pairings := map[domainPair]*pairing{} // all targets of the same two failure domains share one pairing
 	for i, t := range targets {
-		general := model.Unindexed(t.Name) // the name without its indexes
-		k, known := original[general]
-		hasIndex := general != t.Name
+		unindexed := model.Unindexed(t.Name)
+		earlier, known := original[unindexed]
+		hasIndex := unindexed != t.Name
 		if !known || !hasIndex || involvesStore(sys, t) {
-			original[general] = i
+			original[unindexed] = i
 			continue
 		}
-		domains := domainPair{ofOriginal: domainPrefix(targets[k].Name), ofCopy: domainPrefix(t.Name)}
+		domains := domainPair{ofOriginal: domainPrefix(targets[earlier].Name), ofCopy: domainPrefix(t.Name)}
 		p := pairings[domains]
 		if p == nil {
 			p = &pairing{couplings: index, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
 			pairings[domains] = p
 		}
-		if !sameOptions(targets[k], t) {
+		if !sameOptions(targets[earlier], t) {
 			continue
 		}
 		// After one mismatch, the pairing of these two domains cannot be trusted for any other target.
-		if p.mismatch || !p.matchNodes(targets[k].Node, t.Node) {
+		if p.mismatch || !p.matchNodes(targets[earlier].Node, t.Node) {
 			p.mismatch = true
 			continue
 		}
-		found[i] = Copy{Of: k, names: p.names}
+		found[i] = Copy{Of: earlier, names: p.names}
 	}
 	return found
 }
@@ -100,8 +99,7 @@ func involvesStore(sys *model.System, t model.Target) bool {
 	return isStore || sys.StoresOf(t) != nil
 }
 
-// hasUncomparedField reports whether sys sets a field that the search for duplicate targets does not compare, which is
-// any field that comparedFields does not list.
+// hasUncomparedField reports whether sys sets a field that comparedFields does not list.
 func hasUncomparedField(sys *model.System) bool {
 	v := reflect.ValueOf(*sys)
 	for i := range v.NumField() {
@@ -157,8 +155,8 @@ type bijection struct{ to, from map[int]int }
 // newBijection returns a bijection that maps nothing yet.
 func newBijection() bijection { return bijection{to: map[int]int{}, from: map[int]int{}} }
 
-// A pairing maps the nodes and components that the targets of one failure domain, such as region[1], depend on to their
-// counterparts in another domain.
+// A pairing records which nodes and components correspond to each other in two failure domains. For example, it pairs
+// the dependencies of region[1].shop with those of region[2].shop.
 type pairing struct {
 	*couplings
 	nodes, parts bijection
@@ -193,7 +191,7 @@ func (p *pairing) matchParts(a, b int) bool { return p.match(p.parts, a, b, p.sa
 // dependencies in the same order. It pairs those dependencies as it goes, and records the names in p.names. Two
 // distinct nodes always differ if they have a network, call options or a load.
 func (p *pairing) sameNodes(a, b int) bool {
-	m, n := p.sys.Nodes[a], p.sys.Nodes[b]
+	m, n := p.sys.Nodes[a], p.sys.Nodes[b] // m is a copy, so changing it below does not affect the system
 	p.names[m.Name] = n.Name
 	// Children are the hard dependencies or members, and Uses the soft dependencies.
 	if !slices.EqualFunc(m.Children, n.Children, p.matchNodes) || !slices.EqualFunc(m.Uses, n.Uses, p.matchNodes) {
@@ -226,7 +224,7 @@ func (p *pairing) sameNodes(a, b int) bool {
 		m.Waiting = &w
 	}
 
-	// Equalize the fields that were matched above or may differ, and compare the rest.
+	// Compare the remaining fields. Those that were matched above or may differ are first made equal.
 	m.Name = n.Name
 	m.Children = n.Children
 	m.Uses = n.Uses
@@ -267,7 +265,7 @@ func (p *pairing) sameParts(a, b int) bool {
 		return true
 	}
 
-	// Equalize the fields that were matched above or may differ, and compare the rest.
+	// Compare the remaining fields. Those that were matched above or may differ are first made equal in the copy m.
 	if shareStates(&m.Automaton, &n.Automaton) {
 		m.Automaton = n.Automaton
 		m.Modes = n.Modes

@@ -13,8 +13,8 @@ import (
 
 // An image is the configuration that a Dockerfile builds into a container.
 type image struct {
-	// contextFile names a file directly in the build context, because an Opener takes paths that are relative to a
-	// file. Only its folder matters, so the file need not exist.
+	// contextFile identifies the folder of the build context. An Opener resolves paths relative to a file and not to a
+	// folder, so this is the name of a file in that folder. The file need not exist.
 	contextFile string
 	environment []variable // the variables of ENV and ARG instructions
 	copiedFiles []string   // the copied files that may be configuration, relative to the build context
@@ -54,7 +54,7 @@ func (r *decoder) imageOf(s *service) image {
 }
 
 // openDockerfile returns the dockerfile_inline of a "build" section if it has one, and otherwise the named file. If
-// that file cannot be read or is larger than maxConfig, it is noted for a warning, and the boolean is false.
+// that file cannot be read or is larger than maxConfig, openDockerfile notes it for a warning and reports false.
 func (r *decoder) openDockerfile(build projectNode, name string) (topology.File, bool) {
 	f, err := r.open(build.project.file, name)
 	if build.IsMap() && build.Get("dockerfile_inline") != nil {

@@ -90,8 +90,8 @@ type container struct {
 	inner   map[string]*container
 }
 
-// newContainer returns an empty, public container inside parent, which can be nil. It does not add it to parent. A
-// container is the scope of the names in a fault tree or component.
+// newContainer returns an empty, public container whose parent is the given one, which can be nil. It does not add the
+// container to parent.inner.
 func newContainer(name string, parent *container) *container {
 	c := &container{
 		name:    name,
@@ -168,8 +168,9 @@ func (r *decoder) declare(d *definition) {
 		first = r.public[k]
 	}
 	if first != nil {
-		r.conflict("E105", d.pos, first.pos, "defined here", "The %s %s has the same name as an earlier %s.",
-			d.kind, quoted(d.name), first.kind).Help = "Rename one of the two."
+		problem := r.conflict("E105", d.pos, first.pos, "defined here", "The %s %s has the same name as an earlier %s.",
+			d.kind, quoted(d.name), first.kind)
+		problem.Help = "Rename one of the two."
 		return
 	}
 	d.scope.members[k] = d
@@ -223,8 +224,8 @@ func (r *decoder) resolveReferences(d *definition, e *element) {
 	if target == nil {
 		if !r.missing[k] { // report each undefined name only once
 			r.missing[k] = true
-			r.errorf("E104", e.pos, "The %s %s is not defined.", want, quoted(name)).
-				Help = cmp.Or(r.suggestName(k), "If it is defined in another file, give that file too.")
+			problem := r.errorf("E104", e.pos, "The %s %s is not defined.", want, quoted(name))
+			problem.Help = cmp.Or(r.suggestName(k), "If it is defined in another file, give that file too.")
 		}
 		return
 	}
@@ -234,8 +235,9 @@ func (r *decoder) resolveReferences(d *definition, e *element) {
 	}
 	actual := target.kind.String()
 	if want != "event" && want != actual {
-		r.conflict("E104", e.pos, target.pos, "defined here", "%s is a %s, not a %s.", quoted(name), actual, want).
-			Help = fmt.Sprintf("Refer to it with <%s>.", strings.ReplaceAll(actual, " ", "-"))
+		problem := r.conflict("E104", e.pos, target.pos, "defined here", "%s is a %s, not a %s.",
+			quoted(name), actual, want)
+		problem.Help = fmt.Sprintf("Refer to it with <%s>.", strings.ReplaceAll(actual, " ", "-"))
 		return
 	}
 	r.targetOf[e] = target
@@ -280,8 +282,8 @@ func (r *decoder) sortDefinitions() []*definition {
 	return sorted
 }
 
-// reportCycle reports an error for a dependency cycle: reference k of the last definition in path leads back to a
-// definition in path. The message lists up to 8 of the names on the cycle.
+// reportCycle reports an error for a dependency cycle. Each definition in path uses the next one. The last definition
+// closes the cycle, because its uses[k] refers back into path. The message lists up to 8 of the names on the cycle.
 func (r *decoder) reportCycle(path []*definition, k int) {
 	const maxShown = 8
 	r.failed = true
@@ -298,9 +300,9 @@ func (r *decoder) reportCycle(path []*definition, k int) {
 		names = append(names, quoted(d.name))
 	}
 	cycle := strings.Join(names, " -> ") + " -> " + quoted(u.target.name)
-	r.conflict("E106", u.reference.pos, u.target.pos, "defined here", "The %s %s depends on itself: %s.",
-		u.target.kind, quoted(u.target.name), cycle).
-		Help = "Remove a reference to break the cycle."
+	problem := r.conflict("E106", u.reference.pos, u.target.pos, "defined here", "The %s %s depends on itself: %s.",
+		u.target.kind, quoted(u.target.name), cycle)
+	problem.Help = "Remove a reference to break the cycle."
 }
 
 // postorder returns the vertices that can be reached from roots, each after its children. It searches

@@ -12,11 +12,11 @@ type Cloud struct {
 // A PartKind says how a Part is modeled.
 type PartKind int
 
-// These are the kinds of parts. If the files choose a part's redundancy, the part is modeled by its machines.
-// Otherwise it is modeled by its SLA. An SLA is far more pessimistic, so mixing the two could make added redundancy
-// look harmful.
+// These are the kinds of parts. If the imported files determine how redundant a part is, as for a database with a
+// standby, the part is modeled by its machines. Otherwise it is modeled by its SLA. An SLA is far more pessimistic, so
+// mixing the two could make added redundancy look harmful.
 //
-// Part.Figure names an entry in the catalog, whose meaning depends on the kind.
+// "The entry" below is the catalog entry that Part.Figure names.
 const (
 	Workload     PartKind = iota // instances that run the team's own code
 	Function                     // the team's own code on a shared platform; the entry is the platform's SLA
@@ -52,8 +52,8 @@ type Part struct {
 	Detect    float64   // seconds until a health check notices a hung instance; 0 if there is none
 	Recovery  Recovery
 
-	Entry  string   // the part that users reach it through, or ""
-	Calls  []Call   // a callee that is not the name of a part is a host outside the files
+	Entry  string   // the part through which users reach this one, or ""
+	Calls  []Call   // each callee is the name of a part, or else an external host
 	Routes []Route  // for a Router, in order of rank
 	Hosts  []string // patterns for the host names of the part, in the syntax of path.Match
 	Remark string

@@ -6,7 +6,7 @@ import (
 	"nines/model"
 )
 
-// The sizes of the arrays in a state. It uses arrays so that it can be copied, compared and used as a map key.
+// These are the sizes of the arrays in a state. Arrays allow a state to be copied, compared and used as a map key.
 const (
 	maxParts   = 48
 	maxDeploys = 4
@@ -55,8 +55,7 @@ func (in *Interpreter) emitEvents(s state, to emit) {
 	}
 	for _, shock := range in.sys.Shocks {
 		for _, strike := range shock.Strikes {
-			// A shock is an event that can fail several parts at once. Each of its strikes has its own rate, and names
-			// a failure mode for each of these parts.
+			// strike.Modes[k] is the mode in which this strike fails shock.Parts[k].
 			in.strike(s, shock.Parts, strike.Modes, shock.Each, 1/strike.Every.Mean(), to)
 		}
 	}
@@ -113,8 +112,8 @@ func (in *Interpreter) strike(s state, parts, modes []int, each model.Prob, rate
 }
 
 // fail emits the states that follow s if part i fails in the given mode, which happens at the given rate. There are
-// several if the failure may destroy data. The part becomes Lost in a silent mode and Wrong in a Byzantine mode, if
-// detection takes time. Otherwise it becomes Down.
+// several if the failure may destroy data. The part normally becomes Down. If the failure takes time to detect, a
+// silent failure makes the part Lost instead, and a Byzantine failure makes it Wrong.
 func (in *Interpreter) fail(s state, i, mode int, rate float64, to emit) {
 	m := &in.sys.Parts[i].Modes[mode]
 	s.parts[i] = part{condition: model.Down, mode: uint8(mode)}

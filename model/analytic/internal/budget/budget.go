@@ -1,11 +1,12 @@
 // Package budget divides the unavailability of a target among the causes of its downtime, using the Shapley value.
 //
-// Add does this for a steady-state solution. A block is an independent part of the system's state, such as one
-// component or a dependence group of components that interact in time. A scenario is a condition under which the blocks
-// are independent, such as a recent history of the failure domains that they share.
+// [Add] does this for a steady-state solution. The Shapley value needs independent players, which are the blocks of
+// package structure: single components, or groups of components that interact in time. Blocks that share a failure
+// domain are independent only once the recent history of that domain is fixed. So Add treats each such scenario
+// separately.
 //
-// For each scenario, a Divider computes the Shapley value of every block (shapley.go). The value of a dependence group
-// is then split among its members (group.go). A Tally sums the amounts by cause and writes them to the target's report.
+// In each scenario, a [Divider] computes the Shapley value of every block (shapley.go), and splits the value of a group
+// among its members (group.go). A [Tally] sums the amounts by cause and writes them to the target's report.
 // METHODS.md in this folder has the formula.
 package budget
 
@@ -30,16 +31,14 @@ const mergeTolerance = 0.03
 // target's report. It does so separately in each scenario, such as a state of the shared failure domains, and sums the
 // results. It skips a target that is never down.
 func Add(l *longrun.Solution) {
-	// A situation is a set of targets with the scenarios to average over, such as the states of shared failure
-	// domains.
 	situations := l.Situations
 	// With submodels in shared failure domains, use fewer and coarser scenarios than for the unavailability.
 	if l.HasCells {
 		byDowntime := func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }
 		largest := slices.MaxFunc(l.Targets, byDowntime).Down
 		tolerance := mergeTolerance * max(largest, 1e-15) // always positive
-		// ByEvents builds scenarios from the latest events in the history of the domains. The unavailability uses
-		// longrun.Events of them. Use one event fewer here.
+		// For the unavailability, a scenario distinguishes the last longrun.Events failures and repairs of the
+		// domains. Distinguish one fewer here.
 		coarse, _ := l.ByEvents(longrun.Events-1, tolerance)
 		situations = []*longrun.Situation{coarse}
 	}
@@ -54,10 +53,10 @@ func Add(l *longrun.Solution) {
 		// The iterator updates the probabilities in w to each scenario before it yields that scenario.
 		w, scenarios := l.Walk(situation)
 		for s := range scenarios {
-			if situation.Blocks != nil { // the unavailability depends on the scenario
+			if hasSeveralScenarios := situation.Blocks != nil; hasSeveralScenarios {
 				for i := range shares {
-					// Right is "a request succeeds", and Q is the probability of its negation.
-					shares[i].Down = w.Prob(shares[i].Of.Right).Q
+					succeeds := w.Prob(shares[i].Of.Right)
+					shares[i].Down = succeeds.Q // the share of requests that fail in this scenario
 				}
 			}
 			d.Divide(shares, s)
@@ -88,16 +87,17 @@ func (t *Tally) add(cause model.Event, owner int, share float64) {
 	t.costs.Add(t.sys.CostOf(model.Culprit{Event: cause, Owner: owner}, t.target), share)
 }
 
-// AddPart adds share, the unavailability that an independent part causes, for a target that sees only whether the part
-// works. If the part's failed states have different causes, it divides share in proportion to the time spent in them.
+// AddPart attributes share, an amount of unavailability, to an independent part. Use it if the target depends only on
+// whether the part works. If the part's failed states have different causes, AddPart divides share in proportion to
+// the time spent in each state.
 func (t *Tally) AddPart(part int, share float64) {
 	states := t.sys.Parts[part].Automaton.States
 	t.addStates(part, share, func(state int) bool { return states[state].Condition.Outcome() != model.OK })
 }
 
-// addStates adds share, the unavailability that an independent part causes in those states of its automaton for which
-// failed is true. If these states have different causes, such as the detection time and the repair, it divides share
-// in proportion to the time that the part spends in them.
+// addStates attributes share, an amount of unavailability, to some states of an independent part. The callback failed
+// selects these states. They may have different causes, such as the detection time and the repair. In that case,
+// addStates divides share in proportion to the time spent in each state.
 func (t *Tally) addStates(part int, share float64, failed func(state int) bool) {
 	p := &t.sys.Parts[part]
 	own := model.Culprit{Event: t.sys.PartEvent(part), Owner: p.Owner}

@@ -9,20 +9,18 @@ import (
 	"nines/model/dist"
 )
 
-// A cell is a submodel that is solved separately. A surrogate replaces the maintenance that several cells share, and an
-// Image describes that surrogate and its estimated errors.
-//
-// A round is one run of a scheduled maintenance through all its parts, and a turn is the work on one part. The period
-// (Maintenance.Every) is the time between two rounds. A shock is an event that fails several parts at once.
+// Scheduled maintenance runs in rounds, one in each period (Maintenance.Every). A round takes out its parts one after
+// the other, each for one turn, and so links the cells that hold these parts. This file replaces that schedule by a
+// surrogate, independent work at random times in each cell, and estimates the resulting error.
 
 // These relative errors of a surrogate for maintenance were fitted to the designs of TestCells, not derived.
 const (
-	// These two are per domain failure or shock that is expected between two rounds.
+	// These two are multiplied by the expected number of domain failures or shocks in a period.
 	domainEventError     = 0.03 // of probabilities
 	domainEventRateError = 0.1  // of frequencies
 
-	sharedLeaderError  = 0.1 // per leader change that is expected between two rounds
-	hiddenFailureError = 1.5 // per period that a hidden failure stays undetected
+	sharedLeaderError  = 0.1 // multiplied by the expected number of leader changes in a period
+	hiddenFailureError = 1.5 // multiplied by the number of periods that a hidden failure stays undetected
 	anywayRateError    = 0.5 // of frequencies, if a round does not wait for repairs
 	maxLeaderChanges   = 0.9 // the most leader changes that count toward sharedLeaderError
 )
@@ -72,8 +70,8 @@ func (d *Division) addRandomWork(m *model.Maintenance, parts []int, duration dis
 	}
 }
 
-// addErrorsOfRandomTimes adds to surrogate.Error the effects of the real rounds of m that work at random times misses.
-// It also sets surrogate.RateError.
+// addErrorsOfRandomTimes estimates the errors that come from doing the maintenance m at random times instead of in
+// regular rounds. It adds them to surrogate.Error, and sets surrogate.RateError.
 func (d *Division) addErrorsOfRandomTimes(surrogate *Image, sys *model.System, m *model.Maintenance) {
 	taken := takenParts(m)
 	// Two standbys need at least four parts.
@@ -115,8 +113,8 @@ func takenParts(m *model.Maintenance) []int {
 // failoverEventRate returns the highest rate, per second, of any domain failure or shared shock in sys. It returns 0 if
 // sys has no standby or electing quorum, since such an event then causes no failover.
 func (d *Division) failoverEventRate(sys *model.System) float64 {
-	// Only a standby has Waiting (its failover settings), and only an electing quorum has Elect (its election time).
-	if !slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil }) {
+	failsOverOrElects := func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil }
+	if !slices.ContainsFunc(sys.Nodes, failsOverOrElects) {
 		return 0
 	}
 	var domains []int
@@ -149,8 +147,8 @@ func countStandbys(sys *model.System, parts []int) int {
 	isListed := func(p int) bool { return slices.Contains(parts, p) }
 	count := 0
 	for node := range sys.Nodes {
-		// Timed is true for a standby or an electing quorum. Stacked is true for a standby of whole services.
-		if sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), isListed) {
+		failsOver := sys.Timed(node) && !sys.Stacked(node) // a standby of components, or an electing quorum
+		if failsOver && slices.ContainsFunc(sys.Inside(node), isListed) {
 			count++
 		}
 	}
@@ -227,9 +225,9 @@ func mixesSchedules(parts []int, schedules []string) bool {
 	return len(seen) > 1
 }
 
-// CountVitalTurns counts the maintenance turns that take t down even if everything else is up. A turn is the work on
-// one part. It counts only maintenance that d models as work at random times. On the real calendar such turns may
-// follow one another and be one outage. At random times, each of them is an outage of its own.
+// CountVitalTurns counts the parts whose maintenance takes t down even if everything else is up. It considers only
+// maintenance that d models as work at random times. In that model each such part causes an outage of its own. On the
+// real calendar, their turns may follow one another and form a single outage.
 func (d *Division) CountVitalTurns(t model.Target) int {
 	relevant := lists.Set(d.Relevant([]model.Target{t}))
 	var maintained []int

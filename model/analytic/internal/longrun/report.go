@@ -11,21 +11,19 @@ import (
 	"nines/model/bdd"
 )
 
-// The measures of a target can be inexact for three reasons:
-//
-//   - The system is divided into submodels that are solved separately. Solution.Division is then set.
-//   - A Markov chain is truncated: it omits the states with many failures. Target.Truncation is then set.
-//   - A distribution is approximated by phases, which are exponential stages.
-
 // addToReport puts error bounds on x, the mean measures of t, and adds them to the report of t. It always adds the
-// shares of requests and of time. It adds degraded time, outages and failovers if they are wanted. The time up and the
-// outages are omitted if the error of the downtime is too large (t.Vague). If t depends on interacting components that
-// age, addToReport reports only the coarse bounds from boundByRepairShare.
+// shares of requests and of time. It adds degraded time, outages and failovers if they are wanted.
 //
-// In x.Right and x.Up, P is the share that succeeds or is up, and Q is the rest.
+// The bounds allow for the division of the system into submodels (l.Division), and for the states with many failures
+// that a truncated Markov chain omits (t.Truncation). The report also names any distributions that were approximated
+// by exponential phases.
+//
+// If the error of the downtime is too large, addToReport omits the time up and the outages. If t depends on
+// interacting components that age, it reports only the coarse bounds from boundByRepairShare.
 func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
-	// A result of 0 may be an underflow. FindBlocks sets t.CanFail, which tells that from a target that never fails.
-	if x.Right.Q == 0 {
+	// If no requests seem to fail, either t cannot fail or the share has underflowed. FindBlocks sets t.CanFail, which
+	// distinguishes the two.
+	if failedShare := x.Right.Q; failedShare == 0 {
 		l.FindBlocks(t)
 	}
 	// phases names the approximated distributions. agingGroups lists the groups in which one of them is a lifetime.
@@ -47,22 +45,23 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	kept := &x.withinTruncation // the sums over only those states that truncated chains keep
 	up := l.boundChance(t, x.Up, kept.Up, x.downtimeError)
 	wrong := share(x.Wrong)
-	if t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target) {
+	omittedStatesMayBeWrong := t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target)
+	if omittedStatesMayBeWrong {
 		wrong = t.Truncation.Bound(wrong, kept.Wrong)
 	}
 	t.AddShares(l.boundChance(t, x.Right, kept.Right, x.failedShareError), up, wrong)
 	if l.Request.Wants(model.Degraded) {
 		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), kept.Degraded), t.Basis)
 	}
-	// Counted means that outages are wanted. A vital turn is maintenance on a component without which t is down.
 	switch {
 	case t.Vague: // the error of the downtime is too large
 		t.Remove(model.TimeUp)
 		t.Omit(model.TooManyStates, outageMeasuresAnd(model.TimeUp, model.CompleteOutages)...)
 	case !t.Counted:
-		// There is nothing to add.
+		// The outages are not wanted.
 	case l.Division != nil && l.Division.CountVitalTurns(t.Target) > 1:
-		// Consecutive turns form a single outage. The submodels do not know the dates, and would count each turn.
+		// Maintenance works on several components that t cannot do without. If it takes them out one right after the
+		// other, that is a single outage. The submodels do not know the dates, and would count one for each component.
 		t.Omit(model.DependsOnDates, outageMeasuresAnd(model.CompleteOutages)...)
 	default:
 		t.AddOutages(frequency(x.Outages, kept.Outages), frequency(x.Complete, kept.Complete), up)
@@ -90,8 +89,8 @@ func (l *Solution) basisOf(t *structure.Target, phases []string) value.Basis {
 	return value.Basis{Note: note, Phases: phases}
 }
 
-// withError returns the interval from x-err to x+err for a measure of t that cannot be negative. If x is 0, the result
-// is exactly 0, unless x is an estimate from submodels and t can fail.
+// withError returns the interval from x-err to x+err for a measure of t, cut off at 0. An x of 0 normally gives exactly
+// 0. But an estimate from submodels keeps its error even at 0, provided that t can fail.
 func (l *Solution) withError(t *structure.Target, x, err float64) value.Interval {
 	x = max(0, x) // rounding may leave a frequency below 0
 	mayBePositive := l.Division != nil && t.Right != bdd.True
@@ -101,9 +100,9 @@ func (l *Solution) withError(t *structure.Target, x, err float64) value.Interval
 	return value.Interval{Low: max(0, x-err), Best: x, High: x + err}
 }
 
-// boundChance returns bounds on p, which holds a probability for t and its complement. The bounds allow for the
-// absolute error err and for the states that a truncated chain omits. The argument kept is the part of p that falls in
-// the remaining states.
+// boundChance returns bounds on p, a probability for t with its complement. The bounds allow for the absolute error
+// err, and for the states that a truncated chain omits. kept is like p, but counts only the states that the chain
+// keeps.
 func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float64) value.Chance {
 	up := value.Exactly(p.P)
 	down := value.Exactly(p.Q)
@@ -120,8 +119,8 @@ func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float6
 // addFailovers adds the yearly number of failovers of the standby node to the report of t. That number gets the same
 // relative error as the outages in x.
 func (l *Solution) addFailovers(t *structure.Target, node int, x *scenarioMeans) {
-	g, k := l.GroupOf(node) // the group of interacting parts with the standby, and the standby's index in it
-	failovers := g.Chain.Takeovers(g.Steady, k)
+	g, standby := l.GroupOf(node) // g holds the standby and all components that interact with it
+	failovers := g.Chain.Takeovers(g.Steady, standby)
 	err := failovers * (x.relativeRateError + relativeError(x.rateError, x.Outages))
 	if l.Division != nil {
 		err += l.Division.TakeoverErrors[node]

@@ -1,17 +1,15 @@
 // Package structure translates a system into a binary decision diagram (BDD), the structure function of reliability
 // theory. Whether a request succeeds becomes a Boolean function of independent variables of two kinds:
 //
-//   - A Block is a part of the system's state, such as the condition of one component. Components that interact in time
-//     form a Group, which is one Markov chain and one block. Many identical components can form a Population.
+//   - A [Block] is a part of the system's state, such as the condition of one component. Components that interact in
+//     time form a dependence group ([Group]), which is one Markov chain and one block. Many identical components can
+//     form a [Population].
 //   - A coin is a random variable that is drawn anew for each request, such as whether it hits a cache.
 //
-// The system is a graph of nodes, such as components, pools and services. A target is a node for which results are
-// reported. A node's gate is the rule by which it combines its children. A Group is also called a dependence group.
-//
-// Build finds the groups and populations, creates the variables in an order that keeps the diagram small (order.go),
-// and composes the function of each node from the functions of its children (compose.go, gates.go). The result is a
-// Structure, and Structure.NewTarget collects the functions of one target. The packages longrun, attime, firstoutage
-// and explain then assign probabilities to the variables and compute measures.
+// [Build] finds the groups and populations, and creates the variables in an order that keeps the diagram small
+// (order.go). It then composes the function of each node, such as a pool or a service, from the functions of the node's
+// children (compose.go, gates.go). [Structure.NewTarget] collects the functions of one reported service. The packages
+// longrun, attime, firstoutage and explain then assign probabilities to the variables and compute measures.
 //
 // METHODS.md in this folder describes the construction and gives its sources.
 package structure
@@ -43,8 +41,8 @@ type Plan struct {
 	LastFirst   bool // put the variables of the last target first
 	ByModules   bool // express success as a function of independent modules; see modules.go
 
-	// Division is set if the system is the result of dividing the user's system into cells, which are submodels that
-	// are solved separately. It is nil if the system is the user's own.
+	// Division says how the user's system was divided into cells, which are submodels that are solved separately. It
+	// is nil if the system was not divided.
 	Division *cells.Division
 
 	SmallChains bool // refuse large Markov chains, since the caller can split them into cells
@@ -272,8 +270,9 @@ func (s *Structure) markReached(node int) {
 	s.Reached[node] = true
 	n := &s.Sys.Nodes[node]
 	s.trackLowestUpAt(n.UpAt)
-	below := n.Caches() // the caches and first sides of fallbacks that decide its load
-	// The members communicate over a network, whose components matter too.
+	// The load on n depends on the caches in front of it, and on the nodes for which it is the fallback.
+	below := n.Caches()
+	// If the members communicate over a network, the components of that network matter too.
 	if n.Over != nil {
 		below = slices.Concat(below, s.Sys.Networks[n.Over.Network].Leaves())
 	}
@@ -306,9 +305,9 @@ func (s *Structure) markObservableConditions(n *model.Node) {
 // answeredByChainAlone reports whether the answer of a node comes from a Markov chain alone, and not from the functions
 // of its children. That is so for a standby of components and for a quorum that elects a leader.
 func (s *Structure) answeredByChainAlone(node int) bool {
-	// Timed is true for a standby or an electing quorum. Selects is true if a member of the standby may answer only
-	// some requests.
-	return s.Sys.Timed(node) && !s.Sys.Selects(node)
+	// Selects marks a standby of services whose active member may answer only some requests.
+	isStandbyOrElects := s.Sys.Timed(node)
+	return isStandbyOrElects && !s.Sys.Selects(node)
 }
 
 // HasNot reports whether the targets depend on a `not`.
