@@ -10,9 +10,8 @@ import (
 	"nines/model"
 )
 
-// A symbol is a declared name, and a namespace holds the symbols of one file or domain. The owner of a namespace is the
-// symbol of that domain, or of the `use` statement that includes the file. Each member of an array is a copy with its
-// own namespace. A param is a named value that the user can override.
+// This file declares the names of a model. It creates a [namespace] for each file and for each copy of a domain, and
+// passes the overrides of params down to the namespace that declares them.
 
 // An assignment overrides the value of a param.
 type assignment struct {
@@ -44,15 +43,15 @@ func (b *builder) declareAll(s *namespace, statements []syntax.Statement, given 
 	}
 	for _, sym := range s.symbols {
 		b.symbols = append(b.symbols, sym)
-		b.reserveNodes(sym) // adds empty nodes to the dependency graph, so that they can be referred to
+		b.reserveNodes(sym) // allows forward references to sym
 		b.declareInner(sym, nested[sym.name.Text])
 	}
 }
 
-// createSymbols fills s with a symbol for each declaration and each inline uncertainty range in statements. A later
-// copy of a domain clones the symbols of the first copy.
+// createSymbols fills s with a symbol for each declaration and each inline uncertainty range in statements. In an array
+// such as `domain zone[3]`, only the first copy reads the statements. The other copies clone its symbols.
 func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
-	if s.index == 0 { // s is not in an array, or is its first member
+	if isFirstCopy := s.index == 0; isFirstCopy { // also true outside an array
 		b.declareNames(s, statements)
 	} else {
 		s.cloneSymbols(s.owner.contents[0])
@@ -64,9 +63,9 @@ func (b *builder) createSymbols(s *namespace, statements []syntax.Statement) {
 		sym.outerNode = model.None
 		sym.origin = model.None
 		sym.valid = true
-		// `T x n` puts each copy of a service T into a generated domain. For such a domain, copiedName returns T.
+		// `shop x 2` puts each copy of the service shop into a generated domain. The copy takes the domain's name.
 		if s.owner != nil && s.owner.copiedName() == sym.name.Text {
-			sym.fullName = strings.TrimSuffix(s.prefix, ".") // a copy of a service is named after its domain
+			sym.fullName = strings.TrimSuffix(s.prefix, ".")
 		}
 		switch d := sym.decl.(type) {
 		case *syntax.Param:
@@ -161,8 +160,8 @@ func (b *builder) declare(s *namespace, kind kind, name *syntax.Name, decl synta
 	if s.source != nil {
 		return
 	}
-	// A declaration that `T x n` has copied has the same position as its original. It is meant to hide the original,
-	// so it gets no warning.
+	// `shop x 2` copies declarations into a generated domain. Such a copy is meant to hide its original, so it gets no
+	// warning. It can be recognized because both have the same position.
 	if outer := s.parent.lookup(name.Text); outer != nil && outer.name.Span != name.Span {
 		b.report("W137", name.Span,
 			"This %s hides the outer %s `%s`: inside the domain, the name refers only to the inner one.",
@@ -271,11 +270,11 @@ func (b *builder) shareUsedFile(sym *symbol, source *Source, given []assignment)
 	return true
 }
 
-// splitAssignments sorts the given assignments by the copy of sym that they apply to. It removes the name of sym from
-// the start of each path. sym has count copies.
+// splitAssignments distributes the given assignments among the count copies of sym. It removes the name of sym from the
+// start of each path.
 //
-// An assignment without an index, such as `region.mttr`, applies to all copies and goes into common. A copy that an
-// assignment such as `region[2].mttr` selects has an entry in byCopy, which includes the common assignments.
+// An assignment to `region.mttr` applies to all copies and goes into common. An assignment to `region[2].mttr` goes
+// into the entry of byCopy for that copy. Each entry of byCopy includes the common assignments too.
 //
 // It reports an index that is out of range, and an index on a symbol that is not an array.
 func (b *builder) splitAssignments(
@@ -348,8 +347,8 @@ func (b *builder) loadUsedFile(sym *symbol, use *syntax.Use) *Source {
 	return source
 }
 
-// useCycle returns the names of the files on the cycle that a `use` of source in the file from would close, starting
-// and ending with source. It returns nil if source is not among the files whose `use` statements lead to from.
+// useCycle checks whether a `use` of source in the file from would form a cycle. If so, it returns the names of the
+// files on the cycle, starting and ending with source. Otherwise it returns nil.
 func useCycle(from *namespace, source *Source) []string {
 	route := []string{source.name}
 	for s := from; s != nil; s = s.parent {

@@ -15,12 +15,10 @@ import (
 //
 //  1. While a group is built, its settings are stored in Node.Health.
 //  2. attachHealth gives each member the settings of its groups, and reports groups that disagree.
-//  3. applyHealth rewrites the failure modes of the members to include the effect of the settings. That needs the
-//     demand, shocks and crews.
+//  3. applyHealth rewrites the failure modes of the members to include the effect of the settings. The demand, shocks
+//     and crews must be known by then.
 //
-// A part is anything that can fail. Ejection removes a member from its pool for a while after a request to it has
-// failed. A member hangs if it stops responding without refusing requests. A health check needs `fall` failed probes to
-// remove a member, and `rise` successful probes to restore it.
+// See [model.Health] for what the settings mean.
 
 // readBalancing returns the settings of a pool or `runs` clause, or nil if it has none. hasRetry says whether it has a
 // `retry`. It reports a health check that is combined with ejection.
@@ -145,9 +143,10 @@ func hasHangs(p *model.Part) bool {
 	return slices.ContainsFunc(p.DeclaredModes(), func(m model.Mode) bool { return m.Kind == model.FailHang })
 }
 
-// effectiveHealth returns those of a group's settings h (health check, ejection, timeout and deadline) that affect
-// the failures of its member p. The other settings are zero. h may be nil. Two groups can share p if this function
-// returns equal settings for both.
+// effectiveHealth returns a group's settings h, reduced to the ones that affect the failures of its member p. For
+// example, a deadline is zero in the result if p has no hangs. h may be nil.
+//
+// Two groups can share p if their effective settings are equal.
 func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 	if h == nil {
 		return model.Health{}
@@ -227,25 +226,25 @@ func (b *builder) checkMember(n *model.Node, p *model.Part) {
 	}
 }
 
-// A rewrittenPart is a part whose failure modes have been rewritten to include the effect of its Health, together with
-// the other inputs of that rewriting. Identical parts share the result.
+// A rewrittenPart is a part whose failure modes applyHealth has rewritten. It records the inputs of the rewriting, so
+// that identical parts can reuse the result.
 type rewrittenPart struct {
 	part      *model.Part
 	crewed    bool  // the part has a repair crew
 	triggered []int // the modes that shocks trigger
 }
 
-// appliesTo reports whether p can reuse the rewritten failure modes of t.part. It can if all inputs of the rewriting
-// are the same: the Health settings, the declared failure modes, and the arguments crewed and triggered.
-func (t rewrittenPart) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
-	if t.part == nil || t.crewed != crewed || !slices.Equal(t.triggered, triggered) {
+// appliesTo reports whether p can reuse the rewritten failure modes of r.part. It can if all inputs of the rewriting
+// are the same: the Health settings, the declared failure modes, crewed and triggered.
+func (r rewrittenPart) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
+	if r.part == nil || r.crewed != crewed || !slices.Equal(r.triggered, triggered) {
 		return false
 	}
-	return reflect.DeepEqual(t.part.Health, p.Health) && reflect.DeepEqual(t.part.DeclaredModes(), p.Modes)
+	return reflect.DeepEqual(r.part.Health, p.Health) && reflect.DeepEqual(r.part.DeclaredModes(), p.Modes)
 }
 
-// applyHealth rewrites the failure modes of each part that has Health settings, such as a health check or ejection,
-// to include their effect. It also lowers the retries of pools to those that start before the deadline. It reports
+// applyHealth rewrites the failure modes of each part that has Health settings, to include the effect of its health
+// check or ejection, for example. It also drops the retries of a pool that would start after the deadline. It reports
 // failure modes that cannot be rewritten, and adds notes about approximations.
 func (b *builder) applyHealth() {
 	if !b.hasHealthSettings() {
@@ -263,10 +262,10 @@ func (b *builder) applyHealth() {
 		}
 		key := p.Modes[0].Pos
 		// Replicas come from one declaration, so they can usually reuse the previous replica's modes.
-		if t := latest[key]; t.appliesTo(p, crewed[i], triggered[i]) {
-			p.Declared = t.part.Declared
-			p.Modes = t.part.Modes
-			p.Automaton = t.part.Automaton
+		if previous := latest[key]; previous.appliesTo(p, crewed[i], triggered[i]) {
+			p.Declared = previous.part.Declared
+			p.Modes = previous.part.Modes
+			p.Automaton = previous.part.Automaton
 			continue
 		}
 		err := cache.Apply(p, crewed[i], triggered[i])
@@ -362,8 +361,8 @@ func (b *builder) reportUntranslatable(p *model.Part, err *model.ModeError) {
 	}
 }
 
-// limitRetries lowers the Retry of each pool whose members can hang to the retries that start before its deadline. It
-// adds a note if that removes any.
+// limitRetries drops the retries of a pool that would start after its deadline, and adds a note if there are any. It
+// changes only pools whose members can hang.
 func (b *builder) limitRetries() {
 	canHang := func(part int) bool {
 		return slices.ContainsFunc(b.sys.WithEnclosing(part), func(p int) bool { return b.sys.Parts[p].CanHang() })

@@ -9,12 +9,11 @@ import (
 	"nines/model/dist"
 )
 
-// A part is one thing that can fail, and a leaf is the node of one part. A standby is stacked if one of its members is
-// a whole service or system. In a model.Prob, P is the probability and Q is its complement.
-
-// buildStandby returns the node of a standby: a group in which one member, or k members, are active, and the others
-// wait for a failover. The members can be components, or whole services and systems. It reports a member that is a
-// failure domain, and a first member without a repair time. It warns if there is no spare.
+// buildStandby returns the node of a standby. In a standby, one member or k members are active, and the others wait for
+// a failover. The members can be components, or whole services and systems.
+//
+// It reports an error if a member is a failure domain, or if the first member has no repair time. It warns if there is
+// no spare.
 func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.Standby, slices.Clone(b.memberNodes(s.Members))...)
@@ -50,9 +49,9 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	return n
 }
 
-// withStackedMembers returns symbols with each standby replaced by those of its members that are not components, such
-// as services. It does the same for a standby among those members. A standby stays in the list if it has components as
-// members too.
+// withStackedMembers returns symbols with each standby of services replaced by those services. For example, a standby
+// of the services east and west becomes east and west. The same goes for members that are systems or groups, and for
+// nested standbys. A standby that has a component among its members stays in the list as well.
 func (b *builder) withStackedMembers(symbols []*symbol) []*symbol {
 	var list []*symbol
 	pending := slices.Clone(symbols)
@@ -124,8 +123,8 @@ func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 	}
 	if s.Detect != nil {
 		w.Detect, w.By = b.readDetection(s.Detect) // w.By is the name of the detector, if any
-		// A plain duration usually means an exponential distribution. In a stacked standby it is a fixed threshold
-		// instead: an outage that long triggers the failover.
+		// A plain duration usually means an exponential distribution. If a member is a whole service or system, it is a
+		// fixed threshold instead: an outage that long triggers the failover.
 		_, isDistribution := s.Detect.(*syntax.Law)
 		isPlainDuration := !isDistribution && w.Detect != nil && w.By == ""
 		isComposite := func(child int) bool { return child != model.None && b.sys.Nodes[child].Kind != model.Leaf }
@@ -156,7 +155,7 @@ func (b *builder) checkStandbys() {
 		}
 		n := &b.sys.Nodes[sym.node]
 		b.checkStartChances(sym, s)
-		stacked := b.sys.Stacked(sym.node)
+		stacked := b.sys.Stacked(sym.node) // some member is a whole service or system
 		if stacked && s.Waiting != nil && s.Waiting.Mode != "hot" {
 			b.report("E067", s.Waiting.Span,
 				"`%s` applies only to a standby of components, but this one contains a service or system.",
@@ -197,8 +196,8 @@ func (b *builder) checkStartChances(sym *symbol, s *syntax.Standby) {
 	}
 }
 
-// startChanceObstacle returns why the member leaf of a standby cannot have just a probability of starting, as the end
-// of a message, and the help for that message. Both are "" if nothing is in the way.
+// startChanceObstacle checks whether leaf, a member of standby, may have just a probability of starting. If not, why
+// completes the sentence "That is not supported ...", and help says what to do. Otherwise both are "".
 func (b *builder) startChanceObstacle(standby, leaf int) (why, help string) {
 	n := &b.sys.Nodes[standby]
 	if n.K > 1 {
@@ -220,9 +219,9 @@ func (b *builder) startChanceObstacle(standby, leaf int) (why, help string) {
 func hasDetector(n *model.Node) bool { return n.Waiting.By != "" }
 
 // checkFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
-// b.failoverGroups. A part can be in only one such group, except that standbys can share members. The parts and their
-// domains must have failure and repair times. The argument over is the group's network, or nil. Its parts must have
-// these times too.
+// b.failoverGroups. over is the group's network, or nil. It reports an error in these cases:
+//   - A member is already in such a group. Only standbys can share members with each other.
+//   - A member, one of its domains or a part of the network has an availability but no repair time.
 func (b *builder) checkFailoverMembers(sym *symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.members {
 		first := b.failoverGroups[part]
@@ -276,9 +275,9 @@ func (b *builder) checkRepairTimes(parts []int, members *syntax.Members) bool {
 	return true
 }
 
-// readFailedFailover applies a clause such as `fails 2% repair 30m` to the standby node n. It gives the probability
-// that a failover fails, and the time of the manual failover that follows. Without a time, see resolveFailedFailovers.
-// It reports a probability that is given twice.
+// readFailedFailover applies a clause such as `fails 2% repair 30m` to the standby n: 2% of the failovers fail, and a
+// manual failover then takes 30 minutes. If `repair` is missing, resolveFailedFailovers decides later what happens.
+// readFailedFailover reports an error if the probability is given twice.
 func (b *builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 	w := n.Waiting
 	for _, t := range s.Clauses {
@@ -295,12 +294,13 @@ func (b *builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 	}
 }
 
-// resolveFailedFailovers handles standbys with `fails P` or `succeeds P` but no time for a manual failover. All failure
-// modes and crews must be known.
+// resolveFailedFailovers handles standbys whose failover can fail, but that give no time for a manual failover. All
+// failure modes and crews must be known.
 //
-// After a failed failover, such a standby waits for the repair of the failed member. If commonRepairTime finds the
-// distribution of that wait, it becomes the time of a manual failover. Otherwise the engines must follow the repair
-// itself. They can do that only with one active member and no detector, so any other standby gets an error.
+// After a failed failover, such a standby stays down until the failed member is repaired. If commonRepairTime finds the
+// distribution of that wait, it is used as the time of a manual failover. Otherwise the solver and the simulator must
+// track the repair itself. They support that only with one active member and no detector. Any other standby gets an
+// error.
 func (b *builder) resolveFailedFailovers() {
 	for sym, s := range declaredAs[*syntax.Standby](b) {
 		n := &b.sys.Nodes[sym.node]
@@ -373,8 +373,8 @@ func (b *builder) waitsForCrew(part int) bool {
 	return false
 }
 
-// addStandbyTargets adds a target for each standby that has a requirement or contains services. It then sorts all
-// targets back into file order. A target is a node for which results are reported.
+// addStandbyTargets makes a standby a target, so that it gets its own results, if it has a requirement or contains
+// services. It then sorts all targets back into file order.
 func (b *builder) addStandbyTargets() {
 	required := map[*syntax.Name]bool{} // the declared names that are subjects of requirements
 	for _, s := range b.statements {

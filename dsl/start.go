@@ -7,10 +7,8 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, and a leaf is the node of one part. A part's Modes are its ways to fail.
-
-// failsToStart returns the failure mode for the `fails to start` clause f. The argument s is the declaration that has
-// the clause. It reports an error if s is not a component, or if f has options that do not apply.
+// failsToStart returns the failure mode for f, a `fails to start` clause in the declaration s. It reports an error if
+// s is not a component, or if f has options that do not apply.
 func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 	hasRate := f.Every != nil || f.At != nil
 	hasOptions := f.Detect != nil || f.Resync != nil || f.Loses != nil || f.Running != nil || f.Mode != ""
@@ -28,7 +26,7 @@ func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 	return m
 }
 
-// canFailToStart reports whether a node is the leaf of a part with `fails to start`. The node may be model.None.
+// canFailToStart reports whether node represents a single component with `fails to start`. node may be model.None.
 func (b *builder) canFailToStart(node int) bool {
 	if node == model.None {
 		return false
@@ -39,8 +37,8 @@ func (b *builder) canFailToStart(node int) bool {
 
 // applyStartFailures decides when each part with `fails to start` is started. All nodes must have been built.
 //
-// A member of a standby starts at each failover. So does b in `any of (a, b)` or `a else b`, if a is always running.
-// Any other part starts only once.
+// A member of a standby starts at each failover. `any of (grid, generator)` and `grid else generator` are treated as
+// standbys too, if the generator can fail to start and the grid is always running. Any other part starts only once.
 func (b *builder) applyStartFailures() {
 	waits := map[int]bool{} // the parts that start at a failover
 	for node := range b.sys.Nodes {
@@ -98,9 +96,11 @@ func (b *builder) checkStartingStandby(n *model.Node) {
 // startPrefix begins the name of each standby that asStandby creates.
 const startPrefix = "start of "
 
-// asStandby turns a node with alternatives into a standby whose spares are the alternatives that can fail to start,
-// and returns the standby. It returns the unchanged node if no alternative is always running, or if the running ones
-// depend on a part without a repair time.
+// asStandby turns an `any of` or `else` node into a standby, and returns the standby. The alternatives that can fail to
+// start become the spares.
+//
+// At least one alternative must be always running, and everything that the running alternatives depend on must have a
+// repair time. Otherwise asStandby returns the node unchanged.
 func (b *builder) asStandby(node int) *model.Node {
 	n := &b.sys.Nodes[node]
 	var running, spares []int
@@ -114,7 +114,7 @@ func (b *builder) asStandby(node int) *model.Node {
 	if len(running) == 0 {
 		return n
 	}
-	// Find the parts that the running alternatives depend on. The method Relevant takes targets, so wrap each in one.
+	// Check the parts that the running alternatives depend on. Relevant finds them, but it takes targets, not nodes.
 	var targets []model.Target
 	for _, node := range running {
 		targets = append(targets, model.Target{Node: node})
@@ -139,9 +139,9 @@ func (b *builder) asStandby(node int) *model.Node {
 	return &b.sys.Nodes[added]
 }
 
-// inheritStartRepair fills in the repair time of p's `fails to start`, if it has none. The time is copied from the
-// first failure mode of p that a person repairs. This is for standbys in which every member can fail to start, where
-// nothing else would restart p.
+// inheritStartRepair gives the `fails to start` mode of p a repair time, if it has none. It copies the time from the
+// first failure mode of p that a person repairs. A standby needs this if all its members can fail to start, because
+// nothing else would bring p back after a failed start.
 func inheritStartRepair(p *model.Part) {
 	start := p.Start()
 	repaired := slices.IndexFunc(p.Modes, func(m model.Mode) bool { return m.NeedsRepairer() })

@@ -6,14 +6,11 @@ import (
 	"nines/model"
 )
 
-// A group is a node that needs K of its children, or members, to be up. A node is replaceable if it is inside one of
-// several alternatives. A bft group is one that tolerates Byzantine faults. A part is one thing that can fail, and its
-// Template is the name of its declaration.
-
 // warnRedundancy warns about stores and groups that have less redundancy than they appear to. It checks no further
 // groups once it has seen maxGroupWork members.
 func (b *builder) warnRedundancy() {
-	// A group that has an alternative may be in a single domain on purpose, with the alternative in another region.
+	// Find the replaceable nodes, which lie inside one of several alternatives. A replaceable group may be in a single
+	// failure domain on purpose, because its alternative is in another region.
 	var alternatives []int
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
@@ -79,9 +76,9 @@ func (b *builder) warnStore(s *model.Store, replaceable bool) {
 	}
 }
 
-// requiredCount returns how many members of the group n must be up. That is n.K, except that a bft group needs all but
-// the faulty members that it tolerates. A standby needs as many members as are active at once. The result grouped is
-// false if n is not a group or a k-of-n node.
+// requiredCount returns how many members of the group n must be up. That is usually n.K. A group that tolerates
+// Byzantine faults needs all members but the faulty ones, and a standby needs its active members. grouped is false if n
+// is neither a group nor a k-of-n node.
 func requiredCount(n *model.Node) (k int, grouped bool) {
 	switch n.Kind {
 	case model.AtLeast, model.Pool, model.Quorum, model.Vote:
@@ -155,9 +152,10 @@ func (b *builder) warnEvenQuorum(n *model.Node) {
 		help("Use an odd number of members: %d or %d.", size-1, size+1)
 }
 
-// warnCommonFailures warns if a member of the group n, which needs k members, never fails, or if the loss of one
-// domain leaves fewer than k members. It checks domains only if all members are components. These domains get no
-// warning:
+// warnCommonFailures checks the group n, which needs k members. It warns if a member never fails. If all members are
+// components, it also warns if the loss of one failure domain leaves fewer than k members.
+//
+// Some placements are taken to be intended, so these domains get no warning:
 //
 //   - a domain around the whole group, if the model has an alternative to the group (replaceable)
 //   - home, the domain in which the group is declared

@@ -6,8 +6,8 @@ import (
 	"nines/dsl/syntax"
 )
 
-// warnWording warns about valid text that does not mean what it seems to say: an `else` that a standby ignores, and an
-// `and` that only separates list items where it seems to combine alternatives.
+// warnWording warns about valid wording that does not mean what it seems to say. It looks for an `else` that a standby
+// ignores, and for an `and` that seems to combine two items but only separates them.
 func (b *builder) warnWording() {
 	for _, s := range b.statements {
 		if standby, ok := s.Statement.(*syntax.Standby); ok {
@@ -22,8 +22,8 @@ func (b *builder) warnWording() {
 	}
 }
 
-// warnIgnoredElse warns if a standby has both `else` and a clause such as `fails 2%`. That clause takes the time of
-// the manual failover from its own `repair`, so `else` is ignored.
+// warnIgnoredElse warns about a standby with clauses such as `fails 2% else 30m`. With `fails`, the time of the manual
+// failover comes from `repair`, so the `else` is ignored.
 func (b *builder) warnIgnoredElse(s *syntax.Standby) {
 	for _, c := range s.Clauses {
 		if c.Share != nil && s.Else != nil { // Share is the probability in `fails 2%`
@@ -66,7 +66,7 @@ func (b *builder) warnAndInAlternatives(x syntax.Expr) {
 	case *syntax.Parallel:
 		items = x.Items
 	case *syntax.Members:
-		// The form Boxed is a list in parentheses. Skip its last item, because `and` is normal before that.
+		// Boxed means a list in parentheses. Skip its last item, because "a, b and c" is ordinary English.
 		if x.Form == syntax.Boxed && x.Word != "all" && len(x.List) > 0 {
 			items = x.List[:len(x.List)-1]
 		}
@@ -102,8 +102,9 @@ func (b *builder) warnSLAOfService(c *syntax.Availability, decl syntax.Statement
 		help("For a target, write `slo %[1]s`. For failures of the service itself, write `availability %[1]s`.", share)
 }
 
-// warnRollingDependencies warns if a rolling maintenance m also takes out the dependencies of decl, the service that
-// contains it. That happens if the service runs replicas, and also creates replicas in a clause such as `needs db x 2`.
+// warnRollingDependencies warns if m, a rolling maintenance inside the service decl, also takes out dependencies. For
+// example, a service with `runs pod x 3` and `needs db x 2` creates the two databases itself. So its maintenance takes
+// out the databases as well as the pods.
 func (b *builder) warnRollingDependencies(m *syntax.Maintenance, decl syntax.Statement) {
 	s, isService := decl.(*syntax.Service)
 	if !isService {

@@ -30,8 +30,8 @@ type Quality struct {
 // MostHeartbeats is the longest timeout that a detector may have, in heartbeat periods.
 const MostHeartbeats = 1000
 
-// Bounded returns the longest possible delay of a message in seconds, or +Inf if there is no limit. That is n.Bound if
-// it is set, and otherwise the maximum of n.Delay, or 0 if there is no Delay.
+// Bounded returns the longest possible delay of a message in seconds, or +Inf if there is no limit. It uses n.Bound if
+// that is set, and otherwise the maximum of n.Delay. If neither is set, it returns 0.
 func (n *Network) Bounded() float64 {
 	switch {
 	case n.Bound > 0:
@@ -73,8 +73,8 @@ type heartbeats struct {
 	*Network
 }
 
-// Heard returns the probability that a heartbeat arrives before the timeout of the next one. If it is 0, the detector
-// suspects every component all the time.
+// Heard returns the probability that a heartbeat arrives within d.Timeout + d.Heartbeat seconds, which is before the
+// next heartbeat times out. If the probability is 0, the detector suspects every component all the time.
 func (d *Detector) Heard(n *Network) float64 {
 	if n.Delay == nil {
 		return n.Loss.Q // Loss.P is the probability that a message is lost, and Q is 1 - P
@@ -84,13 +84,15 @@ func (d *Detector) Heard(n *Network) float64 {
 }
 
 // setFalsePositives fills in the rate and duration of the detector's false positives in q. It leaves them 0 if false
-// positives are impossible or too rare to represent, or if no heartbeat ever arrives in time. Let
+// positives are impossible or too rare to represent, or if no heartbeat ever arrives in time.
+//
+// Consider the moment x seconds after a heartbeat has timed out. Let u(x) be the probability that neither that
+// heartbeat nor a later one has arrived. It has a factor p(j, x) for the heartbeat that was sent j periods later:
 //
 //	p(j, x) = loss + (1 - loss) P(delay > timeout + x - j period)
 //	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(timeout / period)
 //
-// Then u(x) is the probability that, x seconds after the timeout of a heartbeat, neither it nor a later one has
-// arrived. Let heard be the result of Detector.Heard. Then
+// Let heard be the result of Detector.Heard. Then
 //
 //	rate = heard u(0) / period
 //	mean duration = (the integral of u over one period) / (heard u(0))
@@ -144,7 +146,7 @@ func (h heartbeats) logNotArrived(t float64) float64 {
 }
 
 // breaks returns the points within one heartbeat period at which to split the integral of u (see setFalsePositives).
-// At these points, the age of some heartbeat is 0 or a break point of the delay distribution.
+// At these points, the time since some heartbeat was sent is 0 or a break point of the delay distribution.
 func (h heartbeats) breaks() []float64 {
 	delays := []float64{0}
 	if h.Delay != nil {
@@ -152,8 +154,8 @@ func (h heartbeats) breaks() []float64 {
 	}
 	var all []float64
 	for _, delay := range delays {
-		// A heartbeat has the age h.timeout when it times out, and each later one is a period younger. Find the first
-		// time x after the timeout at which one of them has an age equal to delay.
+		// At x seconds after a timeout, heartbeat j has been under way for h.timeout + x - j*h.period seconds. Find the
+		// smallest x >= 0 at which that equals delay for some j.
 		periodsLater := max(0, math.Ceil((h.timeout-delay)/h.period))
 		x := delay - h.timeout + h.period*periodsLater
 		if x > 0 && x < h.period {

@@ -2,19 +2,21 @@ package model
 
 import "slices"
 
-// This file has the rules by which parts wait for their start dependencies. These are the nodes that must be available
-// for a part to come back after it was down. In a cold start, operators start the parts of a service (its instances)
-// without them. An auxiliary part, the timer, is down while a cold start is under way. See startup.go.
+// This file has the rules for start dependencies and cold starts, which startup.go introduces.
 //
-// A part is blocked in one of two ways. A restart is paused while a start dependency is unavailable. After any other
-// outage, such as a repair, maintenance or the outage of a failure domain, the part waits. A waiting part is down, and
-// all its clocks are paused. It is up again as soon as its start dependencies are available.
+// Suppose that an app needs its database in order to start, and the database is down. If the app is restarting, the
+// restart is paused. If the app comes back from any other outage, such as a repair, maintenance or a zone outage, it
+// waits: it stays down with all its clocks paused, and is up as soon as the database is. In both cases the app is
+// called blocked.
 //
-// In the methods, s is a joint state, and i is a local index: a position in Coupled.Parts.
+// In a cold start, operators start the blocked instances of a service without their start dependencies. Each cold start
+// has a timer, which is an auxiliary part that is down while the cold start is under way.
+//
+// The methods identify a part by its local index, which is its position in Coupled.Parts.
 
 // A startupIndex describes the start dependencies of a Coupled, and where their state is in a Joint.
 type startupIndex struct {
-	needs     [][]*stack // by local index: a subsystem (stack) for each start dependency; nil if no part has any
+	needs     [][]*stack // by local index: the part's start dependencies; nil if no part has any
 	mayWait   []int      // the local indexes of the parts that can wait, each after its domains
 	timers    []int      // the local indexes of the timers of cold starts
 	firstWord int        // the position in a Joint of one word for each part, which is 1 while the part waits
@@ -42,7 +44,7 @@ func (c *Coupled) indexStartups() {
 		}
 		if p.Kind == ColdStart {
 			c.startups.timers = append(c.startups.timers, i)
-			c.isTriggered[i][onlyMode] = true // updateColdStarts starts the timer, and not a clock
+			c.isTriggered[i][onlyMode] = true // the timer never starts by itself; updateColdStarts starts it
 		} else {
 			c.startups.mayWait = append(c.startups.mayWait, i)
 		}
@@ -64,7 +66,7 @@ func (c *Coupled) Waits(s Joint, i int) bool {
 	return c.startups.needs != nil && s[c.startups.firstWord+i] != 0
 }
 
-// setWaits records in state s whether part i (a position in c.Parts) waits for a start dependency.
+// setWaits records in state s whether part i waits for a start dependency.
 func (c *Coupled) setWaits(s Joint, i int, waits bool) {
 	s[c.startups.firstWord+i] = 0
 	if waits {
@@ -72,7 +74,7 @@ func (c *Coupled) setWaits(s Joint, i int, waits bool) {
 	}
 }
 
-// swapWaits exchanges whether parts i and j (positions in c.Parts) wait for a start dependency in state s.
+// swapWaits exchanges the waiting flags of parts i and j in state s.
 func (c *Coupled) swapWaits(s Joint, i, j int) {
 	if c.HasStartNeeds() {
 		waits := s[c.startups.firstWord:]
@@ -80,8 +82,8 @@ func (c *Coupled) swapWaits(s Joint, i, j int) {
 	}
 }
 
-// ownCondition returns the condition of part i (a position in c.Parts) in state s, without the effect of its failure
-// domains and causes. It is Down while the part waits for a start dependency.
+// ownCondition returns the condition of part i in state s. It ignores failure domains and other parts that take part i
+// down. The condition is Down while the part waits for a start dependency.
 func (c *Coupled) ownCondition(s Joint, i int) Condition {
 	if c.Waits(s, i) {
 		return Down
@@ -89,8 +91,8 @@ func (c *Coupled) ownCondition(s Joint, i int) Condition {
 	return c.state(s, i).Condition
 }
 
-// missingStartNeed returns the position in Part.StartNeeds of the first start dependency of part i that is unavailable
-// in s, or None. i is a position in c.Parts.
+// missingStartNeed finds the first start dependency of part i that is unavailable in s. It returns the position of
+// that dependency in Part.StartNeeds, or None if all are available.
 func (c *Coupled) missingStartNeed(s Joint, i int) int {
 	for position, dependency := range c.startups.needs[i] {
 		if !c.stackShares(s, dependency).isAcceptable(dependency.upAt) {
@@ -100,8 +102,8 @@ func (c *Coupled) missingStartNeed(s Joint, i int) int {
 	return None
 }
 
-// isRestarting reports whether part i (a position in c.Parts) is down in state s because of a failure that ends with a
-// restart (FailRestart). It is always false for the part that times a cold start.
+// isRestarting reports whether part i is down in state s because of a failure that ends with a restart. It is always
+// false for the timer of a cold start.
 func (c *Coupled) isRestarting(s Joint, i int) bool {
 	p := &c.behaviour[c.Parts[i]]
 	state := &p.Automaton.States[s[i]]
@@ -141,13 +143,13 @@ func (c *Coupled) reactToChange(old, s Joint) {
 	c.updateColdStarts(s)
 }
 
-// markReturningAsWaiting finds the parts with start dependencies that come back between old and s, and marks them as
-// waiting in s. startWaitingParts then decides which of them can start. The argument started is the local index of a
-// part that has just started and must not wait again. It is None if there is no such part.
+// markReturningAsWaiting marks a part as waiting in s if it has start dependencies and comes back between old and s.
+// startWaitingParts then decides which parts can start. A part that has just started must not wait again, so
+// markReturningAsWaiting skips the part started, which may be None.
 func (c *Coupled) markReturningAsWaiting(old, s Joint, started int) {
 	for _, i := range c.startups.mayWait {
 		comesBack := i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers()
-		// A standby member that failed to start on demand is reset later. That is not a start, so it never waits.
+		// A spare that failed to start also comes back when it is reset for another try. A reset is not a start.
 		if comesBack && !c.failedToStart(old, i) {
 			c.setWaits(s, i, true)
 		}
@@ -170,8 +172,8 @@ func (c *Coupled) startWaitingParts(s Joint) (released bool) {
 	return released
 }
 
-// startPart ends the wait of part i (a position in c.Parts) for its start dependencies in state s. If the part is a
-// failure domain, the parts inside it must start in turn.
+// startPart ends the wait of part i in state s. If the part is a failure domain, the parts inside it come back, and
+// now wait for their own start dependencies.
 func (c *Coupled) startPart(s Joint, i int) {
 	if c.System.Parts[c.Parts[i]].Kind != Domain {
 		c.setWaits(s, i, false)
@@ -182,8 +184,8 @@ func (c *Coupled) startPart(s Joint, i int) {
 	c.markReturningAsWaiting(old, s, i)
 }
 
-// blockedInstances lists the parts that the cold start with the given timer would start in s. Nothing but a start
-// dependency keeps them down. timer is the position in c.Parts of the part that is down during that cold start.
+// blockedInstances lists the parts that a cold start would start in s: the instances of its service that are down only
+// because of a start dependency. timer is the local index of the cold start's timer.
 func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 	var blocked []int
 	for _, i := range c.startups.mayWait {
@@ -231,9 +233,8 @@ func (c *Coupled) updateColdStarts(s Joint) {
 	}
 }
 
-// blockedCulprit returns the cause to blame while a start dependency keeps part i (a position in c.Parts) down in
-// state s. That is its cold start if one is under way, and otherwise the wait for its first unavailable start
-// dependency.
+// blockedCulprit returns the cause of the downtime of part i, which is blocked in state s. If a cold start of the part
+// is under way, the cause is that cold start. Otherwise it is the wait for the first unavailable start dependency.
 func (c *Coupled) blockedCulprit(s Joint, i int) Culprit {
 	p := &c.System.Parts[c.Parts[i]]
 	for _, timer := range p.ColdStarts {

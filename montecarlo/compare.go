@@ -11,10 +11,9 @@ import (
 	"nines/model"
 )
 
-// A Change says how much a measure of a target differs between two systems. A target is a system or service whose
-// results are reported.
+// A Change says how much a measure differs between two versions of a model.
 type Change struct {
-	Target        string
+	Target        string        // the name of the system or service that is measured
 	Measure       model.Measure // the unavailability, or the outages per year
 	Before, After float64
 	Difference    model.Estimate // After minus Before, with its confidence interval
@@ -24,8 +23,8 @@ type Change struct {
 // the change of the unavailability, followed by the change of the outages per year.
 //
 // Both systems get the same random numbers, so a difference is known much more precisely than either value. Compare
-// uses the options Targets, Confidence, Seed, Events and Until. Here Until is the half-width of the interval of the
-// difference, relative to the unavailability before.
+// uses the options Targets, Confidence, Seed, Events and Until. Until is relative to the original unavailability: with
+// 0.01, Compare can stop once it knows the difference to within 1% of that unavailability.
 //
 // It fails if the systems have different components or targets, or if rare-event simulation does not apply to them.
 func Compare(ctx context.Context, before, after *model.System, opts Options) ([]Change, error) {
@@ -58,18 +57,18 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 	return changes, nil
 }
 
-// twins simulates two systems that differ only in their times, rates and probabilities. Each system is compiled into a
-// program, and has a process that holds the state of its simulation.
+// twins simulates two systems that differ only in their times, rates and probabilities.
 type twins struct {
-	processes [2]*process // for the system before the change, and the system after it
+	processes [2]*process // the simulations of the system before the change and after it
 
-	// moments holds the means and covariances over the pairs of runs. Each pair adds one vector of statistics. That
-	// vector holds the first secondOffset statistics of process 0, followed by the same statistics of process 1.
+	// moments holds the means and covariances over the pairs of runs. Each pair adds one vector of statistics, with
+	// the totals of processes[0] followed by the totals of processes[1].
 	moments
 }
 
 const (
-	// secondOffset is the index in the moments at which the totals of the second process begin.
+	// secondOffset is the index in that vector at which the totals of processes[1] begin. Each process contributes its
+	// totals up to and including outageCount.
 	secondOffset = outageCount + 1
 
 	// minPairs is the number of runs of both processes that are done even if they exceed the limit on events.
@@ -89,8 +88,8 @@ func newTwins(
 	name := before.Targets[target].Name
 	for i, sys := range [...]*model.System{before, after} {
 		subsystem := extract(sys.Unannounced(), []int{target}) // the target alone, without announced maintenance
-		// effort is a budget of events. Planning limits a run to about effort/firstRuns events, which here is
-		// events/64. That leaves room for 32 pairs of runs, just above minPairs.
+		// Planning limits a run to about effort/firstRuns events. With this effort, a run gets 1/64 of all events.
+		// That leaves room for 32 pairs of runs, just above minPairs.
 		subsystem.effort = events / 4
 		subsystem.followsMembers = followsMembers
 		program, err := compile(ctx, subsystem)
@@ -121,7 +120,7 @@ func newTwins(
 		const followAll = true
 		return newTwins(ctx, before, after, target, events, followAll)
 	}
-	// Modules are the independent state machines of a program, and initiators are the failures that can begin a branch.
+	// The programs must match in their state machines (modules) and in the failures that can begin a branch.
 	if len(first.modules) != len(second.modules) || len(first.initiators) != len(second.initiators) {
 		return nil, fmt.Errorf("cannot compare the versions of %s: they have different components", name)
 	}
@@ -182,15 +181,14 @@ func (p *twins) unavailabilityChange(target string, confidence float64) Change {
 	return p.change(target, model.Unavailability, unservedTime, perSecond, confidence)
 }
 
-// change compares the two systems by one statistic of their runs. The parameter total is the index of that statistic
-// in a vector. Before and After are that statistic per simulated second, multiplied by scale. The interval of their
-// difference comes from the delta method. target and m only label the result.
+// change compares the two systems by one total of their runs, such as outageCount. Before and After are that total per
+// simulated second, multiplied by scale. The confidence interval of the difference comes from the delta method. target
+// and m only label the result.
 func (p *twins) change(target string, m model.Measure, total int, scale, confidence float64) Change {
 	var values [2]float64
 	var slopes vector                          // the partial derivatives of the difference with respect to each mean
 	for i, sign := range [...]float64{-1, 1} { // the difference is -Before + After
-		// The indexes of the statistic and of the simulated time, for process i. The value is the ratio of their
-		// means.
+		// The value is a ratio of two means. amount and time are their indexes.
 		amount, time := i*secondOffset+total, i*secondOffset+simulatedTime
 		values[i] = scale * p.mean[amount] / p.mean[time]
 		slopes[amount] = sign * scale / p.mean[time]

@@ -56,8 +56,8 @@ func New(t *topology.Topology) []byte {
 	return suppressWarnings(format([]byte(d.header() + text.String())))
 }
 
-// suppressWarnings adds comments that suppress the warnings of a generated model, since it only reflects the files.
-// Errors and notes cannot be suppressed.
+// suppressWarnings returns the source of a generated model with a comment that suppresses each warning. The model only
+// reflects the imported files. Errors and notes cannot be suppressed.
 func suppressWarnings(text []byte) []byte {
 	const longestSummary = 400 // characters
 	lines := bytes.SplitAfter(text, []byte("\n"))
@@ -181,8 +181,8 @@ type drafter struct {
 	services      map[string]*topology.Service // by name in the files
 	names         map[string]string            // by name in the files: the name in the model
 	called        map[string]bool              // the services that others call
-	slowLiveness  float64                      // the longest detection time of liveness probes above slowProbe
-	fastLiveness  float64                      // the longest detection time of the other liveness probes
+	slowLiveness  float64                      // the longest detection time among slow liveness probes; see slowProbe
+	fastLiveness  float64                      // the longest detection time among the other liveness probes
 	hasReadiness  bool                         // some service has a readiness probe
 	withoutChecks bool                         // readiness probes must not become health checks
 	declared      map[string]string            // by name in the model: its keyword
@@ -223,9 +223,10 @@ func newDrafter(t *topology.Topology) *drafter {
 	return d
 }
 
-// param returns the text to write for the named assumption, which is a default for a value that the files do not give.
-// In a new model, the text is the name of a param, and param records that it must be declared.
-// In an existing model, it is the name if the model declares that param, and the default value otherwise.
+// param returns the text to write for a value that the imported files do not give, such as "releases".
+//
+// In a new model, it returns name and adds the param to d.params, to be declared later. In an existing model, it
+// returns name if the model already declares that param, and otherwise the default value itself.
 func (d *drafter) param(name string) string {
 	a := assumptionNamed(name)
 	if d.canAddParams {
@@ -276,9 +277,10 @@ func defaultDeploys(param func(name string) string) string {
 			param("releases"), param("faulty"), param("undo"), param("harm"))
 }
 
-// declareOnce appends the declaration of a component or domain to the given builder, unless the model already has it.
-// It returns the declared name. If the model uses name for a different kind of declaration, a number is appended.
-// The declaration must begin with its keyword and name, as in "domain host { ... }".
+// declareOnce writes the declaration of a component or domain to the buffer to, unless the model already has it. The
+// declaration must begin with its keyword and name, as in "domain host { ... }".
+//
+// It returns the declared name. If a different kind of declaration has taken name, the name gets a number: "host-2".
 func (d *drafter) declareOnce(to *strings.Builder, name, declaration string) string {
 	keyword, _, _ := strings.Cut(declaration, " ")
 	free := name
@@ -340,7 +342,8 @@ func (d *drafter) declaration(s *topology.Service) string {
 	if isQuorum := s.Agreement == topology.Majority && size > 2; !isQuorum {
 		return serviceText(s, name, d.runsClause(s, members)+failures+d.dependencyClauses(s)+noDeploys)
 	}
-	// A quorum needs a service around it if nothing calls it (to get a result), or if it has other clauses.
+	// A quorum can stand alone if it has a caller and no other clauses. Otherwise it needs a service around it, to get
+	// a result or to hold the clauses.
 	if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
 		return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 	}

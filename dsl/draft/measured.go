@@ -10,10 +10,12 @@ import (
 	"nines/model/history"
 )
 
-// Measured applies fitted incident data to the services of an imported model, and returns the new text and a sentence
-// for each change. The default params of such a model apply to all services, so each service with incidents gets its
-// own params; see applyMeasured. A model that was not imported is returned unchanged. If deploys caused some failures
-// of a service, Measured reports that and leaves the service unchanged.
+// Measured applies fitted incident data to the services of an imported model. It returns the new source and a sentence
+// for each change. A model that was not imported is returned unchanged.
+//
+// In an imported model, all services share the default params. So Measured gives each service with incidents its own
+// params, such as shop-fails and shop-repair. If deploys caused some failures of a service, Measured reports that and
+// leaves the service unchanged.
 func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	u := newUpdate(text)
 	// Every import leaves a record comment, so a model without one was not imported.
@@ -51,8 +53,8 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	return updated, u.changes
 }
 
-// claimParam finds the element of params with the given name, ignoring case. It gives that element the exact name, and
-// returns it. It returns nil if there is no such param, or if the model already mentions the name.
+// claimParam looks up name in params, ignoring case. It changes the spelling of the param's name to match, and returns
+// a pointer into params. It returns nil if there is no such param, or if the model already mentions the name.
 func (u *update) claimParam(params []Param, name string) *Param {
 	i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name) })
 	if i < 0 || u.mentioned[name] {
@@ -93,17 +95,19 @@ func suppressUnusedWarnings(text []byte, replaced []string) []byte {
 	return applyEdits(u.file, text, u.edits)
 }
 
-// applyMeasured declares the params fails and repair, and gives the service b the `fails` clause that uses them.
+// applyMeasured declares the params fails and repair, and adds clause to the service b. The clause is a `fails` clause
+// that uses the two params.
 //
-// If the service runs one instance of a generated component, such as pod, it gets its own component with that clause.
-// The result is then the name of the generated component. Otherwise the clause is added as a failure of the whole
-// service, and the result is "".
+// If the service runs a single instance of a generated component, as in `runs pod x 1`, the clause goes into a new
+// component that replaces pod in this service. applyMeasured then returns "pod". Otherwise the clause becomes a failure
+// of the whole service, and applyMeasured returns "".
 func (u *update) applyMeasured(b *block, fails, repair *Param, clause string) (replaced string) {
 	declared := fails.text() + repair.text()
 	instance := b.name + "-instance"
 	m := u.instancesOf(b)
 	// A reserved name shows that the import generated the component.
-	if u.isSingleInstance(m) && !u.mentioned[instance] && reservedName.MatchString(u.sourceOf(m.Part)) {
+	runsOneGenerated := u.isSingleInstance(m) && reservedName.MatchString(u.sourceOf(m.Part))
+	if runsOneGenerated && !u.mentioned[instance] {
 		replaced = u.sourceOf(m.Part)
 		comment := marker{tag: tagMeasured}.suffixComment("incidents of all causes")
 		declared += fmt.Sprintf("component %s { %s }  %s\n", instance, clause, comment)

@@ -36,8 +36,8 @@ type batcher struct {
 	timeZone     lexer.Token     // the first time zone in the source, if any
 }
 
-// A tokenWindow holds the last four significant tokens, which are tokens other than spaces and comments. It takes three
-// tokens to recognize the start of a statement, so the batcher examines current when it has scanned newest.
+// A tokenWindow holds the last four tokens, not counting spaces and comments. It takes three tokens to recognize the
+// start of a statement, so the scanner runs two tokens ahead of current, the token that the batcher examines.
 type tokenWindow struct {
 	previous              lexer.Token
 	current, next, newest indexedToken
@@ -57,9 +57,10 @@ type indexedToken struct {
 	index int
 }
 
-// nextBatch returns the next batch of tokens, and the token that follows the batch. A batch ends before the first
-// top-level statement after b.batchSize tokens, at a token that exceeds a size limit, or at the end of the source. In the
-// last case, the following token is EOF. Comments are moved to b.comments.
+// nextBatch returns the next batch of tokens, and the token that follows the batch. It moves comments to b.comments.
+//
+// A batch usually ends before the first top-level statement after b.batchSize tokens. It also ends at a token that
+// exceeds a size limit, and at the end of the source, where follow is EOF.
 func (b *batcher) nextBatch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	for {
 		t, _ := b.Next()
@@ -100,8 +101,7 @@ func (b *batcher) addSpace(t lexer.Token) {
 	}
 }
 
-// noteFeatures examines the newest significant token, t. It sets b.mayHaveRange if t may belong to a range of
-// uncertainty, and adds the "pod" of an expression such as "pod x 3" or "2 of 3 pod" to b.copied. It also calls
+// noteFeatures updates b.mayHaveRange and b.copied for t, the token that was just scanned. It also calls
 // checkOneNotation. It must be called before t is added to b.window.
 func (b *batcher) noteFeatures(t lexer.Token) {
 	beforePrevious, previous := b.window.next, b.window.newest
@@ -157,8 +157,8 @@ func declaresName(keyword string) bool {
 // allowsStatement reports whether every open bracket is the body of a domain or service.
 func (b *batcher) allowsStatement() bool { return b.depth == b.statementBodies }
 
-// endsBefore advances the batcher's record of statements and brackets past w, the current token of the window. It
-// reports whether the batch should end before w. If the statement exceeds a size limit at w, it reports an error,
+// endsBefore reports whether the batch should end before w, which is b.window.current. It also updates the record of
+// the current statement and its open brackets. If the statement exceeds a size limit at w, endsBefore reports an error,
 // starts to drop tokens, and returns true.
 func (b *batcher) endsBefore(w indexedToken) bool {
 	if b.startsNewStatement() {

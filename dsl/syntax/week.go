@@ -25,8 +25,8 @@ type Hours struct {
 	Text string      // the schedule as it is printed
 	Week model.Hours // the intervals of the week that it covers
 
-	// WholeDays is the first item that covers 24 hours although it seems to share the times of a later item. For
-	// "sat, sun 10:00-16:00", it is "sat". It is "" if there is no such item.
+	// WholeDays helps to warn about a likely mistake. In "sat, sun 10:00-16:00", the times apply only to Sunday, so all
+	// of Saturday is covered. WholeDays is then "sat". It holds the first such item, or "" if there is none.
 	WholeDays string
 }
 
@@ -49,8 +49,8 @@ type Date struct {
 
 var dayNames = strings.Fields("monday tuesday wednesday thursday friday saturday sunday")
 
-// daysFrom returns how many days after the Weekday from the Weekday to is, from 0 to 6. It wraps around the end of the
-// week, so Monday is 3 days after Friday.
+// daysFrom returns the number of days from one day of the week to another, which is 0 to 6. For example, it is 3 days
+// from Friday to Monday. Days are numbered as by [Weekday].
 func daysFrom(from, to int) int { return (to - from + 7) % 7 }
 
 // Weekday returns the number of a day name such as "mon", "Monday" or "Mondays", counting from 0 for Monday. It
@@ -193,7 +193,8 @@ func (r *reader) clock() (clockTime, error) {
 		invalid.help = "Write a time from `00:00` to `24:00`."
 		return clockTime{}, invalid
 	}
-	half := halfOfDay(text[strings.IndexByte(text, ':')+1:]) // It follows the minutes, if there are any.
+	afterColon := text[strings.IndexByte(text, ':')+1:] // all of text if there is no colon
+	half := halfOfDay(afterColon)
 	if timeZones[r.peekWord()] && !r.firstOnLine() {
 		text += " " + r.Next().Value
 	}
@@ -312,8 +313,9 @@ func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
 	var texts []string
 	var spans []model.Span
-	// In "fri, sat, sun 10:00-16:00", "fri" is first stored in untimed. It moves to wholeDays when the times are read.
-	var untimed string   // the first item since the last one with times
+	// In "fri, sat, sun 10:00-16:00", the items "fri" and "sat" have no times. Only when an item with both days and
+	// times follows do they look like a mistake.
+	var untimed string   // the first of the current run of items without times
 	var wholeDays string // see Hours.WholeDays
 	for {
 		item, err := r.scheduleItem()
@@ -385,7 +387,10 @@ func (r *reader) scheduleItem() (scheduleItem, error) {
 
 // skipAllWeek consumes "24/7" or "24x7", if one of them comes next.
 func (r *reader) skipAllWeek() {
-	if r.atAllWeek() && !r.accept("24x7") {
+	switch {
+	case r.is("24x7"):
+		r.Next()
+	case r.atAllWeek():
 		r.skip(3) // "24", "/" and "7"
 	}
 }
@@ -461,9 +466,10 @@ func (r *reader) monthlyPrefixLength() int {
 	if r.peekAt(n).Value == "the" {
 		n++
 	}
+	isOrdinalDay := ordinals[r.peekAt(n).Value] != 0 && Weekday(r.peekAt(n+1).Value) >= 0
 	// "every second sunday" usually means every two weeks, so it is not read as a day of the month.
 	alternates := r.is("every") && isAnyOf(r.peekAt(n), "second", "third", "fourth")
-	if ordinals[r.peekAt(n).Value] == 0 || Weekday(r.peekAt(n+1).Value) < 0 || alternates {
+	if !isOrdinalDay || alternates {
 		return 0
 	}
 	return n + 1

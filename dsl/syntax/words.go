@@ -167,7 +167,7 @@ func nearestWord(got string, words []string) string {
 // Correction returns the candidate that can safely replace a misspelled word. It returns "" if no candidate is near,
 // or if two are equally near.
 func Correction(typed string, candidates []string) string {
-	// If several candidates are equally near, suggest returns the first. So ask in both orders, and compare.
+	// If several candidates are equally near, nearestWord returns the first. So ask in both orders, and compare.
 	reversed := slices.Clone(candidates)
 	slices.Reverse(reversed)
 	if word := nearestWord(typed, candidates); word == nearestWord(typed, reversed) {

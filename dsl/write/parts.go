@@ -10,16 +10,14 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, and its place is the failure domain that it is in. A static part has only an
-// availability. In a model.Prob, P is the probability and Q is its complement.
-
-// A partArray is a range of parts that is written as one component or domain: identical parts, or a single part.
+// A partArray is a range of System.Parts that is written as one `component` or `domain` declaration. It holds either a
+// single part, or identical parts such as disk[1] to disk[3].
 type partArray struct {
 	label
 	first, count  int  // the range of parts
 	hasSize       bool // it is declared with a size, as in `disk[3]`
 	placesChecked bool // splitIfMisplaced has visited it
-	mustSplit     bool // no `in` clause can express the places of its members, so each needs its own declaration
+	mustSplit     bool // a single `in` clause cannot place all its members, so each needs its own declaration
 }
 
 // isImplicit reports whether parts of kind k have no declaration of their own, because a service, common cause, network
@@ -38,11 +36,11 @@ func (w *writer) alike(p, q *model.Part) bool {
 		m.Pos, n.Pos = model.Pos{}, model.Pos{}
 		return reflect.DeepEqual(m, n)
 	}
-	// Answers maps the name of a declaration to its latency. Template is the declaration that a part comes from.
+	latency := w.system.Answers // by the name of a declaration
 	return p.Kind == q.Kind &&
 		p.Title == q.Title &&
 		reflect.DeepEqual(p.Static, q.Static) &&
-		reflect.DeepEqual(w.system.Answers[p.Template], w.system.Answers[q.Template]) &&
+		reflect.DeepEqual(latency[p.Template], latency[q.Template]) &&
 		slices.EqualFunc(p.Modes, q.Modes, sameMode)
 }
 
@@ -111,8 +109,8 @@ func (w *writer) indexArrays() {
 	}
 }
 
-// splitIfMisplaced sets a.mustSplit, so that the parts of a get separate declarations, unless its members are all in
-// one domain or are placed round-robin in an array of domains.
+// splitIfMisplaced sets a.mustSplit if a single `in` clause cannot place all members of a. Such a clause can put them
+// all in one failure domain, or spread them round-robin over an array of domains.
 func (w *writer) splitIfMisplaced(a *partArray) {
 	if a.placesChecked || !a.hasSize {
 		return
@@ -130,8 +128,9 @@ func (w *writer) splitIfMisplaced(a *partArray) {
 	a.mustSplit = !together && !roundRobin
 }
 
-// arraySizeAt returns the size of the array of domains whose first member is place, or 0 if place starts no array that
-// is declared as a whole. To find that out, it calls splitIfMisplaced for that array. place may be model.None.
+// arraySizeAt returns the size of the array of domains that starts with the domain place. For example, it returns 3 for
+// the first of three zones. It returns 0 if place is model.None, if it does not start an array, or if that array must
+// be split. It calls splitIfMisplaced on the array to find out.
 func (w *writer) arraySizeAt(place int) int {
 	if place == model.None {
 		return 0
@@ -191,8 +190,8 @@ func (w *writer) leadingArray(parts []int) *partArray {
 // failureClauses returns the clauses that describe how a part fails: an availability, `never fails`, or a `fails`
 // clause for each failure mode.
 func (w *writer) failureClauses(p *model.Part) []syntax.Clause {
-	// For a static part, write the smaller of the two probabilities, which keeps more of its digits. A part that is
-	// always down is written as `unavailability 1`.
+	// A static part has only an availability, P, and its complement, Q. Write the smaller of the two, which keeps more
+	// digits. A part that is always down is written as `unavailability 1`.
 	switch {
 	case p.Static != nil && (p.Static.Q <= p.Static.P || p.Static.P == 0):
 		return []syntax.Clause{&syntax.Availability{Kind: "unavailability", Value: number(p.Static.Q, "")}}

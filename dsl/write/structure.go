@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// A system is a graph of nodes, and a leaf is the node of a part, such as a component. This file decides which nodes
-// get a statement of their own. A label holds the name and title of such a statement.
+// This file decides which nodes of a system get a statement of their own, and chooses their names. All other nodes are
+// written inline, as part of an expression.
 
 // maxNesting limits the depth of an expression. A deeper subexpression is declared with `let`.
 const maxNesting = 5
@@ -48,18 +48,18 @@ func (w *writer) instancePool(n *model.Node) int {
 	return model.None
 }
 
-// labelTargets fills w.order with the nodes that the targets and named groups need. A target is a node that has
-// results, and a group is a pool, quorum, vote, bft group or standby.
+// labelTargets labels the nodes that are written as part of a target's statement, and returns those labels. If several
+// targets share a node, the first target defines it. No target defines a single component or a group such as a pool,
+// because these have statements of their own.
 //
-// Several targets can share a node. The first of them becomes the node's owner, whose statement defines it. Leaves and
-// groups get no owner, because they have their own statements. labelTargets returns the labels of the owned nodes.
+// labelTargets also fills w.order with all nodes that the targets and the named groups need.
 func (w *writer) labelTargets() []*label {
 	s := w.system
 	var labels []*label
 	seen := make([]bool, len(s.Nodes))
 	for i, t := range s.Targets {
-		// Skip the copies of targets that requirements with `counting outages over` create.
-		if t.Over > 0 {
+		// A requirement with `counting outages over` creates a copy of its target, which is not written.
+		if isCopy := t.Over > 0; isCopy {
 			continue
 		}
 		w.visit(t.Node, seen)
@@ -79,8 +79,8 @@ func (w *writer) labelTargets() []*label {
 	return labels
 }
 
-// labelInnerNodes returns labels, parents first, for the nodes other than targets that need their own statement:
-// groups, services, and nodes that are used more than once or nested too deeply.
+// labelInnerNodes labels the nodes that need their own statement although they are not targets. These are groups,
+// services, and nodes that are used more than once or nested too deeply. It returns the labels, parents first.
 func (w *writer) labelInnerNodes() []*label {
 	s := w.system
 	isInstancePool := make([]bool, len(s.Nodes))
@@ -116,7 +116,7 @@ func (w *writer) labelInnerNodes() []*label {
 			labels = append(labels, &w.nodeLabels[node])
 		}
 	}
-	slices.Reverse(labels)
+	slices.Reverse(labels) // w.order has children first
 	return labels
 }
 

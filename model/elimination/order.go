@@ -21,12 +21,11 @@ type Order struct {
 
 // A Search looks for cheap elimination orders.
 //
-// Two variables are neighbors if some table contains both. The search first eliminates the easy variables, which are
-// always good choices: those with at most two neighbors, and those whose neighbors form a clique. The remaining
-// variables are the core, which the method Draw puts in order.
+// Two variables are neighbors if some table contains both. Eliminating a variable connects all its neighbors with each
+// other. The number of edges that this adds is the variable's fill-in.
 //
-// Eliminating a variable makes all its neighbors neighbors of each other. Its "fill-in" is the number of edges that
-// this adds.
+// A variable is easy if it has at most two neighbors or no fill-in. An easy variable is always a good choice, so
+// [NewSearch] eliminates these first. The remaining variables are the core, which [Search.Draw] puts in order.
 type Search struct {
 	easy     Order // the variables that are eliminated before the core
 	core     *graph
@@ -37,7 +36,7 @@ type Search struct {
 // NewSearch starts a search for an order that eliminates all n variables except kept, which may be -1 for none. scopes
 // lists the variables of each table, and every variable must occur in one. NewSearch returns nil if n is above 8,192.
 //
-// It at once eliminates the easy variables, which have at most two neighbors or whose neighbors form a clique.
+// NewSearch itself eliminates the easy variables; see [Search].
 func NewSearch(n int, scopes [][]int, kept int) *Search {
 	if n > maxVariables {
 		return nil
@@ -132,9 +131,8 @@ func (s *Search) Draw(maxCost float64, seed uint64) (Order, bool) {
 	return Order{}, false
 }
 
-// Load returns, for each variable, the total number of entries in the intermediate tables that contain it when the
-// variables are eliminated in the order o. It does not count the tables of the easy variables, which NewSearch has
-// already eliminated. o must come from Draw.
+// Load returns how much of the cost of o involves each variable: the total size of the intermediate tables that contain
+// the variable. The tables from eliminating the easy variables do not count. o must come from Draw.
 func (s *Search) Load(o Order) []float64 {
 	load := make([]float64, s.varCount)
 	vertex := make([]int, s.varCount) // by variable: its vertex in the core
@@ -156,8 +154,7 @@ func (s *Search) Load(o Order) []float64 {
 	return load
 }
 
-// Core returns the number of variables that Draw must order. These remain after NewSearch has eliminated the easy
-// variables, which have at most two neighbors or whose neighbors form a clique.
+// Core returns the number of variables that remain after NewSearch has eliminated the easy ones.
 func (s *Search) Core() int { return len(s.vars) }
 
 // add appends the variable v to o.Vars, adds the size of its table to o.Cost, and eliminates v from g.
@@ -174,7 +171,7 @@ type graph struct {
 	degree    []int    // by variable: its number of neighbors
 	fill      []int    // by variable: the number of edges missing between its neighbors, or unknownFill
 	lowDegree []int    // a stack of variables that have had at most two neighbors
-	excluded  []bool   // by variable: it is eliminated, or must not be
+	excluded  []bool   // by variable: pickNext must skip it, because it is already eliminated or is to be kept
 }
 
 // unknownFill is the fill-in of a variable for which it must be counted again.

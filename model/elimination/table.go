@@ -2,13 +2,7 @@ package elimination
 
 import "math/bits"
 
-// A step multiplies two tables over binary variables, its operands, and may then sum out (eliminate) one variable.
-//
-// It calculates its result in blocks of consecutive entries. Within a block, only the first blockWidth variables of the
-// result change. The bits of the block's number are the values of the other variables.
-//
-// Entry i of a block uses the entry of an operand o at o.blockStart(block) + o.offsets[i]. If the step eliminates a
-// variable, that variable is 0 there. The entry in which it is 1 lies o.eliminatedStride further on.
+// This file does the arithmetic of a [step]. See [operand] for how the tables are indexed.
 
 // noTable is the table number of a missing operand, which acts as the constant 1.
 const noTable = -1
@@ -25,12 +19,13 @@ func (o *operand) values(tables [][]float64) []float64 {
 	return tables[o.table]
 }
 
-// blockStart returns the index in the operand's table that corresponds to the first entry in a block of the step's
-// result. A step multiplies two operands, and its result is divided into blocks of up to 2^blockWidth consecutive
-// entries.
+// blockStart returns the operand's table index for the first entry in the given block of the step's result. Entry i of
+// the block then uses the index o.blockStart(block) + o.offsets[i]. If the step eliminates a variable, these are the
+// indexes at which that variable is 0.
 func (o *operand) blockStart(block int) uint32 {
 	index := uint32(0)
-	// For each set bit of block, add the variable's stride: how much the index grows when that variable is 1.
+	// Each bit of block is the value of a variable that is constant within the block. Add up the strides of the
+	// variables that are 1.
 	for ; block != 0; block &= block - 1 {
 		index += o.stride[blockWidth+bits.TrailingZeros(uint(block))]
 	}
@@ -73,9 +68,9 @@ func (s *step) backpropagate(resultSlopes []float64, tables, slopes [][]float64)
 	s.addSlopes(&s.b, &s.a, resultSlopes, tables, slopes)
 }
 
-// addSlopes applies the chain rule to o, one of the two tables that the step s multiplies. It multiplies resultSlopes,
-// the derivatives with respect to the step's result, by the matching entries of the other operand. It adds these
-// products to slopes[o.table]. It does nothing if o has no table or slopes[o.table] is nil.
+// addSlopes is the half of backpropagate that updates the operand o. The derivative of a product is the other factor,
+// so addSlopes adds resultSlopes times the matching entries of other to slopes[o.table]. It does nothing if o has no
+// table or slopes[o.table] is nil.
 func (s *step) addSlopes(o, other *operand, resultSlopes []float64, tables, slopes [][]float64) {
 	if o.table == noTable || slopes[o.table] == nil {
 		return

@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// A designer writes the text of one random, realistic design. In a design, a group is a quorum, pool or standby of
-// replicas, and a target is a service or system for which results are reported.
+// A designer writes the source of one random, realistic model.
 type designer struct {
 	*rand.Rand
 	text strings.Builder
 }
 
-// newDesigner returns a designer, which writes the text of a random model. Its random numbers come from the given seed
-// and stream. Each generator passes its own stream, so that equal seeds give unrelated models.
+// newDesigner returns a designer whose random numbers come from the given seed and stream. Each generator passes its
+// own stream, so that equal seeds give unrelated models.
 func newDesigner(seed, stream uint64) *designer {
 	return &designer{Rand: newRand(seed, stream)}
 }
@@ -37,8 +36,9 @@ func (d *designer) detectionTime() string {
 	return fmt.Sprintf(format, d.between(20, 900))
 }
 
-// Design returns the text of a random model with two to four groups in the same three zones. It may have a repair crew,
-// scheduled maintenance, and regions that fail over to each other. Its top-level target is "main".
+// Design returns the source of a random model with two to four groups (quorums, pools or standbys) in the same three
+// zones. It may have a repair crew, scheduled maintenance, and regions that fail over to each other. Its top-level
+// target is "main".
 func Design(seed uint64) string {
 	d := newDesigner(seed, designStream)
 	groups := 2 + d.IntN(3)
@@ -140,9 +140,11 @@ func (d *designer) groupTemplate(i int) string {
 	)
 }
 
-// DesignWithTies returns the text of a random model whose groups are coupled by more than their zones. For an even
-// seed, a shock hits all groups. For an odd seed, two stacks (complete sets of groups) in the same zones fail over to
-// each other, and there may also be a shock. Its top-level target is "main".
+// DesignWithTies returns the source of a random model whose groups are coupled by more than their zones. Its top-level
+// target is "main".
+//
+// For an even seed, a shock hits all groups. For an odd seed, there are two complete sets of groups, called stacks.
+// The stacks share the zones and fail over to each other, and there may also be a shock.
 func DesignWithTies(seed uint64) string {
 	d := newDesigner(seed, tiesStream)
 	stacks := 1 + int(seed%2)

@@ -16,8 +16,8 @@ import (
 type Bars struct {
 	Caption
 	Groups  []string // what is compared: every row has one bar for each group
-	Alarm   string   // legend of the highlighted rows, which have Row.Alarm set
-	Calm    string   // legend of the other rows
+	Alarm   string   // the text in the legend for rows with Row.Alarm set
+	Calm    string   // the text in the legend for the other rows
 	Rows    []Row
 	Omitted int                    // items that the caller has already left out of Rows
 	More    func(count int) string // the sentence that reports omitted items; may be nil

@@ -10,11 +10,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// An axis of the quantity Down is an axis of nines. It shows an unavailability at its negated logarithm, so 0.001 is at
-// the coordinate 3.
-//
-// Font.Write places text by a point and a side. Left puts the text to the left of the point, so the text ends there.
-
 // Dots is a dot plot: one row for each item, on a shared axis. If there is no room for all rows, it shows the worst
 // ones and says how many are left out.
 type Dots struct {
@@ -184,7 +179,8 @@ func (g *Dots) columnWidth(k int, font Font) vg.Length {
 }
 
 // span returns the coordinate range of the axis. It includes all values, intervals and requirements, and is padded by
-// 6 % at each end. An axis of nines is also widened to about a tenth of a nine or more, and never starts below 0.
+// 6 % at each end. On an axis of nines, the coordinate is the number of nines. Such an axis is also widened to about a
+// tenth of a nine or more, and never starts below 0.
 func (g *Dots) span() span {
 	s := emptySpan()
 	for _, r := range g.Rows {
@@ -197,7 +193,7 @@ func (g *Dots) span() span {
 		}
 	}
 	const padding = 0.06
-	if g.X.Of != Down { // not an axis of nines
+	if showsNines := g.X.Of == Down; !showsNines {
 		return s.padded(padding)
 	}
 	if s.low == s.high { // a single value is shown between the whole nines around it
@@ -254,7 +250,7 @@ func (g *Dots) drawRows(c draw.Canvas, t *Theme) (drawn bool) {
 		r := &g.Rows[i]
 		y := p.rowCenter(i)
 		nameEnd := vg.Point{X: c.Min.X + nameWidth, Y: nameFont.baseline(y)}
-		nameFont.Write(c, nameEnd, Left, nameFont.Fit(r.Name, nameWidth))
+		nameFont.Write(c, nameEnd, Left, nameFont.Fit(r.Name, nameWidth)) // the name lies left of nameEnd
 		if p.drawRow(t, r, y) {
 			drawn = true
 		}
@@ -286,7 +282,7 @@ type dotPlot struct {
 	stagger vg.Length // vertical distance between the dots of a row, so that equal values do not hide each other
 }
 
-// rowCenter returns the height of the center of row i, counted from the top.
+// rowCenter returns the y coordinate of the center of row i. Row 0 is at the top.
 func (p dotPlot) rowCenter(i int) vg.Length { return p.Max.Y - (vg.Length(i)+0.5)*p.pitch }
 
 // drawColumns writes the text columns and their headings to the right of the plot, each aligned to its right edge.

@@ -2,9 +2,8 @@ package graph
 
 import "nines/cmd/internal/lists"
 
-// linkStartNeeds adds an edge from box i of the diagram to everything that the given components (parts) need in order
-// to start. It also adds two kinds of event, or cause of downtime, to the share of the downtime that the box shows: the
-// time that the components wait for those dependencies, and their cold starts.
+// linkStartNeeds adds an edge from box i of the diagram to each start dependency of the given components. It also
+// charges two more causes of downtime to the box: waiting for those dependencies, and cold starts.
 func (b *builder) linkStartNeeds(i int, parts []int) {
 	var events []event
 	linked := map[int]bool{} // by model node

@@ -9,7 +9,7 @@ import (
 	"nines/model"
 )
 
-// Limits of the list of causes in a text.
+// Limits on the tables of causes of downtime in a text report.
 const (
 	maxCauses    = summary.MaxCauses
 	minShare     = 0.001 // share of the downtime below which an amount is left out
@@ -39,16 +39,16 @@ func shortened(text string, width int) string {
 	return string(kept) + mark
 }
 
-// causeTables returns a table of the causes of downtime for each result that is shown in full (see isShownInFull).
-// A result needs at least two causes to get a table. leftOut reports whether a result with enough causes was skipped.
-// If some component is never repaired, there are no tables.
+// causeTables returns a table of the causes of downtime for each result that has at least two causes. It skips results
+// that are not shown in full (see isShownInFull), and leftOut reports whether it skipped any table. There are
+// no tables if some component is never repaired.
 func (r *Report) causeTables() (all []table, leftOut bool) {
 	if r.Unrepaired {
 		return nil, false
 	}
 	for i := range r.Results {
 		res := &r.Results[i]
-		// Unless r.Each is set, causes of the same kind share a row. rest sums up those that get no row.
+		// Unless r.Each is set, causes of the same kind share a row. rest is the sum of the causes that get no row.
 		rows, rest := summary.Causes(res.causes(), r.Each)
 		if len(rows) < 2 { // nothing to compare
 			continue

@@ -8,15 +8,14 @@ import (
 )
 
 // The size of a binary decision diagram depends on the order of its variables, which are the inputs (basic events) of
-// the fault tree. This file proposes orders that keep related inputs close together. A module is a subtree that shares
-// no input with the rest of the tree, and a modularTree replaces each module by an extra input.
+// the fault tree. This file proposes orders that keep related inputs close together.
 
 // listedOrder is the comparison for depthFirst that visits the arguments of a gate in the order in which they are
 // listed.
 func listedOrder(a, b int) int { return 0 }
 
-// orders returns five candidate variable orders, sorted by totalSpan. Each is by far the best for some trees. The
-// inputs of a module stay together.
+// orders returns five candidate variable orders, sorted by totalSpan. No candidate is best for all trees, and each wins
+// by far on some. In every candidate, the inputs of a module (see [modularTree]) stay together.
 //
 // One candidate comes from the FORCE heuristic (see forcePositions). The other four are depth-first orders (Rauzy,
 // "New algorithms for fault trees analysis", Reliability Engineering and System Safety 40, 1993). They differ in the
@@ -171,12 +170,14 @@ func (t *Tree) forcePositions(order []int) []float64 {
 	return best
 }
 
-// forceRound returns the positions of the gates after one round of the FORCE heuristic, given their positions at. A
-// gate and its arguments form a group. Every gate moves to the mean of the centers of the groups that it belongs to,
-// and the new positions are the ranks of these means.
+// forceRound does one round of the FORCE heuristic. at[i] is the position of gate i, and the result holds the new
+// positions.
+//
+// Each gate forms a group with its arguments. So a gate belongs to its own group and to the group of each parent. The
+// round moves each gate to the mean of the centers of its groups, and then numbers the gates in that order.
 func (t *Tree) forceRound(at []float64) []float64 {
-	mean := make([]float64, len(at))
-	groups := make([]float64, len(at))
+	mean := make([]float64, len(at))   // by gate: first the sum of the centers of its groups, then their mean
+	groups := make([]float64, len(at)) // by gate: the number of its groups
 	for i := range t.gates {
 		g := &t.gates[i]
 		if len(g.args) == 0 {

@@ -7,21 +7,17 @@ import (
 	"nines/model/dist"
 )
 
-// A component is a state machine (model.Automaton) whose state 0 is up. Each state has clocks, which are timers with a
-// probability distribution (dist.Law). The clocks of a state compete in a "race": the first to fire picks the next
-// state.
-
-// Unrepaired returns the state probabilities at time t of the component a if it is never repaired. The component stays
-// in the failure mode that occurs first, and the failure may be detected later.
+// Unrepaired returns the state probabilities at time t of the component a if it is never repaired. Its failure modes
+// race, and the component stays in the mode that occurs first. The failure may be detected later.
 //
-// seen gives each state a label, and the caller does not distinguish states with the same label. If the undetected and
-// detected states of a failure have the same label, the undetected state gets the probability of both.
+// seen gives each state a label. States with the same label look alike to the caller. If a failure looks the same
+// before and after its detection, the undetected state gets the probability of both states.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
 	race := a.States[operational].Laws()
 	none, first := dist.RaceAt(race, t) // the probabilities that no failure has occurred, and that mode j came first
 	p[operational] = none
-	// Each clock of state 0 is one failure mode.
+	// The operational state has one clock for each failure mode.
 	for j, failure := range a.States[operational].Clocks {
 		failed := failure.To
 		isFinal := len(a.States[failed].Clocks) == 0
@@ -37,9 +33,10 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	return p
 }
 
-// meanSinceFailure returns the mean of f(t - T), where T is the time at which race[j] fires. An outcome counts as 0
-// unless race[j] fires by t and before all other clocks in race. f must be smooth between the break points of law,
-// which are the times at which an integral over law must be split (see dist.Breaks).
+// meanSinceFailure returns the mean of f(t - T), where T is the time of failure. race holds the distribution of the
+// time to each failure mode. An outcome counts as 0 unless mode j occurs first, and by time t.
+//
+// f must be smooth between the break points of law (see [dist.Breaks]).
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
 	if isDiscrete(race[j]) {
 		return meanSinceDiscreteFailure(race, j, t, f)
@@ -49,7 +46,9 @@ func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(fl
 		failureBreaks = append(failureBreaks, dist.Breaks(l)...)
 	}
 	delayBreaks := dist.Breaks(law)
-	withMirrored := func(breaks, backward []float64) []float64 { // adds the breaks measured backward from t
+	// withMirrored returns breaks together with t-u for each u in backward. A failure at time u means a delay of t-u,
+	// so this converts break points between the two variables of integration.
+	withMirrored := func(breaks, backward []float64) []float64 {
 		all := slices.Clone(breaks)
 		for _, u := range backward {
 			all = append(all, t-u)

@@ -44,7 +44,7 @@ func (r *decoder) scan(file, text string) []token {
 	for line := range strings.Lines(text) {
 		lineNumber++
 		column := 1
-		first := true
+		first := true // this line has had no token yet
 		for rest := line; rest != ""; {
 			at := model.Pos{File: file, Line: lineNumber, Column: column}
 			length := 1 // the number of bytes to consume

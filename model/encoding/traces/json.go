@@ -142,8 +142,8 @@ func (e *entry) UnmarshalJSON(text []byte) error {
 // noKey is the key of a JSON value that is at the top level or in a list.
 const noKey = ""
 
-// readJSON reads the calls and spans in a sequence of JSON values. Syntax errors are reported at the position whole,
-// which refers to the whole file. Problems with an entry are reported at the entry's own position.
+// readJSON reads the calls and spans in a sequence of JSON values. It reports a problem with an entry at the position
+// of that entry. It reports a syntax error at whole, a position that names only the file.
 func (r *decoder) readJSON(whole model.Pos, text io.Reader, locate locator) {
 	in := json.NewDecoder(text)
 	for !r.Failed {
@@ -372,8 +372,8 @@ func (r *decoder) addSeriesEntry(at model.Pos, e *entry) {
 	r.addSeries(at, e.Metric, fmt.Sprint(sample[1]))
 }
 
-// addDependency counts the calls in an entry from a list of dependencies. Jaeger's list does not count failures. It
-// reports an error if a name is missing or a count is negative.
+// addDependency counts the calls in an entry from a list of dependencies. It reports an error if a name is missing or a
+// count is negative. If fromJaeger is set, it records no outcomes, because Jaeger's list does not count failures.
 func (r *decoder) addDependency(at model.Pos, e *entry, fromJaeger bool) {
 	if e.Parent == "" || e.Child == "" {
 		r.errorf(at, callHelp, "This call needs both a `parent` and a `child`.")

@@ -24,10 +24,8 @@ const (
 // Failures returns the expected number of outages of target from time 0 to time at, in seconds. This is the integral of
 // the failure intensity, which for a single part is the renewal function.
 //
-// A block is an independent component, or a group of interacting components. Its values are the numbered conditions
-// that it can be in, and value 0 is fully operational. A move is a transition between two values.
-//
-// known is true only if all of these hold:
+// The calculation divides the system into independent blocks (see [structure.Block]), such as a component or a group of
+// interacting components. known is true only if all of these hold:
 //   - Every outage begins with the failure of a block that was fully operational.
 //   - Every block has an exact transient solution, and every time to failure has a density.
 //   - The target depends on at most maxParts components.
@@ -47,8 +45,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	// The blocks that decide whether the target is up, without those that never change.
 	blocks := slices.DeleteFunc(root.Deciding, (*structure.Block).IsStatic)
 	laterMoves := map[*structure.Block][]renewal.Move{} // the moves of each block after its first failure
-	// fastest is the highest rate, per second, that the quadrature must resolve. The first subinterval ends at
-	// 1/fastest, so this initial value keeps it within the first millionth of the period.
+	// fastest is the highest rate of change, per second, that the quadrature must resolve. Its first subinterval ends
+	// at 1/fastest. With this initial value, that is no later than a millionth of the period.
 	fastest := 1e6 / at
 	var kinks []float64 // the times at which the solution of some block is not smooth
 	for _, b := range blocks {
@@ -58,8 +56,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 			return v, false
 		}
 		more, _ := diagram.ProcessOf(b).Kinks(at)
-		// c.Changes lists all moves of the block. Drop the first failures, which are the moves out of value 0.
-		laterMoves[b] = slices.DeleteFunc(slices.Clone(c.Changes), func(m renewal.Move) bool { return m.From == 0 })
+		isFirstFailure := func(m renewal.Move) bool { return m.From == 0 } // value 0 is fully operational
+		laterMoves[b] = slices.DeleteFunc(slices.Clone(c.Changes), isFirstFailure)
 		fastest = max(fastest, c.Fastest)
 		kinks = append(kinks, more...)
 	}
@@ -103,8 +101,8 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 	for i, b := range blocks {
 		processes[i] = diagram.ProcessOf(b) // the stochastic process that the block follows over time
 	}
-	// A course is the transient solution of a block. Its field Leaving holds the frequencies of the moves out of value
-	// 0 at each time. Not every solution provides them.
+	// Compute the transient solution (the course) of each block. It must include Leaving, the frequencies of the
+	// block's first failures, which not every kind of process provides.
 	const withLeaving = true
 	courses := process.Courses(diagram.Ctx, processes, schedule.Times, withLeaving)
 	unusable := func(c *process.Course) bool { return !c.Exact || len(c.Leaving) != len(schedule.Times) }
@@ -112,8 +110,7 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 		return math.NaN()
 	}
 	for k, weight := range schedule.Weights {
-		// stateOf returns a snapshot of b at the k-th time. In a renewal.Process, Pi holds the probability of each
-		// value, and Moves holds the frequency of each move.
+		// stateOf returns the state probabilities and failure frequencies of b at the k-th time.
 		stateOf := func(b *structure.Block) renewal.Process {
 			i := slices.Index(blocks, b)
 			if i < 0 { // b is static, or does not decide whether root is up
@@ -128,7 +125,8 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 	return mean
 }
 
-// snapshot returns the state of a block at the k-th time of its course. The only moves are those out of value 0.
+// snapshot returns the state of a block at the k-th time of its course. The only moves in the result are first
+// failures, which leave the fully operational value 0.
 func snapshot(course *process.Course, k int) renewal.Process {
 	moves := make([]renewal.Move, len(course.Leaving[k]))
 	for to, rate := range course.Leaving[k] {

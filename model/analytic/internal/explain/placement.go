@@ -10,10 +10,6 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// An array of failure domains is a set of domains from one declaration, such as zone[1] to zone[3]. A part is a
-// component or a failure domain, and its Place is the domain that it is in. A fix (model.Improvement) is a change to
-// the model. Its Edits make the change in the source text, and its Affects list the causes of downtime that it acts on.
-
 // maxCrews limits the repair crews for which another repairer is proposed.
 const maxCrews = 4
 
@@ -26,7 +22,7 @@ func (p *proposer) layoutFixes(t model.Target) []model.Improvement {
 	parts := partsAndDomains(p.sys.Hard(), t.Node) // Hard leaves out the soft dependencies
 	fixes := append(p.moreRepairers(parts), p.balancingFixes(t)...)
 	sets := replicaSets(p.sys, t)
-	// The members of an array of failure domains have one declaration, so its position identifies the array.
+	// An array of failure domains, such as zone[1] to zone[3], has one declaration. Its position identifies the array.
 	arrayOf := func(s replicaSet) model.Pos { return p.sys.Parts[s.domains[0]].Pos }
 	for _, sameArray := range lists.Group(sets, arrayOf) {
 		if fix, ok := p.spreadOut(sameArray); ok {
@@ -69,7 +65,7 @@ func (p *proposer) moreRepairers(parts []int) []model.Improvement {
 	return fixes
 }
 
-// A replicaSet is a group of replicas that are placed in the members of one array of failure domains.
+// A replicaSet is a group of replicas that are placed in one array of failure domains, such as `pod x 3 in zone`.
 type replicaSet struct {
 	name            string
 	pos             model.Pos // where the replicas are created
@@ -80,9 +76,11 @@ type replicaSet struct {
 	mostInOneDomain int       // the most replicas in one domain
 }
 
-// replicaSets returns the redundant groups among the hard dependencies of t whose replicas could be placed in other
-// failure domains. Such a group has a spare member, and consists of components from one declaration. They are placed
-// in an array of two or more domains, and are not declared inside a domain of that array.
+// replicaSets returns the groups of replicas that could be placed in other failure domains. It considers the hard
+// dependencies of t. A group qualifies if all of these hold:
+//   - It has a spare member.
+//   - Its members are components from one declaration.
+//   - The members are placed in an array of two or more domains, but are not declared inside one of those domains.
 func replicaSets(sys *model.System, t model.Target) []replicaSet {
 	var sets []replicaSet
 	for _, node := range hardDependencies(sys, t) {
@@ -134,10 +132,10 @@ func arrayAround(sys *model.System, domain int) []int {
 	return members
 }
 
-// gainsAgainstDomains reports whether more replicas may let a group survive the loss of a failure domain that takes it
-// down now. c holds the present replicas. The group gets two more if how is model.TwoMore, and otherwise one more.
+// gainsAgainstDomains reports whether the group of replicas c goes down with one failure domain now, but would survive
+// that loss with more replicas. It adds two replicas if how is model.TwoMore, and otherwise one.
 //
-// It assumes that the replicas are spread evenly over the array of domains. It is false if they are in no domain.
+// It assumes that the replicas are spread evenly over their domains. It returns false if they are in no domain.
 func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) bool {
 	members := c.partsByCopy[0] // the replicas of one copy of the group
 	place := sys.Parts[members[0]].Place
@@ -166,9 +164,9 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 // mostPerDomain returns the number of replicas in the fullest domain if they are spread evenly over the domains.
 func mostPerDomain(replicas, domains int) int { return (replicas + domains - 1) / domains }
 
-// spreadOut proposes to spread out each replica set that could occupy more failure domains than it does. It is one fix
-// for all of them, because a service survives the loss of a domain only if all of its groups do. ok is false if no set
-// can be spread further, or if the fix has no new text edits.
+// spreadOut proposes to spread the replica sets over more failure domains. All sets get one combined fix, because a
+// service survives the loss of a domain only if all of its groups do. ok is false if no set can be spread further, or
+// if the fix has no new text edits.
 func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool) {
 	var names []string
 	var at []model.Pos

@@ -12,16 +12,11 @@ import (
 	"nines/model/markov"
 )
 
-// This file finds the first outage of a target with scheduled maintenance or inspections. A target is a function of
-// independent processes, each of which is a component or a set of interacting components. A date is a fixed time of
-// maintenance or inspection, and the dates repeat after a period. A shift is the jump that a process makes at a date.
-//
-// s.At is the end of the mission. In an Outage or Lifetime, End is the reliability at that time, and Basis records the
-// approximations behind it. The reason value.Present means that nothing is missing.
+// This file finds the first outage of a target with scheduled maintenance or inspections. These happen at fixed times,
+// called dates, which repeat after a period. At a date, the state of a component jumps (see [markov.Shift]).
 
-// lifetimeByDates returns the reliability of t at the end of the mission, from the joint Markov chain of all its
-// processes. It is for targets in which maintenance or inspections change the state of a process at fixed times.
-// If there is no result, it returns nil and the reason.
+// lifetimeByDates returns the reliability of t at the end of the mission. It solves the joint Markov chain of all
+// processes of t, including their jumps at dates. If it cannot, it returns nil and the reason.
 func (s *Solver) lifetimeByDates(t *Target, _ int) (*Lifetime, value.Reason) {
 	o := s.passageByDates(t, noSinglePoints)
 	if !o.Known {
@@ -42,19 +37,19 @@ const (
 // each independent subsystem separately, and divides the work allowance among them.
 func (s *Solver) firstByDates(rest *Target, singles singlePoints, allowance int) Outage {
 	factors := rest.seriesSubsystems()
-	// Why explains the missing upper bound of the mean, unless meanByDates finds one.
+	missionEnd := s.At
 	o := Outage{
 		Known:  true,
-		Why:    model.DependsOnDates,
+		Why:    model.DependsOnDates, // the reason to give if Mean stays unknown
 		HasEnd: true,
-		End:    value.Exponential(singles.rate, s.At),
+		End:    value.Exponential(singles.rate, missionEnd), // the reliability at the end of the mission
 		Mean:   unknownMean(),
 	}
 	if len(singles.aging) == 0 && s.isEnabled("dates") {
 		joint := s.passageByDates(rest, singles.rate)
 		// Solving the subsystems separately can help only if there are several, or if aging ruled out the joint chain.
-		nothingElseToTry := len(factors) == 1 && joint.Why != model.Aging
-		if joint.Known || nothingElseToTry {
+		separateMayHelp := len(factors) != 1 || joint.Why == model.Aging
+		if joint.Known || !separateMayHelp {
 			return joint
 		}
 		o.Mean = s.meanByDates(factors, singles.rate)
@@ -98,7 +93,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 	for _, c := range chains {
 		dates = append(dates, coupled.Dates(c.shifts, c.period, calendar.Period)...)
 	}
-	const noInitialTransient = 0 // the rate of the quickest change, for which NewSchedule would add early times
+	const noInitialTransient = 0 // a positive rate would make NewSchedule add extra times near 0
 	schedule := renewal.NewSchedule(calendar.Period, noInitialTransient, renewal.SmoothRatio, process.Distinct(dates))
 	var times []float64
 	for k := range maxPeriods {
@@ -178,7 +173,8 @@ func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 	if c == nil {
 		return Outage{Why: why}
 	}
-	p, err := c.PeriodicPassage(c.period, c.shifts, c.down, rate, []float64{s.At}, c.opts)
+	missionEnd := s.At
+	p, err := c.PeriodicPassage(c.period, c.shifts, c.down, rate, []float64{missionEnd}, c.opts)
 	if err != nil {
 		return Outage{Why: model.DependsOnDates}
 	}
@@ -202,8 +198,8 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	}
 	// Exploring a state moves each process once, and sorts the processes after each move.
 	stateCost := float64(len(t.Processes) * len(t.Processes))
-	// Limit the states so that exploring them takes at most a tenth of process.MostDated, the limit on the work.
-	p.opts.MaxStates = int(min(maxDatedStates, process.MostDated/10/stateCost+1))
+	const explorationWork = process.MostDated / 10 // a tenth of the limit on all work
+	p.opts.MaxStates = int(min(maxDatedStates, explorationWork/stateCost+1))
 	p.workAllowed = math.MaxInt
 	chain := &datedChain{opts: p.opts}
 	for _, c := range p.components {
@@ -256,7 +252,8 @@ func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 	return jumps
 }
 
-// shiftsAt returns the shifts of all components that fall on date. kind is equal for dates with the same shifts.
+// shiftsAt returns the shifts of all components that fall on date. It also returns kind, a key that identifies this set
+// of shifts.
 func (p *productChain) shiftsAt(date float64) (shifts []componentShift, kind string) {
 	for i, c := range p.components {
 		if c.Dates == nil {

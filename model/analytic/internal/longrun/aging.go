@@ -10,15 +10,15 @@ import (
 )
 
 // boundByRepairShare adds bounds on the availability to the report of t, both as a share of requests and as a share of
-// time. It is for a target that depends on parts that both interact and age. The argument aging lists the groups of
-// such parts. The worse bound is given as the value. Frequencies and the causes of downtime are omitted.
+// time. It reports the worse bound as the value, and omits the frequencies and the causes of downtime.
 //
-// The Markov chain of a group approximates each lifetime by exponential phases. These match its mean and variance but
-// not its left tail. So they say nothing about how rarely a second part fails soon after the first.
+// It is for a target that depends on groups of components that both interact and age. The Markov chain of such a group
+// approximates each lifetime by exponential phases. The phases match the mean and variance, but not the left tail. So
+// the chain cannot tell how rarely a second component fails soon after the first.
 //
-// But Little's law bounds the share of time in which anything in the groups is being repaired. That share is at most
-// the rate of all failures times the duration of a recovery. For the rest of the time the groups are fully operational.
-// If the share exceeds coupled.MostLoad, all measures are omitted.
+// The bounds come from Little's law instead. The share of time in which a repair is under way is at most the rate of
+// all failures times the duration of a recovery. For the rest of the time, the groups are fully operational. If that
+// share exceeds coupled.MostLoad, boundByRepairShare omits all measures.
 func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Group) {
 	repairing := 0.0 // the bound on that share
 	// Also count the share of time in the states that a truncated chain leaves out.
@@ -42,11 +42,11 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 	}
 	// These probabilities hold while the aging groups never fail and all other components are in their steady state.
 	operational := l.Weigh(structure.Override(groups, structure.Perfect, structure.LongRun))
-	// worst bounds the overall probability of an event that has the probability p while the groups are fully
-	// operational. During repairs the event may never or always happen.
+	// worst bounds the probability of an event. While the groups are fully operational, the event has the probability
+	// p. During repairs, its probability is anywhere from 0 to 1. The upper bound serves as the best estimate.
 	worst := func(p float64) value.Interval {
 		least := (1 - repairing) * p
-		return value.Bracket(least, 1, min(least+repairing, 1)) // the best estimate, 1, is clamped to the upper bound
+		return value.Bracket(least, 1, min(least+repairing, 1)) // Bracket clamps the estimate 1 to the upper bound
 	}
 	// bounds returns intervals for the probabilities that the Boolean function f is true (Up) and false (Down).
 	bounds := func(f bdd.Ref) value.Chance {
@@ -55,14 +55,16 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 			return value.Certainly(p.P, p.Q)
 		}
 		up := worst(p.P)
-		up.Best = up.Low
+		up.Best = up.Low // for Up, the lower bound is the worse one
 		return value.Chance{Up: up, Down: worst(p.Q)}
 	}
 	t.Basis = value.Basis{
 		Note: "components that age also interact, so the solver only bounded the effect of their repairs",
 	}
-	// Right is true when a request succeeds, and Wrong when it gets a wrong answer.
-	t.AddShares(bounds(t.Right), bounds(t.Up), bounds(t.Wrong.Not()).Down)
+	succeeded := bounds(t.Right)
+	up := bounds(t.Up)
+	wrong := bounds(t.Wrong.Not()).Down
+	t.AddShares(succeeded, up, wrong)
 	if l.Request.Wants(model.Degraded) {
 		// Diff is the probability that t is up but not fully operational.
 		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
@@ -76,8 +78,8 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 func impairedShareBound(g *structure.Group) float64 {
 	share := g.Chain.RepairShare()
 	for i, v := range g.Values {
-		// v is the group's value in state i, which is how that state looks from outside. Value 0 looks fully
-		// operational. The value g.Truncated represents the states that the chain leaves out.
+		// v is how state i looks from outside the group, and 0 means fully operational. g.Truncated represents the
+		// states that the chain leaves out.
 		looksImpaired := v != 0 && v != g.Truncated
 		if looksImpaired && g.Chain.Failed(g.Chain.State(i)) == 0 {
 			return 1

@@ -19,13 +19,15 @@ import (
 
 // These relative errors are rules of thumb, not derived.
 const (
-	phaseError = 0.05 // of results for which exponential phases replace other distributions
-	roughError = 0.1  // of the part of the two-time function that is only approximate
+	phaseError = 0.05 // when exponential phases approximate another distribution
+	roughError = 0.1  // of the terms that twoTimeFunction can only approximate
 )
 
-// Outages describes the outages of a subsystem in the steady state. Their durations come from the two-time function,
-// the probability of being down both now and a given time later (see twotime.go). So the subsystem may have submodels
-// (cells) that share failure domains.
+// Outages describes the outages of a subsystem in the steady state. The subsystem may consist of several submodels that
+// share failure domains.
+//
+// The durations of the outages come from the two-time function, which is the probability that the subsystem is down
+// both now and a given time later. See twotime.go.
 type Outages struct {
 	Lost     float64 // the share of requests that fail
 	Any      Spell   // outages in which some requests fail
@@ -37,8 +39,8 @@ type Outages struct {
 	withoutBlackouts *Outages // the same subsystem if that domain never fails; nil if there is no such domain
 }
 
-// OutagesOf solves one node in isolation and returns its outages. d is a system that has been divided into cells, and
-// node is an index into d.Nodes. limits bounds the size of the calculation.
+// OutagesOf solves the node d.Nodes[node] in isolation and returns its outages. d is a system that has been divided
+// into submodels. limits bounds the size of the calculation.
 //
 // OutagesOf returns markov.ErrSize if outages do not describe the node fully, for example if it gives wrong answers,
 // loses calls, or depends on the dates of maintenance.
@@ -59,14 +61,13 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	outages, hasOutages := t.Find(model.Outages)
 	solvedFully := hasLost && hasOutages && t.Truncation == nil // no states were left out
 	hasDates := slices.ContainsFunc(s.Blocks, (*structure.Block).IsDated)
-	// No part has only a failure probability, no call is lost, and no answer is wrong.
+	// Outages cannot describe lost calls, wrong answers, or a component whose state is drawn once and never changes.
 	onlyUpOrDown := !t.Drawn && s.Lossy == nil && t.Wrong == bdd.False
 	if !solvedFully || !onlyUpOrDown || hasDates {
 		return nil, fmt.Errorf("%w: %s", markov.ErrSize, root.Name)
 	}
 	complete, _ := t.Find(model.CompleteOutages)
-	// Up is false during any outage, and Serving is false during a complete outage.
-	down := l.Unless(l.Situations[0], t.Up, t.Serving) // the probability that each is false
+	down := l.Unless(l.Situations[0], t.Up, t.Serving) // P(not Up) and P(not Serving)
 	inAnyOutage, inCompleteOutage := down[0], down[1]
 	o := &Outages{
 		Lost:     lost.Value,
@@ -90,10 +91,10 @@ const (
 )
 
 // separateBlackouts looks for a shared domain whose failure takes the whole subsystem down. Such a failure is a
-// blackout. If there is such a domain, it sets o.blackout and solves the subsystem without the domain's failures.
+// blackout. If it finds one, it sets o.blackout and o.withoutBlackouts.
 //
-// Blackouts are treated separately because all cells start to recover from one at the same moment. The two-time
-// function would capture that only roughly.
+// After a blackout, all submodels start to recover at the same moment. The two-time function would capture that only
+// roughly, so blackouts are treated separately.
 func (o *Outages) separateBlackouts() (err error) {
 	l := o.solution
 	for k := range l.Domains {
@@ -127,20 +128,21 @@ func withPerfectPart(original *cells.Division, part int) *cells.Division {
 // servesWhileDown reports whether the subsystem can serve some requests while shared domain k is down.
 func (o *Outages) servesWhileDown(k int) bool {
 	l := o.solution
-	// The only target is the subsystem. Its results are a mean over scenarios, each of which fixes the states of the
-	// shared domains. Keep only the scenarios in which domain k is down.
+	// A result is a mean over scenarios, and each scenario fixes the states of the shared domains. Keep only the
+	// scenarios in which domain k is down.
 	isUp := func(s longrun.Scenario) bool { return s.Domains[k] == domainUp }
 	whileDown := *l.Situations[0]
 	whileDown.Scenarios = slices.DeleteFunc(slices.Clone(whileDown.Scenarios), isUp)
-	allRequestsFail := l.Targets[0].Serving.Not()
-	return l.Unless(&whileDown, allRequestsFail)[0] > 0 // Unless gives the probability that its function is false
+	subsystem := l.Targets[0]
+	servingProbability := l.Unless(&whileDown, subsystem.Serving.Not())[0] // Unless(f) is P(not f)
+	return servingProbability > 0
 }
 
-// shareOfOutagesOlderThan returns, for each of times, the share of time spent in a complete outage that has already
-// lasted that many seconds. These shares are the result older. The result rough holds the part of each share that is
-// only approximate; see twoTimeFunction.
+// shareOfOutagesOlderThan returns the share of time spent in complete outages that have already lasted a while.
+// older[k] is the share for outages older than times[k] seconds. rough[k] is the portion of older[k] that is only
+// approximate; see twoTimeFunction.
 //
-// The argument span sets the accuracy. It is high enough to tell how many outages end within span seconds.
+// span sets the accuracy: the results are accurate enough to count the outages that end within span seconds.
 func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older, rough []float64, err error) {
 	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
 		older, rough, err = rest.shareOfOutagesOlderThan(span, times...)
@@ -150,8 +152,8 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 	down := o.Complete.Share
 	scale := min(down, o.Complete.Rate*span) // much smaller probabilities are neglected
 	older, rough, err = twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, scale)
-	// Remove the cases in which the two times fall in unrelated outages. Solve C = older + (down-older)*down for older,
-	// where C is the two-time function.
+	// So far, older holds the two-time function C. C also counts the cases in which the two times fall in unrelated
+	// outages: C = older + (down-older)*down. Solve that equation for older.
 	for k := range older {
 		older[k] = max(0, older[k]-down*down) / (1 - down)
 	}
@@ -196,9 +198,11 @@ func sampleTimes(law dist.Law) []float64 {
 	return []float64{0, 0.99 * law.Mean(), 1.01 * law.Mean()}
 }
 
-// Outlasting returns what remains of the complete outages after a random delay drawn from law. Rate is how often an
-// outage outlasts the delay, and Share is the share of time spent in outages after it. Outlasting adds its own error to
-// o.Error. The result is the zero Spell if no outage outlasts the delay.
+// Outlasting returns what remains of the complete outages if the start of each is hidden for a delay drawn from law.
+// For example, a delay of 1 minute leaves 4 minutes of a 5-minute outage, and nothing of a 30-second outage. The result
+// is the zero Spell if no outage outlasts the delay.
+//
+// Outlasting adds the relative error of this calculation to o.Error.
 func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	if law.Mean() == 0 || o.Complete.Rate == 0 {
 		return o.Complete, nil
@@ -214,18 +218,17 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	if left.Rate <= 0 || left.Share <= 0 {
 		return Spell{}, nil
 	}
-	// Judge the approximate part at the first time that reaches the mean delay.
+	// Estimate the error from the approximate portion. Use the first sample time that reaches the mean delay.
 	k, _ := slices.BinarySearch(times[:len(times)-1], law.Mean())
 	o.Error += roughError * rough[k] / times[k] / left.Rate
 	return left, nil
 }
 
-// remainingAfterDelay returns what remains of outages after a random delay drawn from law. The outages take the given
-// share of time in all, and older[k] is the share of time spent in those that are older than times[k].
-//
-// It integrates in small steps, taking that share to fall exponentially from one time to the next.
+// remainingAfterDelay returns what remains of outages after a delay drawn from law. share is the share of time spent in
+// all outages, and older[k] is the share spent in outages older than times[k].
 func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Spell {
-	const steps = 9 // between two times
+	// Integrate in small steps. Assume that older falls exponentially between two consecutive times.
+	const steps = 9
 	left := Spell{Share: share}
 	for k := range len(times) - 1 {
 		step := (times[k+1] - times[k]) / steps
@@ -246,11 +249,11 @@ func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Sp
 	return left
 }
 
-// ShortAndLong splits outages into a short and a long kind, each with exponential durations. The argument after is a
-// delay in seconds, and the argument left is what remains of the outages once they have lasted that long.
+// ShortAndLong splits outages into a short and a long kind, each with exponential durations. It splits the outages in
+// left, which must be what remains of o's outages after a delay. The argument after is that delay in seconds.
 //
-// The long kind is fitted to the two-time function at three and six times the mean duration. If no such split fits, the
-// result has left as its only element. The result is nil if left is empty.
+// The long kind is fitted to the two-time function at three and six times the mean duration. If no split fits,
+// ShortAndLong returns a slice with only left. It returns nil if left has no outages.
 func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	if left.Share == 0 || left.Rate == 0 {
 		return nil, nil

@@ -14,9 +14,8 @@ import (
 // A Part is the process of a single component that interacts with no other. Its times to failure and repair may have
 // any distribution.
 //
-// The component's automaton is its state machine. A value of the process is a class of the automaton's states that the
-// rest of the system cannot tell apart. The Markov chain of the process approximates a distribution that is not
-// exponential by exponential stages, called phases.
+// Its Markov chain is exact only if these distributions are exponential. The chain approximates any other distribution
+// by exponential stages, called phases.
 type Part struct{ *sharedProcess }
 
 // A sharedProcess is shared by all components that behave alike, so that they are solved once.
@@ -62,9 +61,11 @@ func (k *Kinds) describe(a model.Automaton) string {
 // to failure uses its approximate Markov chain instead.
 const maxRenewalKinds = 8
 
-// NewPart returns the process of sys.Parts[index]. valueOfState maps each state of the component's automaton to a value
-// of the process. longRun is the steady-state solution. Components with the same failure probability, automaton and
-// valueOfState share one sharedProcess, whose Markov chain is built on first use.
+// NewPart returns the process of sys.Parts[index]. longRun is its steady-state solution. valueOfState maps each state
+// of the component's automaton to a value of the process. States have the same value if the rest of the system cannot
+// tell them apart.
+//
+// Components that behave alike share one solution and one Markov chain, which is built on first use.
 func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRun renewal.Process) *Part {
 	p := &sys.Parts[index]
 	// Components behave alike if they have the same failure probability (Static), values and automaton.
@@ -112,8 +113,9 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 // approximation. It returns nil if it cannot. If rates is set, it also computes Course.Leaving.
 func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	a := &p.part.Automaton
-	at := p.unrepairedAt // gives the state probabilities and each mode's failure intensity at a time
-	if a.Renews() {      // the component is repaired
+	// at returns the state probabilities and the failure intensity of each mode at a given time.
+	at := p.unrepairedAt
+	if isRepaired := a.Renews(); isRepaired {
 		solution := p.solve(times[len(times)-1])
 		if solution == nil {
 			return nil
@@ -157,10 +159,11 @@ func (p *Part) solve(end float64) *renewal.Solution {
 	return p.solution
 }
 
-// Kinks returns the times up to end at which the component's transient solution is not smooth, and false if they are
-// unknown. Without repair, the times are the breakpoints of the component's distributions. With repair, there are none
-// if the Markov chain is exact or not yet built. Otherwise they come from the renewal equation, and are unknown if
-// that has no solution.
+// Kinks returns the times up to end at which the component's transient solution is not smooth.
+//
+// If the component is never repaired, these are the break points of its distributions. Otherwise there are none if
+// the Markov chain is exact or not yet built. In the remaining case the times come from the renewal equation, and Kinks
+// returns false if that has no solution.
 func (p *Part) Kinks(end float64) ([]float64, bool) {
 	if !p.part.Automaton.Renews() { // the component is never repaired
 		var breaks []float64

@@ -11,16 +11,15 @@ import (
 	"nines/model/bdd"
 )
 
-// A node is an element of the system, such as a component, a pool or a service. The targets (Structure.Roots) are the
-// nodes that get results. The answer of a node is a pair of Boolean functions in the decision diagram Structure.M: a
-// request succeeds, and a request gets a wrong result. Structure.faultTree is the part of the system that is a plain
-// fault tree.
+// This file builds the Boolean functions of each node from the functions of its children. The functions of a node are
+// called its [answer], and live in the decision diagram Structure.M.
 
-// composeFunctions computes the answers of all nodes that the targets depend on, children first. It starts with the
-// nodes of s.faultTree. If the argument diagram is not nil, it already holds their functions.
+// composeFunctions computes the answers of all nodes that the targets depend on, children first. It starts with
+// s.faultTree, the portion of the system that is a plain fault tree. If diagram is not nil, it already holds the
+// functions of that tree.
 //
-// composeFunctions may drop targets once s.M has more than s.EnoughNodes diagram nodes. It returns an error if s.M
-// reaches a limit or a dependency cycle does not settle.
+// Once the decision diagram grows beyond s.EnoughNodes, composeFunctions may drop the remaining targets from s.Roots.
+// It returns an error if s.M reaches a limit or a dependency cycle does not settle.
 func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	s.composeFaultTree(diagram)
 	isTarget := map[int]bool{}
@@ -50,8 +49,8 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 				return err
 			}
 		case s.isConjunction(node) && !slices.ContainsFunc(n.Children, s.canBeWrong):
-			// s.success stores the function as a list of operands. The method OK builds their AND on demand.
-			// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
+			// A request succeeds if the node admits it and all children succeed. A node admits a request unless its
+			// own bad deploy or overload fails it. Record only these operands: s.OK builds their AND on demand.
 			s.success.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
 			if isTarget[node] {
 				s.OK(node) // build the function now, so that it counts toward s.EnoughNodes
@@ -59,7 +58,8 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		default:
 			s.answers[node] = s.applyGate(node, s.answerOf)
 			if s.isPlainFallback(node) {
-				// Record both sides, so that a conjunction above can remove the operands that it needs anyway.
+				// Record both sides, so that a parent can simplify the fallback. For example, a service that needs dns
+				// itself can assume that dns is up on both sides.
 				first, second := n.Children[0], n.Children[1]
 				s.success.addFallback(node, first, second, s.coinOf(node))
 			}
@@ -106,8 +106,8 @@ func (s *Structure) dropTargetsFrom(component int) bool {
 	return true
 }
 
-// isConjunction reports whether node is a series or service, which needs all its children. It is false for a node whose
-// children are a Population, which represents identical components by their number alone.
+// isConjunction reports whether node is a series or service, which needs all its children. It returns false if the
+// children are only counted, as a [Population].
 func (s *Structure) isConjunction(node int) bool {
 	kind := s.Sys.Nodes[node].Kind
 	return (kind == model.Series || kind == model.Service) && s.countingGates[node] == nil
@@ -130,15 +130,13 @@ func (s *Structure) answerOf(node int) answer {
 	return answer{ok: s.OK(node), wrong: s.answers[node].wrong}
 }
 
-// fixedPoint finds the greatest fixed point of the dependency cycle that consists of nodes. All its services start as
-// successful and are evaluated again until nothing changes. Each evaluation covers all states and requests at once.
-// It returns model.ErrUnsettled if they keep changing.
+// fixedPoint computes the answers of nodes, which form a dependency cycle, and passes each answer to store. It assumes
+// at first that all services on the cycle succeed, and evaluates them again until nothing changes. That gives the
+// greatest fixed point. Each evaluation covers all states and requests at once. If the answers keep changing,
+// fixedPoint returns model.ErrUnsettled.
 //
-// Without wrong answers the rules are monotone and any order leads to the same fixed point. Then a service sees the
-// changes that others made in the same round, which takes far fewer rounds.
-//
-// The callback outside returns the answer of a child that is not on the cycle. The callback canBeWrong reports whether
-// a child can give a wrong answer. The callback store receives the answer of each node on the cycle.
+// outside returns the answer of a child that is not on the cycle. canBeWrong reports whether a child can give a wrong
+// answer.
 func (s *Structure) fixedPoint(
 	nodes []int, outside func(int) answer, canBeWrong func(int) bool, store func(int, answer),
 ) error {
@@ -151,6 +149,8 @@ func (s *Structure) fixedPoint(
 		}
 		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, canBeWrong)
 	}
+	// Without negations and wrong answers, the rules are monotone, and any order leads to the same fixed point. A
+	// service may then use answers from the same round, which takes far fewer rounds.
 	round := &cycleRound{s: s, component: s.nodeGraph.Component[nodes[0]], services: current, outside: outside}
 	for range s.nodeGraph.Rounds() {
 		if !monotone {
