@@ -9,9 +9,6 @@ import (
 	"nines/model/dist"
 )
 
-// A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A node of the kind Called
-// represents a call, and its only child is the callee.
-
 // readLatency evaluates the `answers in` clause of the component or service sym, if it has one. It stores that
 // latency distribution in b.sys.Answers under the full name of sym.
 func (b *builder) readLatency(sym *symbol) {
@@ -19,12 +16,11 @@ func (b *builder) readLatency(sym *symbol) {
 	if c == nil {
 		return
 	}
-	// A law is a probability distribution.
-	if law := b.evalTime(c.Law, "The latency (`answers in`)", nonZero); law != nil {
+	if latency := b.evalTime(c.Law, "The latency (`answers in`)", nonZero); latency != nil {
 		if b.sys.Answers == nil {
 			b.sys.Answers = map[string]dist.Law{}
 		}
-		b.sys.Answers[sym.fullName] = law
+		b.sys.Answers[sym.fullName] = latency
 	}
 }
 
@@ -34,9 +30,9 @@ type timedCall struct {
 	*syntax.Calls
 }
 
-// computeTimeouts sets Call.Late of each call with a timeout to the probability that the round trip takes longer than
-// the timeout. It reports a call whose latency is unknown or too complex to calculate with. It stops early if ctx,
-// which may be nil, is canceled.
+// computeTimeouts calculates, for each call with a timeout, the probability that the round trip takes too long. It
+// stores the result in Call.Late. It reports an error if the latency is unknown or too complex to calculate with. It
+// stops early if ctx is canceled. ctx may be nil.
 func (b *builder) computeTimeouts(ctx context.Context) {
 	known := map[string]model.Prob{} // results by timeout and distributions, because the convolution is slow
 	for _, c := range b.timedCalls {
@@ -87,8 +83,8 @@ func timeoutKey(timeout float64, laws []dist.Law) string {
 // dependency whose messages can be lost or time out.
 func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	errorsBefore := b.errorCount
-	// With `tolerates`, short outages of the callee c.X are ignored.
-	n := model.NewNode(model.Called, b.withTolerance(b.buildChild(c.X), c.Tolerates))
+	callee := b.withTolerance(b.buildChild(c.X), c.Tolerates)
+	n := model.NewNode(model.Called, callee)
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {
 		n.Call.Timeout = b.evalPositive(c.Timeout, "`timeout`", durationDim)
@@ -105,7 +101,6 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	if b.errorCount > errorsBefore {
 		return model.None
 	}
-	callee := n.Children[0]
 	var node int
 	if b.isFanOut(c, callee) {
 		b.callEachMember(callee, *n.Call, c)
@@ -139,15 +134,15 @@ func (b *builder) addCall(n model.Node, c *syntax.Calls) int {
 	return node
 }
 
-// isFanOut reports whether each member of a list gets a separate call, as in `calls shard x 100 timeout 1s`. That is
-// the case if c calls a list, and has a timeout but no network. The list as a whole has no latency to compare with the
-// timeout. The argument callee is the node of the list.
+// isFanOut reports whether c makes a separate call to each member of a list, as in `calls shard x 100 timeout 1s`. That
+// is the case if c calls a list and has a timeout but no network. The timeout must then apply to each member, because
+// the list as a whole has no latency. callee is the node that c calls.
 func (b *builder) isFanOut(c *syntax.Calls, callee int) bool {
 	_, isList := c.X.(*syntax.Members)
 	if !isList || c.Timeout == nil || c.Over != nil || callee == model.None {
 		return false
 	}
 	n := &b.sys.Nodes[callee]
-	// Only an unnamed `all of` (Series) or `k of` (AtLeast) node was made for this clause alone.
+	// The node must belong to this clause alone, so it must be an unnamed `all of` (Series) or `k of` (AtLeast).
 	return n.Name == "" && (n.Kind == model.Series || n.Kind == model.AtLeast)
 }

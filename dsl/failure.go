@@ -9,12 +9,6 @@ import (
 	"nines/model/dist"
 )
 
-// A part is the model of one thing that can fail. In a model.Prob, P is the probability and Q is its complement. For an
-// availability, Q is therefore the unavailability.
-//
-// A failure mode is one way in which a part fails. Its field Every is the distribution of the time to failure. A
-// dist.Law is a probability distribution.
-
 // A subject is something that can have failure clauses: a component, a domain, a service or a link.
 type subject struct {
 	kind   kind
@@ -73,11 +67,11 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 	if static != nil {
 		part = model.NewStaticPart(s.name, *static)
 	}
-	// The field Bought is set for a part that is described by the SLA of its provider.
-	part.Bought = slices.ContainsFunc(seen, func(c syntax.Clause) bool {
+	isProviderSLA := func(c syntax.Clause) bool {
 		a, ok := c.(*syntax.Availability)
 		return ok && a.Kind == "availability"
-	})
+	}
+	part.Bought = slices.ContainsFunc(seen, isProviderSLA)
 	return &part
 }
 
@@ -89,7 +83,8 @@ func isStartFailure(m model.Mode) bool { return m.Starts != nil }
 func (b *builder) availabilityMode(
 	s subject, c *syntax.Availability, p model.Prob, repair dist.Law,
 ) (mode model.Mode, ok bool) {
-	if repair == nil || p.Q == 0 { // an invalid p is the zero Prob, so its Q is 0 too
+	// p.Q is the unavailability. It is 0 if p is 100%, and also if p is invalid.
+	if repair == nil || p.Q == 0 {
 		return model.Mode{}, false
 	}
 	if p.P == 0 {
@@ -220,8 +215,9 @@ func (b *builder) warnIfMostlyDown(s subject, f *syntax.Fails, m model.Mode) {
 // It also reports a missing `detect`.
 func (b *builder) checkFailureOptions(s subject, f *syntax.Fails, kind model.ModeKind) {
 	restartsItself := kind.Info().Returns
-	givesWrongResponses := kind.Info().First == model.Wrong // First is the part's condition right after the failure
-	needsDetection := kind.Hidden()                         // it goes unnoticed at first, like a silent failure
+	conditionAfterFailure := kind.Info().First
+	givesWrongResponses := conditionAfterFailure == model.Wrong
+	needsDetection := kind.Hidden() // it goes unnoticed at first, like a silent failure
 	switch {
 	case s.kind == domainKind && givesWrongResponses:
 		b.report("E044", f.Span,

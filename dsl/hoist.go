@@ -153,12 +153,15 @@ func requirementOf(c *syntax.Require, ref *syntax.Ref) *syntax.Require {
 	return r
 }
 
-// SeparateRepairs is the code of the note that the replicas in a common cause are repaired separately.
+// SeparateRepairs is the code of a note. It tells the user that after a common cause, each replica is repaired
+// separately.
 const SeparateRepairs = "N308"
 
-// hoistCommonCause adds to out the statements for a `common cause` clause of decl, which ref names. A component that is
-// replicated gets a separate common cause for each service or group that replicates it. It also gets a note that the
-// replicas are repaired separately.
+// hoistCommonCause adds to out the statements for a `common cause` clause of decl, which ref names.
+//
+// If decl is a component with replicas, each service or group that creates replicas gets its own common cause. For
+// example, if the services web and api both run `pod x 3`, one statement covers web.pod and another covers api.pod.
+// hoistCommonCause then also reports the note SeparateRepairs.
 func (b *builder) hoistCommonCause(c *syntax.CommonCause, ref *syntax.Ref, decl syntax.Statement, out *hoisted) {
 	var groups [][]*syntax.Ref // one list of components for each common cause to add
 	// A component that is not an array may be replicated by services and groups.
@@ -257,9 +260,9 @@ func containsRef(list []*syntax.Ref, ref *syntax.Ref) bool {
 	return slices.ContainsFunc(list, func(other *syntax.Ref) bool { return refText(other) == refText(ref) })
 }
 
-// instanceRefs returns references to the components that a hoisted clause of decl applies to. For a component or group,
-// that is just declRef, the reference to the declaration. For a service, these are its instances, limited to the
-// components in among unless among is nil.
+// instanceRefs returns references to the components that a hoisted clause of decl applies to. declRef is the reference
+// to decl itself, and is the only result for a component or group. For a service, the results are its instances. If
+// among is not nil, only the instances of the components in among are returned.
 func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among []*syntax.Ref) []*syntax.Ref {
 	s, service := decl.(*syntax.Service)
 	if !service {
@@ -271,10 +274,12 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 		if part == nil || (among != nil && !containsRef(among, part)) {
 			continue
 		}
-		// Replicas that the service creates are named after it, as in `web.pod`.
+		// Both `runs pod x 3` and `runs pod` create replicas, unless the latter names an array. The replicas are named
+		// after the service, as in `web.pod`.
 		component := b.topComponents[refText(part)]
-		isSingleComponent := component != nil && component.Size == nil // `runs pod` creates one replica of it
-		if m.Size != nil || isSingleComponent {
+		isSingleComponent := component != nil && component.Size == nil
+		createsReplicas := m.Size != nil || isSingleComponent
+		if createsReplicas {
 			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(declRef.Path), part.Path[len(part.Path)-1])}
 		}
 		list = append(list, part)

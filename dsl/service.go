@@ -55,8 +55,8 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 	return n
 }
 
-// addOwnFailures adds part, which describes the failures of the service sym itself, to the system and to the children
-// of the service's node n. It does nothing if part has neither failure modes nor an availability (Static).
+// addOwnFailures adds part to the system, and makes it a child of n, the node of the service sym. part describes the
+// failures of the service itself. addOwnFailures does nothing if part has neither failure modes nor an availability.
 func (b *builder) addOwnFailures(sym *symbol, part *model.Part, n *model.Node) {
 	if len(part.Modes) == 0 && part.Static == nil {
 		return
@@ -217,8 +217,9 @@ func withDefaultCount(m *syntax.Members) *syntax.Members {
 	return &anyOf
 }
 
-// buildRunsOfServices returns the node for the clause r, which runs services or groups. m is its member list with a
-// count. `runs web` of a single service or group is a plain dependency. Anything else is a `k of` expression.
+// buildRunsOfServices returns the node for a `runs` clause r that names services or groups. m is the member list of r,
+// and must say how many members are needed. If r names a single service or group, as in `runs web`, the result is the
+// node of that dependency. Otherwise it is a new `k of` node.
 func (b *builder) buildRunsOfServices(m *syntax.Members, r *syntax.Runs) int {
 	isPlainName := m.List == nil && !b.createsReplicas[r.Members]
 	if isPlainName && b.namesOneMember(m.Part) {
@@ -249,7 +250,8 @@ func (b *builder) hasNonComponent(m *syntax.Members) bool {
 // reports an error for 0%.
 func (b *builder) readUpAt(share syntax.Quantity) float64 {
 	p := b.evalProbability(share, "`up at`")
-	if p == (model.Prob{Q: 1}) { // exactly 0%: Q is the complement, and is 0 for an invalid share
+	// An invalid share gives the zero Prob, so compare the complement Q too.
+	if isZeroPercent := p.P == 0 && p.Q == 1; isZeroPercent {
 		b.report("E034", share.Extent(),
 			"`up at` must be above 0%%. Otherwise the service would count as up even when every request fails.").
 			help("Give the share of requests that must succeed, such as `up at 95%%`, or remove `up at`.")

@@ -10,9 +10,6 @@ import (
 	"nines/model"
 )
 
-// A load is a stream of requests to a node with a capacity. A part is one thing that can fail, and its Template is the
-// name of its declaration. The Children and Uses of a node are its hard and soft dependencies.
-
 // warnUnusedCapacity warns about each `capacity` that no demand reaches. It also warns about `demand` in a model
 // without any capacity, unless the model has a demand that varies over the week or a group that ejects members.
 func (b *builder) warnUnusedCapacity() {
@@ -61,8 +58,8 @@ func (b *builder) warnUnusedCapacity() {
 	}
 }
 
-// capacityName returns the name of a node with a load. For an unnamed pool, it returns the group (such as the service)
-// that its first member belongs to, or else the name of that member.
+// capacityName returns the name by which warnings refer to n, a node that receives demand. An unnamed pool is named
+// after the service or group of its first member. If that member has neither, the pool gets the member's name.
 func (b *builder) capacityName(n *model.Node) string {
 	if n.Name != "" {
 		return n.Name
@@ -100,8 +97,9 @@ type overload struct {
 	rejected         float64 // the share of its requests that the node rejects
 }
 
-// warnOverload warns about nodes that are overloaded even when everything is up, unless no request is lost that way.
-// If the same requests overload several nodes, it warns about the one that rejects the most, and names the others.
+// warnOverload warns about nodes that are overloaded even when everything is up. It skips overloads that lose no
+// requests. If the same requests overload several nodes, they share one warning. That warning is for the node that
+// rejects the most, and names the others.
 func (b *builder) warnOverload() {
 	if b.traffic.firstDemand == nil {
 		return
@@ -114,7 +112,8 @@ func (b *builder) warnOverload() {
 		}
 	}
 	overloads := b.findOverloads(busiest)
-	for work := 0; len(overloads) > 0 && work < maxGroupWork; {
+	work := 0 // the number of nodes visited so far
+	for len(overloads) > 0 && work < maxGroupWork {
 		worst := overloads[0]
 		sameRequests, visited := b.sameRequestsAs(worst.node, callers)
 		work += visited
@@ -192,13 +191,15 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 	return overloads
 }
 
-// sharingHelp returns advice for a model that sends all requests to each of several nodes that were probably meant to
-// share them. It considers only the overloads that satisfy isRelated. Their nodes must be single components, or
-// services with the same capacity. It returns "" unless these nodes together could serve the demand of overloads[0].
+// sharingHelp returns advice for a common mistake: several nodes are meant to share the load, but the model sends all
+// requests to each of them. For example, two servers with a capacity of 60 rps each get the full demand of 100 rps.
+//
+// It considers the overloads that satisfy isRelated. These must be single components, or services with the same
+// capacity. It returns "" unless their total capacity covers the demand of overloads[0].
 func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) bool) string {
 	worst := overloads[0]
 	var components []string
-	var ofComponents, ofServices float64 // total capacities
+	var componentCapacity, serviceCapacity float64
 	for _, o := range overloads {
 		if !isRelated(o) {
 			continue
@@ -206,17 +207,17 @@ func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) boo
 		n := &b.sys.Nodes[o.node]
 		switch {
 		case n.Kind == model.Service && o.capacity == worst.capacity:
-			ofServices += o.capacity
+			serviceCapacity += o.capacity
 		case len(n.Children) == 1 && b.sys.Nodes[n.Children[0]].Kind == model.Leaf:
 			components = append(components, b.sys.Parts[b.sys.Nodes[n.Children[0]].Part].Template)
-			ofComponents += o.capacity
+			componentCapacity += o.capacity
 		}
 	}
 	switch n := &b.sys.Nodes[worst.node]; {
-	case n.Kind == model.Service && ofServices >= worst.demand:
+	case n.Kind == model.Service && serviceCapacity >= worst.demand:
 		return fmt.Sprintf("Each service gets all requests. If they share the load, remove the `demand` and give each "+
 			"`capacity %.4g%%`.", 100*worst.capacity/worst.demand)
-	case n.Kind != model.Service && len(n.Children) == 1 && ofComponents >= worst.demand:
+	case n.Kind != model.Service && len(n.Children) == 1 && componentCapacity >= worst.demand:
 		slices.Sort(components)
 		return fmt.Sprintf("Each component gets all requests. If they share the load, write `runs 1 of (%s)`.",
 			strings.Join(components, ", "))

@@ -2,13 +2,9 @@ package model
 
 import "slices"
 
-// A part is anything that can fail, and a node is a gate of the dependency graph. A target is a node for which results
-// are reported. They refer to each other by index, and None means no index.
-
-// Extract returns the subsystem that consists of the given parts, nodes and targets. parts and nodes must be in
-// ascending order. They must include all dependencies of the nodes, and all domains and causes of the parts.
-// A cause of a part is another part that takes it down. The result has no Requirements, unless it includes all parts
-// and nodes.
+// Extract returns the subsystem that consists of the given parts, nodes and targets. parts and nodes are indexes of
+// s.Parts and s.Nodes, in ascending order. nodes must include all dependencies of its nodes. parts must include the
+// failure domains and the Causes of its parts. The result has no Requirements, unless it includes all parts and nodes.
 //
 // Extract copies whole structs and then renumbers the fields that hold indexes, so a new field is never dropped. If a
 // new field holds an index, it must be renumbered here.
@@ -67,17 +63,16 @@ type extraction struct {
 	parts, nodes        renumbering
 }
 
-// A renumbering maps the old index of each extracted part or node to its new index.
+// A renumbering maps the old index of a part or node, in the full system, to its new index in the subsystem.
 type renumbering map[int]int
 
-// omits reports whether the part or node with the index old in the full system is left out of the extracted subsystem.
+// omits reports whether the subsystem leaves out the part or node with the given old index.
 func (r renumbering) omits(old int) bool {
 	_, found := r[old]
 	return !found
 }
 
-// orNone returns the index in the extracted subsystem of the part or node that has the index old in the full system. It
-// returns None if the subsystem leaves it out.
+// orNone returns the new index for an old index, or None if the subsystem leaves that part or node out.
 func (r renumbering) orNone(old int) int {
 	if index, found := r[old]; found {
 		return index
@@ -85,8 +80,8 @@ func (r renumbering) orNone(old int) int {
 	return None
 }
 
-// renumber converts indexes of parts or nodes in the full system to their indexes in the extracted subsystem. It drops
-// those that the subsystem leaves out.
+// renumber returns the new indexes for a list of old indexes. It skips the parts or nodes that the subsystem leaves
+// out.
 func (r renumbering) renumber(old []int) []int {
 	var indexes []int
 	for _, i := range old {
@@ -114,8 +109,8 @@ func (x *extraction) renumberParts(parts []Part) {
 	}
 }
 
-// renumberNodes makes the nodes of the extracted subsystem, x.subsystem, refer to parts and nodes by their indexes in
-// x.subsystem, instead of those in the full system. It also copies the Deploys of their services to x.subsystem.
+// renumberNodes replaces the old indexes in the nodes of the subsystem by new indexes. It also copies the Deploys of
+// each extracted service to the subsystem.
 func (x *extraction) renumberNodes() {
 	for i := range x.subsystem.Nodes {
 		n := &x.subsystem.Nodes[i]
@@ -150,16 +145,16 @@ func (x *extraction) renumberNodes() {
 	}
 }
 
-// renumberedWaiting returns a copy of a standby's failover settings w for the extracted subsystem, with the indexes of
-// parts and nodes that apply there. It returns w itself if w holds no indexes.
+// renumberedWaiting returns a copy of w, the failover settings of a standby, with new indexes. It returns w itself if w
+// holds no indexes.
 func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
 	if w.Needs == nil && w.Reduced == nil {
 		return w
 	}
 	waiting := *w
 	waiting.Needs = x.nodes.renumber(w.Needs) // the nodes that a failover depends on
-	// After a failover, a standby may serve only some requests until a timer ends. The timer is a part. If it is not
-	// extracted, then nothing in the subsystem depends on this reduced service, which is therefore dropped.
+	// Reduced describes a period after a failover in which the standby serves only some requests. A part acts as the
+	// timer of that period. If that part is not extracted, nothing in the subsystem depends on the period.
 	waiting.Reduced = nil
 	if w.Reduced != nil {
 		if timer, found := x.parts[w.Reduced.Timer]; found {
@@ -189,16 +184,15 @@ func (x *extraction) renumberNetworks() {
 	}
 }
 
-// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes. A shock is an event
-// that fails several parts at once.
+// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes.
 //
-//   - A crew is copied if some parts may have to wait for it, and all of those are extracted.
+//   - A crew is copied if the subsystem has all parts that may have to wait for it. A crew that never keeps a part
+//     waiting is dropped.
 //   - A shock is reduced to its extracted parts, and dropped if it has none.
-//   - A maintenance is copied if the first of the auxiliary parts that represent its work (Slots) is extracted.
+//   - A maintenance is copied if its Slots are extracted.
 func (x *extraction) copyCouplings() {
 	for k, crew := range x.original.Crews {
-		// A crew matters only if some parts may have to wait for it. Queue lists those parts, or returns nil.
-		queue := x.original.Queue(k)
+		queue := x.original.Queue(k) // the parts that may have to wait for the crew, or nil
 		if queue != nil && !slices.ContainsFunc(queue, x.parts.omits) {
 			crew.Parts = x.parts.renumber(queue)
 			x.subsystem.Crews = append(x.subsystem.Crews, crew)
@@ -212,7 +206,8 @@ func (x *extraction) copyCouplings() {
 		}
 	}
 	for _, m := range x.original.Maintenances {
-		// Takes lists the parts that m works on. Slots has an extra part for each of them, which represents the work.
+		// m.Takes lists the parts under maintenance. For each of them, m.Slots has an auxiliary part that represents
+		// the work. A subsystem has either all of these auxiliary parts or none.
 		if x.parts.omits(m.firstWorkPart()) {
 			continue
 		}

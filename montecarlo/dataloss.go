@@ -7,32 +7,26 @@ import (
 	"nines/model"
 )
 
-// Data is lost only through destructive failures, which are often a tiny share of all failures. For example, a disk
-// restarts a hundred times before it dies. If rare-event simulation forced every failure, nearly all of its draws would
-// be harmless. So when it simulates the data of a store, it forces only the failures that matter. Short harmless
-// failures are called background failures. They occur at their natural rates, and still keep the repair crew busy.
+// This file adapts rare-event simulation (branches.go) to the loss of a store's data.
 //
-// A branch is a forced failure and the recovery from it (branches.go). An initiator is a failure that can begin a
-// branch. A module is one of the independent state machines of the system, and its rule defines its transitions. A
-// clock is the number of one failure or recovery within a rule.
-//
-// A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
-// a failure domain or a link. A copy is one replica of the store's data.
+// Only a tiny share of all failures destroys data. For example, a disk restarts a hundred times before it dies. If the
+// simulation forced all failures alike, nearly all of its draws would be harmless. So it never forces short, harmless
+// failures. These "background" failures occur at their natural rates, and still keep the repair crew busy.
 
-// A failureRole says how the branches of a store's data treat a failure.
+// A failureRole says how the simulation of data loss treats a failure.
 type failureRole uint8
 
 const (
-	forced      failureRole = iota // harmless by itself, but it lasts long or its hazard depends on age
-	destructive                    // may destroy a copy, and is forced most of the time
-	background                     // harmless and short, and never forced
+	forced      failureRole = iota // harmless, but may be forced because it lasts long or its rate depends on age
+	destructive                    // may destroy a copy of the data; most forced failures are of this kind
+	background                     // harmless and short; never forced
 )
 
 // A lossFocus steers branches towards the loss of a store's data.
 type lossFocus struct {
 	roles      []map[int32]failureRole // by rule and clock
 	holds      []bool                  // by part: it holds a copy, or is a failure domain around a copy
-	preference []float64               // by initiator: its share of the draws that prefer destructive failures
+	preference []float64               // by initiator: its probability in a draw that prefers destructive failures
 	forcedRate float64                 // the total rate of the initiators that are not background failures
 }
 
@@ -44,18 +38,18 @@ type lossState struct {
 	backgroundRate float64 // the total rate of the background failures
 }
 
-// Shares of the draws that are steered toward data loss. The rest follows the usual proposals, which bounds the
-// weights. The values were chosen by trial and affect only the variance.
+// These constants give the share of each kind of draw that is biased toward data loss. The other draws use the usual
+// distributions, which bounds the weights. The values were chosen by trial and affect only the variance.
 const (
-	lossForcingShare = 0.7  // of the branches: forced to have as many failures as it takes to lose the data
-	lossBeginShare   = 0.7  // of the first failures
-	lossFailureShare = 0.85 // of the further failures
-	lossMomentShare  = 0.85 // of the moments at which further failures occur
+	lossForcingShare = 0.7  // for the number of failures in a branch; biased draws pick enough to lose the data
+	lossBeginShare   = 0.7  // for the first failure
+	lossFailureShare = 0.85 // for each further failure
+	lossMomentShare  = 0.85 // for the moment at which a further failure occurs
 )
 
-// backgroundStays limits the mean recovery time of a background failure. The limit is this multiple of the mean
-// recovery time of the destructive failures.
-const backgroundStays = 2
+// maxBackgroundRecovery limits the mean recovery time of a background failure. It is a multiple of the mean recovery
+// time of the destructive failures.
+const maxBackgroundRecovery = 2
 
 // focusOnLoss steers the branches toward data loss. It sets p.lossFocus, favors destructive first failures, and favors
 // branches with enough failures to lose the data. x is a process of p.
@@ -99,7 +93,7 @@ func (p *program) focusOnLoss(x *process) {
 // assignRoles fills f.roles and f.forcedRate. Each initiator gets the first of these roles that fits:
 //
 //   - destructive, if it can be forced and may destroy a copy;
-//   - background, if it can occur in a new system, does not depend on age, and is short (see backgroundStays);
+//   - background, if it can occur in a new system, does not depend on age, and is short (see maxBackgroundRecovery);
 //   - forced.
 //
 // It returns false, without completing f, if no destructive failure keeps a component down for any time.
@@ -121,7 +115,7 @@ func (f *lossFocus) assignRoles(x *process) bool {
 		transitionID := x.failureByClock(m.rule, m.initial, o.clock)
 		roles := f.roles[p.modules[o.module].rule]
 		// meanFailed/rate is the mean recovery time of the destructive failures.
-		isShort := o.meanRecovery <= backgroundStays*meanFailed/rate
+		isShort := o.meanRecovery <= maxBackgroundRecovery*meanFailed/rate
 		mayBeBackground := isShort && transitionID != noTransition && !x.transitions[transitionID].isWearOut
 		if roles[o.clock] == forced && mayBeBackground { // a failure that has no role yet reads as forced
 			roles[o.clock] = background
@@ -169,12 +163,12 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 	return count
 }
 
-// choosePreference sets f.preference, a distribution over the destructive initiators. Two thirds of it are proportional
-// to the share of time that each keeps a component down. One third is spread evenly over the kinds of failure, because
-// a rare failure of a domain may destroy many copies at once. Parts from the same template have the same kind.
+// choosePreference sets f.preference, a probability distribution over the destructive initiators. Two thirds of the
+// probability are divided in proportion to the component downtime that each initiator causes. The last third is divided
+// evenly among the kinds of failure, because a rare failure of a domain may destroy many copies at once.
 func (f *lossFocus) choosePreference(p *program) {
 	type kindOfFailure struct {
-		kind  int32 // of the part
+		kind  int32 // of the part; parts from the same declaration have the same kind
 		clock int32 // within the part
 	}
 	kindOf := func(o *initiator) kindOfFailure { return kindOfFailure{kind: o.kind, clock: o.clock % clocksPerPart} }
@@ -196,9 +190,8 @@ func (f *lossFocus) choosePreference(p *program) {
 	}
 }
 
-// favorForcing makes a further share of the branches have the given number of forced failures. b.forcings lists each
-// such number with its share of the branches. favorForcing scales the existing shares down, and adds the number if it
-// is new.
+// favorForcing makes more branches have the given number of forced failures. It scales all shares in b.forcings by
+// 1-share, and then adds share to the entry for that number. It creates the entry if necessary.
 func (b *branching) favorForcing(failures int, share float64) {
 	for i := range b.forcings {
 		b.forcings[i].share *= 1 - share
@@ -210,9 +203,7 @@ func (b *branching) favorForcing(failures int, share float64) {
 	b.forcings[i].share += share
 }
 
-// lossState returns three totals over the current states of all modules (state machines) of x: the number of components
-// and domains that have lost their data, the rate of the short harmless (background) failures, and the rate of all
-// other failures.
+// lossState returns the sum of lossStateOf over all modules of x.
 func (x *process) lossState() (total lossState) {
 	for i := range x.modules {
 		s := x.lossStateOf(&x.modules[i])
@@ -223,9 +214,8 @@ func (x *process) lossState() (total lossState) {
 	return total
 }
 
-// lossStateOf returns three numbers for the current state of the module m: how many of its components and domains have
-// lost their data, the rate of its short harmless (background) failures, and the rate of its other failures. The result
-// is cached with the state.
+// lossStateOf returns the number of destroyed copies and the failure rates in the current state of module m. It caches
+// the result with the state.
 func (x *process) lossStateOf(m *moduleState) *lossState {
 	detail := &x.details[m.state]
 	f := x.p.lossFocus
@@ -244,8 +234,8 @@ func (x *process) lossStateOf(m *moduleState) *lossState {
 	return &detail.loss
 }
 
-// failInBackground fires one of the background failures that can occur now, chosen in proportion to their rates. These
-// are short failures that destroy no data. u is uniform up to their total rate, which must be positive.
+// failInBackground fires one of the background failures that can occur now, chosen in proportion to their rates. u must
+// be a uniform random number between 0 and their total rate, which must be positive.
 func (x *process) failInBackground(u float64) {
 	// Subtract the rates from u until it is negative. If rounding prevents that, the last failure is chosen.
 	lastModule, lastID := int32(model.None), int32(noTransition)
@@ -318,9 +308,12 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 // lossLevels are the probabilities with which the biased draws let a failure destroy each copy that is at risk.
 var lossLevels = [...]float64{0.4, 0.9}
 
-// drawLosses returns the state of set that follows s when clock fires, for a failure that destroys each copy only with
-// some probability. It uses importance sampling. It first picks one of lossLevels, or none, and raises each smaller
-// probability to that level. It then corrects the branch's likelihood ratio for this mixture.
+// drawLosses returns the state of set that follows s when clock fires. It is for a failure that destroys each copy only
+// with some probability.
+//
+// It uses importance sampling, in which some draws pick a level from lossLevels. For example, at the level 0.4, a copy
+// with a true risk of 0.01 is destroyed with probability 0.4. drawLosses corrects the branch's likelihood ratio for
+// this bias.
 func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
 	levelShare := lossFailureShare * x.nextBiasFactor() / float64(len(lossLevels)) // of the draws, for each level
 	draw := lossDraw{stream: &x.stream}

@@ -7,16 +7,12 @@ import (
 	"nines/model"
 )
 
-// A target is a system or service whose results are reported. A plain run simulates events in order, without any bias.
-// A subject is something that can change: a part (a component, failure domain or link), the deploys of a service, a
-// node of the dependency graph, or a shock (a common cause of several failures). A window is a period of fixed length,
-// such as the 30 days of an SLO.
-
-// An eventLog follows the individual outages of the targets in a plain run, and records what began and ended each of
-// them. It can also narrate every event in words, which is called a story.
+// An eventLog follows the individual outages of the targets in a plain run. It records which subject began each outage,
+// and which ended it. A subject is anything whose state can change; see [change]. The log can also narrate every event
+// in words, which is called a story.
 type eventLog struct {
 	p            *program
-	dependsOn    [][]bool    // by target and subject (a part, deploys, a node or a shock): the target depends on it
+	dependsOn    [][]bool    // dependsOn[t][s] is set if target t depends on subject s
 	changes      []change    // the changes at the current moment
 	present      []outage    // by target: its current outage, or noOutage
 	done         [][]outage  // by target: its finished outages
@@ -32,12 +28,15 @@ type eventLog struct {
 	overflow func() // ends a run that has too many lines
 }
 
-// A change is an event of one subject. Subjects are numbered: first the parts, then the deploys of each service, then
-// the nodes, and then the shocks. For a node or a shock, from and to only give a direction: 0 to 1 is a failure, and 0
-// to 0 is any other event.
+// A change records that the state of one subject has changed. Subjects are numbered consecutively, in the order of the
+// list below. The meaning of from and to depends on the subject:
+//
+//   - For a part, they are its states.
+//   - For the deploys of a service, they count the bad deploys that are live.
+//   - For a node or a shock, 0 to 1 is a failure, and 0 to 0 is any other event.
 type change struct {
 	subject  int32
-	from, to int32 // the states of a part, or the numbers of live bad deploys
+	from, to int32
 }
 
 // An outage is one outage of a target in a run.
@@ -69,8 +68,7 @@ func newEventLog(p *program) *eventLog {
 	return j
 }
 
-// subjectsOf returns, by subject number (see change), whether the subject can make requests to t fail. These subjects
-// can:
+// subjectsOf reports for each subject whether it can make requests to t fail. That is true of:
 //
 //   - t's node, and the nodes, parts and deploys that are its hard dependencies;
 //   - the failure domains around these parts, and other parts that take them down;
@@ -124,11 +122,12 @@ func (j *eventLog) begin() {
 	}
 }
 
-// note records which subjects change in one transition of a module, an independent state machine of the simulation x.
-// from and to are the indexes of the module's states before and after, and clock is the number of the transition.
+// note records the changes that one transition of a module causes. clock identifies the transition, and from and to are
+// the module's states before and after it. For a story, note also narrates failovers, elections and the work of repair
+// crews.
 //
-// The part, group (standby or quorum) or shock that the transition belongs to comes first. The other parts whose state
-// changes follow. For a story, note also narrates failovers, elections and the work of repair crews.
+// The first change recorded is for the subject that caused the transition: a part, a standby, a quorum or a shock. The
+// other parts that change follow.
 func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	m := &j.p.modules[module]
 	r := j.p.rules[m.rule]
@@ -220,12 +219,11 @@ func (j *eventLog) addTime(time float64) {
 	}
 }
 
-// observe updates the log after an event. from and to are the rows before and after the event. A row is the index of a
-// cached record of how well each target serves requests (see answers.go).
+// observe updates the log after an event. from and to are the rows of x.answers that describe the targets before and
+// after the event.
 //
 // It begins an outage for each target that goes down, unless the log is closed. It ends the outage of each target that
-// comes up. For a story, it also records changes in the share of failing requests. Afterward, the log is ready for the
-// next moment.
+// comes up. For a story, it also records changes in the share of failing requests. Finally it empties j.changes.
 func (j *eventLog) observe(x *process, from, to int32) {
 	x.answers.visitTargets(from, to, func(t int32, was, now *targetAnswer) { j.observeTarget(t, was, now, x.elapsed) })
 	j.changes = j.changes[:0]
@@ -291,9 +289,9 @@ func (j *eventLog) add(subject int, from, to int32) {
 	}
 }
 
-// cause returns the subject to blame for target getting worse or better at the current moment, or model.None. It
-// considers only changes that the target depends on. Among these it picks the first in the same direction, or else
-// simply the first.
+// cause returns the subject that has just made target worse, or better if worse is false. It considers only the current
+// changes that the target depends on. It picks the first failure if worse is set, and the first other change if not. If
+// there is no such change, it picks the first change of any kind, or returns model.None.
 func (j *eventLog) cause(target int32, worse bool) int32 {
 	found := int32(model.None)
 	for i := range j.changes {
@@ -315,9 +313,13 @@ func (j *eventLog) cause(target int32, worse bool) int32 {
 	return found
 }
 
-// subjectName returns the name of a subject of the event log, and its kind of cause. A part or a shock has its own name
-// and kind. Deploys have their service's name and the kind "deploys". A standby or quorum has the kind "takeover". A
-// node with `tolerates` is named after its dependency, and a node with `recovers in` after its recovery event.
+// subjectName returns the name and the kind of cause under which a subject is reported:
+//
+//   - A part or a shock has its own name and kind.
+//   - Deploys have the name of their service, and the kind "deploys".
+//   - A standby or quorum has its own name, and the kind "takeover".
+//   - A node with `tolerates` is named after its dependency.
+//   - A node with `recovers in` is named after its recovery event.
 func (p *program) subjectName(subject int32) (name, kind string) {
 	i := int(subject)
 	if i < len(p.parts) {

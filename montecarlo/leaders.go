@@ -6,23 +6,20 @@ import (
 	"nines/model"
 )
 
-// A standby is a group whose spares take over from its active members. It is mixed if its members may differ. In a
-// mixed standby, one member may hardly ever be active and yet cause half of the outages. Or the active member may
-// change too rarely for any warm-up. Waiting for failovers to occur by themselves would miss both effects.
+// This file stratifies rare-event simulation by the active members of standbys.
 //
-// So rare-event simulation is stratified by the active members. It uses branches, each of which is a forced failure and
-// the recovery from it. Branches begin while the system is idle, with no recovery under way. Each run has branches from
-// every stratum, and these branches also estimate the rates between the strata.
+// That is needed if the members of a standby differ. One member may hardly ever be active, and yet cause half of the
+// outages. Or the active member may change too rarely for any warm-up. Waiting for failovers to occur by themselves
+// would miss both effects. So each choice of active members becomes a stratum, and every run forces failures in every
+// stratum. The same branches also estimate the failover rates between the strata.
 //
-// The weight of a stratum is a sum over all spanning trees that lead to it, of the product of the rates in the tree. By
-// the Markov chain tree theorem, that is proportional to its steady-state probability (Leighton and Rivest, IEEE
-// Transactions on Information Theory 32, 1986). The estimate is unbiased, because a tree takes one rate from each other
-// stratum, and these are independent.
-//
-// A program is the compiled system, which consists of independent state machines called modules. A process is the state
-// of one simulation of it. A target is a system or service whose results are reported.
+// The results of the strata are then weighted by their steady-state probabilities. By the Markov chain tree theorem,
+// these are proportional to a sum over spanning trees (Leighton and Rivest, IEEE Transactions on Information Theory 32,
+// 1986; see treeWeights). The estimate of that sum is unbiased, because a tree uses at most one rate from each stratum,
+// and the strata are simulated independently.
 
-// strata lists the idle states of some sets of interacting components. Each stratum is one choice of active members.
+// strata lists the choices of active members in some sets of interacting components. For each choice, or stratum, it
+// holds the state of these sets while no recovery is under way.
 type strata struct {
 	sets    []int           // indexes of program.sets
 	modules []int32         // all modules of these sets
@@ -40,9 +37,9 @@ const (
 	minHandovers = 8
 )
 
-// chooseStrata returns the strata for the branches of p, using x for trials. A set is a candidate if it has a mixed
-// standby and no timer in its initial state. chooseStrata tries up to maxStrataSets candidates, and keeps each one that
-// adds usable strata. The result is empty if it keeps none, or if p does not suit stratified branches.
+// chooseStrata returns the strata for the branches of p, using x for trials. A set is a candidate if it has a standby
+// whose members differ, and no timer in its initial state. chooseStrata tries up to maxStrataSets candidates, and keeps
+// each one that adds usable strata. The result is empty if it keeps none, or if p does not suit stratified branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
 	// Skip a program that only estimates failover rates, and one whose branches are so long that few fit into a trial.
 	const minTrialBranches = 16
@@ -51,9 +48,8 @@ func (p *program) chooseStrata(x *process) (chosen strata) {
 	}
 	tried := 0
 	for i, set := range p.sets {
-		// A module is an independent state machine. A set consists of one or more modules.
 		modules := p.branching.setPools[i].modules
-		// A timer is a pending transition that is not exponential. A stratum cannot represent its age.
+		// A stratum cannot store how long a timer has been running.
 		hasTimers := slices.ContainsFunc(modules, func(m int32) bool {
 			return len(x.details[x.modules[m].initial].timers) > 0
 		})
@@ -117,8 +113,7 @@ func (x *process) tryStrata(s *strata) bool {
 			x.nthBranch(row, n, offset, offset)
 		}
 		x.discardRecorded()
-		// A handover is a branch that ends in another stratum.
-		if b.handovers < minHandovers {
+		if b.handovers < minHandovers { // too few branches have ended in another stratum
 			seldom++
 		}
 		if len(s.states) > maxStrata || seldom > 1 {
@@ -151,8 +146,8 @@ func (x *process) suitsStratum(modules []int32) bool {
 	return true
 }
 
-// enterStratum puts the modules of s into their idle states for stratum i, which is one choice of the active members of
-// standbys. It records i as the start of the next branches, and resets the counts of the branches that end elsewhere.
+// enterStratum puts the modules of s into their states for stratum i. It records i as the start of the next branches,
+// and resets the counts of the branches that end in another stratum.
 func (x *process) enterStratum(s *strata, i int) {
 	for k, module := range s.modules {
 		x.goTo(module, x.stateID(x.modules[module].rule, s.states[i][k]))
@@ -162,9 +157,9 @@ func (x *process) enterStratum(s *strata, i int) {
 	x.branches.handovers = 0
 }
 
-// currentStratum returns the index of the stratum, or choice of active standby members, that matches the current state
-// of x. During planning it adds a new stratum if none matches, until there are more than maxStrata. Otherwise an
-// unknown state counts as the stratum in which the current branch of rare-event simulation began.
+// currentStratum returns the index of the stratum that matches the current state of x. If none matches during planning,
+// it adds a stratum, unless there are already more than maxStrata. In all other cases without a match, it returns the
+// stratum in which the current branch began.
 func (x *process) currentStratum() int {
 	b := &x.branches
 	isInState := func(module int32, s model.Joint) bool {
@@ -190,9 +185,9 @@ func (x *process) currentStratum() int {
 // standbys that have no strata, overPlacements first draws the active members.
 func (x *process) runBranches() { x.overPlacements(steadyBranches, x.runStrata) }
 
-// runStrata simulates branches from each stratum, which is a choice of active members, and leaves their weighted total
-// in x.sums. The weights are proportional to the steady-state probabilities of the strata, as estimated from the same
-// branches. Without strata it simulates a single set of branches.
+// runStrata simulates branches from each stratum, and leaves their weighted total in x.sums. The weights are
+// proportional to the steady-state probabilities of the strata, as estimated from the same branches. Without strata it
+// simulates a single set of branches.
 func (x *process) runStrata() {
 	plan := &x.p.branching
 	b := &x.branches
@@ -240,8 +235,9 @@ func treeWeights(rates [][]float64) []float64 {
 		}
 	}
 	weights := stationary(chain)
-	// stationary has scaled the weights so that state 0 has 1. The sum over the trees of state 0 is the product of the
-	// pivots of the elimination. The pivot of state k is the sum of chain[k][:k], which stationary has overwritten.
+	// stationary gives state 0 the weight 1. Rescale, so that state 0 gets its sum over spanning trees instead. That
+	// sum is the product of the pivots of the elimination. stationary has overwritten chain, and the pivot of state k
+	// is now the sum of chain[k][:k].
 	pivots := 1.0
 	for k := 1; k < len(chain); k++ {
 		pivots *= sum(chain[k][:k])
@@ -252,12 +248,11 @@ func treeWeights(rates [][]float64) []float64 {
 	return weights
 }
 
-// addImpactsOfStrata tries out failures in each stratum but the first, and adds the harm that they do to p.impacts. The
-// harm, such as downtime, is weighted by the stratum's steady-state probability. p.impacts lists the harm that runs
-// without importance sampling may miss.
+// addImpactsOfStrata tries out failures in each stratum except the first, and adds their impacts to p.impacts. Each
+// impact is weighted by the steady-state probability of its stratum.
 //
-// It also appends an entry to p.slowStarts, which records how much the outage rates of the strata differ. atStart holds
-// each target's outage rate in the first stratum.
+// It also appends to p.slowStarts a record of how much the outage rates differ between the strata. atStart holds each
+// target's outage rate in the first stratum.
 func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 	s := &p.branching.strata
 	initiators := slices.Clone(p.initiators) // the trials overwrite their mean recovery times

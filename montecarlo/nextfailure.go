@@ -6,16 +6,14 @@ import (
 	"nines/model"
 )
 
-// This file forces the further failures of a branch. A branch is a piece of rare-event simulation that begins with a
-// forced failure and follows the recovery from it (see branches.go). An initiator is a failure that can begin a branch.
-//
-// A process is the state of one worker's simulation. It consists of modules, which are independent state machines. A
-// clock is the number of a pending transition in a module. A wear-out failure is one whose rate depends on age. A part
-// is a component, a failure domain or a link. The partners of a part are the parts that back it up.
+// In rare-event simulation, a branch begins with one forced failure (see branches.go). This file chooses and fires the
+// further failures that are forced before the system has recovered.
 
-// hazard returns the current failure rate, per second, of a module's clock at the age of its component. In a branch,
-// the age of an independent component that has not failed yet is unknown, so the rate is averaged over its steady-state
-// ages. The result is 0 if the clock is not running as a wear-out failure.
+// hazard returns the current rate, per second, of the wear-out failure with the given clock in a module. The rate
+// depends on the age of the component. The result is 0 if the clock is not running as a wear-out failure.
+//
+// A branch does not know the age of an independent component that has not failed yet. For such a component, the rate is
+// averaged over its steady-state ages.
 func (x *process) hazard(module, clock int32) float64 {
 	m := &x.modules[module]
 	// Without a running timer, the age of an independent component is unknown.
@@ -36,12 +34,12 @@ func (x *process) hazard(module, clock int32) float64 {
 // the shares of the first two. The remaining draws use program.byImpact, which favors harmful failures.
 const (
 	fullBiasByRate    = 0.3 // by the true rates, which bounds the likelihood ratio by 3.3
-	fullBiasByPartner = 0.6 // among the partners of the failed components
+	fullBiasByPartner = 0.6 // among the parts that back up the failed components, called their partners
 )
 
-// countRelevantFailures returns the number of current failures that may contribute to an outage. Each module (state
-// machine) that is recovering or has a changed failure rate counts as one. The exception is a set of interacting
-// components in which some have failed. It counts as the number of its failed components that others back up.
+// countRelevantFailures returns the number of current failures that may contribute to an outage. It looks at the
+// modules that are recovering or have a changed failure rate. Most of them count as one failure. But if a module is a
+// set of interacting components with failed members, it counts once for each failed member that has a partner.
 func (x *process) countRelevantFailures() (n int) {
 	for _, a := range x.perturbed {
 		parts := x.details[x.modules[a.module].state].failedParts
@@ -170,9 +168,10 @@ func (x *process) fireForced(module, transitionID int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
 	if w := x.transitions[transitionID]; w.isWearOut {
-		// The failure was drawn at its mean rate, but its true rate is h times that, where h is the relative hazard. So
-		// firing it has the true weight h, and not firing it has the weight 1-h, which is negative if h > 1. Choose
-		// between the two in proportion to the absolute weights, and return the true weight over the probability.
+		// The failure was drawn at its mean rate, but its true rate is relativeHazard times that. To correct for this,
+		// split the draw into two outcomes. Firing the failure has the weight relativeHazard. Doing nothing has the
+		// weight 1-relativeHazard, which may be negative. Choose an outcome in proportion to the absolute weights, and
+		// return its weight divided by the probability of choosing it.
 		relativeHazard := x.hazard(module, w.clock) / w.rate
 		fails := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard)) // the probability of firing it
 		if 0 < relativeHazard && relativeHazard < youngHazard {

@@ -7,18 +7,13 @@ import (
 	"nines/model"
 )
 
-// A standby is a group whose spares take over from its active members. Some standbys fail over too rarely for a warm-up
-// to reach their steady state. A placement says which members are active in such standbys of one set. Runs of the
-// steady state begin in a placement that is drawn from the steady-state distribution.
+// This file chooses which members of a standby are active at the start of a steady-state run. Such a choice is called
+// a placement. For example, a database with a primary and one spare has two placements.
 //
-// That distribution follows from the rates at which one placement changes into another, by the Markov chain tree
-// theorem (see leaders.go). Each run estimates these rates anew with branches in a model of the standbys alone, so
-// their sampling error is part of the confidence interval.
-//
-// A branch is a forced failure and the recovery from it. A set is a group of components that interact in time.
-// A program is a compiled system, and a process is the state of one simulation of it. A program's planner is the
-// process that was used to plan it. A study is a number of independent runs of one kind. A target is a system or
-// service whose results are reported.
+// Normally the warm-up makes this choice, but some standbys fail over too rarely for that. A run then draws its
+// placement from the steady-state distribution, which follows from the failover rates between the placements (see
+// treeWeights). Each run estimates these rates anew, so that their sampling error is part of the confidence interval.
+// To do so, it forces failures in a smaller model that contains only the standbys.
 
 // An assignment names the active members of a standby.
 type assignment struct {
@@ -41,9 +36,11 @@ const (
 	// distribution, which removes most of the variance that the choice adds.
 	placementsPerRun = 4
 
-	planningRuns   = 4    // the runs of branches from each placement that estimate placementPlan.flows
-	aloneWarmUp    = 1024 // the most events in a warm-up of the program placementPlan.alone
-	forgottenCycle = 2    // lifetimes of a component after which its initial age counts as forgotten
+	planningRuns = 4    // the number of runs from each placement that estimate placementPlan.flows
+	aloneWarmUp  = 1024 // the maximum number of events in a warm-up of the model of the standbys alone
+
+	// cyclesToForgetAge is the number of lifetimes after which the initial age of a component no longer matters.
+	cyclesToForgetAge = 2
 )
 
 // planPlacements finds the placements of a set. slow lists the standbys of that set that rarely fail over. It returns
@@ -54,10 +51,11 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 	if err != nil {
 		return nil, err
 	}
-	if alone.planner == nil { // a trial met a dependency cycle without a stable state
+	if alone.planner == nil { // planning gave up, because a dependency cycle has no stable state
 		return nil, nil
 	}
-	if !alone.mostlyIdle() || alone.failuresPerRecovery() > maxFailuresPerRecovery { // too busy for branches
+	tooBusyForBranches := !alone.mostlyIdle() || alone.failuresPerRecovery() > maxFailuresPerRecovery
+	if tooBusyForBranches {
 		return nil, nil
 	}
 	plan := &placementPlan{set: set, standbys: slow, alone: alone}
@@ -76,7 +74,8 @@ func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (
 			return nil, nil
 		}
 		if enough {
-			// Doing this before discover would change the plan, and so invalidate saved states.
+			// This must come after discover. In the other order, discover would give a different plan, and
+			// existing saved states would become invalid.
 			alone.forceOnlyFailovers()
 			return plan, nil
 		}
@@ -110,8 +109,8 @@ func (p *program) compileAlone(ctx context.Context, standbys []standby) (*progra
 // discover extends plan.placements and fills plan.flows, by simulating branches from each placement. Its argument is a
 // process of the program plan.alone. discover stops early if there are more than maxStrata placements.
 //
-// It reports whether a single run can estimate the rates. That requires at least two placements. Also, at least
-// minHandovers branches per run must leave each placement, with at most one exception.
+// It reports whether a single run sees enough failovers to estimate the rates. There must be at least two placements,
+// and at most one of them may have fewer than minHandovers failovers per run.
 func (plan *placementPlan) discover(alone *process) bool {
 	plan.flows = nil
 	alone.branches.discovers = true
@@ -119,8 +118,7 @@ func (plan *placementPlan) discover(alone *process) bool {
 	seldom := 0 // the number of placements that too few branches leave
 	for from := 0; from < len(plan.placements) && len(plan.placements) <= maxStrata; from++ {
 		mean := make([]float64, maxStrata+1)
-		// A handover is a branch that ends in another placement.
-		handovers := 0
+		handovers := 0 // the number of branches that end in another placement
 		for range planningRuns {
 			for to, flow := range plan.flowsFrom(alone, from) {
 				mean[to] += flow / planningRuns
@@ -135,14 +133,15 @@ func (plan *placementPlan) discover(alone *process) bool {
 	return len(plan.placements) > 1 && seldom <= 1
 }
 
-// ageDecides reports whether a component that ages, and outlives the warm-up, takes a standby down by itself. The
-// active member then depends on the ages, and rates between placements do not describe that.
+// ageDecides reports whether the active member of a standby in plan depends on the age of a component. Constant rates
+// between the placements cannot describe that. It happens if a long-lived component can stop the standby by wearing
+// out. A component is long-lived if its initial age still matters after the warm-up.
 func (p *program) ageDecides(plan *placementPlan) bool {
 	for k, s := range plan.standbys {
 		set := p.setOf(s)
 		for i, part := range set.Parts {
-			forgotten := forgottenCycle*p.parts[part].cycle <= p.warmUps[plan.set].time
-			if forgotten || !anyHasMemory(p.statesOf(part)[0].Laws()...) {
+			ageForgotten := cyclesToForgetAge*p.parts[part].cycle <= p.warmUps[plan.set].time
+			if ageForgotten || !anyHasMemory(p.statesOf(part)[0].Laws()...) {
 				continue
 			}
 			for _, placement := range plan.placements {
@@ -155,8 +154,9 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 	return false
 }
 
-// wearOutStops reports whether a single failure of a part, with a time that is not exponential, makes the standby s
-// stop answering while holders are its active members. local is the part's index in the standby's set.
+// wearOutStops reports whether one failure of a part is enough to make the standby s stop answering. It considers only
+// failures whose time is not exponential. holders lists the active members, and local is the index of the part in the
+// standby's set.
 func (p *program) wearOutStops(s standby, holders []int, local int) bool {
 	set := p.setOf(s)
 	state := set.WithHolders(set.Start(), s.group, holders)
@@ -169,12 +169,11 @@ func (p *program) wearOutStops(s standby, holders []int, local int) bool {
 	return false
 }
 
-// addImpactsOfPlacements adds to p.impacts the harm, such as downtime, that failures do in each placement but the
-// first. The harm is weighted by the placement's steady-state probability. p.impacts lists the harm that plain runs may
-// miss, and horizon is the length of such a run.
+// addImpactsOfPlacements tries out failures in each placement except the first, and adds their impacts to p.impacts.
+// Each impact is weighted by the steady-state probability of its placement. horizon is the length of a plain run.
 //
-// It also appends an entry to p.slowStarts, which records how much the outage rates of the placements differ. atStart
-// holds each target's outage rate in the first placement.
+// It also appends to p.slowStarts a record of how much the outage rates differ between the placements. atStart holds
+// each target's outage rate in the first placement.
 func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64, atStart []float64) {
 	share := normalize(treeWeights(plan.flows)) // the steady-state probabilities
 	start := p.newSlowStart(plan.flows)
@@ -201,10 +200,9 @@ func (plan *placementPlan) assignments(dst []assignment, standbys []standby, pla
 	return dst
 }
 
-// flowsFrom estimates the rates per second at which failovers leave the placement with the index from. The result is
-// indexed by the placement that they lead to. A placement is a choice of the active members of the plan's standbys.
-//
-// flowsFrom does one run of rare-event simulation in the given process, which must belong to the program plan.alone.
+// flowsFrom estimates the failover rates out of the placement with the index from. Element i of the result is the rate
+// to placement i, per second. flowsFrom does one run of branches in the given process, which must belong to the program
+// plan.alone.
 func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	alone.branches.placements = plan
 	alone.startMembers = plan.assignments(alone.startMembers[:0], plan.aloneStandbys, from)
@@ -218,9 +216,9 @@ func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
 	return flows
 }
 
-// currentPlacement returns the index of the placement, or choice of active standby members, in which a branch of
-// rare-event simulation has ended. During planning it adds a new placement if necessary. Otherwise an unknown placement
-// counts as the placement in which the branch began. So does an unfinished failover.
+// currentPlacement returns the index of the placement that x is in at the end of a branch. During planning, a new
+// placement is added to the plan. If the placement is not in the plan, or a failover is still under way, the result is
+// the placement in which the branch began.
 func (x *process) currentPlacement() int {
 	b := &x.branches
 	plan := b.placements
@@ -244,9 +242,8 @@ func (x *process) currentPlacement() int {
 	return len(plan.placements) - 1
 }
 
-// sampleWeights returns a weight for each placement of plan, which is a choice of the active members of standbys. It
-// estimates the rates between the placements by a new simulation. The weights are unbiased estimates of numbers that
-// are proportional to the steady-state probabilities of the placements. They add up to about 1.
+// sampleWeights estimates the failover rates anew, and returns a weight for each placement of plan. The expected
+// weights are proportional to the steady-state probabilities of the placements. The weights add up to about 1.
 func (x *process) sampleWeights(plan *placementPlan) []float64 {
 	alone := x.flowProcessFor(plan)
 	alone.ctx = x.ctx
@@ -286,8 +283,8 @@ func (x *process) flowProcessFor(plan *placementPlan) *process {
 	return x.flowProcesses[plan]
 }
 
-// placementPlans returns the plans that a study of kind k uses. A study of branches leaves out the stratified sets, in
-// which every choice of active members already gets branches of its own (see leaders.go).
+// placementPlans returns the plans that a study of kind k uses. A study of branches needs no plan for a set that has
+// strata, because it already simulates each placement of that set separately (see leaders.go).
 func (p *program) placementPlans(k kind) []*placementPlan {
 	var plans []*placementPlan
 	for _, plan := range p.placements {
@@ -299,9 +296,9 @@ func (p *program) placementPlans(k kind) []*placementPlan {
 	return plans
 }
 
-// placementCost returns how many placements (choices of active members) a run of kind k combines, and about how many
-// events it spends on their weights. count is placementsPerRun, or 1 if there is no placement plan or that many
-// warm-ups would cost too much.
+// placementCost returns the number of placements that a run of kind k draws, and roughly how many events the run spends
+// on estimating their weights. count is normally placementsPerRun. It is 1 if there is no placement plan, or if the
+// additional warm-ups would cost too much.
 func (p *program) placementCost(k kind) (count int, events float64) {
 	plans := p.placementPlans(k)
 	for _, plan := range plans {
@@ -327,8 +324,8 @@ func (x *process) overPlacements(k kind, run func()) {
 		run()
 		return
 	}
-	// A run of branches stays in its placement, so some runs must begin in the rare placements too. evenShare is
-	// the share of the draws that treat all placements as equally likely.
+	// A run of branches never leaves its placement, so rare placements must be drawn often enough too. Therefore a
+	// share of the draws, evenShare, picks a placement uniformly.
 	evenShare := 0.0
 	if k == steadyBranches {
 		evenShare = 0.5 / float64(len(plans))
@@ -366,8 +363,8 @@ type placementSampler struct {
 	offset  float64   // the quantile of the first draw
 }
 
-// newPlacementSampler returns a sampler that draws the placements of plan by newly estimated weights. The share
-// evenShare of its draws treats all placements as equally likely instead.
+// newPlacementSampler estimates the weights of the placements of plan anew, and returns a sampler for them. The sampler
+// draws uniformly with probability evenShare, and by weight otherwise.
 func (x *process) newPlacementSampler(plan *placementPlan, evenShare float64) placementSampler {
 	s := placementSampler{weights: x.sampleWeights(plan)}
 	for _, share := range normalize(slices.Clone(s.weights)) {
@@ -388,8 +385,8 @@ func (s *placementSampler) nth(n, count int) (placement int, weight float64) {
 	return placement, s.weights[placement] / s.chances[placement]
 }
 
-// drawPlacements draws one placement (a choice of active members) for each plan, and appends it to x.startMembers. It
-// uses the steady-state probabilities that were found during planning, and is for runs that cannot be weighted.
+// drawPlacements draws one placement for each plan, and appends its active members to x.startMembers. It is for runs
+// that cannot be weighted, and uses the steady-state probabilities that were found during planning.
 func (x *process) drawPlacements() {
 	for _, plan := range x.p.placements {
 		share := normalize(treeWeights(plan.flows))

@@ -10,17 +10,11 @@ import (
 // with the first member of each standby active. If failovers are about as rare as outages, its MTTF can differ from the
 // steady state's time between outages by a large factor.
 //
-// A placement is a choice of active members, and placement 0 is that of a new system. Imagine that every outage
-// restarts the system in placement 0. The mean time between outages of that process is the MTTF.
+// A choice of active members is called a placement, and a new system is in placement 0. Imagine that every outage
+// restarts the system in placement 0. The mean time between outages is then the MTTF.
 //
-// A branch is a simulated sequence of forced failures and their recoveries. A study is a number of independent runs of
-// one kind. A study of restarts simulates branches from each placement. They give the rate of outages, and the rates of
-// failovers without an outage. The Markov chain tree theorem turns these rates into unbiased weights of the placements,
-// as in leaders.go.
-//
-// A program is a model compiled for simulation, and a process is the state of one worker. A target is a system or
-// service whose results are reported. x.sums holds a vector of statistics for each target, indexed by constants such as
-// firstOutageCount and timeToOutage.
+// A study of restarts estimates that time. It forces failures in each placement, and measures the rate of outages and
+// the rates of failovers without an outage. treeWeights turns these rates into unbiased weights of the placements.
 
 // restartFlows returns the rates from each placement to each other one, as estimated during planning.
 //
@@ -39,12 +33,12 @@ func (p *program) restartFlows() ([][]float64, *placementPlan) {
 	return nil, nil
 }
 
-// needsRestarts reports whether a target may fail while its active members still depend on how the system started.
-// That is so if the expected number of outages in that time exceeds the small constant negligibleStartError. It is also
-// assumed if planning found no outage to judge by.
+// needsRestarts reports whether the time to failure of target needs a study of restarts. It does if the target may fail
+// while its active members still depend on how the system started. To be precise, the expected number of outages in
+// that period must exceed negligibleStartError. If planning found no outage to judge by, the study is assumed to be
+// needed.
 //
-// It returns false if restartFlows returns nil, if some component has only a probability of being up, or if the target
-// has no time to failure.
+// It returns false if restartFlows returns nil, if the system has static parts, or if target has no time to failure.
 func (p *program) needsRestarts(target int) bool {
 	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].hasMTTF || len(p.staticParts) > 0 {
 		return false
@@ -58,13 +52,15 @@ func (p *program) needsRestarts(target int) bool {
 	})
 }
 
-// planRestarts adds studies of restarts to s. A steady-state study of branches gets one if it may have to give the
-// time to failure, and needsRestarts holds for at least one of its targets.
+// planRestarts adds the necessary studies of restarts to s. It considers each steady-state study of branches that may
+// have to give the time to failure. It adds one study of restarts for it if needsRestarts is true for any of its
+// targets.
 func (s *simulation) planRestarts() {
 	for _, steady := range slices.Clone(s.studies) {
-		// steady.lives is the study that simulates a new system until its first outage. If that takes too long, the
-		// branches give the time to failure instead.
-		if steady.kind != steadyBranches || steady.lives == nil {
+		// steady.lives simulates a new system until its first outage. The branches are the fallback in case that takes
+		// too long.
+		mayGiveMTTF := steady.kind == steadyBranches && steady.lives != nil
+		if !mayGiveMTTF {
 			continue
 		}
 		for t := range steady.totals {
@@ -131,9 +127,8 @@ func (x *process) runRestarts() {
 	}
 }
 
-// restartPrecision returns the relative half-width of the confidence interval of target t's time to failure, or 0 if
-// another study gives that time. s is a study of restarts, which treats the system as if its standbys returned to their
-// first members after every outage.
+// restartPrecision returns the relative half-width of the confidence interval of target t's time to failure. s must be
+// a study of restarts. The result is 0 if another study gives that time.
 func (s *study) restartPrecision(t int, confidence float64) float64 {
 	if !s.steadyState.estimatesMTTF(t) || !s.program.needsRestarts(t) {
 		return 0

@@ -4,13 +4,11 @@ import "slices"
 
 // A slowStart describes how much a new system can differ from the steady state because its standbys rarely fail over.
 //
-// A new system has the first member of each standby active. In the steady state, other members are active too. The
-// difference matters when failures are so rare that the time to failure and the results of missions must be taken from
-// the steady state. The start is "forgotten" once the active members no longer depend on it.
-//
-// A target is a system or service whose results are reported, and a program is a model compiled for simulation.
+// A new system has the first member of each standby active. In the steady state, other members are sometimes active
+// too, and may have a different outage rate. If failures are very rare, the time to failure and the results of missions
+// are derived from the steady state, so this difference becomes an error in them.
 type slowStart struct {
-	time   float64   // the approximate seconds until the start is forgotten
+	time   float64   // roughly how many seconds it takes until the active members no longer depend on the start
 	ratios []float64 // by target: the largest factor by which other active members change the outage rate
 }
 
@@ -22,8 +20,8 @@ func (p *program) newSlowStart(flows [][]float64) slowStart {
 		exits = append(exits, sum(from))
 	}
 	slices.Sort(exits)
-	// The start is forgotten once every choice has been left, except for the choice that lasts longest. That choice
-	// has the lowest exit rate, exits[0], so the second lowest rate decides.
+	// The start stops mattering once the system has left every choice except the longest-lasting one. That choice has
+	// the lowest exit rate, exits[0], so the second lowest rate decides.
 	return slowStart{time: 1 / exits[1], ratios: slices.Repeat([]float64{1}, len(p.sys.Targets))}
 }
 
@@ -38,8 +36,7 @@ func (s *slowStart) compare(atStart, other []float64) {
 	}
 }
 
-// outageRates returns the outages per second of each target, summed over impacts. An impact is the harm that one
-// sequence of failures does to one statistic of a target.
+// outageRates returns the outages per second of each target, summed over impacts.
 func (p *program) outageRates(impacts []impact) []float64 {
 	rates := make([]float64, len(p.sys.Targets))
 	for _, found := range impacts {
@@ -53,13 +50,13 @@ func (p *program) outageRates(impacts []impact) []float64 {
 // maxStartFactor returns the largest result of startFactor for target, which applies right at the start.
 func (p *program) maxStartFactor(target int) float64 { return p.startFactor(target, 0) }
 
-// startFactor returns the factor by which the mean outage rate of a target in the first time seconds may differ from
-// its rate in the steady state. It is the product of the target's ratios in p.slowStarts, or 1 if there are none. Each
-// ratio counts only until its start is forgotten. If time is 0, all ratios count fully.
-func (p *program) startFactor(target int, time float64) float64 {
+// startFactor returns the factor by which the mean outage rate of target may differ from its steady-state rate, during
+// the first period seconds of a new system. It is the product of the target's ratios in p.slowStarts, or 1 if there are
+// none. Each ratio applies only for the time of its slowStart. If period is 0, all ratios count fully.
+func (p *program) startFactor(target int, period float64) float64 {
 	factor := 1.0
 	for _, s := range p.slowStarts {
-		affectedShare := min(1, s.time/time)
+		affectedShare := min(1, s.time/period)
 		factor *= 1 + (s.ratios[target]-1)*affectedShare
 	}
 	return factor

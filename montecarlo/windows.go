@@ -8,10 +8,9 @@ import (
 	"nines/model"
 )
 
-// A window is a period of a fixed length, such as 30 days, whose downtime is measured. A study is a number of
-// independent runs of one kind, and each run of a study of windows simulates consecutive windows. A finding collects
-// the results of all studies for one target, which is a system or service. A quantileSketch is a histogram from which
-// quantiles can be estimated.
+// This file estimates distributions rather than means: the downtime per window, the lengths of outages, and the time to
+// failure. A window is a period of a fixed length, such as the 30 days of an SLO. Each run of a study of windows
+// simulates consecutive windows.
 
 // budgets are the error budgets of the usual availability goals, from 99 % to 99.99 %, as shares of the requests.
 var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
@@ -19,8 +18,8 @@ var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
 // maxWindowsPerRun limits the memory that a run of windows takes.
 const maxWindowsPerRun = 1 << 12
 
-// setWindows prepares s to simulate windows of length seconds. Runs may need a warm-up to reach the steady state. Each
-// run then gets enough windows to take as many events as the warm-up, so that the warm-up does not dominate the cost.
+// setWindows prepares s to simulate windows of length seconds. If runs need a warm-up, each run gets several windows,
+// so that the warm-up does not dominate the cost. Together these windows take about as many events as the warm-up.
 func (s *study) setWindows(length float64) {
 	s.windowLength = length
 	s.limits = make([][]limit, len(s.totals))
@@ -37,9 +36,10 @@ func (s *study) setWindows(length float64) {
 func (r *record) shareWithin(i int, confidence float64) estimate {
 	d := &r.downtimes
 	// Windows of the same run are correlated. n is the number of independent windows that would be as informative.
-	// studentFactor lowers it if there are few runs. The observed share of n then serves as the number of successes.
+	// studentFactor lowers it if there are few runs.
 	n := d.effectiveTrials(&r.met[i], d.studentFactor(confidence))
-	return binomialEstimate(d.share(r.met[i].count)*n, n, confidence)
+	successes := d.share(r.met[i].count) * n
+	return binomialEstimate(successes, n, confidence)
 }
 
 // medianHalfWidth returns the half-width of the confidence interval for the median of n independent values, as a share
@@ -59,9 +59,9 @@ func (e estimate) public() model.Estimate {
 	return model.Estimate{Value: e.value, Low: e.low, High: e.high}
 }
 
-// addDistributions adds to f the distributions that study s gives for its target t. Windows give the distributions of
-// downtime and outages. Lives, which are runs until the first outage, give the distribution of the time to failure,
-// unless no life has ended or some life can never end.
+// addDistributions adds to f the distributions that study s has found for its target t. A study of windows gives the
+// distributions of downtime and outages. A study of lives, which runs until the first outage, gives the distribution of
+// the time to failure (see addLifetimes).
 func (f *finding) addDistributions(s *study, t int, confidence float64) {
 	hasMTTF := s.program.scopes[t].hasMTTF
 	switch {
@@ -142,9 +142,8 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
 	share := func(k int64) model.Estimate { return binomialEstimate(float64(k), float64(n), confidence).public() }
-	// A subject is the number of something that can begin or end an outage. Merge the counts by name, because a
-	// dependency whose short outages are tolerated has two such numbers. One begins the outage when the tolerated time
-	// runs out, and the other ends it when the dependency recovers.
+	// Merge the counts by name, because one dependency can appear as two subjects. With `tolerates`, one subject begins
+	// the outage when the tolerated time runs out, and another ends it when the dependency recovers.
 	byName := map[model.Cause]causeCount{}
 	for subject, count := range r.causes {
 		if subject == model.None {
@@ -174,7 +173,7 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 type record struct {
 	downtimes    quantileSketch       // the downtime of each window
 	outageCounts quantileSketch       // the number of outages that begin in each window
-	met          []bin                // by limit: sums over the runs of the windows that meet it; see addWindows
+	met          []bin                // by limit: statistics of the number of windows that meet it; see addWindows
 	outage       quantileSketch       // the length of each outage
 	causes       map[int32]causeCount // by subject: the number of a part, a service's deploys, a node or a shock
 	ended        quantileSketch       // the length of each life that ended

@@ -29,13 +29,13 @@ func oneLine(text string) string {
 	return oneLineUpTo(text, maxCharacters)
 }
 
-// oneLineUpTo is like oneLine, but keeps at most the given number of characters.
-func oneLineUpTo(text string, most int) string {
-	unseen := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) || r == utf8.RuneError }
-	text = strings.Join(strings.FieldsFunc(text, unseen), " ")
+// oneLineUpTo is like oneLine, but keeps at most limit characters.
+func oneLineUpTo(text string, limit int) string {
+	invisible := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) || r == utf8.RuneError }
+	text = strings.Join(strings.FieldsFunc(text, invisible), " ")
 	text = strings.ReplaceAll(text, "nines:", "nines") // without the colon, it is not a directive
-	if long := []rune(text); len(long) > most {
-		text = string(long[:most]) + "..."
+	if runes := []rune(text); len(runes) > limit {
+		text = string(runes[:limit]) + "..."
 	}
 	return text
 }

@@ -7,10 +7,6 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// A Members node describes the members of a group. In "pod x 3 in zone", its Part is pod, its Size is 3 and its Place
-// is zone. A Spread replaces the Place if more than a single name follows "in". Listed members, such as "a, b", are in
-// List instead. The Form Bare means that a list has no parentheses.
-
 // placement reads "in" and the failure domains after it, and sets m.Place or m.Spread. The forms are "in zone",
 // "in zone x 3", "in 3 zones" and "in (east, west)".
 func (r *reader) placement(m *Members) error {
@@ -95,9 +91,9 @@ func (r *reader) member() (Expr, error) {
 	return m, err
 }
 
-// moreMembers reports whether the next word is another member in a list that has one member per line and no commas.
-// The word must start its line, must not be a keyword, and must not be followed by a number. A word that is close to a
-// keyword counts only if a comma follows it.
+// moreMembers reports whether the next word is another member, in a list that has one member per line and no commas.
+// The word must start its line, must not be a keyword, and must not be followed by a number. If it looks like a
+// misspelled keyword, it counts as a member only if a comma follows it.
 func (r *reader) moreMembers() bool {
 	word, next := r.peekWord(), r.peekAt(1)
 	// A word before a number is an option with its value.

@@ -7,9 +7,9 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// misplacedStatement returns an error if t starts a statement inside braces that cannot hold one. The bracket is the
-// innermost one that is open at t. It returns nil if t starts no statement, or if a missing closing brace is the more
-// likely mistake.
+// misplacedStatement returns an error if t starts a statement where only clauses are allowed, as with a `component`
+// inside the braces of a service. bracket is the innermost bracket that is open at t. The result is nil if t starts no
+// statement, or if the user more likely forgot a closing brace.
 //
 // With an error, it also sets p.interruptedUntil to the end of those braces. The parser then reads the misplaced
 // statement, so that its name is known, and skips the remaining clauses of the interrupted body.
@@ -22,8 +22,8 @@ func (p *parser) misplacedStatement(t, bracket lexer.Token) *Error {
 	if len(rest) < 3 || !startsStatement(rest[0], rest[1], rest[2]) { // it takes three tokens to recognize a statement
 		return nil
 	}
-	// If t is not indented, the brace that ends rest may not belong to this body. It may close an enclosing domain,
-	// or be a stray brace after further statements.
+	// rest ends with a closing brace. If t is not indented, that brace may not belong to this body. It may close an
+	// enclosing domain, or be a stray brace after further statements.
 	indented := t.Pos.Line == keyword.Pos.Line || t.Pos.Column > keyword.Pos.Column
 	if !indented && (p.domainDepth > 0 || holdsStatement(rest[1:])) {
 		return nil

@@ -9,8 +9,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Font.Write places text by a point and a side. Left and Right name the side of the point on which the text goes.
-
 // A Fall is a waterfall chart: an amount that goes down step by step towards a goal.
 type Fall struct {
 	Caption
@@ -31,11 +29,10 @@ const (
 	fallTotalRows   = 2   // the rows for the amounts before and after all steps
 )
 
-// stepColor returns the color of the steps without which the goal cannot be reached. If no step is of that kind, all
-// steps have this color.
+// stepColor returns the color of the steps that are Needed. If no step is Needed, all steps have this color.
 func stepColor(t *Theme) color.Color { return t.Line(0) }
 
-// replaceableStepColor returns the color of the other steps, in a chart that has both kinds.
+// replaceableStepColor returns the color of the steps that are not Needed, in a chart where some other steps are.
 func replaceableStepColor(t *Theme) color.Color { return t.Line(2) }
 
 // rowHeight returns the minimum height of a row in a picture of the given width. Below fallNarrowWidth, that includes
@@ -68,15 +65,14 @@ func (f *Fall) Narrow() (width, height vg.Length) { return phoneWidth, f.default
 // Fits reports whether there is room for all steps.
 func (f *Fall) Fits(width, height vg.Length) bool { return f.height(width, len(f.Steps)) <= height }
 
-// hasMixedSteps reports whether the waterfall chart has both kinds of step: those without which its goal cannot be
-// reached (Needed), and others.
+// hasMixedSteps reports whether some steps are Needed and others are not.
 func (f *Fall) hasMixedSteps() bool {
 	return slices.ContainsFunc(f.Steps, func(d Drop) bool { return d.Needed }) &&
 		slices.ContainsFunc(f.Steps, func(d Drop) bool { return !d.Needed })
 }
 
-// legend returns an entry for the goal line. If the goal cannot be reached without some steps (Needed), it adds
-// "required change" for their color. If there are other steps too, it also adds "has alternatives".
+// legend returns the entries of the legend. The goal line always has one. The colors of the steps are explained only if
+// some step is Needed.
 func (f *Fall) legend(t *Theme) []Key {
 	list := []Key{{Name: f.Goal.Text, Color: t.Alarm, Upright: true}}
 	if slices.ContainsFunc(f.Steps, func(d Drop) bool { return d.Needed }) {

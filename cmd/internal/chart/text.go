@@ -68,8 +68,8 @@ const halfCapHeight = 0.35
 // baseline returns the baseline at which a line of text looks vertically centered on middle.
 func (t Font) baseline(middle vg.Length) vg.Length { return middle - t.Size*halfCapHeight }
 
-// These constants tell Write on which side of its point a text goes. They are the opposite of gonum's alignments,
-// because left-aligned text lies to the right of its point.
+// These constants tell Write on which side of its point to put the text. The names differ from gonum's on purpose: text
+// to the right of a point is left-aligned.
 const (
 	Right    = text.XLeft
 	Centered = text.XCenter

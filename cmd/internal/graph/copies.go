@@ -11,10 +11,11 @@ import (
 // minFolded is the minimum number of identical copies that are drawn as one node. Two regions are clearer side by side.
 const minFolded = 4
 
-// foldCopies replaces each set of at least minFolded identical copies with one node, such as twenty shards with the
-// same results and the same edges. Their indexes must have no gaps, so that the node can be named like shard[1..20]. It
-// gets the copies' total share of the downtime. The graph stays as it is if no name has an index, or if finding the
-// identical copies takes too long.
+// foldCopies replaces each set of at least minFolded identical copies with one node. For example, twenty shards with
+// the same results and the same edges become the node shard[1..20]. The indexes of the copies must have no gaps. The
+// new node gets their total share of the downtime.
+//
+// The graph stays as it is if no name has an index, or if finding the identical copies takes too long.
 func (g *Graph) foldCopies() {
 	hasIndex := func(n Node) bool { return model.Unindexed(n.Name) != n.Name }
 	if !slices.ContainsFunc(g.Nodes, hasIndex) {
@@ -155,9 +156,8 @@ func mergeEdges(all []Edge, representative, newIndex []int, folded map[int]bool)
 	return lists.Unique(edges)
 }
 
-// findAlike fills b.alike, which lists for each part the parts that are drawn as one node with it. A part is a
-// component or a failure domain. Parts share a node if they have the same dependents and are in the same array, which
-// means that their names differ only in the index.
+// findAlike decides which parts are drawn as one node, and sets b.alike[i] to the parts in the node of part i. Parts
+// share a node if they have the same dependents and belong to the same array, like lb[1] and lb[2].
 //
 // Members with different dependents stay apart. For example, a service eu needs lb[1] and a service us needs lb[2]. One
 // node for both load balancers would wrongly suggest that a single failure takes both services down.
@@ -182,8 +182,8 @@ func (b *builder) findAlike() {
 	}
 }
 
-// directParts returns the parts that a model node has as hard or soft dependencies, with no other box in between. The
-// search passes through inline nodes, which are unnamed operators such as "and". It leaves out the nodes of a network,
+// directParts returns the parts that are hard or soft dependencies of a model node, with no other box in between. The
+// search passes through unnamed operators such as "and", which have no box. It leaves out the members of a network,
 // because their edges start at the network's box.
 func (b *builder) directParts(node int) []int {
 	var parts []int

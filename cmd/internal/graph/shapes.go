@@ -28,10 +28,11 @@ func (g *Graph) PlaceIn(measure Measure, width, height float64) (*Layout, error)
 	return g.layerIn(measure, shape, width, height)
 }
 
-// minGain is the factor by which another layout must be larger than the usual one, which is the most familiar.
+// minGain favors the usual layout, which readers know best. Another layout wins only if it can be drawn more than this
+// many times as large.
 const minGain = 1.1
 
-// The directions in which the ranks of a layout can run, as values of the argument across of placeLayers.
+// These constants tell placeLayers in which direction the ranks follow each other.
 const (
 	topToBottom = false
 	leftToRight = true

@@ -9,9 +9,9 @@ import (
 	"nines/model"
 )
 
-// assignCauses assigns causes of downtime, which are called events, to a box. b.Explanations has one element for each
-// target, which is a service or system. The events make up some share of each target's downtime, and the box gets the
-// largest of these shares. It also marks the box if one of the events is a single point of failure.
+// assignCauses records that box represents the given causes of downtime. It raises box.Share to the share of the
+// downtime that they cause together. If several targets are explained, the target with the largest share counts. It
+// sets box.Single if one of the causes is a single point of failure.
 func (b *builder) assignCauses(box *Node, events ...event) {
 	for i := range b.Explanations {
 		share := 0.0
@@ -26,8 +26,8 @@ func (b *builder) assignCauses(box *Node, events ...event) {
 	box.events = append(box.events, events...)
 }
 
-// replaceCauses replaces the causes of downtime of a box with events, which must include the earlier ones. Use it to
-// add causes to a box. A second call of assignCauses would keep the larger of the two shares instead of their sum.
+// replaceCauses sets the causes of downtime of box to events, which must include its current causes. Use it to add
+// causes to a box. Calling assignCauses with only the new causes would not add their share to the current share.
 func (b *builder) replaceCauses(box *Node, events []event) {
 	box.events = nil
 	b.assignCauses(box, events...)

@@ -15,8 +15,9 @@ import (
 	"nines/model/analytic"
 )
 
-// A Plan lists the changes that together meet the SLO of a service or, if that is met, reach the next nine. It takes
-// longer than an Answer, so the page asks for it separately. A Plan without a Title is not shown.
+// A Plan lists the changes that together make a service meet its SLO. If the service already meets its SLO, the goal is
+// the next nine. A Plan takes longer to compute than an Answer, so the page asks for it separately. A Plan without a
+// Title is not shown.
 type Plan struct {
 	Title   string  `json:"title"` // "Plan to reach 99.99 %"
 	Outcome string  `json:"outcome"`
@@ -91,8 +92,8 @@ func priceText(p *model.Plan, s model.Step) string {
 	return "engineering work"
 }
 
-// planOutcome returns sentences with the yearly downtime after a plan, the error budget, and any change in monthly
-// cost. They also name the first requirement that the plan breaks, or else say so if it misses its goal.
+// planOutcome describes the result of a plan in words: the yearly downtime, the error budget, and any change in monthly
+// cost. If the plan breaks requirements, the text names the first. Otherwise, it warns if the plan misses its goal.
 func planOutcome(p *model.Plan) string {
 	changes := fmt.Sprintf("these %d changes", len(p.Steps))
 	if len(p.Steps) == 1 {

@@ -38,7 +38,7 @@ func (c *Check) mixesMethods() bool {
 // input.
 func (c *Check) headerParts() (words []string, legend string) {
 	values := c.shownValues()
-	if c.Wrong || len(values) == 0 {
+	if hasErrors := c.Wrong; hasErrors || len(values) == 0 {
 		return c.inputPhrases(), ""
 	}
 	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
@@ -85,8 +85,9 @@ func (c *Check) caveat() string {
 	return ""
 }
 
-// verdictNotes returns the notes among the diagnostics, and the notes on how the shown values were approximated, most
-// important first. A value with guaranteed bounds needs no note. Neither does the probability of meeting a requirement.
+// verdictNotes returns the notes to print below the verdicts, most important first. They are the diagnostics of
+// severity Note, and explanations of how the shown values were approximated. There is no explanation for a value with
+// guaranteed bounds, or for the probability of meeting a requirement.
 func (c *Check) verdictNotes() []model.Diagnostic {
 	var notes []model.Diagnostic
 	for _, d := range c.Diagnostics {
@@ -111,8 +112,7 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 	return notes
 }
 
-// assumptions returns a sentence with the assumptions behind the fixes, or "". A fix is a change to the model that is
-// suggested for a missed requirement.
+// assumptions returns a sentence that states what the suggested fixes for missed requirements assume, or "".
 func (c *Check) assumptions() string {
 	var list []*requirement
 	for i := range c.Requirements {
@@ -121,7 +121,8 @@ func (c *Check) assumptions() string {
 	return fixAssumptions(list...)
 }
 
-// simulatedLabel follows a simulated value among calculated ones, because an asymmetric interval has no "±".
+// simulatedLabel marks a simulated value in a table that also has calculated values. The "±" is not enough of a mark,
+// because a value with an asymmetric interval is printed without it.
 const simulatedLabel = " (simulated)"
 
 // rows is like rowsWithin, but keeps each fix on one line.

@@ -8,9 +8,6 @@ import (
 	"nines/model"
 )
 
-// A Variant is a model, or a scenario of one, that a chart shows. The Spread of a Result holds its simulated
-// distributions.
-
 // simulationNote returns a phrase with the number of runs, the seed and the confidence level of the simulation of v,
 // for the last line of a chart.
 func simulationNote(v Variant) string {
@@ -69,8 +66,8 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	return g
 }
 
-// shareOfZeros returns the share of the values that are 0, as precisely as the quantiles show it. A quantile says that
-// a share P of the values is at most Value. The quantiles must be in ascending order.
+// shareOfZeros estimates the share of the values that are 0. It returns the probability P of the last quantile whose
+// value is 0, or 0 if there is none. The quantiles must be in ascending order.
 func shareOfZeros(quantiles []model.Quantile) float64 {
 	share := 0.0
 	for _, q := range quantiles {
@@ -131,9 +128,8 @@ func histogram(curve []model.Quantile) []chart.Bin {
 	return bins
 }
 
-// drawnQuantiles returns the origin, followed by the finite quantiles up to the 99th percentile. If all of those are
-// zero, the list continues to the first quantile that is not. A quantile says that a share P of the values is at most
-// Value.
+// drawnQuantiles returns the quantiles to draw: the origin, and then the finite quantiles up to the 99th percentile. If
+// all of those are zero, the list continues to the first nonzero quantile.
 func drawnQuantiles(quantiles []model.Quantile) []model.Quantile {
 	const lastQuantile = 0.99
 	var origin model.Quantile

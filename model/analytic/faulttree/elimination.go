@@ -15,7 +15,7 @@ import (
 // are multiplied, and the variables are summed out one at a time. The order of the variables decides the cost.
 //
 // All numbers are sums of products of the input probabilities, so they keep their relative accuracy however small they
-// are. A bdd.Prob holds the probabilities of true (P) and false (Q). A Literal is a gate's output or its negation.
+// are.
 type Elimination struct {
 	plan      *elimination.Plan
 	Cost      float64 // table entries computed for one sum
@@ -69,9 +69,9 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, maxCost float64) *El
 	}
 }
 
-// cheapestOrder returns the cheapest of several random elimination orders drawn from s. maxCost is the cost that the
-// caller can afford. The search stops once it has cost as much as using the best order would, or once that order is
-// still far above maxCost after several draws.
+// cheapestOrder draws random elimination orders from s, and returns the cheapest. maxCost is the cost that the caller
+// can afford. The search stops when it has taken more work than an elimination in the best order would. It also stops
+// if the best order still costs far more than maxCost after several draws.
 //
 // A single draw is abandoned as soon as its cost reaches limit. If all are abandoned, the Cost of the result is +Inf.
 func cheapestOrder(ctx context.Context, s *elimination.Search, maxCost, limit float64) elimination.Order {
@@ -138,8 +138,8 @@ func (t *Tree) below(root Literal) []int {
 	return gates
 }
 
-// factors are the tables of an Elimination. Their product is the probability of the input values if every gate agrees
-// with its arguments, and 0 otherwise.
+// factors holds the tables of an Elimination. For given values of all variables, each table contributes one entry. The
+// product of these entries is the probability of the input values, or 0 if a gate's value contradicts its arguments.
 type factors struct {
 	variables int     // one for each gate, then auxiliary ones inside long conjunctions
 	inputs    []int   // the input of each of the first tables

@@ -196,7 +196,7 @@ const (
 	occursNegated    uint8 = 2
 )
 
-// negatePolarity returns how something occurs below a negation, if it occurs as s without it.
+// negatePolarity returns s with the bits occursPositively and occursNegated exchanged.
 func negatePolarity(s uint8) (negated uint8) {
 	if s&occursPositively != 0 {
 		negated |= occursNegated
@@ -335,24 +335,28 @@ func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	return next, newRoots
 }
 
-// Functions builds a decision diagram in m for each literal in wanted. The last argument is a callback that returns
-// the diagram of an input. Its parameter, part, is the number that was passed to Tree.Input.
+// Functions builds a decision diagram in m for each literal in wanted. It calls inputDiagram to get the diagram of an
+// input, and passes the number that was given to Tree.Input.
 //
 // built is the number of gates that were built, which shows how far the work got if m has reached a limit.
 // Intermediate results are released as soon as possible, so that they do not count against the node limit.
-func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
-	found = t.buildFunctions(m, wanted, of, &built)
+func (t *Tree) Functions(
+	m *bdd.Manager, wanted []Literal, inputDiagram func(part int) bdd.Ref,
+) (found []bdd.Ref, built int) {
+	found = t.buildFunctions(m, wanted, inputDiagram, &built)
 	return found, built
 }
 
 // buildFunctions is like Functions, but counts the gates in *built while it works.
-func (t *Tree) buildFunctions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref, built *int) []bdd.Ref {
+func (t *Tree) buildFunctions(
+	m *bdd.Manager, wanted []Literal, inputDiagram func(part int) bdd.Ref, built *int,
+) []bdd.Ref {
 	refs := func(f bdd.Ref) []bdd.Ref { return []bdd.Ref{f} }
 	return rebuildIn(m, t, wanted, refs, func(g *gate, args []bdd.Ref) bdd.Ref {
 		*built++
 		switch g.op {
 		case opInput:
-			return of(g.basicEvent)
+			return inputDiagram(g.basicEvent)
 		case opAtLeast:
 			return m.AtLeast(g.k, args)
 		}

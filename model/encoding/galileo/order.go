@@ -6,12 +6,11 @@ import (
 	"nines/model"
 )
 
-// An event is a gate or a basic event of a fault tree. Its field gate is the gate type, or "" for a basic event. The
-// first input of an fdep (functional dependency) gate is a trigger, which causes the other inputs to occur.
-
-// convertSequences turns each seq (sequence) gate into a cold spare gate, in which each input starts to age
-// when the inputs before it have failed. If the seq gate is not used as an input or as the top event, the
-// "and" gate with the same inputs is converted instead. It reports an error if there is no such gate.
+// convertSequences turns each seq (sequence) gate into a cold spare gate, in which an input starts to age only when the
+// inputs before it have failed.
+//
+// A seq gate may be a mere constraint, which is neither an input of another gate nor the top event. In that case, the
+// "and" gate with the same inputs becomes the cold spare gate. It is an error if there is no such "and" gate.
 func (r *decoder) convertSequences() {
 	used := map[*event]bool{r.events[r.top.text]: true}
 	andGates := map[*event][]*event{} // the "and" gates that have each event as an input
@@ -98,9 +97,8 @@ func (r *decoder) directEffects() map[*event][]*event {
 	return effects
 }
 
-// isRedundantTrigger reports whether an fdep from trigger to dependent can be dropped without affecting the top event.
-// That is so if every path from dependent up to the top event passes through an event that occurs with the trigger
-// anyway.
+// isRedundantTrigger reports whether the functional dependency (fdep) by which trigger causes dependent can be dropped.
+// It can if dependent affects the top event only through events that trigger causes anyway.
 //
 // It returns false if the trigger is a basic event, or if all calls together have exceeded a work limit. It builds
 // r.effects on the first call.
@@ -138,8 +136,8 @@ func (r *decoder) isRedundantTrigger(trigger, dependent *event) bool {
 // A cycle is a set of events that cause each other, so that all of them occur as soon as one does.
 type cycle struct{ members []*event }
 
-// findCycles records in r.cycles the cycles of inputs and triggers below top that can be merged into one node. Such a
-// cycle has several events. Each of them is an "or" gate, or a basic event that no spare gate uses.
+// findCycles finds the events below top that cause each other through inputs and triggers. It records a cycle in
+// r.cycles if the cycle has several events and they can be merged into one node (see canMerge).
 func (r *decoder) findCycles(top *event) {
 	f := cycleFinder{
 		index:   map[*event]int{},

@@ -1,10 +1,12 @@
 // Package kubernetes imports a system from Kubernetes manifests: its services, the number and placement
 // of their instances, and the calls between them.
 //
-// [Decode] reads the objects (decode.go) and finds the workloads among them (workload.go,
-// scheduling.go and operator.go). It groups the workloads into pools, which become the services of the result
-// (service.go). It then infers the calls from addresses (call.go and host.go) and from network policies
-// (policy.go). The result is a topology.Topology.
+// [Decode] returns a topology.Topology. It works in four steps:
+//
+//  1. It reads the objects (decode.go).
+//  2. It finds the workloads among them (workload.go, scheduling.go and operator.go).
+//  3. It groups the workloads into pools, which become the services of the result (service.go).
+//  4. It infers the calls from addresses (call.go and host.go) and from network policies (policy.go).
 //
 // Manifests must be rendered. For Helm and Kustomize sources, Decode reports an error with the command
 // that renders them.
@@ -37,12 +39,15 @@
 //
 // # Calls
 //
-// The start order does not show which service needs which, so init containers are ignored unless they
-// keep running. Calls are inferred from addresses, as found by topology.Addresses. Decode searches the
-// environment, the arguments, and the ConfigMaps and Secrets that are mounted as files.
+// Calls are inferred from addresses, as found by topology.Addresses. Decode searches the environment,
+// the arguments, and the ConfigMaps and Secrets that are mounted as files. It ignores init containers
+// unless they keep running, because the start order does not show which service needs which.
 //
-// A ConfigMap that several workloads share can list more services than each of them calls, so such calls
-// are marked as doubtful. So are the calls from a ConfigMap that is not mounted but has the name of a
-// workload, which may read it through the API. Network policies confirm calls, and add calls that
-// nothing else shows.
+// A call is marked as doubtful if its address comes from one of these sources:
+//
+//   - A ConfigMap that several workloads share. It can list more services than each workload calls.
+//   - A ConfigMap that is not mounted, but has the name of a workload. The workload may read it through
+//     the API.
+//
+// Network policies confirm calls, and add calls that nothing else shows.
 package kubernetes

@@ -139,7 +139,7 @@ func (c chain) transient(t float64) (point, interval []float64) {
 	return c.transientFrom([]float64{1}, t)
 }
 
-// transientFrom is like transient, for a chain whose first states have the probabilities in start at time 0.
+// transientFrom is like transient, but the chain begins in state i with probability start[i]. Missing entries are 0.
 func (c chain) transientFrom(start []float64, t float64) (point, interval []float64) {
 	out := c.exitRates()
 	fastest := 1 / t // the rate of steps; starting from 1/t gives at least one step on average
@@ -171,10 +171,11 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 	return point, interval
 }
 
-// poissonWeights returns P(N = k) and P(N > k) for a Poisson variable N with the given mean. The lists end 30 entries
-// after ten standard deviations above the mean, where the rest is negligible.
+// poissonWeights returns exactly[k] = P(N = k) and more[k] = P(N > k) for a Poisson variable N with the given mean.
+// The lists end where the remaining probability is negligible.
 func poissonWeights(mean float64) (exactly, more []float64) {
-	exactly = make([]float64, int(mean+10*math.Sqrt(mean))+30)
+	length := int(mean+10*math.Sqrt(mean)) + 30 // ten standard deviations above the mean, plus a margin
+	exactly = make([]float64, length)
 	for k := range exactly {
 		logFactorial, _ := math.Lgamma(float64(k + 1))
 		exactly[k] = math.Exp(float64(k)*math.Log(mean) - mean - logFactorial)

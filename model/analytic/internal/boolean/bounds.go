@@ -13,8 +13,8 @@ import (
 	"nines/model/bdd"
 )
 
-// ErrBounds means that the targets (systems or services) are not Boolean functions of components that are either up or
-// down. See Applies.
+// ErrBounds reports that Bounds cannot be used, because the targets are not Boolean functions of components that are
+// either up or down. See Applies.
 var ErrBounds = errors.New("there are no bounds for it")
 
 // An unavailabilityBounds holds a lower and an upper bound on the unavailability of a target. In each bound, P is the
@@ -29,8 +29,8 @@ func (b unavailabilityBounds) relativeGap() float64 {
 // trivialBounds are the bounds 0 and 1, which hold for every target.
 var trivialBounds = unavailabilityBounds{low: bdd.Prob{P: 0, Q: 1}, high: bdd.Prob{P: 1, Q: 0}}
 
-// needWork reports whether some of known should be narrowed further. That is so for bounds whose relative gap exceeds
-// goal, unless they already decide the requirements in q. The bounds 0 and 1 never count as deciding.
+// needWork reports whether any of the bounds in known are still too wide. Bounds are narrow enough if their relative
+// gap is at most goal, or if they decide the requirements in q. The bounds 0 and 1 never count as deciding.
 func needWork(known []unavailabilityBounds, goal float64, q result.Request) bool {
 	return slices.ContainsFunc(known, func(b unavailabilityBounds) bool {
 		r := b.result(model.Target{})
@@ -49,8 +49,8 @@ func needWork(known []unavailabilityBounds, goal float64, q result.Request) bool
 // bounds are close or decide the requirements in q, maxNodes is reached, or ctx ends. If ctx has no deadline, it stops
 // at sizes that take a few seconds.
 //
-// If small diagrams do not suffice, it tries case splitting once before it goes on (narrowByCases). Case splitting
-// fixes some components as up or down, until the rest of the problem can be solved exactly.
+// If small diagrams do not suffice, it tries case splitting once, and then continues with larger diagrams. Case
+// splitting fixes some components as up or down until the rest can be solved exactly (see narrowByCases).
 func Bounds(
 	ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int,
 ) ([]model.Result, error) {

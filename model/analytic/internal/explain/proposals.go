@@ -11,12 +11,9 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A proposer describes possible fixes and finds their edits of the source text. It does not calculate their effect.
-// Its methods report false for a fix that does not apply, that the text cannot express, or that it has proposed before.
-//
-// A candidate is something that a fix may change, such as a set of replicas. A fix is a model.Improvement. Its Subject
-// names what is changed, and Parts is the number of components changed. Its Affects list the causes of downtime that it
-// acts on.
+// A proposer describes possible fixes, and finds the edits that make them in the source of the model. It does not
+// calculate their effect. Its methods report false if a fix does not apply, cannot be written in the source, or has
+// been proposed before.
 type proposer struct {
 	sys      *model.System      // the system that the candidates belong to
 	text     Text               // the source of sys; nil if there is none, and the fixes then have no edits
@@ -24,8 +21,7 @@ type proposer struct {
 	proposed map[string]bool    // the edits proposed so far; several candidates may lead to the same edits
 }
 
-// newProposer returns a proposer, which suggests fixes that improve the availability of sys. It has proposed nothing
-// yet.
+// newProposer returns a proposer of fixes for sys.
 func newProposer(sys *model.System, opts Options) proposer {
 	return proposer{sys: sys, text: opts.Text, asked: opts.Asked, proposed: map[string]bool{}}
 }
@@ -35,13 +31,13 @@ var timingChanges = []model.Change{
 	model.HalfRepair, model.HalfDetect, model.HalfFailed, model.Careful, model.Singly, model.HalfOften,
 }
 
-// timingFix proposes a change to c, a candidate for improvement such as a set of replicas. The argument how is one of
-// the timingChanges. It changes a repair time, a detection time, a failover or a maintenance schedule. ok is false if c
-// does not allow the change, or if there is source text but the fix has no new edits.
+// timingFix proposes applying how, one of the timingChanges, to c. ok is false if c does not allow the change, or if
+// the model has a source but the fix has no new edits.
 //
-// affectsOthers reports that the fix does more than change one time of c. That happens if other components share the
-// edited declaration, and the fix then names them all. It also happens if other times are derived from the halved one
-// (see hasDerivedTimes).
+// affectsOthers is set if the fix has side effects. There are two cases:
+//
+//   - Other components share the edited declaration. The fix then names them all.
+//   - Other times are derived from the time that is halved (see hasDerivedTimes).
 func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvement, affectsOthers, ok bool) {
 	if !c.allows(p.sys, how) {
 		return fix, false, false
@@ -65,9 +61,9 @@ func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvem
 	return fix, affectsOthers, true
 }
 
-// partsDeclaredTogether finds the components outside c that share its `fails` clause, which states how they fail. That
-// happens if the model declares them as `component a, b` or with `like`. names holds the declared names of c and of
-// these components. others holds the indexes of these components.
+// partsDeclaredTogether finds the components that share a `fails` clause with c, because the model declares them as
+// `component a, b` or with `like`. names holds their declared names, including the name of c. others holds the indexes
+// of the components that are not in c.
 func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others []int) {
 	if c.parts == nil {
 		return nil, nil
@@ -132,8 +128,8 @@ type proposal struct {
 }
 
 // retriesAndCapacity proposes one more retry for calls that fail, and more capacity for nodes that drop requests even
-// when all components are up. It skips a cause of the target's downtime whose share is below minSavedShare. s is the
-// decision diagram that the target belongs to.
+// when all components are up. It skips causes that account for less than minSavedShare of the downtime of target.
+// target must belong to s.
 func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.Target) []proposal {
 	var all []proposal
 	capacityProposed := false

@@ -14,19 +14,18 @@ import (
 
 // meanOverStaticParts returns the time to the first outage of t, averaged over the states of its static parts.
 //
-// A static part has only a failure probability. It is drawn as up or down once, at the start. So the reliability is the
-// mean of the conditional reliabilities, weighted by the probabilities of the outcomes. The mean time to the outage is
-// found only if all outcomes leave the same structure function. The result is not Known if there are too many different
-// functions, or if any of them cannot be solved.
+// A static part has only a failure probability, and is either up or down for the whole mission. The reliability of t is
+// therefore a weighted mean over the combinations of these states. The mean time to the outage is found only if all
+// combinations leave the same structure function. The result is not Known if they leave too many different functions,
+// or if one of the functions cannot be solved.
 func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	functions, ok := r.conditionOnStaticParts(t)
 	if !ok {
 		return Outage{Why: model.TooManyStates}
 	}
-	// Each function is solved like a target of its own. Waiting counts the targets that share the work budget.
+	// Each function is solved like a target of its own, and gets its own share of the work budget.
 	r.solver.Waiting += len(functions.Keys) - 1
-	// End, the reliability at the end of the mission, is summed below. The mean time stays unknown, and Why gives the
-	// reason.
+	// The loop sums only mean.End, the reliability at the end of the mission. The mean time stays unknown.
 	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: unknownMean()}
 	for k, up := range functions.Keys {
 		o, done := r.outageByFunction[up]
@@ -46,9 +45,9 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	return mean
 }
 
-// conditionOnStaticParts fixes the static parts of t in every possible way. t.Up is the structure function, which is
-// true while t is up. The result holds the distinct functions that remain (Keys), each with its probability (Totals).
-// It returns false if there are more than 64 such functions.
+// conditionOnStaticParts substitutes every combination of states of the static parts into the structure function t.Up.
+// It returns the distinct functions that result in functions.Keys, and their probabilities in functions.Totals. ok is
+// false if there are more than 64 such functions.
 func (r *Reporter) conditionOnStaticParts(t *structure.Target) (functions value.Sums[bdd.Ref], ok bool) {
 	const maxFunctions = 64
 	functions.Add(t.Up, 1)
@@ -83,16 +82,16 @@ func assignmentFor(b *structure.Block, v int) map[int]bool {
 	return assignment
 }
 
-// drawnOnceWarning returns a warning if t depends both on parts that are drawn once at the start and on repairable
-// parts. Otherwise it returns "". Such a model is rarely intended. For example, a valve that fails on 1 % of demands
-// should be drawn at each failover of a standby. If a standby can replace a parallel gate, the warning shows how to
-// declare that standby.
+// drawnOnceWarning returns a warning if t depends both on static parts and on repairable parts, and "" otherwise.
+//
+// Such a model is rarely intended, because a static part is drawn as up or down only once. For example, a valve that
+// fails on 1 % of demands should be drawn anew at each failover of a standby. If a standby can replace a parallel gate,
+// the warning shows how to declare that standby.
 func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	var drawn []string
 	hasRepairs := false
-	// A drawn block is a static part that may be either up or down.
 	for _, b := range t.Deciding {
-		if b.IsDrawn() {
+		if b.IsDrawn() { // a static part that may be either up or down
 			drawn = append(drawn, r.Sys.Parts[b.Member().Part].Name)
 		}
 		if !b.IsStatic() && b.IsRepaired() {

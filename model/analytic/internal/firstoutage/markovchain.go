@@ -12,16 +12,13 @@ import (
 	"nines/model/markov"
 )
 
-// This file bounds the first outage with a productChain p, the joint Markov chain of all processes (components or sets
-// of interacting components). To stay small, the chain follows only a limited number of simultaneous failures.
-//
-// p.absorbed summarizes where and when its paths end. A path ends "down" at an outage. A path that exceeds the limit is
-// "unresolved". It counts as "regenerated" if everything is then repaired before anything else fails, and otherwise as
-// "truncated". value.Bracket takes a lower bound, a best estimate and an upper bound.
+// This file bounds the time to the first outage with a [productChain], the joint Markov chain of all components. To
+// stay small, the chain follows only a limited number of simultaneous failures. The outcome of a path that exceeds the
+// limit is unknown, so the results are bounds. See [absorption] for the ways in which a path can end.
 
-// lifetimeByStates is the general method. It follows the joint Markov chain of all processes until t is down. allowance
-// is the most work that it may spend. It handles standbys, crews and everything else with constant failure rates. If
-// there is no result, it returns nil and the reason.
+// lifetimeByStates finds the lifetime of t by following the joint Markov chain of all its processes until t is down. It
+// is the most general method, and handles standbys, crews and everything else with constant failure rates. It may spend
+// up to allowance units of work. If there is no result, it returns nil and the reason.
 func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Reason) {
 	chain, o := s.boundByStates(t, noSinglePoints, allowance)
 	switch {
@@ -103,9 +100,6 @@ const minLimitToDouble = 4
 // boundByRisingLimits bounds the first outage with higher and higher limits on simultaneous failures, and returns the
 // last bounds that it finds. It stops when no state is left out, the bounds agree, or the next step would exceed
 // p.workAllowed. It sets p.neededWork.
-//
-// It expects about (m choose n) states with n failures, where m states have one failure. Lumping, which merges
-// symmetric states, can make that number grow much more slowly. It then doubles n instead of adding 1.
 func (p *productChain) boundByRisingLimits() Outage {
 	var best Outage
 	var statesWithOneFailure, lastCost int
@@ -125,7 +119,8 @@ func (p *productChain) boundByRisingLimits() Outage {
 			statesWithOneFailure = p.space.Len()
 		}
 		cost := p.workSpent - before
-		// (m choose n+1) is about m/(n+1) times (m choose n).
+		// Estimate the cost of the next step. If m states have one failure, then about (m choose n) states have n
+		// failures. (m choose n+1) is about m/(n+1) times (m choose n).
 		nextCost := cost * statesWithOneFailure / (limit + 1)
 		complete := p.absorbed.unresolved() == 0                     // no state was left out
 		goodEnough := p.isWithinTolerance(o) && nextCost > cheapStep // a cheap step is always worth taking
@@ -137,6 +132,7 @@ func (p *productChain) boundByRisingLimits() Outage {
 			p.neededWork = p.workSpent + nextCost
 			return best
 		}
+		// Merging symmetric states can make the cost grow much more slowly than estimated. Take larger steps then.
 		if limit >= minLimitToDouble && cost <= slowGrowth*lastCost {
 			limit *= 2
 		} else {
@@ -182,10 +178,12 @@ func (p *productChain) boundWithin(limit int) Outage {
 	return o
 }
 
-// truncatedMean bounds the mean time to the first outage, in seconds, if some paths exceed the limit on simultaneous
-// failures. Within a bounded mean time, such a path goes down or reaches a regeneration state, in which every component
-// is fully operational. From there it behaves like a path that starts there. The upper bound is +Inf if that mean time
-// cannot be bounded.
+// truncatedMean bounds the mean time to the first outage, in seconds, when some paths exceed the limit on simultaneous
+// failures.
+//
+// Such a path later either goes down or reaches a regeneration state, in which every component is fully operational.
+// From there it behaves like a new path. The mean time until then is at most p.regenerationTime. If no such bound can
+// be found, the upper bound of the result is +Inf.
 func (p *productChain) truncatedMean() value.Interval {
 	first := p.absorbed // the paths from the initial state
 	// The best estimate assumes that a path starts anew whenever it exceeds the limit.
@@ -256,9 +254,9 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	return p.appendRegenerationStates(nil, 0, index)
 }
 
-// appendRegenerationStates tries every combination of the fully operational states of component i and all later
-// components. It appends the index of each new joint state to the list found. The map index gives the index of each
-// explored state by its name. It stops and returns false if a joint state was not explored, or if there are too many.
+// appendRegenerationStates is the recursive step of regenerationStates. It tries every combination of fully operational
+// states for the components from i on, and appends the index of each new joint state to found. index maps the name of
+// each explored state to its index. It returns false if a joint state was not explored, or if there are too many.
 func (p *productChain) appendRegenerationStates(found []int, i int, index map[string]int) ([]int, bool) {
 	if i == len(p.components) {
 		// lumpedName names the current state so that symmetric states get the same name.

@@ -9,17 +9,16 @@ import (
 	"nines/model/dist"
 )
 
-// An Inspected is the process of a single component whose failures are only found by inspections at fixed dates. A
-// value of the process is a class of the component's states that the rest of the system cannot tell apart.
+// An Inspected is the [Process] of a single component whose failures are found only by inspections at fixed dates.
 type Inspected struct {
 	*Group                             // has the Markov chain, which jumps at each inspection
 	onePart                            // has the component's own distributions
 	renewalSolution *renewal.Inspected // nil if the Markov chain is used instead
 }
 
-// NewInspected returns the process of an inspected component. The argument part is the component, and g is a group with
-// no other member. valueOfState maps each state of the component's automaton (its state machine) to a value. The last
-// argument is the renewal solution for general distributions. If it is nil, the Markov chain of g is used.
+// NewInspected returns the process of the inspected component part. g must be a group that contains only this
+// component. valueOfState maps each state of the component to a value of the process. The process uses solution, which
+// handles general distributions. If solution is nil, it uses the Markov chain of g instead.
 func NewInspected(g *Group, part *model.Part, valueOfState []int, solution *renewal.Inspected) *Inspected {
 	worstCase := worstCaseAutomaton(part.Modes)
 	return &Inspected{
@@ -49,11 +48,11 @@ func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*C
 		return p.Group.Course(ctx, times, rates)
 	}
 	course := &Course{Exact: true}
-	// at gives the state probabilities and the failure intensity at a time. First is the date of the first inspection.
-	at := p.renewalSolution.FromStart(p.part.Modes[0].Inspection.First)
+	firstInspection := p.part.Modes[0].Inspection.First
+	solveAt := p.renewalSolution.FromStart(firstInspection)
 	for _, t := range times {
-		states, fails := at(t, rates)
-		p.appendTimePoint(course, len(p.longRun.Pi), states[:], []float64{fails})
+		stateProbs, failureIntensity := solveAt(t, rates)
+		p.appendTimePoint(course, len(p.longRun.Pi), stateProbs[:], []float64{failureIntensity})
 	}
 	return course, nil
 }

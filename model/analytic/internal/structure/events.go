@@ -7,9 +7,7 @@ import (
 	"nines/model/analytic/internal/result"
 )
 
-// An event (model.Event) names a cause of downtime in reports. A Group is a set of components that interact in time,
-// also called a dependence group. Its field Groups lists the nodes of its standbys and electing quorums. A shock is a
-// common cause that fails several components at once.
+// This file builds the [model.Event] values by which reports name the causes of downtime.
 
 // PartEvent returns the event that represents the failure of a component in reports. A service's own failures are named
 // after the service.
@@ -32,14 +30,14 @@ func ShockEvent(s *model.Shock) model.Event {
 	return s.Event()
 }
 
-// WorkEvent returns the event for scheduled maintenance with the given name and source position. These come from a
-// model.Maintenance, or from a failure mode that represents the maintenance in a submodel (see model.Mode.Round).
+// WorkEvent returns the event that represents scheduled maintenance in reports. name and pos come from a
+// model.Maintenance or, in a submodel, from the failure mode that replaces it (see model.Mode.Round).
 func WorkEvent(name string, pos model.Pos) model.Event {
 	return model.MaintenanceEvent(name, pos)
 }
 
-// Events lists the events of g other than component failures, in this order: the failovers of each of g.Groups,
-// g.Shocks, and scheduled maintenance.
+// Events lists the events of g other than component failures. The failovers of its standbys and quorums come first, one
+// for each of g.Groups. Its shocks follow, and then its scheduled maintenance.
 func (g *Group) Events() []model.Event {
 	sys := g.System
 	var all []model.Event
@@ -63,14 +61,14 @@ func (g *Group) Events() []model.Event {
 	return all
 }
 
-// SharesShock reports whether g is a cell (a submodel that is solved separately) and e is a shock that strikes other
-// cells too.
+// SharesShock reports whether e is a shock that strikes both g and other submodels that are solved separately.
 func (g *Group) SharesShock(e model.Event) bool {
 	return slices.ContainsFunc(g.SharedShocks, func(k int) bool { return ShockEvent(&g.System.Shocks[k]) == e })
 }
 
 // couplingCauses lists what makes the components of g interact: its standbys and quorums, repair crews, shocks and
-// scheduled maintenance. A cell that has none of these is represented by its first component that is not a domain.
+// scheduled maintenance. It leaves out shocks that g shares with other submodels. If nothing remains, it returns the
+// event of the first component of g that is not a failure domain.
 func (g *Group) couplingCauses() []model.Event {
 	all := slices.DeleteFunc(g.Events(), g.SharesShock)
 	failovers := len(g.Groups) // the number of failover events, which come first
@@ -79,10 +77,9 @@ func (g *Group) couplingCauses() []model.Event {
 			all[i].Name = all[i].String() // the full description of the event
 		}
 	}
-	// Nothing couples the components except what the cell shares with other cells.
 	if len(all) == 0 && len(g.Crews) == 0 {
 		first := slices.IndexFunc(g.Parts, func(p int) bool { return g.System.Parts[p].Kind != model.Domain })
-		// If all components are domains, first is -1, and the first domain represents the cell.
+		// If all components are domains, first is -1, and the first domain represents g.
 		return []model.Event{PartEvent(g.System, g.Parts[max(0, first)])}
 	}
 	var crews []model.Event
@@ -102,7 +99,7 @@ func (g *Group) name() string {
 	return result.Names(names, "and")
 }
 
-// Subject returns the event under which b is reported. A block is one variable of the system's state:
+// Subject returns the event under which the block b is reported:
 //
 //   - The block of a component is named after the component.
 //   - A block of bad deploys is named after their service.

@@ -6,16 +6,14 @@ import (
 	"nines/model/bdd"
 )
 
-// The Boolean function "a request to a service succeeds" is a conjunction. Its operands are called factors. It is kept
-// as a sorted list of factors until its decision diagram is needed. A fallback, "a else b", is a factor that tries its
-// first side a, and then its second side b.
+// This file simplifies fallbacks ("a else b") before the decision diagram of a service is built.
 //
-// A service often needs the dependencies of its fallbacks in any case. For example, both sides may use a database that
-// the service also needs directly. The diagram of the whole conjunction is then small. But the factors are combined
-// from the bottom of the diagram up, so the database comes last, and each fallback can double the intermediate diagram.
-// This file removes the needed factors from the fallbacks first. The resulting function is the same.
+// Suppose that a service needs db, and also "(a and db) else (b and db)". That is the same as needing db and
+// "a else b". Both forms give the same small diagram in the end, but the first can be expensive to build. The factors
+// of a conjunction are combined from the bottom of the diagram up, so db comes last. Until then, each fallback that
+// contains db can double the size of the intermediate diagram.
 
-// minFallbacks is the number of fallbacks from which the factors of a conjunction are simplified. Fewer cannot enlarge
+// minFallbacks is the number of fallbacks that a conjunction must have to be worth simplifying. Fewer cannot enlarge
 // the intermediate diagram much.
 const minFallbacks = 4
 
@@ -32,8 +30,8 @@ func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	sides := fallback{first: c.factorsOf(first), second: c.factorsOf(second), covered: covered}
 	seenBefore := len(c.seen)
 	own := c.factorsOf(node) // adds the function of node to c.seen
-	// Record only a function that is a new factor. Its sides then consist of older factors, so a fallback is never
-	// simplified by assuming that it holds itself.
+	// Record the fallback only if it is a new factor. Its sides then consist of older factors and cannot contain the
+	// fallback itself. Otherwise simplify could assume the very factor that it is simplifying.
 	if isNew := len(c.seen) > seenBefore; isNew {
 		c.fallbacks[own[0]] = sides
 	}
@@ -63,8 +61,7 @@ type simplifier struct {
 	done   map[factor][]factor // the results of simplify
 }
 
-// simplifyAll returns factors, the terms of a conjunction, sorted and with each fallback simplified by assuming that
-// all of s.needed are true. It leaves out the factors that become true.
+// simplifyAll calls simplify on each of factors, and returns the results in one sorted list.
 func (s *simplifier) simplifyAll(factors []factor) []factor {
 	var all []factor
 	for _, f := range factors {
@@ -74,9 +71,9 @@ func (s *simplifier) simplifyAll(factors []factor) []factor {
 	return all
 }
 
-// simplify simplifies f, a term of a conjunction, by assuming that all of s.needed are true. Only a fallback changes:
-// it loses those terms from both of its sides. The result is a list with the one factor that replaces f, or an empty
-// list if f becomes true.
+// simplify removes the factors in s.needed from both sides of the fallback f, and from the fallbacks nested in it. It
+// returns a list that holds the new factor, or an empty list if f becomes true. If f is not a fallback, the list holds
+// f itself.
 func (s *simplifier) simplify(f factor) []factor {
 	sides, isFallback := s.fallbacks[f]
 	if !isFallback {

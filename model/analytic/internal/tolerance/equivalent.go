@@ -13,13 +13,12 @@ import (
 	"nines/model/internal/fields"
 )
 
-// A caller may tolerate short outages of a dependency. A target, which is a service or system that gets results, may
-// count only the outages that last longer than its field Over. In both cases, a Rewriting replaces the subsystem by new
-// parts (components) that have only the outages that matter. All requests fail in a complete outage, and only some fail
-// in a partial outage.
+// Sometimes only the long outages of a subsystem matter. A caller may tolerate short outages of a dependency, or a
+// target may count only the outages that last longer than Target.Over. This file replaces such a subsystem by simple
+// components that have only the outages that matter.
 
-// An equivalentPart replaces a subsystem. It consists of one part for the subsystem's complete outages and, if needed,
-// a second part for its partial outages. An outside.Spell holds the share of time and the frequency of such outages.
+// An equivalentPart replaces a subsystem by one or two parts. The first part has the complete outages, in which all
+// requests fail. The second part, if there is one, has the partial outages, in which only some requests fail.
 type equivalentPart struct {
 	name           string    // of the subsystem
 	node           int       // the node whose children are replaced
@@ -69,9 +68,9 @@ func (o outageSplit) of(kind outageKind) outside.Spell {
 // total returns the sum of the outages of both kinds.
 func (o outageSplit) total() outside.Spell { return sum(o.complete, o.partial) }
 
-// replace replaces the children of node by an equivalent part for the subsystem t. The argument tolerated is a time in
-// seconds, and the part has the outages of t with that much cut off their start. If t.Over is set, an outage that lasts
-// longer than t.Over counts in full.
+// replace replaces the children of node by an equivalent part for the subsystem t. The part has the outages of t,
+// shortened by the tolerated time, which is in seconds. For example, if 10 s are tolerated, an outage of 60 s becomes
+// one of 50 s, and an outage of 5 s disappears. If t.Over is set, outages longer than t.Over keep their full length.
 //
 // replace does nothing if t.Over is 0 and t never changes over time. If t cannot be solved, the reason is recorded in
 // the refused field of w.equivalentByNode[node].
@@ -80,8 +79,7 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 		return
 	}
 	x := &equivalentPart{node: node, name: t.Name}
-	// left is what remains of the outages after the tolerated time. It has one Spell for all outages (Any), one for
-	// complete outages, one weighted by the share of failed requests (Lost), and one for the error.
+	// left is what remains of the outages after the tolerated time.
 	s, left, err := w.solveSubsystem(x, t, tolerated)
 	w.equivalentByNode[node] = x
 	if err != nil {
@@ -94,8 +92,8 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 			spell.Share += tolerated * spell.Rate
 		}
 	}
-	var hits float64 // the share of requests that fail in a partial outage
-	x.outages, hits = splitCompleteAndPartial(left)
+	var failingShare float64 // the share of requests that fail in a partial outage
+	x.outages, failingShare = splitCompleteAndPartial(left)
 	x.underestimate = left.Error
 	children := []int{w.addPart(x, t.Name, recoveryOf(s, completeOutages, tolerated))}
 	if partial := x.outages.partial; partial.Share > 0 {
@@ -109,7 +107,7 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 			return
 		}
 		partialLeaf := w.addPart(x, t.Name+", in part", recoveryOf(s, partialOutages, tolerated))
-		children = append(children, w.addAffectingShare(partialLeaf, hits))
+		children = append(children, w.addAffectingShare(partialLeaf, failingShare))
 	}
 	w.Sys.Nodes[node].Children = children
 	x.setFailures(w.Sys, bestEstimate)
@@ -158,7 +156,6 @@ func (w *Rewriting) solveSubsystem(x *equivalentPart, t model.Target,
 	x.failureSources = w.failureSources(t.Node, inner...)
 	w.ignorePartsNeededAnyway(x, s)
 	x.settlingTime = tolerated
-	// A block is an independent variable of the subsystem: one part, or a Group of parts that interact.
 	for _, b := range s.Blocks {
 		// Pi[0] is the probability that nothing in the block has failed.
 		x.clusteringError += 1 - b.Pi[0]
@@ -222,9 +219,9 @@ func (w *Rewriting) buildSubsystem(t model.Target) (s *outside.Subsystem, inner 
 	return s, inner, nil
 }
 
-// ignorePartsNeededAnyway finds the parts of subsystem s without which its user is down anyway. It adds them to
-// s.Ignored, and removes them from the failure sources of x, the equivalent part of s. It leaves a part that has stale
-// data after a restart.
+// ignorePartsNeededAnyway finds the parts of subsystem s that its caller also needs directly. While such a part is
+// down, the caller is down whatever s does. So the part is added to s.Ignored, and removed from the failure sources of
+// x, the equivalent part of s. Parts that have stale data after a restart are not ignored.
 func (w *Rewriting) ignorePartsNeededAnyway(x *equivalentPart, s *outside.Subsystem) {
 	needed := w.partsNeededAnyway(x.node)
 	resyncs := func(m model.Mode) bool { return m.Resync != nil }
@@ -277,30 +274,32 @@ func needsAll(n *model.Node) bool {
 	return n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called
 }
 
-// splitCompleteAndPartial splits the outages r into independent spells of complete and of partial outages. hits is the
-// share of requests that fail in a partial outage.
-func splitCompleteAndPartial(r outside.Remainder) (split outageSplit, hits float64) {
+// splitCompleteAndPartial splits the outages r into independent spells of complete and of partial outages. It also
+// returns the share of requests that fail in a partial outage.
+func splitCompleteAndPartial(r outside.Remainder) (split outageSplit, failingShare float64) {
 	const rounding = 1e-9
 	partial := r.Any.Share - r.Complete.Share
 	if partial <= rounding*r.Any.Share {
 		return outageSplit{complete: r.Any}, 1
 	}
-	// A partial outage shows only outside complete outages, so divide by up. A complete outage begins a new outage only
-	// outside partial outages, which is the share 1 - partial/up of the time.
-	up := 1 - r.Complete.Share
+	// The two spells are independent, so they can overlap. A complete outage hides a partial one, so r shows partial
+	// outages only during the share notComplete of the time. Dividing by that share restores the hidden ones.
+	notComplete := 1 - r.Complete.Share
+	partialShare := partial / notComplete
 	split.complete = r.Complete
 	split.partial = outside.Spell{
-		Share: partial / up,
-		Rate:  (r.Any.Rate - r.Complete.Rate*(1-partial/up)) / up,
+		Share: partialShare,
+		// A complete outage counts in r.Any.Rate only if no partial outage is already under way.
+		Rate: (r.Any.Rate - r.Complete.Rate*(1-partialShare)) / notComplete,
 	}
 	// r.Lost weights each outage by the share of requests that fail in it.
-	hits = min(1, max(0, (r.Lost.Share-r.Complete.Share)/partial))
-	return split, hits
+	failingShare = min(1, max(0, (r.Lost.Share-r.Complete.Share)/partial))
+	return split, failingShare
 }
 
-// recoveryOf returns the Recovery of the part that represents one kind of outage of s. A Recovery describes how a part
-// recovers if nothing new fails. For each t in its times, it gives a two-state process that is down while an outage of
-// s is older than tolerated+t seconds.
+// recoveryOf returns a function that describes how one kind of outage of s ends if nothing new fails. For each time t,
+// the function returns a process with the states up and down. The process is down while an outage of s has lasted
+// longer than tolerated+t seconds.
 func recoveryOf(s *outside.Subsystem, kind outageKind, tolerated float64) outside.Recovery {
 	const up, down = 0, 1 // the states of the process
 	return func(times []float64) (all []renewal.Process, err error) {
@@ -319,7 +318,7 @@ func recoveryOf(s *outside.Subsystem, kind outageKind, tolerated float64) outsid
 	}
 }
 
-// bestEstimate is the errorFactor with which setFailures adds no error.
+// bestEstimate is the errorFactor that tells setFailures not to add any error.
 const bestEstimate = 0
 
 // setFailures gives the parts of x their failure modes in sys. It adds errorFactor times the estimated errors of x to
