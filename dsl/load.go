@@ -50,9 +50,9 @@ type Options struct {
 	// Context cancels the loading, which then returns no system and no diagnostics. It may be nil.
 	Context context.Context
 
-	// Open reads a file that the model refers to with `use` or empirical(...). From is the name of the referring file,
-	// as given to Parse or in File.Name. Name is relative to the folder of that file. If Open is nil, such references
-	// are errors.
+	// Open reads a file that the model refers to with `use` or empirical(...). If main.nines uses "db.nines", the call
+	// is Open("main.nines", "db.nines"). from is the name that was given to Parse, or an earlier File.Name. name is
+	// relative to the folder of from. If Open is nil, such references are errors.
 	Open func(from, name string) (File, error)
 
 	verifying bool // the text is loaded to verify a suggested edit
@@ -104,9 +104,7 @@ func Load(name string, src []byte, opts Options) (*model.System, []model.Diagnos
 	return Parse(name, src).Load(opts)
 }
 
-// A builder holds the state of one Load. In its maps and slices, a "node" is an index into sys.Nodes and a "part" is an
-// index into sys.Parts. A "target" is a node for which results are reported. `P x n` is the syntax for n replicas of
-// the component P.
+// A builder holds the state of one Load. It identifies nodes and parts by their indexes in sys.Nodes and sys.Parts.
 type builder struct {
 	*evaluator
 	sys *model.System // the system under construction
@@ -124,7 +122,7 @@ type builder struct {
 	crewClauses    map[syntax.Span]syntax.Span  // by the span of a service's name: its `crew` clause
 
 	// Parts.
-	replications      []replication            // every `P x n`, in file order
+	replications      []replication            // every `P x n` (n replicas of the component P), in file order
 	createsReplicas   map[*syntax.Members]bool // the member lists that create new parts
 	replicaParts      map[replicaKey]partRange // the parts that each `P x n` created
 	hasPlacementError bool                     // some part has an invalid failure domain
@@ -158,8 +156,7 @@ type builder struct {
 	tooLarge        bool // a size limit was exceeded and reported
 }
 
-// newBuilder returns a builder, which holds the state of compiling the parsed file src into a model.System. That
-// system is still empty.
+// newBuilder returns a builder for src, with an empty system.
 func newBuilder(src *Source, opts Options) *builder {
 	root := &namespace{source: src}
 	return &builder{

@@ -62,17 +62,17 @@ func (r *reporter) typedKeyword(keyword string, value syntax.Node) string {
 	before := bytes.TrimRight(file.text[:at.Offset], " \t")
 	word := string(before[bytes.LastIndexAny(before, " \t\n{")+1:])
 	for _, synonym := range syntax.Synonyms {
-		// The field Typed is what a user may write, and may end with the placeholder "_". The field Read is the
-		// standard wording, which can have several words.
-		if strings.TrimSuffix(synonym.Typed, " _") == word && slices.Contains(strings.Fields(synonym.Read), keyword) {
+		// For example, the user may type "mtbf _", which is read as "fails every _". The "_" is the place of the value.
+		typed := strings.TrimSuffix(synonym.Typed, " _")
+		if typed == word && slices.Contains(strings.Fields(synonym.Read), keyword) {
 			return word
 		}
 	}
 	return keyword
 }
 
-// asTyped returns subject, the words that name value in a message. If subject is a keyword in backticks, such as
-// "`repair`", it returns the synonym that the user wrote instead.
+// asTyped returns the user's own word for subject, which is how a message refers to value. For example, if subject is
+// "`repair`" and the user wrote `mttr 1h`, the result is "`mttr`". If the user wrote no synonym, the result is subject.
 func (r *reporter) asTyped(subject string, value syntax.Node) string {
 	keyword := strings.Trim(subject, "`")
 	if typed := r.typedKeyword(keyword, value); typed != keyword {

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// A standby is a group in which the active members serve the requests, and spare members wait to replace them.
+// This file handles standbys whose members differ in capacity, such as a large primary with a smaller spare.
 
 // CapacityVaries reports whether n is a standby of components whose capacity depends on which members are active.
 // Such a standby has a demand (Loads) but no fixed Capacity, because its members differ in capacity.
@@ -36,8 +36,8 @@ func (n *Node) activeCount() int { return max(n.K, 1) }
 // index in s.Nodes of the node that represents the component.
 func (s *System) leafCapacity(leaf int) float64 { return s.Parts[s.Nodes[leaf].Part].Carries() }
 
-// settleCapacity adds a capacity limit to s.Nodes[node]. s is a "settled" system, in which failovers take no time (see
-// Settled). standby is what this node was in the original system. standby.CapacityVaries must be true.
+// settleCapacity adds a capacity limit to s.Nodes[node], where s is the copy that [System.Settled] is building. standby
+// is the same node in the original system. standby.CapacityVaries must be true.
 func (s *System) settleCapacity(node int, standby *Node) {
 	withinCapacity := s.appendSmallestCapacity(standby)
 
@@ -52,9 +52,11 @@ func (s *System) settleCapacity(node int, standby *Node) {
 
 // appendSmallestCapacity appends nodes to s that shed the load above the capacity of a standby. It returns the top one.
 //
-// The nodes cannot know which members are active, so they assume the smallest capacity that is possible. If the standby
-// fails back to its first member, that member counts while it is up. Otherwise the smallest member that is up counts.
-// With several active members, the smallest members count even while they are down.
+// The nodes cannot know which members are active, so they assume the worst case:
+//
+//   - With one active member, the capacity is that of the smallest member that is up. But if the standby fails back,
+//     its first member gives the capacity whenever that member is up.
+//   - With k > 1 active members, the capacity is the sum over the k smallest members, whether they are up or not.
 func (s *System) appendSmallestCapacity(standby *Node) int {
 	byCapacity := func(a, b int) int { return cmp.Compare(s.leafCapacity(a), s.leafCapacity(b)) }
 	members := slices.Clone(standby.Children)

@@ -2,9 +2,9 @@ package model
 
 import "slices"
 
-// A part can be in several failure domains. Its field Place holds one of them. Its field Causes lists other parts that
-// take it down, and these can be domains too. The part is also in the domains around all of these. The results do not
-// depend on which of its domains is the Place.
+// A part can be in several failure domains, such as a rack and a power feed. Part.Place holds one of these domains, and
+// the others are among Part.Causes. It makes no difference to the results which one is the Place. Domains can be
+// nested: a part in a rack is also in the rack's zone.
 
 // Enclosing lists the domains that a part is in, directly or not. Each appears once. The Place and the domains around
 // it come first, from the inside out.
@@ -36,12 +36,12 @@ func (s *System) WithEnclosing(part int) []int {
 	return append([]int{part}, s.Enclosing(part)...)
 }
 
-// Surroundings accumulates the effect of a part's domains and causes on its condition. The zero value has no effect.
-// The result is the part's "effective" condition, such as Lost (an undetected failure) or Down (a detected one).
+// Surroundings calculates the effective condition of a part, which includes the effect of its failure domains and its
+// other Causes. For example, a healthy server is effectively Down while its rack is Down. Call Add for each domain and
+// cause, and then Apply. The zero value has no effect.
 type Surroundings struct {
-	// lost is set if one of its domains has an undetected failure.
-	// down is set if a domain or cause is known to be down.
-	lost, down bool
+	lost bool // a domain has an undetected failure
+	down bool // a domain or cause is known to be down
 }
 
 // Add records the effective condition of the part's Place or of one of its Causes. kind is the kind of that domain or
@@ -67,8 +67,8 @@ func (x Surroundings) Apply(own Condition) Condition {
 	return own
 }
 
-// anyInPartOrDomains reports whether test is true for part i (a local index, that is, a position in c.Parts), or for
-// any failure domain in c that contains the part. It is false if i is None.
+// anyInPartOrDomains reports whether test is true for part i, or for any failure domain in c that contains the part.
+// Both i and the argument of test are indexes of c.Parts. The result is false if i is None.
 func (c *Coupled) anyInPartOrDomains(i int, test func(i int) bool) bool {
 	// Go outward along the Places. c.Ties[i].Place is the local index of the domain of part i.
 	for ; i != None; i = c.Ties[i].Place {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A Measure is a quantity that can be calculated for a target, such as a service. Its value is its name in the model
-// language.
+// A Measure is a quantity that can be calculated for a service or system. The string is the measure's name in the model
+// language, such as "mttf".
 type Measure string
 
 // The measures. "Steady-state" means the long-run average. Times are in seconds.
@@ -240,8 +240,8 @@ func (m Measure) OfData() bool { return m.has(ofData) }
 // MoreIsBetter reports whether a larger value of m is better.
 func (m Measure) MoreIsBetter() bool { return !m.has(lowerIsBetter) }
 
-// Implied reports whether m is redundant in a comparison of results: whenever m changes, so does the downtime or
-// another measure.
+// Implied reports whether a comparison of two results can leave m out, because another measure changes whenever m does.
+// For example, a change in the nines always comes with a change in the downtime.
 func (m Measure) Implied() bool { return m.has(implied) }
 
 // Verified reports whether m is used when the solver is compared with the simulator. If several measures are
@@ -311,7 +311,7 @@ func (v Value) NoteCode() string {
 // A Range holds the 5th and 95th percentiles of a value.
 type Range struct{ Low, High float64 }
 
-// Share returns the exact Value of a measure that is the probability p, together with its complement.
+// Share returns the probability p as an exact Value of the measure m. It sets the Complement too.
 func Share(m Measure, p Prob) Value {
 	return Value{Measure: m, Value: p.P, Method: Exact, Complement: Estimate{Value: p.Q}}
 }
@@ -423,8 +423,7 @@ type Cost struct {
 	Low, High float64
 }
 
-// Subject returns the name of what the cost is charged to. That is Name without DetectionSuffix, which marks the
-// downtime until a failure is detected.
+// Subject returns c.Name without DetectionSuffix. For example, the subject of both "db" and "db: not noticed" is "db".
 func (c Cost) Subject() string { return strings.TrimSuffix(c.Name, DetectionSuffix) }
 
 // Simulated reports whether the simulator estimated the cost, so that it has a confidence interval.

@@ -11,8 +11,11 @@ type Money struct {
 	Priced   bool     // at least one price is given, even if it is 0
 }
 
-// addMoney adds up to three monthly costs to r.Values. The running cost needs at least one price. The downtime cost
-// needs the unavailability and a cost of downtime. The total cost needs both of these costs.
+// addMoney adds these monthly costs to r.Values:
+//
+//   - the running cost, if the model gives at least one price
+//   - the downtime cost, if the model gives a cost of downtime and r has the unavailability
+//   - the total cost, if both of the above are available
 //
 // It keeps values that are already there, and does nothing if r.Target.Money is nil.
 func (r *Result) addMoney() {
@@ -28,8 +31,9 @@ func (r *Result) addMoney() {
 		r.addIfMissing(runningCost)
 	}
 
-	// Target.DowntimeCosts is per second. Hours.Share is the share of the week in which the service is meant to be up.
-	costOfMonthDown := r.Target.DowntimeCosts * Month * r.Target.Hours.Share()
+	costPerSecondDown := r.Target.DowntimeCosts
+	shareInService := r.Target.Hours.Share() // downtime outside the service hours costs nothing
+	costOfMonthDown := costPerSecondDown * Month * shareInService
 	unavailability, known := r.Find(Unavailability)
 	if !known || costOfMonthDown == 0 {
 		return

@@ -10,12 +10,11 @@ const (
 	HighPriority
 )
 
-// A View marks a node that represents another node for some of its requests.
+// A View marks a node as a copy of another node, made for the requests of one priority.
 //
-// A node is a gate of the dependency graph. It has one outcome distribution (Shares): the shares of its requests that
-// succeed, get a wrong answer or get none. But under overload these shares depend on the priority. So the nodes between
-// a caller and a capacity limit are copied for each priority that passes through them. The copies have the name of the
-// original and share its components.
+// An overloaded database may serve all high-priority requests and only half of the others. But a node has just one
+// outcome distribution ([Shares]). So every node between a caller and a capacity limit is copied for each priority that
+// passes through it. The copies have the name of the original and share its components.
 type View struct {
 	Of int // the original node, or None in a subsystem that lacks it
 
@@ -24,8 +23,8 @@ type View struct {
 	Priority Priority
 }
 
-// Original returns the node that the given node was copied from, if it is a View: a copy that represents the requests
-// of one priority. It follows copies of copies. Any other node is returned unchanged.
+// Original returns the node that the given node was copied from; see [View]. It follows copies of copies. A node that
+// is not a copy is returned unchanged.
 func (s *System) Original(node int) int {
 	for s.Nodes[node].View != nil && s.Nodes[node].View.Of != None {
 		node = s.Nodes[node].View.Of
@@ -39,21 +38,21 @@ func (n *Node) ServesFirst(l Load) bool {
 }
 
 // LoadAhead returns the requests per second that reach n with a higher priority than the requests that n represents.
-// They use its capacity first. Requests that another node, such as a cache, answers before they reach n do not count.
-// The argument of gives the outcome distribution of such a node.
-func (n *Node) LoadAhead(of func(cache int) Shares) float64 {
+// These requests use the capacity of n first. Requests that a cache answers before they reach n do not count. sharesOf
+// must return the outcome distribution of such a cache, or of any other node that answers in front of n.
+func (n *Node) LoadAhead(sharesOf func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {
 		if n.ServesFirst(l) {
-			total += l.arriving(of)
+			total += l.arriving(sharesOf)
 		}
 	}
 	return total
 }
 
-// ShedAfter returns the outcome distribution s after the requests beyond the capacity are rejected. load is the rate of
-// the requests that s describes. ahead is the rate of the requests with a higher priority, which use the capacity
-// first. All arguments are in requests per second. See Shed.
+// ShedAfter is like [Shares.Shed], but requests with a higher priority use the capacity first. ahead is the rate of
+// those requests, and load is the rate of the requests that s describes. capacity, ahead and load are in requests per
+// second.
 func (s Shares) ShedAfter(capacity, ahead, load float64) Shares {
 	if ahead == 0 {
 		return s.Shed(capacity, load)

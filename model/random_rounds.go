@@ -2,15 +2,11 @@ package model
 
 import "slices"
 
-// This file has the rules of maintenance at random times, which approximates scheduled maintenance without a calendar.
-// It is a failure mode of each part, and the parts that are maintained together share one Round, which holds the rules.
-// A "real round" is a round of scheduled maintenance, which works on all members of a group in order.
-//
-// A "local index" is a position in Coupled.Parts. In a joint state s, s[i] is the automaton state of the part with the
-// local index i, and state 0 is up.
+// This file approximates scheduled maintenance without a calendar. Each part is taken out of service at random times,
+// as if by a failure mode. Parts that are maintained together share a [Round], whose rules say when work may begin.
 
-// randomRoundOf returns the Round of part i (a local index) if the given state of its automaton is maintenance at
-// random times. Otherwise it returns nil.
+// randomRoundOf returns the Round that has taken part i out of service, or nil if the part is not under random
+// maintenance. i is an index of c.Parts, and state is the state of the part's automaton.
 func (c *Coupled) randomRoundOf(i, state int) *Round {
 	if state == upState {
 		return nil
@@ -22,9 +18,8 @@ func (c *Coupled) randomRoundOf(i, state int) *Round {
 	return nil
 }
 
-// mayTakeOut reports whether the rules of round let maintenance begin on part i in s. The number of other parts that
-// are out of service must be below the limit round.Together. Unless round.Anyway is set, no other part of the round may
-// be known to be down.
+// mayTakeOut reports whether round may begin maintenance on part i in s. Fewer than round.Together other parts must be
+// out of service. Unless round.Anyway is set, no other part of the round may be known to be down.
 func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 	inRound := func(m Mode) bool { return m.Round == round }
 	out := 0 // the number of other parts that this round has taken out of service
@@ -41,17 +36,18 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 	return out < round.Together
 }
 
-// reinstateFirst makes the first member of part i's groups active again in s, after maintenance at random times on part
-// i has ended. It does so only if that work represents the end of a round (see endsRound), and the first member is up.
+// reinstateFirst updates s after random maintenance on part i has ended. It makes the first member of the part's group
+// active again, if that member is up and free. It does nothing unless isMaintainedInTurn and endsRound are both true.
 //
-// A real round ends this way, because it takes the members out in order and each one hands over to the next.
+// This imitates scheduled maintenance, which takes the members out in order. Each member hands over to the next, and
+// the last hands over to the first.
 func (c *Coupled) reinstateFirst(s Joint, i int) {
 	const firstMember = 0
 	for _, r := range c.Ties[i].Roles {
 		if !c.isMaintainedInTurn(r.Group) || !c.endsRound(r) {
 			continue
 		}
-		// A slot is the role of the leader or of an active member, and state holds its words.
+		// The group has a slot for its leader or active member. Give that slot to the first member.
 		for _, slot := range c.slotsOf[r.Group] {
 			state := c.slotState(s, slot)
 			firstIsFree := c.memberCondition(s, slot, firstMember) == Up && !c.isTaken(s, slot, firstMember)
@@ -62,15 +58,16 @@ func (c *Coupled) reinstateFirst(s Joint, i int) {
 	}
 }
 
-// endsRound reports whether maintenance at random times on the group member r represents the end of a whole round.
+// endsRound reports whether random maintenance on the group member r counts as the end of a pass through all members.
 //
-// At random times there are no whole rounds, so the work on some members represents the end of one. Usually these are
-// the first two members. Each is maintained once per period on average, so the mean time since the last such event is
-// half a period. That matches the mean time since the end of the last real round.
+// Random maintenance has no such passes, so the work on certain members takes the place of their ends. Usually these
+// are the first two members. Take weekly maintenance as an example. At a random moment, the last scheduled pass ended
+// half a week ago on average. With random maintenance, work on one of the first two members happens twice a week. So
+// the last such work also ended half a week ago on average.
 //
 // The exception is a quorum whose first member shares its failure domain with other members. Then the work on any
-// member in that domain ends a round. The reason is that a Markov chain may lump these members together, and then
-// cannot tell which of them was out of service.
+// member in that domain counts. A Markov chain may lump these members together, and then cannot tell which of them was
+// out of service.
 func (c *Coupled) endsRound(r Membership) bool {
 	members := c.members[r.Group]
 	firstDomain := c.Ties[members[0].part].Place

@@ -24,9 +24,11 @@ func (s *System) StoreOf(t Target) *Store {
 	return &s.Stores[i]
 }
 
-// StoresOf returns the stores that hold the data of a target, which loses data as soon as one of them does. That is the
-// target itself if it is a store. For a system that needs all of several stores and nothing else, it is those stores,
-// provided that one of them can lose data. Other targets have no durability, and the result is nil.
+// StoresOf returns the stores that hold the data of a target. The target loses data as soon as one of them does.
+//
+// If t is a store, the result is that store. If t is a system that needs several stores and nothing else, such as
+// series(orders, invoices), the result is those stores, provided that at least one can lose data. Any other target has
+// no durability, and the result is nil.
 func (s *System) StoresOf(t Target) []*Store {
 	if st := s.StoreOf(t); st != nil {
 		return []*Store{st}
@@ -67,8 +69,9 @@ func (s *System) StoresOf(t Target) []*Store {
 // DataView returns a system with a single target that is up as long as the data of a store exists. Its MTTF is the mean
 // time to data loss.
 //
-// That system describes each part twice. In System.Parts, a part that holds data, or a domain around one, is down only
-// from a destructive failure until it has recovered. System.Behaviour has the real failures and repairs.
+// The result describes each part twice. Its Behaviour has the real failures and repairs. Its Parts say only whether the
+// data exists. There, a disk that crashes but keeps its data stays up. A disk that loses its data is down until it has
+// recovered. The same holds for the failure domains around the disk.
 func (s *System) DataView(st *Store) *System {
 	i := slices.IndexFunc(s.Targets, func(t Target) bool { return t.Node == st.Node })
 	return s.dataView(s.Targets[i], []*Store{st})
@@ -108,10 +111,10 @@ func (s *System) dataView(t Target, stores []*Store) *System {
 	view.Parts = slices.Clone(s.Parts)
 	for _, i := range s.holdersAndDomains(holders) {
 		p := &view.Behaviour[i]
-		hasUnsplitMode := s.separateLosses(p, i)
-		if hasUnsplitMode {
-			// The mode still destroys data only by chance. List the copies that p can destroy, so that the solver and
-			// the simulator can track each of them.
+		destroysByChance := s.separateLosses(p, i)
+		if destroysByChance {
+			// Some failure mode still destroys data only by chance. List the copies that p can destroy, so that the
+			// solver and the simulator can track each of them.
 			p.Risks = s.partsInside(i, holders)
 		}
 		view.Parts[i] = s.asDataHolder(*p)
@@ -147,14 +150,16 @@ func (s *System) holdersAndDomains(holders []int) []int {
 // Loses reports whether any failure can destroy a copy of a store's data.
 func (s *System) Loses(st *Store) bool {
 	return slices.ContainsFunc(s.holdersAndDomains(st.Parts), func(i int) bool {
-		// Loses.P is the probability that a failure in this mode destroys the data, and Loses.Q is 1 - Loses.P.
+		// Loses.P is the probability that a failure in this mode destroys the data.
 		return slices.ContainsFunc(s.Parts[i].Modes, func(m Mode) bool { return m.Loses.P > 0 })
 	})
 }
 
-// separateLosses splits each failure mode of p that only sometimes destroys data into a mode that always does and a
-// mode that never does. index is p's position in s.Parts. It reports whether any such mode could not be split, because
-// it is not exponential, belongs to a failure domain or is triggered by a shock.
+// separateLosses splits the failure modes of p that only sometimes destroy data. Each becomes two modes: one that
+// always destroys the data, and one that never does. index is p's position in s.Parts.
+//
+// A mode cannot be split if it is not exponential, belongs to a failure domain or is triggered by a shock.
+// separateLosses reports whether such a mode remains.
 func (s *System) separateLosses(p *Part, index int) (unsplit bool) {
 	p.Modes = slices.Clone(p.Modes)
 	for i := range p.Modes {
@@ -167,7 +172,7 @@ func (s *System) separateLosses(p *Part, index int) (unsplit bool) {
 			unsplit = true
 			continue
 		}
-		// Split the failure rate in the ratio Q to P. Every is the time to failure, so its mean is divided.
+		// The share loses.P of the failures destroys the data, and loses.Q does not. Divide the mean time by each.
 		harmless := p.Modes[i]
 		harmless.Every = dist.Exponential{MeanTime: every.MeanTime / loses.Q}
 		harmless.Loses = Prob{Q: 1}

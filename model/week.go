@@ -6,8 +6,10 @@ import (
 	"slices"
 )
 
-// Week is the length of a week in seconds. Time 0 is a Monday at 0:00, and all weeks are alike. If there is scheduled
-// maintenance, steady-state results are averages over a period after which both the week and its schedule repeat.
+// Week is the length of a week in seconds. Time 0 is a Monday at 0:00, and all weeks are alike.
+//
+// Scheduled maintenance may have another period. Steady-state results are then averages over a common multiple of the
+// two periods, such as 70 days for maintenance every 10 days.
 const Week = 7 * 24 * 3600.0
 
 // Hours are a set of times that repeats every week. Nil means all times.
@@ -122,11 +124,12 @@ func (h *Hours) After(t, length float64) float64 {
 	if h == nil {
 		return t + length
 	}
-	weekly := h.Until(Week) // the working seconds in a week
+	workPerWeek := h.Until(Week)
 	whole, at := splitWeeks(t)
-	left := h.Until(at) + length               // the working seconds from the start of t's week to the end of the work
-	skippedWeeks := math.Ceil(left/weekly) - 1 // all weeks but the one in which the work ends
-	left -= skippedWeeks * weekly
+	// Pretend that the job began at the start of t's week, and add the work that it would have done until t.
+	left := h.Until(at) + length
+	skippedWeeks := math.Ceil(left/workPerWeek) - 1 // all weeks but the one in which the work ends
+	left -= skippedWeeks * workPerWeek
 	// Use up the rest span by span. end is the time within the last week.
 	end := 0.0
 	for _, s := range h.Spans {
@@ -167,9 +170,9 @@ type Traffic struct {
 	Within, Outside float64 // requests per second within and outside the Hours; both above 0
 }
 
-// Weight returns how much the time at counts in the availability of the target t, which is a service or system. The
-// weight is 0 outside its service hours (t.Hours). Within them it is the request rate in t.Traffic, or 1 if that is
-// nil. Only the ratios of weights have a meaning.
+// Weight returns how much a given moment counts in the availability of t. The weight is 0 outside the service hours,
+// t.Hours. Within them it is the request rate at that moment, or 1 if t.Traffic is nil. Only the ratios of weights have
+// a meaning.
 func (t *Target) Weight(at float64) float64 {
 	switch {
 	case !t.Hours.Open(at):

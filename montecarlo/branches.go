@@ -6,30 +6,23 @@ import (
 	"nines/model"
 )
 
-// This file implements rare-event simulation. The system is idle most of the time, and outages happen in the busy
-// periods in between. By Palm calculus, the steady-state rate of any harm is the rate at which busy periods begin times
-// the mean harm of a busy period (Baccelli and Brémaud, Elements of Queueing Theory, 2003, section 1.2).
+// This file implements rare-event simulation. Most of the time the system is idle: no recovery is under way. A failure
+// begins a busy period, which lasts until the system is idle again. By Palm calculus, the steady-state rate of any harm
+// is the rate at which busy periods begin times the mean harm of a busy period (Baccelli and Brémaud, Elements of
+// Queueing Theory, 2003, section 1.2).
 //
-// A run covers some idle time. Some modules remember something while idle, such as ages or active members. The run
-// simulates these modules without bias, and that history is its path. At evenly spaced moments of the path, a branch
-// begins with a forced failure, weighted by that failure's rate.
+// A run simulates a stretch of idle time without bias. This history is the idle path. It follows only the things that
+// an idle system remembers, such as the age of a disk or which database is the primary.
 //
-// A branch consists of segments. A segment simulates recoveries until the system is idle, as if nothing else could
-// fail. For each state that it visits, it calculates the probability that another failure would have occurred there.
-// The branch then plays Russian roulette (Kahn 1956). If it survives, it goes back to one of these states, chosen in
-// proportion to that probability. There it forces another failure and begins the next segment (forced transitions:
-// Lewis and Böhm, Nuclear Engineering and Design 77, 1984). States count with their mean holding times.
+// At evenly spaced moments of the path, the run forces a failure, simulates the busy period that follows, and then
+// undoes it. Such a detour is a branch. Its weight is proportional to the rate of the forced failure.
 //
-// A process is the state of one worker's simulation, and x.p.branching is its plan for the branches. A target is a
-// system or service whose results are reported. A part is a component, a failure domain or a link. A static part has
-// only a probability of being up.
+// A branch repeats these steps (forced transitions: Lewis and Böhm, Nuclear Engineering and Design 77, 1984):
 //
-// A module is one of the independent state machines of the system. A timer is a pending transition whose time is not
-// exponential. An initiator is a failure that can begin a busy period. A wear-out failure has a hazard that depends on
-// age. A row is the index of a cached record of how well each target serves requests in a state (answers.go).
-//
-// A standby is a group whose spares take over from its active members. Strata and placements are choices of these
-// active members (leaders.go and placements.go).
+//  1. Simulate recoveries until the system is idle, as if nothing else could fail. This stretch is a segment. Count
+//     each state with its mean holding time, and calculate the probability of another failure in that state.
+//  2. Decide at random whether to end the branch (Russian roulette: Kahn 1956).
+//  3. Go back to one state of the segment, chosen in proportion to that probability, and force another failure there.
 
 // branches holds the state of the current branch, and the totals of all branches of a run.
 type branches struct {
@@ -37,9 +30,9 @@ type branches struct {
 	likelihoodRatio float64        // of the biased draws since it was last set to 1
 	biasedDraws     int            // the number of biased draws in this branch
 	longDraws       int            // the number of recovery times in this branch that were biased toward their tail
-	forcing         int            // an index of branching.forcings: how many failures this branch is forced to have
-	survival        []float64      // by forcing: the probability of having survived the roulette so far
-	balanceWeight   float64        // 1 over the mean of these probabilities
+	forcing         int            // this branch's [forcing], as an index of branching.forcings
+	survival        []float64      // by forcing: the probability that a branch with it survives the roulette this far
+	balanceWeight   float64        // 1 over the weighted mean of survival
 	parts           []int32        // scratch: the parts that are failed
 	partners        partnerSet     // scratch: the parts that back up the failed parts
 	candidates      []candidate    // scratch
@@ -50,7 +43,8 @@ type branches struct {
 	afterFailure    []float64      // by target: the weighted seconds that branches have spent after it first went down
 	firstFailures   []float64      // by target: the total weight of the branches in which it goes down
 
-	// Failovers between strata or placements.
+	// A failover can leave other standby members active when a branch ends. These fields count such branches. A stratum
+	// (leaders.go) and a placement (placements.go) each say which members are active.
 	strata     *strata        // nil if there are none
 	placements *placementPlan // if not nil, the branches estimate the rates between its placements instead
 	discovers  bool           // new strata or placements are added as they are met
@@ -63,8 +57,8 @@ type branches struct {
 	survivals []flowWeights
 }
 
-// flowWeights holds, for each stratum or placement, the total weight of the branches that end in it. The extra element
-// is for the stratum whose discovery shows that there are too many.
+// flowWeights holds, for each stratum or placement, the total weight of the branches that end in it. It has one extra
+// element, because planning adds one stratum beyond maxStrata before it stops.
 type flowWeights [maxStrata + 1]float64
 
 // A branchOutage records when a target first went down in a branch.
@@ -99,16 +93,18 @@ func (d *reservoir) offer(at *moment, weight float64, s *stream) {
 	}
 }
 
-// runBranchesFrom simulates the idle path of one run, starting in the given stratum or placement, and all branches from
-// that path. It adds the statistics to x.sums, and then multiplies the sums by the likelihood ratio of the draw of the
-// static parts. For a target that is down even in the idle state, every branch counts as a failure.
+// runBranchesFrom simulates one run: its idle path and all branches from that path. stratum is the index of the stratum
+// or placement in which the run starts, and so says which standby members are active.
+//
+// It adds the statistics to x.sums. Parts that have only an availability (static parts) are drawn with a bias, so it
+// finally multiplies the sums by the likelihood ratio of that draw.
 func (x *process) runBranchesFrom(stratum int) {
 	b := &x.branches
 	plan := &x.p.branching
 	b.seed = x.stream.Uint64()
 	x.reset()
 	weight := x.drawStaticStates(biasedStatics)
-	// Start at a random time of the week. A program with working hours gets here only to estimate failover rates.
+	// Start at a random time of the week. With weekly hours, branches are used only to estimate failover rates.
 	if x.p.weekly {
 		x.startInWeek = x.stream.Float64() * model.Week
 	}
@@ -138,11 +134,12 @@ func (x *process) runBranchesFrom(stratum int) {
 	x.answers.causes.weighSince(first, weight)
 }
 
-// followIdlePath simulates the modules on the path for the idle time of one run, and begins the run's branches at
-// evenly spaced moments. It returns the row in which the path started, and the idle time that it covered in seconds.
-// The path's own busy periods are skipped, because the branches account for them.
+// followIdlePath simulates the idle path of one run, and begins the run's branches at evenly spaced moments. An event
+// that cannot be forced, such as an expiring timer, begins an extra branch with the weight 1. The path's own busy
+// periods are skipped, because the branches account for them.
 //
-// An event on the path that cannot be forced, such as an expiring timer, begins an extra branch with the weight 1.
+// start is the row of the path's first state. A row is an index of x.answers.rows, which records how well each target
+// serves requests in a state. idle is the length of the path in seconds.
 func (x *process) followIdlePath() (start int32, idle float64) {
 	plan := &x.p.branching
 	schedule := branchSchedule{left: plan.idleTime()}
@@ -153,7 +150,7 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 	start = x.currentRow()
 	for schedule.left > 0 && x.mayContinue() {
 		x.keepPlacement()
-		for _, b := range x.p.buffers { // buffers hide short outages of a dependency, and the path does not follow them
+		for _, b := range x.p.buffers { // the path does not track tolerated outages, so drop their timers
 			x.modules[b.module].timers = x.modules[b.module].timers[:0]
 		}
 		row := x.currentRow()
@@ -225,9 +222,11 @@ func (x *process) idleUntilEvent(row int32, schedule *branchSchedule, wait *path
 	}
 }
 
-// firePathEvent fires the event of the idle path that has the shortest time in wait. failureRate is the total rate of
-// the path's failures. If no scheduled branch can begin with the event, it first gets a branch of its own.
-// firePathEvent reports false if it drew a failure that must not be fired.
+// firePathEvent fires the next event of the idle path, which is the event with the shortest time in wait. failureRate
+// is the total rate of the path's failures. If the event cannot be forced, firePathEvent first simulates a branch that
+// begins with it.
+//
+// It reports whether it fired an event. It fires none if it draws a wear-out failure from the exponential failures.
 func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) bool {
 	const naturalWeight = 1 // of an event that is not forced
 	plan := &x.p.branching
@@ -264,11 +263,10 @@ func (x *process) skipBusyPeriod() {
 	}
 }
 
-// keepPlacement restores the run's placement, which is the choice of active members of standbys that the run began with
-// (x.startMembers). A failover on the idle path can make other members active, and keepPlacement undoes it. A standby
-// that is in the middle of a failover is left alone.
+// keepPlacement undoes the failovers on the idle path, so that the standby members in x.startMembers are active again.
+// It leaves a standby alone in the middle of a failover.
 //
-// The weight of the run already accounts for how long the placement lasts.
+// The path must keep these members active, because the weight of the run already accounts for how long they stay so.
 func (x *process) keepPlacement() {
 	for _, a := range x.startMembers {
 		x.assign(a)
@@ -283,8 +281,7 @@ const shuffleStride = 7919
 // It is 1/ρ², where ρ is the plastic number. The fractional parts of its multiples cover [0, 1) evenly.
 const forcingStep = 0.5698402909980532
 
-// nthBranch simulates the nth branch of a run of the steady state. A branch is a forced failure and the recovery from
-// it. row is the index of what the targets deliver in the idle state in which the branch begins.
+// nthBranch simulates the nth branch of a steady-state run. row is the row of the idle state in which it begins.
 //
 // The branches of a run are spread evenly over the possible first failures, and over the numbers of failures to force.
 // failureOffset and forcingOffset are the uniform random offsets of these two choices.
@@ -340,10 +337,11 @@ func (x *process) rateNow(module, transitionID int32) float64 {
 // times. They must if any module has a timer, or if there is a deadline.
 func (x *process) branchKeepsTime() bool { return len(x.timedModules) > 0 || x.branches.deadline > 0 }
 
-// clockByRole returns the clock, or number within its module, of the failure to fire for the initiator o. Normally that
-// is o.clock. But initiators were planned for the initial state, and a failover may have changed the active member
-// since. For example, if o is the failure of the primary A and B is now the primary, the result is B's failure.
-// Likewise B's failure becomes A's. Members swap in this way only if they are of the same kind.
+// clockByRole returns the clock to fire for o, the first failure of a branch. That is normally o.clock.
+//
+// But o was planned for the initial state, and a failover may have happened since. Suppose that A was the primary and
+// that B is the primary now. If o is a failure of A, clockByRole returns the same failure of B, and vice versa. It
+// swaps two members only if they are of the same kind.
 func (x *process) clockByRole(o *initiator) int32 {
 	m := &x.modules[o.module]
 	r := x.tables[m.rule].rule
@@ -494,9 +492,11 @@ func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *mome
 // the outages. row is the row before the failure that began the segment. followSegment returns weight times the
 // likelihood ratios of its biased draws.
 //
-// It offers each state to the two reservoirs as a moment for the next failure. In natural, a moment's weight is the
-// weighted probability of a failure in it. biased prefers moments with many failed components. It is filled only if
-// branches are forced to have more than two failures, or are steered toward data loss.
+// It offers each state to the two reservoirs as a moment for the next failure:
+//
+//   - natural picks a moment in proportion to the weighted probability of a failure in it.
+//   - biased prefers moments with many failed components. It stays empty unless branches are forced to have more than
+//     two failures, or are steered toward data loss.
 func (x *process) followSegment(row int32, weight float64, natural, biased *reservoir) float64 {
 	b := &x.branches
 	maxForced := x.p.branching.maxForced()
@@ -608,7 +608,7 @@ func (x *process) advanceToNextEvent(rate, toExpiry float64) (timerFirst bool) {
 }
 
 // fireFreeEvent fires an exponential event that is not forced, and then the timers that are due. The event is a
-// recovery or a background failure, in proportion to their rates. freeRate is the sum of the other two rates.
+// recovery or a background failure, in proportion to their rates. freeRate must be recoveryRate + backgroundRate.
 func (x *process) fireFreeEvent(freeRate, recoveryRate, backgroundRate float64) {
 	u := x.stream.Float64() * freeRate
 	if u >= recoveryRate && backgroundRate > 0 {
@@ -663,8 +663,8 @@ type forcing struct {
 	share    float64 // the share of the branches that use it
 }
 
-// forcingAt returns the index of the element of b.forcings at the quantile u of their shares. A forcing says how many
-// failures a branch of rare-event simulation is forced to have. A uniform u picks each forcing by its share.
+// forcingAt returns an index of b.forcings. If u is uniform in [0, 1), each forcing is picked with its share as the
+// probability.
 func (b *branching) forcingAt(u float64) int {
 	return drawBy(len(b.forcings), u, func(i int) float64 { return b.forcings[i].share })
 }
@@ -746,8 +746,10 @@ func (x *process) recordPassage(row int32, weight float64) int32 {
 		return now
 	}
 	b := &x.branches
+	sinceStart := x.origin + x.now
+	beforeDeadline := b.deadline == 0 || sinceStart < b.deadline
 	for _, t := range x.answers.countPassage(row, now, weight).goDown {
-		if !b.failed[t] && (b.deadline == 0 || x.origin+x.now < b.deadline) { // origin+now is the time since the start
+		if !b.failed[t] && beforeDeadline {
 			b.failed[t] = true
 			b.firstFailures[t] += weight
 			b.firstOutages = append(b.firstOutages, branchOutage{target: t, undos: len(x.undos), spent: b.segmentTime})
@@ -797,14 +799,15 @@ func (x *process) drawStay(rate, until float64) float64 {
 	if neverFirst || oftenFirst {
 		return x.stream.rng.ExpFloat64() / rate
 	}
-	wins := math.Exp(-rate * until)                        // the true probability that the timer expires first
-	drawn := max(wins, evenRaceShare/2*x.nextBiasFactor()) // the biased probability
-	if x.stream.Float64() < drawn {
-		x.branches.likelihoodRatio *= wins / drawn
+	// These are the true and the biased probability that the timer expires first.
+	natural := math.Exp(-rate * until)
+	biased := max(natural, evenRaceShare/2*x.nextBiasFactor())
+	if x.stream.Float64() < biased {
+		x.branches.likelihoodRatio *= natural / biased
 		return until
 	}
-	x.branches.likelihoodRatio *= (1 - wins) / (1 - drawn)
-	return -math.Log1p(-x.stream.Float64()*(1-wins)) / rate // an exponential time, given that it is below until
+	x.branches.likelihoodRatio *= (1 - natural) / (1 - biased)
+	return -math.Log1p(-x.stream.Float64()*(1-natural)) / rate // an exponential time, given that it is below until
 }
 
 // Biasing of races between repairs, detections, failovers and timers in a branch.

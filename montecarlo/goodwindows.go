@@ -25,7 +25,7 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	if _, err := check(sys, &opts); err != nil {
 		return model.Result{}, err
 	}
-	// Plan as if q had to be decided, because that creates the study (the set of runs) that simulates its windows.
+	// Plan as Decide would for q. That sets asked.study, the set of runs that simulates q's windows.
 	asked := &question{verdict: model.Verdict{Requirement: q, Status: model.Undecided}}
 	s := &simulation{Options: opts, system: sys, started: time.Now(), questions: []*question{asked}}
 	if err := s.plan(ctx, s.subsystemsFor([]int{q.Target})); err != nil {
@@ -37,7 +37,8 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	if study == nil || study.kind != windows {
 		return found.Result, nil
 	}
-	s.questions = nil // only the limits of opts stop the study
+	// Drop the question again, so that a clear verdict does not end the runs early.
+	s.questions = nil
 	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil {
 		return found.Result, err
 	}

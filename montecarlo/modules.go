@@ -9,12 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// This file divides a program, which is a compiled system, into independent state machines.
-//
-// A part is a component, a failure domain or a link. A set (model.Coupled) holds parts that interact in time, and its
-// groups are its standbys and electing quorums. A model.Joint is the state of one state machine. A target is a system
-// or service whose results are reported. A law is a probability distribution. A timer stores the expiry of a transition
-// whose time is not exponential. A branch is a piece of rare-event simulation that forces failures.
+// This file divides a [program] into modules, which are independent state machines. A database with its standby is one
+// module, for example, and a web server that interacts with nothing else is another.
 
 // A module is a state machine that changes independently of the rest of the system, apart from the failure domains
 // around it. It is a single component, the bad deploys of a service, or a set of components that interact in time.
@@ -39,10 +35,6 @@ type follower struct {
 const clocksPerPart = 1 << 16
 
 // A rule gives the states and transitions of a module. Identical independent components share one rule.
-//
-// For bad deploys, a state is a list of slots, each of which can hold one deploy. A slot is emptySlot, deployUndetected
-// or deployRollingBack. If all times are exponential, the slots are sorted. The clock newDeployClock is the next bad
-// deploy, and clock firstDeploySlotClock+i is the next step of slot i.
 type rule struct {
 	set     *model.Coupled  // nil for bad deploys, a counted standby and a module that only holds timers
 	counted *countedStandby // not nil for a standby whose members are counted
@@ -60,7 +52,8 @@ type rule struct {
 	failoverTargets [][]int32 // by group of the set: the targets that report its failovers; nil if none does
 }
 
-// The values of a slot for a bad deploy; see rule.
+// The state of a module for bad deploys is a list of slots, each of which can hold one deploy. These are the values of
+// a slot. If all times are exponential, the slots are kept sorted.
 const (
 	emptySlot         = 0
 	deployUndetected  = 1
@@ -69,8 +62,8 @@ const (
 
 // The clocks of a rule for bad deploys.
 const (
-	newDeployClock       = 0
-	firstDeploySlotClock = 1
+	newDeployClock       = 0 // the next bad deploy
+	firstDeploySlotClock = 1 // the next step of the deploy in slot i has the clock firstDeploySlotClock+i
 )
 
 // noClock takes the place of the number of a clock if there is none.
@@ -183,8 +176,8 @@ func (p *program) addSetModules(s int) {
 // share a rule, unless a shock strikes them. Interchangeable members of a group also share a keyFactor.
 func (p *program) addSingleModules() {
 	struck := p.struckParts()
-	rules := map[int32]int32{}         // the index of a rule, by the first of its identical parts (firstAlike)
-	latestByCycle := map[float64]int{} // the latest part that has a rule of its own, by its mean cycle
+	rules := map[int32]int32{}         // by part.firstAlike: the rule for these identical parts
+	latestByCycle := map[float64]int{} // by part.cycle: the latest part that got a new rule
 	factors := map[memberClass]uint64{}
 	for i := range p.parts {
 		if !p.needsOwnModule(i) {
@@ -194,7 +187,9 @@ func (p *program) addSingleModules() {
 		m := module{part: int32(i), deploys: model.None, set: model.None}
 		sharedRule, canShare := rules[at.firstAlike]
 		// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
-		if other, exists := latestByCycle[at.cycle]; !canShare && exists && p.behaveAlike(i, other) {
+		// Compare only with a part that has the same mean time from one renewal to the next.
+		other, hasSameCycle := latestByCycle[at.cycle]
+		if !canShare && hasSameCycle && p.behaveAlike(i, other) {
 			sharedRule = rules[p.parts[other].firstAlike]
 			canShare = true
 		}
@@ -214,7 +209,7 @@ func (p *program) addSingleModules() {
 	}
 }
 
-// struckParts reports, by part, whether a shock strikes it. A shock is a common cause that can fail several parts.
+// struckParts reports for each part whether some shock can fail it.
 func (p *program) struckParts() []bool {
 	struck := make([]bool, len(p.parts))
 	for i := range p.sys.Shocks {
@@ -253,10 +248,10 @@ func (p *program) shareKeyFactor(m *module, factors map[memberClass]uint64) {
 }
 
 // behaveAlike reports whether the independent components a and b can share a rule. They must have the same automaton,
-// and neither they nor their failure modes may set any field outside a fixed list of harmless fields. The result is
-// always false if p describes the data of a store, which is when p.sys.Behaviour is set.
+// and use only features that are known not to affect the rule. The result is always false in a model of data loss.
 func (p *program) behaveAlike(a, b int) bool {
-	if p.sys.Behaviour != nil || !reflect.DeepEqual(p.sys.Parts[a].Automaton, p.sys.Parts[b].Automaton) {
+	describesDataLoss := p.sys.Behaviour != nil
+	if describesDataLoss || !reflect.DeepEqual(p.sys.Parts[a].Automaton, p.sys.Parts[b].Automaton) {
 		return false
 	}
 	for _, part := range []*model.Part{&p.sys.Parts[a], &p.sys.Parts[b]} {
@@ -331,15 +326,16 @@ func (r *rule) findFirstFailure() {
 // The denominator is the integral of the survival function from elapsed on.
 func (r *rule) hazard(clock int32, elapsed float64) float64 {
 	mode := slices.Index(r.failureClocks, clock)
-	// The whole integral of the survival function is the mean life. This is its part up to elapsed, by Simpson's rule.
-	passed := elapsed / 6 * (1 + 4*r.survival(elapsed/2, noMode) + r.survival(elapsed, noMode))
-	if passed >= r.failureRace.Mean {
+	// The integral of the survival function from elapsed on is the mean life minus the integral up to elapsed.
+	// Approximate the latter by Simpson's rule.
+	upToElapsed := elapsed / 6 * (1 + 4*r.survival(elapsed/2, noMode) + r.survival(elapsed, noMode))
+	if upToElapsed >= r.failureRace.Mean {
 		return 0
 	}
-	// Win is the probability that this mode ends a life at any age. Subtract the approximate probability that it does
-	// so before the age elapsed.
+	// These are the probabilities that this mode ends a life at any age, and (approximately) before the age elapsed.
+	endsEver := r.failureRace.Win[mode]
 	endsEarlier := r.failureLaws[mode].CDF(elapsed) * r.survival(elapsed/2, mode)
-	return max(0, r.failureRace.Win[mode]-endsEarlier) / (r.failureRace.Mean - passed)
+	return max(0, endsEver-endsEarlier) / (r.failureRace.Mean - upToElapsed)
 }
 
 // noMode makes rule.survival consider all failure modes.
@@ -585,8 +581,8 @@ func hashInt(h uint64, x int) uint64 { return mix(h ^ uint64(x+1)) }
 // hashGroups returns the hash h with the outcomes of the groups of r.set in state s folded into it. It includes their
 // active members where these matter.
 func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
-	// Lists of members vary in length. So a group's members and its outcome are hashed from separate ranges of numbers,
-	// by counting one of them down from a negative offset.
+	// The number of active members varies, so a member must not hash like an outcome. Each case below keeps the two
+	// apart by mapping one of them to negative numbers.
 	const agreementOffset, memberOffset = -2, -8
 	for g, node := range r.set.Groups {
 		n := &r.graph.nodes[node]
@@ -624,13 +620,14 @@ func (r *rule) appendFailedParts(dst []int32, s model.Joint) []int32 {
 	return dst
 }
 
-// maxHazardSpread limits how much a hazard rate may vary with age if branches are to force failures by it.
+// maxHazardSpread is the limit on the unevenness of a hazard rate; see hasUsableHazard.
 const maxHazardSpread = 16
 
-// hasUsableHazard reports whether the hazard rate h of the lifetime distribution l is even enough for branches to force
-// failures by it. For a lifetime T, it measures the unevenness as E(h(T))·E(T), which is 1 for a constant hazard. The
-// unevenness must lie between 0.5 and maxHazardSpread. The hazard must also stay moderate at very old age, and the mean
-// of l must be positive and finite.
+// hasUsableHazard reports whether rare-event simulation can force failures by the hazard rate h of the lifetime
+// distribution l. That requires that h does not vary too much with age.
+//
+// For a lifetime T, the unevenness of h is E(h(T))·E(T), which is 1 for a constant hazard. It must lie between 0.5 and
+// maxHazardSpread. The hazard must also stay moderate at very old age, and the mean of l must be positive and finite.
 func hasUsableHazard(l dist.Law) bool {
 	if !(l.Mean() > 0) || math.IsInf(l.Mean(), 1) {
 		return false

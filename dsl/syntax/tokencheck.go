@@ -117,8 +117,10 @@ func checkString(text string, at Span) *Error {
 		return e
 	}
 	for i := 1; i < len(text); i++ { // text[0] is the opening quote
-		switch c := text[i]; {
-		case c == '\\' && i+1 < len(text) && text[i+1] != '"' && text[i+1] != '\\':
+		c := text[i]
+		isEscape := c == '\\' && i+1 < len(text)
+		switch {
+		case isEscape && text[i+1] != '"' && text[i+1] != '\\':
 			_, size := utf8.DecodeRuneInString(text[i+1:])
 			e := errorAt(at, codeString, "%s is not a valid escape sequence.", quote(text[i:i+1+size]))
 			e.Help = "For a backslash, write `\\\\`. Only a backslash or a double quote can be escaped."
@@ -172,8 +174,8 @@ func checkNumber(text string, at Span) *Error {
 	return nil
 }
 
-// hasValidUnit reports whether t, one term of a number, has no unit or a unit that it may use. Any term may use a unit
-// of time. The flag alone says that t is the whole number, which may also use "%" or a unit such as "rps".
+// hasValidUnit reports whether the unit of t is empty or allowed. A unit of time is always allowed. "%" and units such
+// as "rps" are allowed only if alone is set, which means that t is the only term of its literal.
 func hasValidUnit(t Term, alone bool) bool {
 	if t.Unit == "" || isTimeUnit(t.Unit) {
 		return true
@@ -187,9 +189,11 @@ func hasNonzeroMantissa(number string) bool {
 	return strings.Trim(mantissa, "0.") != ""
 }
 
-// unitError returns the error for a term with an unknown unit. The term is the whole number if alone is set, and
-// otherwise part of a duration such as 1h30m. For a whole number, the help suggests the unit that was probably meant,
-// and the error has an edit if only the case of the unit is wrong.
+// unitError returns the error for a term with an unknown unit. alone is true if t is the only term of its literal, and
+// false if t is part of a duration such as 1h30m.
+//
+// If t is alone, the help suggests the unit that was probably meant. If that unit differs only in case, the error also
+// has an edit.
 func unitError(t Term, alone bool, at Span) *Error {
 	e := errorAt(at, codeNumber, "%s is not a known unit.", quote(t.Unit))
 	e.Help = "For a duration, use a unit such as `s`, `m`, `h`, `d` or `y`."

@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// A part is one thing that can fail. It has either failure modes with rates, or only an availability, which is its
-// field Static. A shock is a recurring event that can fail several parts at once.
+// This file writes the `shock` and `common cause` statements. Loading a model merges them into the failures of the
+// affected components, so the writer must first separate them again.
 
 // withoutShocks returns s with the failures of each part restored to what they were before shocks and common causes
 // were applied. It is the inverse of applyShocks in package dsl, and does not modify s.
@@ -28,9 +28,9 @@ func withoutShocks(s *model.System) *model.System {
 	return &restored
 }
 
-// staticWithCommonCauses returns the declared availability of a part that has no failure rates, and nil for other
-// parts. Loading the model moved some of the part's unavailability (Q) to its common causes, which are separate parts.
-// This function adds it back.
+// staticWithCommonCauses returns the declared availability of a part, or nil if the part has failure rates instead.
+// Loading the model moved some of the part's unavailability to its common causes, which are separate parts. This
+// function adds that unavailability back.
 func staticWithCommonCauses(s *model.System, part int) *model.Prob {
 	p := &s.Parts[part]
 	moved := 0.0
@@ -48,9 +48,11 @@ func staticWithCommonCauses(s *model.System, part int) *model.Prob {
 
 // modesBeforeShocks returns the declared failure modes of a part.
 //
-// A shock consists of strikes, which are streams of events. Each strike added one mode to every part that it hits. For
-// a part without a common cause, the declared modes are the ones that no strike added. A common cause is a shock that
-// took a share of the rate of each declared mode, so the declared modes are calculated from its strikes.
+// Loading a shock adds a mode to each affected part for each [model.Strike]. Those modes are left out here.
+//
+// Loading a common cause also lowers the rates of the declared modes. With a share of 10%, a mode that fails every year
+// keeps 90% of its rate, and a strike every 10 years takes the rest. The declared modes are then calculated from the
+// strikes.
 func modesBeforeShocks(s *model.System, part int) []model.Mode {
 	p := &s.Parts[part]
 	var declared []model.Mode
@@ -125,7 +127,7 @@ func (w *writer) staticCommonCause(cause int) *syntax.CommonCause {
 			affected = append(affected, i)
 		}
 	}
-	// The unavailability (Q) of the cause is its share of the declared unavailability of an affected part.
+	// The cause's unavailability (Q) is share times the declared unavailability of an affected part.
 	share := roundTo15Digits(parts[cause].Static.Q / parts[affected[0]].Static.Q)
 	return &syntax.CommonCause{Share: probability(model.ProbOf(share)), Among: w.partRefs(affected)}
 }

@@ -20,11 +20,7 @@ type PeriodicPassage struct {
 //
 // endRate is the rate of an extra transition from every state into the target. It may be 0.
 //
-// times must not decrease. A shift at one of these times counts as coming after it.
-//
-// After each period, the distribution is conditioned on not having entered the target. That keeps the probability of
-// entering in the next period accurate. Once two periods end in the same conditional distribution, all later periods
-// are alike, and the rest is a geometric series.
+// times must not decrease. If a shift happens exactly at one of these times, the result for that time excludes it.
 //
 // The error wraps ErrWork or the error of the context.
 func (c *Chain) PeriodicPassage(
@@ -47,6 +43,10 @@ func (c *Chain) PeriodicPassage(
 		result:  r,
 	}
 
+	// Follow one period at a time. After each, condition the distribution on not having entered the target. That keeps
+	// the probability of entering in the next period accurate. Once two periods end in the same conditional
+	// distribution, all later periods are alike, and the rest is a geometric series.
+	//
 	// m.Prob is the current distribution, and m.Time the expected time in each state during the latest period.
 	m := Moment{Prob: make([]float64, n+1), Time: make([]float64, n+1)}
 	m.Prob[0] = 1
@@ -75,8 +75,8 @@ func (c *Chain) PeriodicPassage(
 			continue
 		}
 
-		// Either no probability is left outside the target, or all later periods are like this one. Each of them
-		// enters the target with the probability in, so on average 1/in more periods begin.
+		// Either the target has certainly been entered, or all later periods are like this one. In the second case, the
+		// number of further periods is geometric, with the mean 1/in.
 		if progress.survived > 0 {
 			r.Mean += progress.survived * timeOutside / in // +Inf if in is 0
 		}
@@ -95,8 +95,8 @@ type passageProgress struct {
 	failed   float64 // the probability that it has
 }
 
-// addPeriod adds a period of the given length. If the target has not been entered before, the period enters it with the
-// probability in, and stays outside with the probability out.
+// addPeriod adds a period of the given length. The arguments in and out are the probabilities that the chain does and
+// does not enter the target in this period, given that it has not done so before.
 func (p *passageProgress) addPeriod(length, in, out float64) {
 	p.failed += p.survived * in
 	p.survived *= out
@@ -179,9 +179,8 @@ func (f *passageFollower) advance(m *Moment, dt float64) error {
 	return nil
 }
 
-// wholePeriod advances the distribution m.Prob through one period of the chain. It applies the period's shifts, which
-// are instantaneous changes of state at fixed times, including those at its very end. Afterward, m.Time holds the
-// expected time in each state during only that period.
+// wholePeriod advances m.Prob through one period. It applies all shifts, including those at the very end of the period.
+// Afterward, m.Time holds the expected time in each state during only that period.
 func (f *passageFollower) wholePeriod(m *Moment) error {
 	clear(m.Time)
 	if err := f.follow(m, f.period); err != nil {

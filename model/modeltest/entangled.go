@@ -24,9 +24,12 @@ type declaration struct {
 	clauses []string
 }
 
-// NewEntangled draws a model from the seed, for testing that the order of declarations does not change the results. If
-// seed%3 is 0, its components share failure domains. If it is 1, those domains are also nested. If it is 2, the model
-// has overlapping maintenance instead.
+// NewEntangled draws a model from the seed, for testing that the order of declarations does not change the results.
+// seed%3 selects the kind of model:
+//
+//	0  components that share failure domains
+//	1  the same, with nested domains
+//	2  overlapping maintenance
 func NewEntangled(seed uint64) *Entangled {
 	e := &Entangled{Series: map[string][]string{}}
 	w := &writer{Rand: newRand(seed, entangledStream)}           // w draws the random times and choices
@@ -157,9 +160,9 @@ func (e *Entangled) addDomainUsers(w *writer) {
 	e.addSeries("whole", "app", w.oneOf("rack", "feed", "a"))
 }
 
-// addOverlappingMaintenance declares a daily restart and a weekly round of patches on other components. The patches
-// take days, so they delay restarts until several merge into one. The two are never due at the same moment, because the
-// order of the declarations would then matter.
+// addOverlappingMaintenance declares weekly patches of some hosts and a daily reboot of a database. The patches take
+// days, and the reboots must wait for them, so several reboots merge into one. Patches and reboots are never due at the
+// same moment, because the order of the declarations would then matter.
 func (e *Entangled) addOverlappingMaintenance(w *writer) {
 	hosts := 2 + w.IntN(2)
 	rare := func() string { return fmt.Sprintf("fails every %s repair 1h", w.duration(year, 10*year)) }

@@ -19,8 +19,8 @@ func (g *Graph) Brief(lines int) *Graph {
 }
 
 // Worst returns a copy of the graph with about n nodes: those that are down, cause the most downtime, or are least
-// available. In a nested graph, the failure domains around these nodes are kept too. In other graphs, each node keeps
-// a shortest path to it from a node that nothing depends on.
+// available. A nested graph also keeps the failure domains around these nodes. Any other graph also keeps a shortest
+// chain of callers from the top of the graph down to each of them.
 func (g *Graph) Worst(n int) *Graph {
 	parents, order := g.breadthFirst()
 	slices.SortStableFunc(order, func(i, j int) int {
@@ -68,8 +68,10 @@ func (g *Graph) subgraph(kept map[int]bool) *Graph {
 	return &out
 }
 
-// breadthFirst visits the nodes from the top down. It returns the node from which each one was reached, or noParent,
-// and the order of the visits. In a nested graph, it returns the enclosing nodes and the original order.
+// breadthFirst visits the nodes from the top down. parents[i] is the node from which node i was reached, or noParent.
+// order lists the nodes as they were visited.
+//
+// A nested graph needs no search. There, parents[i] is the node that encloses node i, and order is the original order.
 func (g *Graph) breadthFirst() (parents, order []int) {
 	if g.Nested {
 		for _, n := range g.Nodes {

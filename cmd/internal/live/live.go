@@ -21,7 +21,7 @@ type Request struct {
 	File    string
 	Text    []byte
 	Service string                                    // if the model has no such service, its main service is shown
-	Open    func(from, name string) (dsl.File, error) // reads the file name, which the file from includes with `use`
+	Open    func(from, name string) (dsl.File, error) // reads an included file; see dsl.Options.Open
 
 	// MoreNotes may return further notes about the results. It can be nil.
 	MoreNotes func(*model.System, []model.Result) []model.Diagnostic
@@ -76,7 +76,7 @@ const (
 	maxNodes      = 1_000_000   // nodes of a decision diagram
 	maxStates     = 20_000      // states of a Markov chain
 	maxSolverWork = 500_000_000 // steps of the solver
-	maxEvents     = 500_000     // maxEvents to simulate where the solver has no result
+	maxEvents     = 500_000     // simulated events, where the solver has no result
 )
 
 // An evaluation is the work on one Request.
@@ -119,9 +119,9 @@ func Complete(ctx context.Context, request Request) Answer {
 	})
 }
 
-// respond loads and solves a model and, if that succeeds, lets fill add to the answer. respond itself sets the params,
-// the list of services, and the errors and warnings. It keeps notes in the evaluation for the summary. A failed
-// evaluation or a panic becomes an error on the page.
+// respond loads and solves a model, and returns an answer with its params, services, errors and warnings. If there is a
+// service to show, respond calls fill to complete the answer. Notes are not part of Answer.Diagnostics; fill finds them
+// in evaluation.notes. A failed evaluation or a panic becomes an error on the page.
 func respond(ctx context.Context, request Request, fill func(*evaluation, *Answer)) (a Answer) {
 	source := dsl.Parse(request.File, request.Text)
 	a = Answer{

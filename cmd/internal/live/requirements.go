@@ -59,8 +59,8 @@ func (e *evaluation) decide(ctx context.Context) []model.Verdict {
 }
 
 // outcome says in a few words how a requirement came out, such as "stays up" or "uses 53 % of the error budget".
-// If a finite value decided the requirement, outcome also adds it to e.requirementValues. The page's legend explains
-// the signs that mark those values as approximate or simulated.
+// If a finite value decided the requirement, outcome also adds that value to e.requirementValues, so that the page's
+// legend can explain its marks.
 func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
 	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
@@ -96,7 +96,8 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 func (e *evaluation) errorBudget(q *model.Requirement) string {
 	target := e.sys.Targets[q.Target]
 	r := e.resultOf(target.Name)
-	if r == nil || q.Confidence.P > 0 { // With a Confidence, q is about a share of time windows, not an average.
+	isAboutWindows := q.Confidence.P > 0 // as in `in 30d with 95%`
+	if r == nil || isAboutWindows {
 		return ""
 	}
 	bound := q.Bound.P // the threshold, in the unit of the measure

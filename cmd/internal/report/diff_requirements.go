@@ -55,8 +55,8 @@ func (d *Diff) verdictChanges() verdictChanges {
 }
 
 // requirementBlocks returns a block each for the requirements that are now missed, now undecided, new, now met and
-// removed. With --all, it also lists those whose verdict stays. Otherwise it only counts those that are still not met.
-// A requirement can come with a fix, which is a suggested change to the model. width is the room for it, in columns.
+// removed. With --all, it adds blocks for the requirements with an unchanged verdict. Without --all, it only says how
+// many are still not met. width is the number of columns available for a suggested fix.
 func (d *Diff) requirementBlocks(width int) []table {
 	v := d.verdictChanges()
 	blocks := []table{
@@ -117,7 +117,7 @@ func (c requirementChange) row() requirementRow {
 	switch {
 	case was == nil || was.Measured == is.Measured:
 		text = is.Measured
-	case was.Amount != "" && is.Amount != "": // Amount is the bare number in Measured, so the unit can appear once
+	case was.Amount != "" && is.Amount != "": // write the unit only once, after both numbers
 		text = withUnit(was.Amount+" → "+is.Amount, is.measure(), is.Window)
 	default:
 		text = was.Measured + " → " + is.Measured
@@ -160,8 +160,7 @@ func worthAdvising(listed []*requirement) []*requirement {
 }
 
 // sharedFixes returns one line for each distinct fix of the listed requirements. A fix that is wider than width
-// continues on a second line. rowForEach says that each requirement has a row of its own, so that a line can refer to
-// "the first 2".
+// continues on a second line. Each line says which requirements the fix is for; see fixScope, which takes rowForEach.
 func sharedFixes(listed []*requirement, rowForEach bool, width int) []string {
 	var lines []string
 	previous := "" // the action on the previous line
@@ -186,9 +185,11 @@ func sharedFixes(listed []*requirement, rowForEach bool, width int) []string {
 	return lines
 }
 
-// fixScope returns a phrase such as " for both" that says which of the listed requirements are in group and so share a
-// fix. It returns "" if only one requirement is listed. It counts rows, as in " for the first 2", only if rowForEach
-// says that each requirement has a row of its own.
+// fixScope returns a phrase such as " for both" that says which of the listed requirements are in group. It returns ""
+// if only one requirement is listed.
+//
+// rowForEach must be true if the table has exactly one row for each listed requirement. Only then can the phrase count
+// rows, as in " for the first 2".
 func fixScope(group, listed []*requirement, rowForEach bool) string {
 	switch n := len(group); {
 	case len(listed) == 1:

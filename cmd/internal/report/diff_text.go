@@ -119,8 +119,8 @@ func (s Style) signedLine(b *strings.Builder, indent, sign, text string) {
 	}
 }
 
-// markdown writes a comment for a pull request. It has the headline and the blocks of the text. The edited
-// statements, the other measures and the cut sets are collapsed.
+// markdown returns the diff as a comment for a pull request. It has the same headline and main blocks as the output for
+// a terminal. The edited statements, the other measures and the cut sets are in collapsed sections.
 func (d *Diff) markdown() string {
 	var b strings.Builder
 	lines, overall := d.headline(math.MaxInt) // Markdown has no limit on the width

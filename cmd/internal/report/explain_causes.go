@@ -12,8 +12,8 @@ import (
 	"nines/model"
 )
 
-// A targetView is the explanation of one service. Down is the probability that it is down, and Singles lists its single
-// points of failure. In a cause or an event, Name says what fails, and the field Cause says what kind of thing that is.
+// This file builds the tables that explain why a service is down: its causes of downtime, its single points of failure,
+// the effect of losing a failure domain, and its overloads.
 
 const (
 	singleMark   = "●" // in front of a single point of failure
@@ -47,7 +47,7 @@ func (v targetView) dividedCauses() table {
 		align: "lrrrrrll",
 		head:  []string{"CAUSE", v.downHead(), intervalHead, "SHARE", "OUTAGES/YEAR", "IMPACT", "ORIGIN", ""},
 	}
-	// rest adds up the causes that are too small or too many to list. A row may add up several causes, its Entries.
+	// rest adds up the causes that are too small or too many to list. Each row can also add up several causes.
 	rows, rest := summary.Causes(v.Budget, v.Each)
 	unmarked := "" // aligns the labels without a mark with those that have one
 	if len(v.Singles) > 0 {
@@ -145,11 +145,11 @@ func (v targetView) outagesOf(c summary.Cause) string {
 	return v.numberText(rate.Value * share)
 }
 
-// starterOf returns the name of the event whose outages are counted in the row of a cause.
+// starterOf returns the name under which v.Importance lists the outages for the row of a cause. That is usually the
+// name of the cause itself.
 //
-// That is usually the name of the cause itself. But a cause can also be the time until a component's failures are
-// detected, and Subject then returns that component. If the component has no row of its own, its outages are counted
-// in the row of the detection time.
+// The exception is a cause such as "db: not noticed". If "db" has no row of its own, this row shows the outages of
+// "db", unless v.Importance has a separate entry for "db: not noticed".
 func (v targetView) starterOf(cause model.Cost) string {
 	hasOwnRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
 		return c.Name == cause.Subject() && c.Cause == cause.Cause
@@ -226,7 +226,8 @@ func (v targetView) shortensList(n int) bool {
 // requests fail with everything up, that there is no single point of failure, or that some could not be calculated.
 // There is no remark if the service is never down, or if it was simulated and has too many cut sets to count.
 func (v targetView) singlePointsRemark() string {
-	cutSetsUnknown := v.Spread != nil && v.Cuts.Count == nil
+	simulated := v.Spread != nil
+	cutSetsUnknown := simulated && v.Cuts.Count == nil
 	switch {
 	case v.Down == 0 || cutSetsUnknown:
 		return ""
@@ -414,9 +415,10 @@ func domainNoun(name string) string {
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
-		// Alone lists the failures that are enough on their own. Merge web[1] and web[2] into web[1..2].
-		wholeLabel := func(label *string) (name *string, rest string) { return label, "" }
-		labels := mergeCopies(eventLabels(o.Alone), wholeLabel)
+		// o.Alone lists the failures that are enough on their own. Merge web[1] and web[2] into web[1..2]. A label has
+		// no text besides the name.
+		splitLabel := func(label *string) (name *string, rest string) { return label, "" }
+		labels := mergeCopies(eventLabels(o.Alone), splitLabel)
 		alone := lists.Join(labels, maxNames)
 		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), alone})
 	}

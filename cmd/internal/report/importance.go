@@ -69,11 +69,12 @@ func importanceOf(name string) *importance {
 // importance returns a table of the importance measures that the user asked for, such as Birnbaum importance. It has a
 // row for each component and its failure modes. It is empty if the user asked for no measure.
 func (v targetView) importance() table {
-	if len(v.Columns) == 0 { // the names of the measures that the user asked for
+	measureNames := v.Columns
+	if len(measureNames) == 0 {
 		return table{}
 	}
 	t := table{head: []string{"COMPONENT"}} // without an alignment, so that a wide table is split
-	for _, name := range v.Columns {
+	for _, name := range measureNames {
 		t.head = append(t.head, strings.ToUpper(name))
 	}
 	for _, i := range v.Importance {
@@ -81,7 +82,7 @@ func (v targetView) importance() table {
 		if i.Mode { // a failure mode is indented below its component
 			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
 		}
-		for _, name := range v.Columns {
+		for _, name := range measureNames {
 			switch x := importanceOf(name).valueIn(&i); {
 			case math.IsInf(x, 1):
 				row = append(row, "∞")

@@ -63,8 +63,8 @@ func (c *Checks) junit() string {
 	return xml.Header + string(text) + "\n"
 }
 
-// junit returns the test suite for one model, with a test case for each requirement. Errors become test cases too, as
-// do warnings with --strict. Other warnings go to the suite's system-err.
+// junit returns the test suite for one model. It has a test case for each requirement, and one for each error in the
+// model. With --strict, each warning is a failed test case. Otherwise the warnings go to the suite's system-err.
 func (c *Check) junit() junitSuite {
 	s := junitSuite{Name: strings.Join(c.inputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
 	if c.File != "-" { // "-" is the standard input

@@ -38,7 +38,8 @@ func noteVersion1(list diagnostics) diagnostics {
 func (r *Report) upgrade() {
 	for i := range r.Results {
 		res := &r.Results[i]
-		if res.Measures.upgrade() { // the availability has changed its meaning for this result
+		availabilityChanged := res.Measures.upgrade()
+		if availabilityChanged {
 			res.Budget = nil // these causes of downtime covered only the time in which all requests failed
 		}
 	}
@@ -86,11 +87,11 @@ func (m Measures) upgrade() (differs bool) {
 	return true
 }
 
-// definitionsAgree reports whether the share of time up equals the share of requests served. They may differ by
-// sameTolerance relative to the share of time down, plus a rounding error.
+// definitionsAgree reports whether the share of time up and the share of requests served are practically equal.
 func definitionsAgree(timeUp, served float64) bool {
 	const rounding = 1e-15
-	return math.Abs(served-timeUp) <= sameTolerance*(1-timeUp)+rounding
+	timeDown := 1 - timeUp
+	return math.Abs(served-timeUp) <= sameTolerance*timeDown+rounding
 }
 
 // setAvailability stores an availability, which must have its complement, along with the unavailability, downtime and

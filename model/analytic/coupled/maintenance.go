@@ -12,19 +12,15 @@ import (
 	"nines/model/markov"
 )
 
-// The calendar says when scheduled maintenance falls due, and repeats after a period. Between two of its events, the
-// components form an ordinary Markov chain whose states also record which component is out of service and which is
-// next. At each event the chain jumps to other states, and such a jump is called a shift. If maintenance has a fixed
-// duration and never waits for a repair, its ends are events too.
-//
-// A clock is the timer of a transition, such as a repair or the end of maintenance. A clock that is not exponential
-// passes through a sequence of exponential phases. A model.Joint is the state of all components and clocks.
-//
-// A round is one pass of a maintenance through its components. The work on each of them is modeled as a component of
-// the kind model.PlannedWork, called a slot. The repair time of a slot's only mode is the duration of that work.
+// This file adds scheduled maintenance to a Chain. Maintenance follows a calendar that repeats after a period. Between
+// two events of the calendar, the components form an ordinary Markov chain. Its states also record which component is
+// out of service and which is next. At each event, the chain jumps to other states (a [markov.Shift]).
 
-// A calendarEvent is a time at which rounds of maintenance fall due or, if rounds is nil, the maintenance in progress
-// ends.
+// A calendarEvent is the time at which maintenance falls due, or at which it ends. Each time that a maintenance falls
+// due, it makes one pass through its components, called a round.
+//
+// An event with nil rounds ends the maintenance in progress. Such events exist only if maintenance has a fixed duration
+// and never waits for a repair.
 type calendarEvent struct {
 	at     float64 // in seconds from the start of the period
 	rounds []int   // the maintenances that fall due, as indexes of Chain.Maintenances
@@ -104,7 +100,7 @@ func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next 
 	before := slices.Clone(s)
 	running := c.Running(s, nil)
 	c.Begin(s, rounds)
-	// A clock that the new rounds have stopped goes back to its first phase. Then clocks of zero duration fire.
+	// The new rounds may have stopped some clocks. Reset those, and then fire the clocks of zero duration.
 	c.resetPhases(before, s, running, model.None)
 	c.skipInstantStates(s, 1, encode)
 }
@@ -129,9 +125,11 @@ func (c *Chain) fireAll(s model.Joint, clocks []int, weight float64, visit state
 	c.Fire(s, clocks[0], func(p float64, next model.Joint) { c.fireAll(next, clocks[1:], weight*p, visit) })
 }
 
-// synchronousClocks lists the clocks that pass through their phases together with the given one, including itself.
-// For maintenance of a fixed duration, these are the maintenance clocks that are in the same phase in s, because work
-// that began at the same moment must also end at the same moment. Any other clock is listed alone.
+// synchronousClocks lists the clocks that must advance to their next phase together with clock, including clock itself.
+// Usually there are no others.
+//
+// The exception is maintenance of a fixed duration. If work begins on two replicas at once, it must also end on both at
+// once. So the list has every maintenance clock that is in the same phase in s.
 func (c *Chain) synchronousClocks(s model.Joint, clock model.Running) []int {
 	if _, fixed := clock.Law.(dist.Fixed); !fixed || !c.isPlanned(clock.Clock) {
 		return []int{clock.Clock}
@@ -166,14 +164,15 @@ func (c *Chain) endsByCalendar(clock int) bool { return c.workEndsAtDates && c.i
 // waits for components that are down.
 func hasFixedEnds(c *model.Coupled) bool {
 	for _, m := range c.System.Maintenances {
-		// A round with a single slot has no other component to wait for.
+		// m has a slot for each component that it works on. A round with one slot has no other component to wait for.
 		mayWait := !m.Anyway && len(m.Slots) > 1 // with Anyway, work proceeds even while another component is down
 		for _, slot := range m.Slots {
 			// Skip inspections, which take no time, and work on components outside c.
 			if m.Inspects || c.Local(slot) == model.None {
 				continue
 			}
-			if _, fixed := c.System.Parts[slot].Modes[0].Repair.(dist.Fixed); !fixed || mayWait {
+			duration := c.System.Parts[slot].Modes[0].Repair // the work is modeled as a repair of the slot
+			if _, fixed := duration.(dist.Fixed); !fixed || mayWait {
 				return false
 			}
 		}
@@ -233,7 +232,8 @@ func (c *Chain) plannedDuration(s model.Joint) (duration float64, inProgress boo
 		return 0, false
 	}
 	slot, _, _ := c.Owner(clocks[0])
-	return c.System.Parts[c.Parts[slot]].Modes[0].Repair.Mean(), true
+	work := c.System.Parts[c.Parts[slot]].Modes[0].Repair // the work is modeled as a repair of the slot
+	return work.Mean(), true
 }
 
 // compareEvents orders calendar events by time. At equal times, an end, which has no rounds, goes before a beginning.

@@ -17,10 +17,10 @@ const (
 	firstRoundNodes = 1 << 17 // the limit of the first round, in which all orders are tried
 	roundGrowth     = 4       // the factor by which the limit rises from one round to the next
 
-	// These two constants decide when the caller should try variable elimination instead of a diagram. Planning an
-	// elimination takes about as long as building a diagram with edges²/edgePairsPerNode nodes, where edges is the
-	// size of the tree. That was measured on the Aralia benchmark of fault trees. Planning can be much faster if the
-	// tree is easy to eliminate, so it is never put off for more than maxNodesBeforeElimination nodes.
+	// These two constants decide when to try variable elimination instead of a diagram. For a tree with e edges,
+	// planning an elimination takes about as long as building e²/edgePairsPerNode diagram nodes, as measured on the
+	// Aralia benchmark. So elimination is tried after that many nodes. Planning is much faster for an easy tree, so the
+	// wait is capped at maxNodesBeforeElimination nodes.
 	edgePairsPerNode          = 5
 	maxNodesBeforeElimination = 1 << 21
 )
@@ -38,9 +38,8 @@ type attempt struct {
 	stop   func()                  // ends it, and must be called
 }
 
-// newAttempt returns a coroutine that builds the decision diagram of m in the given variable order. It has not begun.
-// Each call of its resume runs it until it finishes or reaches its current limit on nodes. It fails with bdd.ErrNodes
-// if it needs more than maxNodes nodes.
+// newAttempt returns an attempt to build the decision diagram of m in the given variable order. Nothing is built until
+// resume is called. The attempt fails with bdd.ErrNodes if the diagram needs more than maxNodes nodes.
 func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int) *attempt {
 	a := &attempt{}
 	a.resume, a.stop = iter.Pull(func(suspend func(struct{}) bool) {

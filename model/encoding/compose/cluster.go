@@ -8,9 +8,11 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// joinReplicas merges data stores that run the same software and refer to each other into one service.
-// Such stores hold the same data, so no caller needs all of them. The first one in the files represents
-// the group as its leader, and takes over all calls from and to the others, which are its followers.
+// joinReplicas merges the replicas of a data store into one service. For example, if redis-2 refers to redis-1 and both
+// run Redis, they hold the same data, so no caller needs both.
+//
+// The replica that comes first in the files is the leader, and the others are its followers. The leader gets the
+// instances of its followers, and all calls from and to them.
 func (r *decoder) joinReplicas() {
 	leaders := r.replicaLeaders()
 	if leaders == nil {

@@ -9,7 +9,7 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// A pool is a set of interchangeable pods, or an external service. This file finds the pools behind a host name.
+// This file resolves a host name to the pods or the external service behind it. The result is a list of [pool] values.
 
 // resolve returns the pools that a host name refers to from a namespace, or nil if it is unknown. Like the cluster's
 // DNS, it accepts "name", "name.namespace" and "name.namespace.svc.cluster.local", each optionally after the name of a
@@ -48,8 +48,9 @@ func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
 	return nil
 }
 
-// isInternetHost reports whether the parts of a host name end in a top-level domain, as in example.com. It reports
-// false if the files define a Service "example" in the namespace "com".
+// isInternetHost reports whether the parts of a host name end in a top-level domain, as "example.com" does. A name such
+// as "cart.dev" can also mean the Service cart in the namespace dev. If the files define that Service, the name is not
+// an internet host.
 func (d *decoder) isInternetHost(parts []string) bool {
 	if len(parts) < 2 {
 		return false
@@ -93,12 +94,13 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 		return d.resolveCustomResource(name, namespace)
 	}
 	spec := s.Get("spec")
+	selectsPods := s.pools != nil || spec.Get("selector") != nil
+	if selectsPods {
+		return s.pools
+	}
 	externalName := strings.ToLower(strings.TrimSuffix(spec.Get("externalName").Text(), "."))
 	// topology.Whole turns the host of one replica of a managed service into a name for the whole service.
 	target := topology.Whole(externalName)
-	if s.pools != nil || spec.Get("selector") != nil {
-		return s.pools
-	}
 	if strings.Contains(target, ".svc") {
 		return d.resolveAlias(target)
 	}
@@ -146,7 +148,8 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	if len(resources) == 0 {
 		return nil
 	}
-	if withinLimit := d.chargeWork(resources[0].Pos(), len(resources)/comparisonsPerStep); !withinLimit {
+	withinLimit := d.chargeWork(resources[0].Pos(), len(resources)/comparisonsPerStep)
+	if !withinLimit {
 		return nil
 	}
 	for _, s := range resources {

@@ -32,8 +32,8 @@ type pool struct {
 	callIndex            map[string]int // the index in Calls, by the name of the callee
 }
 
-// assignName gives a unique name to p, a pool of interchangeable pods, and registers it in d.poolByName. It uses the
-// first free one of name, name-NAMESPACE (if p has a namespace), name-2, name-3 and so on.
+// assignName gives p a unique name, and registers it in d.poolByName. It tries name, name-NAMESPACE (if p has a
+// namespace), name-2, name-3 and so on, and takes the first that is free.
 func (d *decoder) assignName(p *pool, name string) {
 	unique := name
 	if d.poolByName[unique] != nil && p.namespace != "" {
@@ -111,9 +111,9 @@ func coveringServices(services []*service, groupOf map[*workload]int, members ma
 // groupWorkloads maps each workload to a number that identifies its pool. The workloads that one Service
 // selects are interchangeable, and so share a pool.
 //
-// There is one exception. Suppose that one Service selects the workloads a and b, and that each of them also has a
-// Service that selects fewer workloads. Then a and b may have different roles. They share a pool only if the common
-// Service is not headless and they run the same image, as a canary does.
+// There is one exception. Suppose that the Service db selects the workloads db-primary and db-replica, and that each
+// workload also has a narrower Service of its own. The workloads may then have different roles. They share a pool only
+// if db is not headless and both run the same image, as a release and its canary do.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	narrowest := map[*workload]int{} // for each workload: the fewest workloads that one of its Services selects
 	for _, s := range services {
@@ -147,7 +147,7 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	return groupOf
 }
 
-// poolsOf returns the distinct pools that the workloads belong to. A pool is a set of interchangeable pods.
+// poolsOf returns the distinct pools that the workloads belong to.
 func poolsOf(workloads []*workload) []*pool {
 	var list []*pool
 	seen := map[*pool]bool{}
@@ -177,9 +177,9 @@ const assumedNodes = 3
 // addPool creates a pool from one or more workloads, names it, and adds it to d.pools. The services are the
 // names of the Services that select all of the workloads.
 //
-// The instances of the workloads add up, and a DaemonSet counts as assumedNodes. A spread says whether instances are
-// kept on different nodes or in different zones. The pool gets the weakest spread among the workloads. It is stateful
-// if any of them is a StatefulSet or has a disk. It is left out only if all of them are.
+// The instances of the workloads add up, and a DaemonSet counts as assumedNodes. The pool gets the weakest
+// [topology.Spread] among the workloads. It is stateful if any workload is a StatefulSet or has a disk. It is left out
+// of the model only if all the workloads are.
 //
 // A database with a primary counts as one instance, unless its pod mentions a failover tool or it consists of read
 // replicas.
@@ -269,10 +269,11 @@ func mentions(n *yaml.Node, pattern *regexp.Regexp) bool {
 	return false
 }
 
-// readDisruptionBudgets sets the number of instances that each pool needs from the minAvailable of its
-// PodDisruptionBudget. If a pool has several, the largest counts. It ignores a budget that requires all the instances
-// that it selects. It also ignores maxUnavailable, because allowing only one eviction at a time does not
-// mean that all other instances are needed.
+// readDisruptionBudgets reads minAvailable from each PodDisruptionBudget, and records it as the number of instances
+// that the pool needs. If a pool has several budgets, the largest number counts.
+//
+// It ignores a budget that requires all the instances that it selects. It also ignores maxUnavailable, because allowing
+// only one eviction at a time does not mean that all other instances are needed.
 func (d *decoder) readDisruptionBudgets() {
 	for _, o := range d.objectsOf("PodDisruptionBudget") {
 		spec := o.Get("spec")

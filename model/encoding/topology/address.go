@@ -14,8 +14,8 @@ import (
 type Address struct {
 	Host string // in lower case
 	Port int    // 0 if none is given
-	// Certain is set if the text is an address even if no such host is known. An uncertain address, such as "a:80" in
-	// the middle of a text, counts only if the host exists.
+	// Certain is set if the text is clearly an address, as a URL is. Other text may only look like one, such as "a:80"
+	// in the middle of a sentence. An uncertain address counts only if its host is known to exist.
 	Certain bool
 	For     Purpose
 	Kind    string // the software that the scheme or port implies, such as "MySQL", or ""
@@ -28,7 +28,7 @@ type Purpose int
 // These are the purposes, which are inferred from the name of the setting.
 const (
 	Ask     Purpose = iota // to send requests and get responses
-	Tell                   // possibly to send telemetry; settings that are certainly for telemetry give no Address
+	Tell                   // probably to send telemetry, as in METRICS_URL
 	Watch                  // to check its health
 	Mention                // unknown: the value is only a name, which counts if a data store has that name
 )
@@ -43,10 +43,13 @@ const (
 //	_grpc._tcp.cart  dns:///cart    a DNS SRV name, or a target of gRPC's resolver
 //	cart                            a plain name, if the setting's name ends in "host", "url" or similar
 //
-// They can be in lists, after flags (--redis=redis:6379) and in pairs (host=db port=5432). Addresses
-// ignores IP addresses, localhost, container images, very long values, and settings that are certainly for
-// telemetry. If the whole value is a plain name and the setting is not named like an address, the result is
-// only a Mention. A setting for a name or a password, such as DB_USER, gives no such Mention.
+// An address can be in a list, after a flag (--redis=redis:6379) or in a pair (host=db port=5432).
+//
+// A plain name in any other setting, as in CACHE=redis, gives only a Mention. Settings such as DB_USER or DB_PASSWORD
+// give no Mention.
+//
+// Addresses ignores IP addresses, localhost, container images and very long values. It also ignores settings that are
+// clearly for telemetry, such as OTEL_ENDPOINT.
 func Addresses(setting, value string) []Address {
 	if len(value) > maxValue {
 		return nil
@@ -66,7 +69,8 @@ func Addresses(setting, value string) []Address {
 	// A plain name, in a setting that is not named like an address, is only a mention.
 	whole := strings.TrimSpace(value)
 	isPlainName := isHostName(strings.ToLower(whole))
-	if isPlainName && len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords) {
+	isOtherSetting := len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords)
+	if isPlainName && isOtherSetting {
 		found.add(words, hostText{hostPort: whole})
 		if len(found) == 1 && found[0].For == Ask {
 			found[0].For = Mention
@@ -131,9 +135,11 @@ func (l *addressList) addURL(words []string, url string) {
 	}
 }
 
-// addItem adds the host in one list item, such as "db:5432", "host=db" or "1@kafka:9093", if it has one. A host with a
-// port or an SRV name always counts, but is Certain only if the setting is named like an address. A plain name counts
-// only in such a setting, and not if it is followed by a path or is a common value such as "true".
+// addItem adds the host in one list item, such as "db:5432", "host=db" or "1@kafka:9093", if the item has a host.
+//
+// In a setting named like an address, such as DB_HOST, the host is Certain. A plain name such as "db" counts there too,
+// unless a path follows it or it is a common value such as "true". In any other setting, the item must have a port or
+// be an SRV name, and the host is not Certain.
 func (l *addressList) addItem(words []string, item string) {
 	// In "key=value", the key counts as part of the name of the setting.
 	if i := strings.LastIndexByte(item, '='); i >= 0 {
@@ -181,9 +187,9 @@ func splitHostPort(text string) (host string, port int, ok bool) {
 	return host, port, true
 }
 
-// add adds the address in text to l. It skips an address that is malformed or already listed, and any beyond the first
-// maxHosts. It also skips the address if words, the words in the setting's name, contains one of the ignoredWords, such
-// as "cors" or "otel".
+// add adds the address in text to l, unless the address is malformed or already listed, or l already has maxHosts
+// hosts. words is the name of the setting. add does nothing if that name contains one of the ignoredWords, as
+// CORS_ORIGIN does.
 func (l *addressList) add(words []string, text hostText) {
 	host, port, ok := splitHostPort(lookupPrefix().ReplaceAllString(text.hostPort, ""))
 	if !ok {
@@ -243,8 +249,9 @@ func AddressesIn(text string) []Address {
 		}
 	}
 
-	// A host without a port that has the name of an upstream only refers to that upstream, so drop it.
-	found = slices.DeleteFunc(found, func(a Address) bool { return lists.names[a.Host] && a.Port == 0 })
+	// In "proxy_pass http://shop", the name "shop" may be an upstream of this file and not a host.
+	isListName := func(a Address) bool { return lists.names[a.Host] && a.Port == 0 }
+	found = slices.DeleteFunc(found, isListName)
 	clearSingleGroups(found)
 	return found
 }
@@ -333,7 +340,7 @@ var (
 // can also have "_" and "-" inside.
 const labelSyntax = `[a-z0-9]([a-z0-9_-]*[a-z0-9])?`
 
-// These are the patterns of the texts before a host name that say how to look it up.
+// A host name can have a prefix that says how to look it up. These are the patterns of such prefixes.
 const (
 	resolverSyntax = `dns(?:srv|srvnoa)?\+`    // "dns+", "dnssrv+" or "dnssrvnoa+", as in Thanos and Grafana
 	srvSyntax      = `_[\w-]+\._(?:tcp|udp)\.` // the port and protocol of a DNS SRV name, such as "_http._tcp."

@@ -255,7 +255,7 @@ type topologyBuilder struct {
 	index    map[string]int    // by short name: the index in topology.Services, or notListed
 }
 
-// notListed replaces the index of a service for a client or server that is not among the topology's services.
+// notListed is the index of a client or server that is not among the topology's services.
 const notListed = -1
 
 // serviceIndex returns the index of the service at host, and adds the service if it is new. It returns notListed for
@@ -294,8 +294,9 @@ func (b *topologyBuilder) addCall(c *call) {
 	if client == server {
 		return // a call between instances of one service
 	}
-	// If the calls from "user" are traced, or something calls it, then it is a real service with that name.
-	user := c.client == untracedUser && !c.serverTraced && !b.called[untracedUser]
+	// The client "user" normally means people. But if its call is traced or something calls it, it is a real service.
+	isRealService := c.serverTraced || b.called[untracedUser]
+	user := c.client == untracedUser && !isRealService
 	from := notListed
 	if !user {
 		from = b.serviceIndex(c.client, c.at)

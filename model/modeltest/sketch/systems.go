@@ -8,8 +8,8 @@ import (
 	"nines/model/dist"
 )
 
-// In this file, a target is a node for which results are reported. Stop, Silent, Byzantine and Restart return failure
-// modes. Their first argument is the mean time to failure in seconds, and the others are the steps of the recovery.
+// This file builds example systems for tests. All times are in seconds. For example, Stop(900, 3) is a failure that
+// happens every 900 seconds on average and takes 3 seconds to repair.
 
 // Shop returns a realistic graph with the given number of services, each of which is a target. A service has a pool in
 // three zones with silent failures and a retry, bad deploys and failures of its own. It depends on random earlier
@@ -57,8 +57,11 @@ func Shop(services int) *Builder {
 }
 
 // Standbys returns a system with the given number of standbys in the same two zones. Each standby is a target, and so
-// is the first zone. If both is set, there are three more targets: "both" needs the first two standbys, "either" needs
-// one of them, and "last" needs the last standby.
+// is the first zone. If the argument both is true, there are three more targets:
+//
+//   - "both" needs the first two standbys.
+//   - "either" needs one of those two.
+//   - "last" needs the last standby.
 func Standbys(standbys int, both bool) *Builder {
 	s := &Builder{}
 	zones := []int{s.Part("zone[1]", Stop(900, 3)), s.Part("zone[2]", Stop(900, 3))}

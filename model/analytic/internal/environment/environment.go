@@ -1,9 +1,9 @@
 // Package environment evaluates submodels (cells) that share nothing but the failure domains around them.
 //
-// Databases in the same zones are not independent: when a zone fails, all that were active there fail over at the same
-// time. But they are independent given the history of the zones, so they are components in a common random environment
-// (Çinlar and Özekici, Reliability of complex devices in random environments, Probability in the Engineering and
-// Informational Sciences 1, 1987).
+// Two databases in the same zones are not independent. If a zone fails while it holds both primaries, both databases
+// fail over at the same time. But they are independent given the history of the zones, so they are components in a
+// common random environment (Çinlar and Özekici, Reliability of complex devices in random environments, Probability in
+// the Engineering and Informational Sciences 1, 1987).
 //
 // Let s be the joint state of all domains, and π(s) its probability. An event is a transition of one domain. Looking
 // back in time from s, event c occurs at the rate ν(c), and Λ is the sum of these rates. Any function f of the cells
@@ -43,8 +43,8 @@ type Move struct {
 	Rate     float64
 }
 
-// A Cell is a submodel: a group of interacting parts, solved together with the domains around it. The domains around a
-// cell are the failure domains that its parts are in.
+// A Cell is a submodel of interacting parts, such as a database with its standby. It is solved together with the
+// failure domains that its parts are in.
 type Cell struct {
 	Chain  *markov.Chain // the joint chain of the parts and those domains
 	Steady []float64     // by state of the chain: its steady-state probability
@@ -62,11 +62,12 @@ type Cell struct {
 const noShock = -1
 
 // Shock returns the domain index of the shock that causes the transition between two states, or -1 if no shock does.
-// That is the first shock that has taken down more parts in the state to than in the state from.
+// A shock causes a transition if the number of parts that it has taken down rises. If there are several such shocks,
+// Shock returns the first.
 func (c *Cell) Shock(from, to int) int {
 	if c.Struck != nil {
-		for d, n := range c.Struck[to] {
-			if n > c.Struck[from][d] {
+		for d, struckAfter := range c.Struck[to] {
+			if struckAfter > c.Struck[from][d] {
 				return d
 			}
 		}
@@ -105,13 +106,13 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 	}
 	fastest := 0.0
 	count := 0
-	for i, c := range kinds {
-		fastest = max(fastest, c.maxRate)
+	for i, kind := range kinds {
+		fastest = max(fastest, kind.maxRate)
 		count += counts[i]
-		e.valueBuffers = append(e.valueBuffers, make([]float64, c.Values))
-		// Advancing a cell in time multiplies a vector by a square matrix. c.statesIn groups the cell's states by the
-		// joint state of its domains, and the first group gives the size of that matrix.
-		size := len(c.statesIn[0])
+		e.valueBuffers = append(e.valueBuffers, make([]float64, kind.Values))
+		// Advancing a cell in time multiplies a vector by a square matrix. There is one matrix for each joint state of
+		// the cell's domains. Estimate the work from the size of the first.
+		size := len(kind.statesIn[0])
 		e.work += size * size / 2
 	}
 	if e.work < negligibleWork {
@@ -156,8 +157,8 @@ func (e *Environment) domainStates() []domainState {
 // isCovered reports whether the chain of every cell includes the given joint state of the domains. That can be false
 // because a truncated chain has no states in which many domains are down at once.
 func (e *Environment) isCovered(domains []int) bool {
-	for _, c := range e.kinds {
-		if len(c.statesIn[c.surroundingsIn(domains)]) == 0 {
+	for _, kind := range e.kinds {
+		if len(kind.statesIn[kind.surroundingsIn(domains)]) == 0 {
 			return false
 		}
 	}

@@ -13,14 +13,14 @@ const (
 	minSoftenedShare = 0.05 // the least share of the downtime that such a dependency must cause
 )
 
-// softenings proposes to soften the hard dependencies that cause most of the downtime of t. causes lists the causes of
-// that downtime with their shares. It picks up to maxSoftened dependencies, each with a share of at least
-// minSoftenedShare. It returns nil if there is no source text to edit.
+// softenings proposes two fixes for the hard dependencies that cause the most downtime of t: make the dependency
+// optional, or add a buffer that tolerates its short outages. causes lists the causes of t's downtime.
 //
-// There are two fixes: make the dependency optional, or add a buffer that tolerates its short outages.
+// It picks up to maxSoftened dependencies, each of which causes at least minSoftenedShare of the downtime. It returns
+// nil if the source of the model is not available.
 //
-// A standby or quorum usually holds data that the service cannot do without, so it gets only a buffer. A service that
-// needs other services is too large a piece of the product to do without, so it gets neither fix.
+// A standby or quorum usually holds data that the service cannot do without, so it gets only a buffer. A dependency
+// that itself needs other services is too large a piece of the product to do without, so it gets neither fix.
 func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Improvement {
 	if p.text == nil {
 		return nil
@@ -79,8 +79,7 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 			continue
 		}
 		for _, child := range sys.Nodes[service].Children {
-			// A node may be a copy that represents the requests of one priority. Original returns the node that it
-			// copies. Both the wrappers for options and the dependency inside them may be such copies.
+			// Both child and the dependency inside it may be copies for one priority ([model.View]). Use the originals.
 			unwrapped := withoutOptions(sys, sys.Original(child))
 			node := sys.Original(unwrapped)
 			if node == sys.Original(service) { // the bad deploys that the copies of the service share

@@ -10,13 +10,9 @@ import (
 	"nines/model/dist"
 )
 
-// A block is an independent variable of the system's state, and its process describes how its value changes over time.
-// A block represents one of four things: a component, the live bad deploys of a service, a population of identical
-// components, or a dependence group. A dependence group is a set of components that interact in time. Its field Groups
-// lists the nodes of its standbys and electing quorums.
+// This file creates the stochastic process of each [Block], which describes how the block's value changes over time.
 
-// newProcess creates the stochastic process of block b, according to whether b represents a dependence group, bad
-// deploys, a population or a single component. Use s.ProcessOf, which memoizes it.
+// newProcess creates the stochastic process of b. Use s.ProcessOf instead, which caches the result.
 func (s *Structure) newProcess(b *Block) process.Process {
 	switch {
 	case b.Group != nil:
@@ -79,14 +75,14 @@ func (s *Structure) groupProcess(g *Group) process.Process {
 }
 
 // agingSpares returns the lifetime distributions of the members of g, and how fast the members age while they wait.
-// It returns nil unless g is nothing but a standby with instant failover whose members age and are never repaired.
+// It returns nil unless g is a single standby with instant failover, and its members age and are never repaired.
 func (g *Group) agingSpares() (lives [][]dist.Law, speed float64) {
 	// ages is true if the chain approximates a time to failure that is not exponential.
 	_, ages := g.Chain.Approximated()
-	// Only the outcome of a single standby or quorum must matter outside g, and not the condition of any member.
+	// g must have a single standby or quorum. The rest of the system may depend on its outcome, but not on its members.
 	oneGroup := len(g.Groups) == 1 && len(g.SeenGroups) == 1 && len(g.SeenParts) == 0
-	// Behaviour is set in a system that describes data loss.
-	otherCouplings := len(g.Crews)+len(g.Shocks)+len(g.Maintenances) > 0 || g.System.Behaviour != nil
+	describesDataLoss := g.System.Behaviour != nil
+	otherCouplings := len(g.Crews)+len(g.Shocks)+len(g.Maintenances) > 0 || describesDataLoss
 	if !ages || !oneGroup || otherCouplings {
 		return nil, 0
 	}
@@ -138,8 +134,9 @@ func isPlainSpare(p *model.Part) bool {
 // SinglePart returns the index of the component that b represents, if b is a single component, with or without
 // inspections. Otherwise it returns model.None.
 func (b *Block) SinglePart() int {
-	// The group has fixed dates, but all are inspections: none takes a working component out of service.
-	if b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, process.LeavesInitialState) {
+	// An inspection happens at a fixed date like maintenance, but never takes a working component out of service.
+	onlyInspections := b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, process.LeavesInitialState)
+	if onlyInspections {
 		return b.Group.OnlyPart()
 	}
 	return b.Part

@@ -7,19 +7,21 @@ import (
 	"nines/model/bdd"
 )
 
-// A node is an element of the system, such as a component or a service. A bdd.Ref is a Boolean function of the system's
-// state and of coins, which are variables that are drawn anew for each request. A function without coins is read as a
-// set of states. An `up at` threshold is the share of requests that must succeed for a node to count as up.
+// This file finds the states in which a node is up, and those in which it is also not degraded.
+//
+// Whether a request succeeds depends on the state of the system and on coins, which are random variables that are drawn
+// anew for each request. Whether a node is up depends only on the state. So the code here removes the coins from the
+// success function. What remains is a Boolean function of the state, that is, a set of states.
 
 // Delivered returns the Boolean function "a request to node succeeds, provided that no call is lost in transit".
 func (s *Structure) Delivered(node int) bdd.Ref {
 	if s.noCallLost == bdd.True {
 		return s.OK(node)
 	}
-	// Each call that can be lost has a coin, and noCallLost is true if all these coins are "gets through". The And
-	// keeps only that case. callChance.Possible then removes these coins, by asking whether any values of them make the
-	// function true. All other variables remain.
-	return s.callChance.Possible(s.M.And(s.OK(node), s.noCallLost))
+	// Each call that can be lost has a coin. Keep only the case in which all these calls get through, and then remove
+	// their coins from the function. All other variables remain.
+	succeedsWithoutLoss := s.M.And(s.OK(node), s.noCallLost)
+	return s.callChance.Possible(succeedsWithoutLoss)
 }
 
 // allRequests is the `up at` threshold of a node that is up only while all requests succeed.
@@ -37,9 +39,7 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 	return s.cachedUp(upKey{node: node, threshold: upAt})
 }
 
-// findUp returns the states in which at least the share key.threshold of the requests to key.node succeed, where 0
-// means all requests. It removes the coins, the variables that are drawn anew for each request, from the node's
-// success function.
+// findUp calculates the result of Up, without the cache.
 func (s *Structure) findUp(key upKey) bdd.Ref {
 	f := s.Delivered(key.node)
 	switch {
@@ -57,9 +57,8 @@ func (s *Structure) findUp(key upKey) bdd.Ref {
 // FindFull computes the states in which each node is full, that is, up and not degraded, and stores them for NewTarget.
 // On a dependency cycle that is the greatest fixed point.
 func (s *Structure) FindFull() error {
-	// A conjunction is a series or a service, which needs all its children. The loop below adds some conjunctions
-	// directly to s.full, and their entries in the slice full stay unused. For every other node, s.full reads the
-	// slice.
+	// The result for a node is stored in one of two ways. A series or service can be added to s.full as a list of
+	// conditions, whose AND is built on demand. Every other result goes into this slice, where s.full looks it up.
 	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes))
 	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
 	// The nodes of s.faultTree are either up or down, and are never degraded.
@@ -81,8 +80,8 @@ func (s *Structure) FindFull() error {
 			if n.Kind == model.Service {
 				own = s.ownConditionsForFull(node)
 			}
-			// Record the AND of these and of the hard (Children) and soft (Uses) dependencies. It is built on demand.
-			s.full.add(node, own, slices.Concat(n.Children, n.Uses))
+			dependencies := slices.Concat(n.Children, n.Uses) // both hard and soft
+			s.full.add(node, own, dependencies)
 			continue
 		}
 		// Apply the rule once, or on a cycle until nothing changes.
