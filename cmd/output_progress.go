@@ -41,15 +41,39 @@ func (p *program) endProgressLine() { p.progressLine.Load().end() }
 
 // startProgressLine ends the current progress line and returns a new one. The new line shows nothing unless standard
 // error is a terminal and TERM is not "dumb".
+//
+// If the current line has not ended yet, the new line takes over its start time. A command with many short steps
+// therefore shows its progress too, and its elapsed time keeps counting.
 func (p *program) startProgressLine() *progress {
 	columns, terminal := terminalSize(p.stderr)
 	line := &progress{columns: columns, start: time.Now()}
 	if terminal && os.Getenv("TERM") != "dumb" {
 		line.w = p.stderr
 	}
+	if current := p.progressLine.Load(); current.isOpen() {
+		line.start = current.start
+	}
 	previous := p.progressLine.Swap(line)
 	previous.end()
 	return line
+}
+
+// isOpen reports whether line is not nil and has not ended.
+func (line *progress) isOpen() bool {
+	if line == nil {
+		return false
+	}
+	line.mutex.Lock()
+	defer line.mutex.Unlock()
+	return !line.ended
+}
+
+// showStoppable is like show, and adds how to stop the work if the terminal has room for that.
+func (line *progress) showStoppable(text string) {
+	if withHint := text + " (Ctrl-C to stop)"; ansi.StringWidth(withHint) < line.columns {
+		text = withHint
+	}
+	line.show(text)
 }
 
 // show replaces the text of the line, cut to the width of the terminal. It does nothing until the work has run for
@@ -97,7 +121,7 @@ func (p *program) keepShowing(line *progress, activity string) {
 		count := line.count
 		line.mutex.Unlock()
 		elapsed := quantity.Duration(time.Since(line.start).Round(progressDelay).Seconds())
-		line.show(fmt.Sprintf("%s: %s%s elapsed (Ctrl-C to stop)", activity, count, elapsed))
+		line.showStoppable(fmt.Sprintf("%s: %s%s elapsed", activity, count, elapsed))
 	}
 }
 
@@ -145,11 +169,12 @@ func (o progressObserver) BeginSimulation(until float64, limit time.Duration) fu
 // function shows how many are done and an estimate of the time left. The second erases the line.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
 	line := o.p.startProgressLine()
+	batchStart := time.Now()
 	finished = func(done int) {
-		secondsEach := time.Since(line.start).Seconds() / float64(done)
+		secondsEach := time.Since(batchStart).Seconds() / float64(done)
 		secondsLeft := secondsEach * float64(all-done)
 		left := quantity.Duration(math.Floor(secondsLeft + 1)) // rounded up, and never 0
-		line.show(fmt.Sprintf("%d of %d evaluations done, %s left (Ctrl-C to stop)", done, all, left))
+		line.showStoppable(fmt.Sprintf("%d of %d evaluations done, %s left", done, all, left))
 	}
 	return finished, line.end
 }
@@ -272,13 +297,6 @@ func (p *program) jsonProgress(r stoppingRule) func(analyze.SimulationProgress) 
 // in place of that text.
 func (p *program) terminalProgress(r stoppingRule) func(analyze.SimulationProgress) {
 	p.showProgress("preparing the simulation")
-	preparing := p.progressLine.Load()
-	// The first call of the callback starts a new line. That line inherits the start time, so it appears without
-	// another delay.
-	simulationLine := sync.OnceValue(func() *progress {
-		line := p.startProgressLine()
-		line.start = preparing.start
-		return line
-	})
+	simulationLine := sync.OnceValue(p.startProgressLine) // The first call of the callback starts a new line.
 	return func(now analyze.SimulationProgress) { simulationLine().show(r.describe(now)) }
 }

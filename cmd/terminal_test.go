@@ -100,3 +100,29 @@ func TestProgress(t *testing.T) {
 	silent.show("nothing")
 	silent.end()
 }
+
+// TestProgressOverSteps checks that the elapsed time keeps counting from one step to the next, until the line ends.
+func TestProgressOverSteps(t *testing.T) {
+	p := &program{stderr: new(strings.Builder)}
+	first := p.startProgressLine()
+	first.start = first.start.Add(-time.Minute)
+	if second := p.startProgressLine(); second.start != first.start {
+		t.Errorf("the second step starts at %v, want %v", second.start, first.start)
+	}
+	p.endProgressLine()
+	if later := p.startProgressLine(); later.start == first.start {
+		t.Error("new work took over the start time of finished work")
+	}
+}
+
+// TestStopHint checks that the hint about Ctrl-C is shown whole or not at all.
+func TestStopHint(t *testing.T) {
+	for columns, want := range map[int]string{22: "work (Ctrl-C to stop)", 21: "work"} {
+		var out strings.Builder
+		line := &progress{w: &out, columns: columns}
+		line.showStoppable("work")
+		if got := out.String(); got != toLineStart+want+eraseRestOfLine {
+			t.Errorf("%d columns: got %q, want %q", columns, got, want)
+		}
+	}
+}
