@@ -353,3 +353,16 @@ func TestStandInsParse(t *testing.T) {
 		}
 	}
 }
+
+// TestBlocksWithoutValues checks that a reference to a block that has no value is treated like an undeclared name.
+func TestBlocksWithoutValues(t *testing.T) {
+	const blocks = "variable \"n\" {}\nprovider \"aws\" {}\n"
+	for _, reference := range []string{"variable.n", "provider.aws"} {
+		locals := "locals { result = " + reference + " }\n"
+		got := load(nil, "main.tf", locals+blocks).result()
+		want := load(nil, "main.tf", locals).result()
+		if got != want {
+			t.Errorf("%s: got %s, want %s", reference, got, want)
+		}
+	}
+}

@@ -70,7 +70,7 @@ func (m *module) lookUp(address string) any {
 			return m.variable(name)
 		case kind == "local" && m.folder.locals[name] != nil:
 			return scope{module: m}.evaluateOrUnknown(m.folder.locals[name])
-		case b == nil:
+		case b == nil, b.kind == "variable", b.kind == "provider": // An expression must write "var", not "variable".
 			return failure("")
 		case kind == "output":
 			return scope{module: m}.evaluateArgument(b, "value")
