@@ -83,9 +83,11 @@ func New(opts Options) *Manager {
 
 // Renew removes all variables, invalidates all functions, and sets new limits. The old nodes stay in memory as garbage.
 // If the caller builds the same functions again, the manager finds these nodes and need not create them.
-// If the variables have been reordered, Renew starts from scratch instead.
+// If the variables have been reordered, or if opts.Reorder differs from the old setting, Renew starts from
+// scratch instead.
 func (m *Manager) Renew(opts Options) {
-	if !slices.IsSorted(m.varAt) { // the variables have been reordered
+	reordered := !slices.IsSorted(m.varAt)
+	if reordered || opts.Reorder != m.reorder {
 		*m = *New(opts)
 		return
 	}
