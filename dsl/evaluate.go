@@ -14,9 +14,6 @@ import (
 // An evaluator evaluates the quantities and distributions in a model. Its methods report errors themselves, and return
 // a zero value after one. Many take an argument named what, which is the subject of their error messages, such as
 // "`repair`" or "The array size".
-//
-// A quantity has an exact value and a dimension, such as time. A param is a named quantity. An uncertain param has a
-// range of values instead of one value.
 type evaluator struct {
 	*scope                                           // looks up names in the namespace here, and reports diagnostics
 	paramStack []*symbol                             // the stack of params that are being evaluated
@@ -270,8 +267,8 @@ func (v *evaluator) checkDimension(got quantity, q syntax.Quantity, what string,
 	return got
 }
 
-// toFloat converts q to a float64 in base units. If q is out of range, it returns 0 and reports an error at the
-// position of the argument at.
+// toFloat converts q to a float64 in base units. If q is out of range, it reports an error and returns 0. The
+// expression at is the source of q, and gives the error its position.
 func (v *evaluator) toFloat(q quantity, at syntax.Quantity) float64 {
 	f, ok := q.float()
 	if !ok {
@@ -347,9 +344,9 @@ func (v *evaluator) reportLiteral(at syntax.Span, err error) {
 // numerals lists the words that can be written for small counts. The word at index i means i+1.
 var numerals = []string{"one", "two", "three", "four", "five"}
 
-// evalWholeNumber evaluates a count. It reports an error and returns 0 unless the count is an integer from least to
-// most that does not depend on an uncertain param. An undeclared word from "one" to "five" is accepted without these
-// checks. what names the count in error messages.
+// evalWholeNumber evaluates a count, which must be an integer in the range [least, most] and must not depend on an
+// uncertain param. Otherwise it reports an error and returns 0. The words "one" to "five" are accepted
+// without these checks, unless the model declares them as names. what names the count in error messages.
 func (v *evaluator) evalWholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.isUndeclared(name.Text) {

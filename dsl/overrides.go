@@ -9,8 +9,8 @@ import (
 	"nines/model"
 )
 
-// An override replaces the declared value of a param. It comes from a `set` or `use` statement, from a scenario, or
-// from Options.Set, which holds the --set flags.
+// This file reads and checks overrides, which replace the declared value of a param. They come from `set` and `use`
+// statements, from scenarios, and from the --set flags in Options.Set.
 
 // outsideAssignments returns the assignments of the selected scenario, followed by those of Options.Set, which
 // override them. It reports duplicate and unknown scenarios, and names or values in Options.Set that do not parse.
@@ -84,8 +84,8 @@ func (b *builder) parseSetting(name, value string) *syntax.Setting {
 	}
 }
 
-// checkOverrides runs checkSettings on the settings of every `use`, Options.Set, every scenario (selected or not) and
-// the `set` statements of each namespace. That reports unknown params, wrong dimensions and duplicates.
+// checkOverrides reports overrides that name an unknown param, have the wrong dimension or are duplicates. It checks
+// all overrides, including those in scenarios that are not selected.
 func (b *builder) checkOverrides() {
 	for sym := range b.allSymbols() {
 		if use, ok := sym.decl.(*syntax.Use); ok && len(sym.contents) > 0 {
@@ -135,7 +135,7 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 		if !inModelFile {
 			at = set.Span
 		}
-		sym, rest := in.lookupPath(set.Param.Path)
+		sym, rest := in.lookupPath(set.Param.Path) // rest starts with the name of sym itself
 		resolvedToEnd := len(rest) == 1
 		switch {
 		case sym != nil && !sym.valid: // already reported

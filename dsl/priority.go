@@ -9,12 +9,12 @@ import (
 	"nines/model"
 )
 
-// This file implements `priority`. A load is a stream of requests to a node. It has the priority of the service that
-// declares its demand. The fronts of a load are the caches and primaries that its requests try first.
+// This file implements `priority`. Requests have the priority of the service that declares their demand.
 //
-// A capacity is contested if it gets loads of several priorities. Its availability then differs by priority. The nodes
-// between a demand and a contested capacity are therefore copied for each priority. Such a copy is called a view, and
-// each caller depends on the views for its own priority.
+// A node is contested if it has a capacity and gets requests of several priorities. For example, an overloaded database
+// may serve all of checkout's requests, but only half of a batch job's. A node has just one availability, so the nodes
+// between a demand and a contested node are copied for each priority. Each caller then depends on the copies for its
+// own priority. Such a copy is called a view; see [model.View].
 
 // priorityByName maps the words after `priority` to their values.
 var priorityByName = map[string]model.Priority{
@@ -73,7 +73,7 @@ func (b *builder) priorityOf(service int) model.Priority {
 	return model.NormalPriority
 }
 
-// A priorityMix holds the share of some requests that has each priority. It is all zeros if there are no requests.
+// A priorityMix holds the share of requests that have each priority. It is all zeros if there are no requests.
 type priorityMix [model.HighPriority + 1]float64
 
 // mixOf returns the share of each priority in loads, weighted by the mean demand over the week. It counts only the
@@ -232,8 +232,7 @@ func dependenciesOf(n *model.Node) []int { return slices.Concat(n.Children, n.Us
 func dependencyLists(n *model.Node) [][]int { return [][]int{n.Children, n.Uses} }
 
 // findAffected sets p.affected to the contested nodes and all nodes that pass requests on to them, directly or not.
-// Requests are not passed on along a dependency that has a declared demand.
-// A contested node has a capacity and gets requests of several priorities.
+// A dependency that declares its own demand passes no requests on.
 func (p *prioritizer) findAffected(contested []int) {
 	callers := make([][]int, len(p.sys.Nodes))
 	for node := range p.sys.Nodes {
@@ -297,7 +296,8 @@ func (p *prioritizer) appendNode(n model.Node) int {
 }
 
 // redirectedCopy returns a copy of node for requests with the given mix of priorities. Each dependency is replaced by
-// its view for that mix. Each front of a load is replaced by its view for the priority of that load.
+// its view for that mix. If a load tries a cache or a primary first ([model.Front]), that node is replaced by its view
+// for the priority of the load.
 func (p *prioritizer) redirectedCopy(node int, mix priorityMix) model.Node {
 	n := p.originals[node]
 	all := dependenciesOf(&n)
@@ -334,8 +334,8 @@ func onlyPriority(level model.Priority) priorityMix {
 	return mix
 }
 
-// viewOf returns the node that represents the requests to node that have the given mix of priorities. That is node
-// itself if priorities make no difference to it, or if the mix is empty or the same as for all its requests.
+// viewOf returns the view of node for requests with the given mix of priorities, and creates it if needed. It returns
+// node itself if priorities do not affect the node, if the mix is empty, or if the mix equals the node's overall mix.
 func (p *prioritizer) viewOf(node int, mix priorityMix) int {
 	levels := mix.levels()
 	if !p.affected[node] || levels == nil || mix.equals(p.mixAt(node)) {

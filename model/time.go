@@ -6,9 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// This file deals with two things that the state of the parts does not record: how long an outage has lasted, and the
-// time of the week. A part is anything that can fail, a node is a gate of the dependency graph, and a target is a node
-// for which results are reported.
+// This file deals with the features of a model that depend on time, such as the length of an outage, the time of the
+// week and the age of a component.
 
 // Timeless reports whether nothing in s depends on the length of outages or on the time of the week. That is so if:
 //
@@ -195,9 +194,8 @@ func (s *System) Counted(targets []Target) map[string]bool {
 	return found
 }
 
-// Counts reports whether the expected number of failures (the measure Failures) is calculated by default for t. It is
-// if t has a requirement on that measure. It is also calculated if t depends on a part that ages and is repaired, and
-// the mission time is set to something other than a year.
+// Counts reports whether the expected number of failures (the measure Failures) is calculated by default for t. See
+// [System.Counted] for the conditions.
 func (s *System) Counts(t Target) bool { return s.Counted([]Target{t})[t.Name] }
 
 // Defines reports whether a measure has a meaning for a target. If the target counts only long outages, it has only the
@@ -221,8 +219,8 @@ func (e *Evaluation) sparedChance(node int) Prob {
 	if !known {
 		return never
 	}
-	// Find the share of all requests that get no response (None) from the child. e.base averages over all requests, and
-	// withoutCallFailures leaves out the calls that fail at random.
+	// Find the share of requests that get no response from the child, apart from calls that fail at random. The share
+	// must be taken over all requests, so it comes from e.base.
 	child := e.structure.System.Nodes[node].Children[0]
 	failingNow := e.base.withoutCallFailures().nodeValue(child).None
 	if failingLong >= failingNow {
@@ -236,21 +234,20 @@ func (e *Evaluation) sparedChance(node int) Prob {
 // node.
 func (e *Evaluation) toleratedValue(node int, valueOf func(int) value) value {
 	child := valueOf(e.structure.System.Nodes[node].Children[0])
-	// Whether a failure is hidden is a per-request random variable, called a coin. If the child can fail, that coin is
-	// added to those that the outcome depends on.
+	// Each request draws at random whether its failure is hidden. If the child can fail, coinChance adds this draw to
+	// the random variables (coins) that the outcome depends on.
 	canFail := child.None > 0
 	hidden, coins := e.coinChance(node, e.sparedChance(node), canFail, child.coins)
 	shares := Shares{OK: child.OK + child.None*hidden.P, Wrong: child.Wrong, None: child.None * hidden.Q}
 	return value{Shares: shares, coins: coins}
 }
 
-// Misplaced returns a node that depends on time in a position where that is not supported, or None. There are two
-// cases:
+// Misplaced returns a time-dependent node in a position that is not supported, or None if there is no such node.
 //
-//   - A Tolerant node is in a dependency cycle, or a standby or its failover depends on it.
-//   - A node has weekly loads, and would make a standby's decisions depend on the time of the week. That happens if a
-//     failover depends on the node. It also happens if a standby member depends on the node, and that member needs a
-//     minimum share of successful requests (UpAt).
+// A Tolerant node must not be in a dependency cycle, and no standby or failover may depend on it.
+//
+// A node with weekly loads must not make a standby's decisions depend on the time of the week. So no failover may
+// depend on it. Neither may a standby member that needs a minimum share of successful requests (UpAt).
 func (s *System) Misplaced() int {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None

@@ -38,7 +38,7 @@ type Verdict struct {
 
 	// For a model whose params (inputs) are uncertain, so that the requirement is met for only some of their values.
 	Cases  *float64 // the probability that the params meet the requirement; nil if it was not requested
-	Wanted float64  // if not 0, the least probability in Cases with which the requirement passes; Value is then ignored
+	Wanted float64  // if not 0, the requirement passes if Cases is at least this high, and Value is ignored
 }
 
 // DataPeriod returns the period in seconds of a requirement on durability or data loss, as in `durability(5y)`. It is 0
@@ -98,11 +98,10 @@ func (q *Requirement) judgeWithoutValue(r *Result) Verdict {
 
 // judgeShare checks the probability v against the requirement's threshold. If the threshold is above 1/2, it compares
 // the complements, which have more accurate digits.
-//
-// The measure Met is the share of time windows that meet a downtime limit. It must be at least q.Confidence.
 func (q *Requirement) judgeShare(v Value) Status {
 	bound := q.Bound
 	atLeast := q.AtLeast
+	// If v is the share of time windows that meet a downtime limit, its threshold is the 95% of `with 95%`.
 	if v.Measure == Met {
 		bound = q.Confidence
 		atLeast = true
@@ -144,8 +143,7 @@ func (q *Requirement) valueToCompare(r *Result) (Value, bool) {
 	if !r.isInfinite(q.Measure) {
 		return Value{}, false
 	}
-	// The measure may be derived from another one, which Measure.Basis returns. So build a result in which that one is
-	// infinite, and let Result.Conclude fill in the derived measures.
+	// The measure may be derived from a more basic measure. Make the basis infinite, and let Conclude derive the rest.
 	endless := Result{Values: []Value{{Measure: q.Measure.Basis(), Method: Exact, Value: math.Inf(1)}}}
 	endless.Conclude()
 	return endless.Find(q.Measure)
@@ -160,8 +158,8 @@ func (q *Requirement) acceptsTime(at float64) bool {
 	return at == q.At
 }
 
-// isInfinite reports whether the missing measure m, or the measure that it is derived from, is known to be +Inf.
-// That is so for MTBF, MeanUp, MTTF and Nines if the target is never down, and for any measure whose Absence says so.
+// isInfinite reports whether r lacks the measure m because m, or its Basis, is +Inf. For example, a target that is
+// never down has an infinite MTBF.
 func (r *Result) isInfinite(m Measure) bool {
 	switch m.Basis() {
 	case MTBF, MeanUp, MTTF, Nines:

@@ -2,12 +2,8 @@ package montecarlo
 
 import "nines/model"
 
-// A target is a system or service whose results are reported. A part is a component, a failure domain or a link. A
-// culprit is a cause of downtime. It consists of an event, such as a failure, and an owner, which is the service that
-// the event belongs to or model.None.
-
-// A causeTable numbers every culprit, and records what each target depends on. It is built once for a program (a
-// compiled system), so that all workers use the same numbers.
+// A causeTable numbers every cause of downtime ([model.Culprit]), and records what each target depends on. It is built
+// once for a [program], so that all workers use the same numbers.
 type causeTable struct {
 	culprits []model.Culprit
 	numbers  map[model.Culprit]int32 // indexes of culprits
@@ -73,13 +69,13 @@ func (c *causeTable) add(event model.Event, owner int) {
 	}
 }
 
-// addCall appends node, a call that fails at random, to c.lossy. It numbers each reason for such a failure as a cause.
-// The owner of a reason depends on the target. So it is added once without an owner, and once for each target of c.
+// addCall appends node, a call that fails at random, to c.lossy. It also numbers each reason for such a failure as a
+// cause.
 func (c *causeTable) addCall(sys *model.System, node int) {
 	c.lossy = append(c.lossy, int32(node))
 	for _, loss := range sys.TryLosses(node) { // lost messages, errors and timeouts
 		c.add(loss.Event, model.None)
-		for _, t := range c.targets { // a target's own errors are a separate cause, which the target owns
+		for _, t := range c.targets { // if the errors are a target's own, number them again with an owner
 			c.add(loss.Event, sys.OwnerOfLoss(loss.Event, sys.Targets[t]))
 		}
 	}

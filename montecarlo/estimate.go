@@ -8,14 +8,8 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// This file calculates estimates and confidence intervals from independent simulation runs. A study is a number of such
-// runs of one kind. A target is a system or service whose results are reported.
-//
-// A run produces a vector of statistics for each target, indexed by constants such as downTime; observer.go lists them.
-// A parameter named stat is such an index.
-//
-// Plain runs simulate events without any bias. Runs of the kind steadyBranches use rare-event simulation, so their
-// statistics are weighted sums. Such a run forces failures (branches) while no recovery is under way (idle time).
+// This file calculates estimates and confidence intervals from independent simulation runs. Each run produces a
+// [vector] of statistics for each target. A parameter named stat is an index into that vector, such as downTime.
 
 // An estimate is a number with its confidence interval. If nothing was observed, the value is only a confidence bound.
 type estimate struct {
@@ -91,10 +85,14 @@ func shareOfOdds(x float64) float64 { return 1 / (1 + 1/x) }
 // complementOfOdds converts the odds x = p/(1-p) to the probability 1-p.
 func complementOfOdds(x float64) float64 { return 1 / (1 + x) }
 
-// A sample holds the statistics of all runs of a study for one target, and computes estimates from them.
+// A sample holds the statistics of all runs of a [study] for one target, and computes estimates from them.
+//
+// Runs of the kind steadyBranches use rare-event simulation. They force failures while the system is idle, that is,
+// while no recovery is under way. Each forced failure starts a branch, and the statistics are weighted sums of
+// branches.
 type sample struct {
 	*moments
-	idleSeconds  float64 // the mean idle time of a run of branches
+	idleSeconds  float64 // the mean idle time of a run; set only for steadyBranches
 	unobserved   vector  // the expected statistics per run from events so rare that all runs may have missed them
 	kind         kind    // what each run simulates
 	minHalfWidth float64 // the least relative half-width, for variation that no run may have shown
@@ -105,10 +103,6 @@ type sample struct {
 
 // effectiveRuns returns the effective sample size of the statistic stat. That is the number of runs in which the
 // statistic is not 0, or fewer if a few runs dominate the sum.
-//
-// Domination is measured in two ways, by comparing the runs with a sample of exponential variables. The first finds the
-// size of such a sample that varies as much, 2(Σx)²/Σx². The second finds the size at which its largest value is as
-// large a share of its sum. The result is the smallest of the three numbers.
 func (s sample) effectiveRuns(stat int) int {
 	n := s.nonzero[stat]
 	// Weighted runs can be dominated by a few at any sample size. Plain runs are checked only if there are enough.
@@ -116,6 +110,8 @@ func (s sample) effectiveRuns(stat int) int {
 	if !mayBeDominated {
 		return n
 	}
+	// Compare the runs with a sample of exponential variables. byVariance is the size of such a sample that varies as
+	// much as the runs. byPeak is the size at which its largest value makes up the same share of the sum.
 	mean := s.mean[stat]
 	meanSquare := mean*mean + s.comoments[stat][stat]/s.runs
 	byVariance := 2 * s.runs * mean * mean / meanSquare // 2(Σx)²/Σx²
@@ -275,9 +271,10 @@ func (s sample) skewness(a, b *vector) float64 {
 }
 
 // unseenShare returns the upper confidence bound on the share of time spent in a condition that no run has shown, such
-// as an outage. Such a condition can occur only while the system is not known to be idle. Let x be that time in a run.
-// Each run counts as one Bernoulli trial if x is constant, and in general as E(x)²/E(x²) trials.
+// as an outage.
 func (s sample) unseenShare() float64 {
+	// The condition cannot occur during idle time. Let x be the rest of the time in a run. Each run counts as
+	// E(x)²/E(x²) Bernoulli trials, which is one trial if x is constant.
 	meanBusy := s.mean[simulatedTime] - s.idleSeconds // E(x)
 	if meanBusy <= 0 {
 		return 0
@@ -291,11 +288,8 @@ func (s sample) unseenShare() float64 {
 	return meanBusy / s.mean[simulatedTime] * zeroCountBound(trials, s.confidence)
 }
 
-// meanLife estimates the mean time to the first failure, in seconds. That is the time before first outages, divided by
-// their number. It is 0 if the target is down from the start.
-//
-// A life is a run from a new system until the first outage. If some lives were cut short, the result is a lower bound.
-// It is the larger of two bounds on the mean of the observed lengths, from Student's t and from Markov's inequality.
+// meanLife estimates the mean time from the start of a new system to its first outage, in seconds. It is 0 if the
+// target is down from the start. If some lives were cut short before their first outage, the result is a lower bound.
 func (s sample) meanLife() estimate {
 	switch {
 	case s.mean[timeToOutage] == 0 && s.nonzero[firstOutageCount] > 0: // the target is down from the start
@@ -306,6 +300,8 @@ func (s sample) meanLife() estimate {
 		lives := s.nonzero[firstOutageCount]
 		return s.ratio(unitVector(timeToOutage), unitVector(firstOutageCount), lives, varianceOfCounts)
 	}
+	// The observed lives are at most as long as the true ones. Bound their mean from below by Markov's inequality and
+	// by Student's t, and take the larger bound.
 	life := unitVector(timeToOutage)
 	byMarkov := (1 - s.confidence) * s.mean[timeToOutage]
 	byStudent := s.mean[timeToOutage] - studentQuantile(s.runs-1, s.confidence)*math.Sqrt(s.variance(&life))
@@ -377,8 +373,8 @@ func intervalFactor(m *moments, variance float64, hits int, minVariance, confide
 		return variance
 	}
 	p := 0.5 + confidence/2
-	known := min(m.runs, float64(max(hits, fewRuns))) // runs that the variance comes from
-	f := math.Exp(studentQuantile(known-1, p) * math.Sqrt(variance))
+	varianceRuns := min(m.runs, float64(max(hits, fewRuns))) // the number of runs that the variance comes from
+	f := math.Exp(studentQuantile(varianceRuns-1, p) * math.Sqrt(variance))
 	if hits < fewRuns && !math.IsInf(f, 1) {
 		floor := minVariance * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
 		// Below 1e-8, F is nearly normal and its quantile does not converge.
@@ -440,16 +436,16 @@ type moments struct {
 // add adds one run with the statistics x.
 func (m *moments) add(x *vector) {
 	m.runs++
-	var off, moved vector // the deviations from the old mean, and from the new mean
-	each := 1 / m.runs
+	var fromOld, fromNew vector // the deviations of x from the old mean and from the new mean
+	weight := 1 / m.runs
 	// For the deviation d from the old mean, the sum of cubes grows by d³(n-1)(n-2)/n² - 3d·(the sum of squares)/n.
-	more := (m.runs - 1) * (m.runs - 2) * each
+	cubeFactor := (m.runs - 1) * (m.runs - 2) * weight
 	for i := range x {
-		off[i] = x[i] - m.mean[i]
-		if off[i] != 0 {
-			m.cubes[i] += off[i] * each * (off[i]*off[i]*more - 3*m.comoments[i][i])
-			m.mean[i] += off[i] * each
-			moved[i] = x[i] - m.mean[i]
+		fromOld[i] = x[i] - m.mean[i]
+		if fromOld[i] != 0 {
+			m.cubes[i] += fromOld[i] * weight * (fromOld[i]*fromOld[i]*cubeFactor - 3*m.comoments[i][i])
+			m.mean[i] += fromOld[i] * weight
+			fromNew[i] = x[i] - m.mean[i]
 		}
 		if x[i] != 0 {
 			m.peak[i] = max(m.peak[i], x[i])
@@ -459,12 +455,12 @@ func (m *moments) add(x *vector) {
 			m.belowLength[i]++
 		}
 	}
-	for i := range off {
-		if off[i] == 0 {
+	for i := range fromOld {
+		if fromOld[i] == 0 {
 			continue
 		}
 		for j := i; j < numStatistics; j++ {
-			m.comoments[i][j] += off[i] * moved[j]
+			m.comoments[i][j] += fromOld[i] * fromNew[j]
 		}
 	}
 }

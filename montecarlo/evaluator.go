@@ -8,15 +8,9 @@ import (
 	"nines/model"
 )
 
-// This file calculates how well each node of the dependency graph serves requests. A request has one of three outcomes:
-// success, a wrong answer or no answer. A node is full if it is up and not degraded.
-//
-// A part is a component of the system, a failure domain or a link, and has a condition such as up or down. A leaf is a
-// node that represents a part. A group is a node with redundant members, such as a pool or a quorum. A target is a
-// system or service whose results are reported.
-//
-// A coin is a random variable that is drawn for each request (see coins.go). In the code below, "component" means a
-// strongly connected component of the graph, which is a single node or a dependency cycle.
+// This file calculates how well each node of the dependency graph serves requests, and keeps that up to date during a
+// run. In this file, "component" means a strongly connected component of the graph: a single node or a dependency
+// cycle.
 
 // mixed is the outcome of a node whose requests do not all have the same outcome.
 const mixed model.Outcome = 3
@@ -51,7 +45,7 @@ type status struct {
 	fullChildren  int32            // the number of its hard and soft dependencies that are full
 	tally         model.Tally      // for a group: the number of its members in each condition
 
-	function coinFunction // its outcome as a function of the coins
+	function coinFunction // its outcome as a function of the coins, the random variables of a request (see coins.go)
 	epoch    int          // the coinFunctions.epoch for which function is valid, or noFunction
 }
 
@@ -136,8 +130,8 @@ func (ev *evaluator) setPart(part int, c model.Condition) {
 	}
 }
 
-// updatePart recalculates the effective condition of a part from its own condition and those of its domain and other
-// causes. If that has changed, it updates the part's leaves and the parts inside it.
+// updatePart recalculates the effective condition of a part. For example, a healthy part is in effect down while its
+// failure domain is down. A change is passed on to the part's leaf nodes and to the parts inside it.
 func (ev *evaluator) updatePart(part int) {
 	at := &ev.g.places[part]      // the part's domain, causes, leaves and inner parts
 	var around model.Surroundings // the combined effect of the domains and causes
@@ -254,8 +248,9 @@ func (ev *evaluator) update(n int32) {
 	hadFunction := oldEpoch != noFunction
 	sameShares := hadFunction && v.outcome == mixed && v == s.value
 	if sameShares {
-		function := ev.function(n) // also sets s.epoch
-		if function != oldFunction || s.epoch != oldEpoch {
+		function := ev.function(n)                                  // also sets s.epoch
+		mayDiffer := function != oldFunction || s.epoch != oldEpoch // functions of different epochs are not comparable
+		if mayDiffer {
 			for _, p := range ev.g.nodes[n].parents {
 				ev.markParent(n, p)
 			}
@@ -272,9 +267,8 @@ func (ev *evaluator) markParent(n int32, p edge) {
 	ev.markDirty(p.component)
 }
 
-// set stores v, the shares of the requests to node n with each outcome, and whether n is full (up and not degraded). If
-// either has changed, it updates the counts of the node's parents and marks them for evaluation. It then also appends
-// the node's targets to ev.changedTargets.
+// set stores the value of node n, and whether n is full (up and not degraded). If either has changed, set updates the
+// counts in the node's parents, marks the parents for evaluation, and appends the node's targets to ev.changedTargets.
 func (ev *evaluator) set(n int32, v value, full bool) {
 	s := &ev.nodes[n]
 	node := &ev.g.nodes[n]

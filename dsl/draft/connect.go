@@ -8,12 +8,11 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file updates the dependencies in an existing model after the calls in the imported files have changed. A block
-// is one declaration in that model. A generated comment begins with a marker, a tag in brackets such as [not-modeled].
+// This file updates the dependencies in an existing model after the calls in the imported files have changed.
 
-// writableCalls returns those calls of the named service that can be written as dependencies, because the callee is
-// visible from domain. That is the failure domain that declares the service, or nil at the top level.
-// The other calls are reported to the user and deleted from calls in place.
+// writableCalls returns the calls of the named service that can be written as dependencies. The service is declared in
+// domain, which is nil at the top level. A call to a service that is not visible from there is reported to the user,
+// and deleted from calls in place.
 func (u *update) writableCalls(name string, domain *block, calls []*topology.Call) []*topology.Call {
 	return slices.DeleteFunc(calls, func(c *topology.Call) bool {
 		to := u.nameOf(c.To)
@@ -26,8 +25,8 @@ func (u *update) writableCalls(name string, domain *block, calls []*topology.Cal
 	})
 }
 
-// addCalls adds dependencies for calls to the service b, and removes its comments that say that the callees are not
-// modeled. It extends an existing `needs` list where it can.
+// addCalls gives the service b a dependency for each of calls. It extends an existing `needs` list where it can. It
+// also removes the [not-modeled] comments about the callees from b.
 func (u *update) addCalls(b *block, calls []*topology.Call) {
 	if len(calls) == 0 {
 		return

@@ -9,9 +9,8 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// A generated comment has a marker, a tag in brackets such as [entry] or [guess]. Models imported by earlier releases
-// have no markers. Their comments are recognized by their exact wording, and this file is the only place that knows it.
-// Never reword these strings: they are in users' files.
+// Models that were imported by earlier releases have generated comments without a [marker]. This file recognizes those
+// comments by their exact wording. Never reword the strings below: they are in users' files.
 
 // legacySources are the names that earlier releases had for each kind of files.
 var legacySources = map[string]topology.Platform{
@@ -46,8 +45,8 @@ func legacyLeadingMarker(comment string) marker {
 	if m := legacyRecord().FindStringSubmatch(comment); m != nil {
 		kind, laterFormat := m[1], m[2]
 		platform, known := legacySources[kind]
-		// A record in a later format gets a marker even if its kind of files is unknown, so that Newer can report the
-		// format number. An unknown kind gives the zero platform, and so a value such as "traces, format 2".
+		// A record in a later format always gets a marker, so that Newer can report the format number. If its kind of
+		// files is not known, platform is topology.Unknown, and the value reads like "traces, format 2".
 		if laterFormat != "" {
 			return marker{tag: tagRecord, value: recordKinds[platform] + ", " + laterFormat}
 		}

@@ -51,8 +51,8 @@ func findParam(declared map[string]*syntax.Param, name string) *syntax.Param {
 	return nil
 }
 
-// zeroTimesBesideUndo changes the other time to 0s in each `deploys` clause that uses the param undo for its detection
-// or its rollback, and reports each change.
+// zeroTimesBesideUndo keeps `deploys` clauses from counting a time twice. If a clause uses the param undo as its
+// detection time, its rollback time becomes 0s, and vice versa. Each change is reported.
 func (u *update) zeroTimesBesideUndo() {
 	for _, other := range timesBesideUndo(u.file.Statements) {
 		if old := u.sourceOf(other); old != "0s" {

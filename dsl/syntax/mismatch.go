@@ -225,9 +225,8 @@ func (s errorSite) continuesLine() bool {
 	return s.previous.Pos.Line == s.token.Pos.Line && s.previous.Value != "{" && s.previous.Value != "}"
 }
 
-// message returns a sentence that says what is wrong with the token: that it cannot start a statement, that it is not
-// a setting of this body, or what was expected in its place. If that is unknown, it says only that the token is not
-// valid there, or that the file ends too early.
+// message returns a sentence that says what is wrong with the unexpected token. Where the parser knows what it
+// expected, the sentence says that too.
 func (s errorSite) message() string {
 	word := s.token.Value
 	switch {
@@ -257,10 +256,8 @@ func isOption(word string) bool {
 	return operators[word] || (continuesClause(word) && bodiesWith(word) == nil)
 }
 
-// unclosedBracket returns the innermost bracket that is open at the unexpected token of m. The boolean reports whether
-// a missing closing bracket is the likely cause of m. That is so at a different closing bracket, at the end of the
-// input, at a new statement, and where ")" or "]" was expected. It is false if the token closes the bracket, or if no
-// bracket is open.
+// unclosedBracket reports whether the likely cause of m is a bracket that was never closed. If so, it also returns the
+// innermost open bracket.
 func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 	var open []lexer.Token
 	for _, t := range p.tokensSince(p.start) {
@@ -281,8 +278,9 @@ func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 	if m.token.Value == closers[bracket.Value] { // the bracket is closed here, so something else is wrong
 		return lexer.Token{}, false
 	}
-	atCloser := matchesPattern(m.token, ") ] } end") // a different closing bracket, or the end of the input
-	return bracket, atCloser || p.atStatement() || m.want.is(")") || m.want.is("]")
+	atOtherCloserOrEnd := matchesPattern(m.token, ") ] } end")
+	wantedCloser := m.want.is(")") || m.want.is("]")
+	return bracket, atOtherCloserOrEnd || p.atStatement() || wantedCloser
 }
 
 // closers maps each opening bracket to its closing bracket.

@@ -16,8 +16,7 @@ const noSynonym = -1
 
 // A parser builds the syntax tree of a file, one statement at a time, and collects the syntax errors.
 //
-// A statement can have a body, which is a list of clauses in braces. A synonym is an alternative wording, such as
-// "requires" for "needs". The parser replaces it with the standard wording in the tokens themselves.
+// The parser accepts synonyms, such as "requires" for "needs", by rewriting their tokens to the standard wording.
 type parser struct {
 	*batcher                           // supplies the tokens in batches of whole statements
 	lex            *lexer.PeekingLexer // the current batch of tokens
@@ -119,8 +118,8 @@ func (p *parser) recordError(e Error) {
 // the next statement may start, and returns nil. After some errors, such as an invalid clause, it still returns the
 // statement.
 //
-// A statement that is not allowed inside a body interrupts that body. The remaining tokens of the body are then
-// skipped, one in each call, with the result nil and no further error.
+// After a misplaced statement has cut a body short, the leftover tokens of that body are not reported as further
+// errors. Each call skips one of them and returns nil.
 func (p *parser) statement() Statement {
 	if p.skipInterrupted() {
 		return nil
@@ -260,9 +259,9 @@ func (p *parser) replaceNext(keyword string) {
 	p.lastSynonym = t.Pos.Offset
 }
 
-// body reads the body of a statement of the given kind, such as "service", up to and including the closing brace. The
-// argument opened is the position of the statement, whose opening brace has been read. It returns the clauses, the
-// nested statements of a domain or service, and the end of the body. Invalid clauses are reported and skipped.
+// body reads the body of a statement, from after its opening brace up to and including the closing brace. kind is the
+// statement's keyword, such as "service", and opened is its position. body returns the clauses, the nested statements
+// of a domain or service, and the end of the body. Invalid clauses are reported and skipped.
 //
 // If the kind is indentedComponent, there are no braces, and the body ends at the next line that is not
 // indented.
@@ -329,8 +328,8 @@ func (r *reader) clauseRule(kind string) rule[Clause] {
 	if read == nil {
 		read = r.clauseWithoutKeyword(kind)
 	}
-	// Words such as "crew" and "maintenance" can start either a clause or a statement. If the next tokens fit
-	// a statement, it is one. Outside a domain, only "crew" is tested in this way.
+	// In a domain, words such as "crew" and "maintenance" can start either a clause or a statement. In other bodies,
+	// only "crew" is ambiguous. The statement wins if the next tokens fit it.
 	ambiguous := (kind == "domain" || t.Value == "crew") && !clauseStarts[t.Value]
 	if ambiguous && startsStatement(t, r.peekAt(1), r.peekAt(2)) {
 		return nil
@@ -379,7 +378,8 @@ func (r *reader) clauseWithoutKeyword(kind string) rule[Clause] {
 	case (kind == "component" || kind == "service") && r.isAny("replicas", "instances") && r.valueAt(1):
 		return replicasRule
 	case (kind == "component" || kind == "domain") && r.is("by") && IsName(r.peekAt(1).Value):
-		// In "repair 1h by ops", the crew belongs to the failure. The crew of a service would repair its replicas.
+		// Read the "by ops" of "repair 1h by ops" as a clause that names the crew. In a service, that clause would be
+		// wrong: it would assign the crew to the service's replicas, and not to this one failure.
 		return repairedByClause
 	}
 	return nil
@@ -534,8 +534,9 @@ func (p *parser) substituteClause(rules map[string]rule[Clause]) bool {
 }
 
 // extendClause handles a synonym for an option, such as the "mttr" in "fails every 30d mttr 1h". It replaces the
-// synonym at the next token, and parses the previous clause again from its start, the checkpoint began. If that gets
-// past the token, it replaces the last element of clauses and returns true. Otherwise it changes nothing.
+// synonym at the next token, and parses the previous clause again. began marks the start of that clause. If the clause
+// now includes the option, extendClause stores it as the last element of clauses and returns true. Otherwise it changes
+// nothing.
 func (p *parser) extendClause(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
 	here := p.lex.MakeCheckpoint()
 	at := *p.lex.Peek()

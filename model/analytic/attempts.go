@@ -11,23 +11,23 @@ import (
 	"nines/model/markov"
 )
 
-// A target is a system or service whose results are reported, and a subproblem is a set of targets that are evaluated
-// together. An attempt builds one binary decision diagram for a subproblem, with the settings of a structure.Plan.
-// A job holds the limits and the purpose of the whole evaluation.
+// This file fits the targets of a [subproblem] into binary decision diagrams. It first attempts one diagram for all
+// targets. If that grows too large, it tries other plans and smaller sets of targets.
 
 // smallDiagramNodes is the size, in nodes, up to which a decision diagram takes hardly any time to build.
 const smallDiagramNodes = 1 << 17
 
 // The plans for fitting targets into one diagram, in the order in which they are tried. The last target often depends
-// on the others, so the later plans put its variables first (LastFirst).
-//
-// Nodes limits the size of the diagram, and 0 means the limit of the job. ByModules splits the system into independent
-// subsystems, called modules. Once a diagram has more than EnoughNodes nodes, it takes no further targets.
+// on the others, so two of the plans put its variables first.
 var (
-	allTogether    = structure.Plan{Nodes: smallDiagramNodes}
-	byModules      = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
+	// allTogether puts all targets into one small diagram.
+	allTogether = structure.Plan{Nodes: smallDiagramNodes}
+	// byModules splits the system into independent subsystems.
+	byModules = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
+	// targetsThatFit takes no further targets once the diagram is no longer small.
 	targetsThatFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagramNodes, LastFirst: true}
-	singleTarget   = structure.Plan{}
+	// singleTarget allows as many nodes as the job does.
+	singleTarget = structure.Plan{}
 )
 
 // A solver evaluates targets in as few decision diagrams as the node limits allow. It passes each result to handle.
@@ -41,7 +41,7 @@ type solver struct {
 
 // An outcome is the result of one attempt to evaluate a subproblem in a single decision diagram.
 type outcome struct {
-	answered *subproblem // the targets that err applies to; if err is nil, they have their results
+	answered *subproblem // the targets that got their results or, if err is not nil, that failed with err
 	rest     *subproblem // the targets that did not fit in the diagram; may be nil
 	err      error
 }
@@ -136,9 +136,9 @@ func hasManyFallbacks(sys *model.System, t model.Target) bool {
 	return fallbacks >= many
 }
 
-// attempt evaluates p in one diagram built according to plan, and passes the reports to s.handle. It splits p into the
-// targets that were answered and the rest, which did not fit. If the evaluation fails, answered is all of p, so that
-// the error applies to every target. An error from s.handle applies only to the targets that were answered.
+// attempt evaluates p in one diagram built according to plan, and passes the reports to s.handle. If the evaluation
+// fails, the outcome's error applies to all of p. Otherwise the outcome splits p into the targets that were answered
+// and the rest, which did not fit. An error from s.handle applies only to the answered targets.
 func (s *solver) attempt(p *subproblem, plan structure.Plan) outcome {
 	if err := s.ctx.Err(); err != nil {
 		return outcome{answered: p, err: err}
@@ -147,8 +147,8 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) outcome {
 	plan.Division = p.division
 	plan.SmallChains = p.smallChains
 	plan.Refused = s.refused
-	// An explanation must be able to name every failure domain, so each gets its own variable. If the system was
-	// divided into submodels, the members of groups must not be merged either.
+	// An explanation must be able to name every failure domain, so each domain gets its own variable. If the system
+	// was divided into submodels, an explanation also keeps the members of each group apart.
 	plan.EveryDomain = s.purpose == forExplanation
 	plan.EveryMember = plan.EveryDomain && p.division != nil
 	plan.SameDraws = s.purpose == forPlannedWork // compare the same request with and without maintenance

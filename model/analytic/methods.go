@@ -29,9 +29,10 @@ var methods = []struct {
 // targets. The solution is nil if no decision diagram was needed.
 type diagramHandler func(*subproblem, *longrun.Solution, []*result.Report) error
 
-// eachDiagram evaluates each of targets by the first of methods that succeeds, and calls use for every evaluated
-// subproblem. failed[i] is nil, or the error of the limit that targets[i] reached. If every target fails, err is the
-// error of the first. Any error other than a limit ends the evaluation and is returned as err.
+// eachDiagram evaluates each target by the first method that succeeds, and calls use for every evaluated subproblem.
+//
+// If targets[i] reaches a limit, failed[i] holds that error, and the other targets are still evaluated. If all targets
+// reach a limit, the error of the first is returned as err. Any other error ends the evaluation and is returned as err.
 func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramHandler) (failed []error, err error) {
 	const sectionSize = 2048 // approximate number of components and nodes that the targets of one section depend on
 	s := &solver{
@@ -59,8 +60,8 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 // solveSection tries each of methods on the targets of section that are still open. Target i of the section is target
 // first+i of the whole evaluation. It records the outcomes in s.failed, and returns only errors that are not limits.
 func (s *solver) solveSection(section *model.System, first int) error {
-	// If the members of a standby always fail together, it never fails over. Its detection time (a threshold on the
-	// length of outages) then has no effect, so WithoutIdleThresholds sets it to 0.
+	// A standby whose members always fail together never fails over, so its detection time does not matter.
+	// WithoutIdleThresholds sets that time to 0.
 	p := newPlanner(s.job, failover.WithoutIdleThresholds(section), len(s.failed))
 	for _, m := range methods {
 		var open []int
@@ -99,9 +100,8 @@ type planner struct {
 // newPlanner returns a planner for the targets of sys. sys may be one section of a larger system, and targetCount is
 // the number of targets in all sections.
 //
-// If components interact in time, newPlanner finds the dependence sets of each target, which are the sets of
-// interacting components that it depends on. It also estimates how much each target gains from decomposition into
-// cells. Where cells may be used, it prepares that decomposition.
+// If components interact in time, newPlanner finds the [dependenceSets] of each target, and estimates how much the
+// target gains from decomposition into cells. It also prepares that decomposition, if cells may be used.
 func newPlanner(j job, sys *model.System, targetCount int) *planner {
 	p := &planner{job: j, sys: sys, sizes: map[string]cellSize{}}
 	if structure.Couplings(sys, sys.Targets) == nil { // no components interact in time
@@ -126,8 +126,8 @@ func newPlanner(j job, sys *model.System, targetCount int) *planner {
 	return p
 }
 
-// withBenefit returns the targets in open whose gain from decomposition into submodels (cells) is one of benefits.
-// open and the result hold indexes into p.sys.Targets. It returns nil if nothing in the system interacts in time.
+// withBenefit filters open, a list of indexes into p.sys.Targets. It keeps a target if its [cellBenefit] is among
+// benefits. It returns nil if nothing in the system interacts in time.
 func (p *planner) withBenefit(open []int, benefits ...cellBenefit) []int {
 	if p.dependenceSets == nil {
 		return nil
@@ -141,13 +141,14 @@ func (p *planner) withBenefit(open []int, benefits ...cellBenefit) []int {
 	return selected
 }
 
-// cellsHandleRecovery reports whether decomposing sys into submodels (cells) accounts for its two recovery features. A
-// start dependency is something that a component needs before it can start again. Reduced service is a time after a
-// failover in which a standby does not yet serve in full.
+// cellsHandleRecovery reports whether the decomposition into cells preserves two features that sys may use:
 //
-// The result is true if sys has neither feature. Otherwise it is true only if sys has no repair crews, no scheduled
-// maintenance, no shocks (events that fail several components at once) and no standby of whole services. The
-// decomposition replaces crews, maintenance and such standbys with simplified components, which model neither feature.
+//   - components that need a dependency in order to start again
+//   - standbys that give reduced service for a while after a failover
+//
+// The result is true if sys uses neither feature. Otherwise sys must have no repair crews, scheduled maintenance,
+// shocks or standbys of whole services. The decomposition replaces crews, maintenance and such standbys with
+// simplified components, which model neither feature.
 func cellsHandleRecovery(sys *model.System) bool {
 	if !sys.HasStartNeeds() && !sys.HasReducedService() {
 		return true

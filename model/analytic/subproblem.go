@@ -9,13 +9,12 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A subproblem is a set of targets that are evaluated together, because they agree on which components interact. A
-// target is a system or service whose results are reported. Components that interact in time are coupled, and share one
-// Markov chain. For example, a shock (an event that fails several components at once) couples those that it strikes.
+// A subproblem is a set of targets that are evaluated together, because they agree on which components interact.
+// Components that interact in time share one Markov chain.
 //
-// For example, take two databases that share only their zones. A target that needs one database has a Markov chain for
-// that database alone. A target that needs both has a joint chain, whose size can be the product of the two. So these
-// three targets go into separate subproblems.
+// For example, databases a and b run in the same zones. A target that needs only a has a chain for a, and a target that
+// needs only b has a chain for b. A third target that needs both has a joint chain, whose size can be the product of
+// the two. These three targets go into separate subproblems.
 type subproblem struct {
 	sys         *model.System
 	withoutSoft bool // the soft dependencies were removed from sys; see dependenceSets
@@ -61,9 +60,9 @@ type dependenceSets struct {
 	couplings []*model.Coupled // the sets
 }
 
-// dependenceSetsOf returns the sets of interacting components that affect whole.Targets[target]. hard is whole without
-// its soft dependencies. The result describes whole if the soft dependencies make no difference to the sets, and hard
-// otherwise.
+// dependenceSetsOf returns the sets of interacting components that affect whole.Targets[target]. The system hard is the
+// same system without its soft dependencies. If both systems have the same sets, the result refers to whole. Otherwise
+// it refers to hard.
 func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 	all := dependenceSetsWithSoft(whole, target)
 	if hard == whole || all.couplings == nil {
@@ -87,9 +86,9 @@ func dependenceSetsWithSoft(sys *model.System, target int) dependenceSets {
 	return dependenceSets{sys: sys, target: target, couplings: structure.Couplings(sys, onlyTarget)}
 }
 
-// partition divides the components that affect the target into sets: interacting components share a set, and every
-// other component is a set by itself. maintained is the set that scheduled maintenance couples, or nil. All components
-// that the maintenance calendar couples are in this one set.
+// partition divides the components that affect the target into sets. Interacting components share a set, and every
+// other component is a set by itself. Scheduled maintenance couples at most one set, which is also returned as
+// maintained. If there is no such set, maintained is nil.
 func (n dependenceSets) partition() (sets [][]int, maintained []int) {
 	for _, c := range n.couplings {
 		sets = append(sets, c.Parts)

@@ -5,8 +5,8 @@ import "math/bits"
 // A cache is the computed table of a BDD package: it remembers the results of recent operations on Boolean functions
 // (Refs). It is lossy, so a new result overwrites the one in its slot.
 //
-// The key (f, g, h) means "if f then g else h". A normalized if-then-else has no constant operand, so keys with a
-// constant are free for other operations:
+// The key (f, g, h) means "if f then g else h". Such operations are normalized first, so none of the three is ever a
+// constant. Other operations can therefore share the cache by putting a constant in their keys:
 //
 //	(f, g, andMarker)        f and g
 //	(f, g, xorMarker)        f xor g

@@ -27,7 +27,7 @@ type Options struct {
 	MoreNodes func() int
 }
 
-// limits holds the node limit and the context of a Manager or Families, and records whether they have stopped it.
+// limits holds the node limit and the context of a Manager or Families, and the error that stopped its operations.
 type limits struct {
 	maxNodes    int
 	moreNodes   func() int // see Options.MoreNodes

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Integrate returns the integral of f over [a, b], and an estimate of its absolute error. b may be +Inf. The error goal
-// is 1e-13 times the integral of |f|, or times 1e-299 if that is larger, because smaller floats lose precision.
+// Integrate returns the integral of f over [a, b], and an estimate of its absolute error. b may be +Inf. It aims for an
+// error of 1e-13 * max(S, 1e-299), where S is the integral of |f|. Floats below that floor would lose precision.
 //
 // f should be smooth, with about ten derivatives, between neighboring breaks. So pass its kinks, its jumps and the ends
 // of its support. Also pass quantiles of the distributions in f, as hints of its scale. Breaks returns all of these for

@@ -13,8 +13,6 @@ import (
 	"nines/model"
 )
 
-// Font.Write places text by a point and a side. Left and Right name the side of the point on which the text goes.
-
 // A Timeline shows lanes of intervals above panels of bars, all on one time axis.
 type Timeline struct {
 	Caption
@@ -205,7 +203,7 @@ func (l *Timeline) drawTimeAxis(c draw.Canvas, t *Theme) {
 	}
 }
 
-// dateSteps are distances between the ticks of an axis with dates, which share one layout for their labels.
+// A dateSteps lists tick distances for a date axis that all use the same label format.
 type dateSteps struct {
 	layout  string // as for time.Time.Format
 	months  bool   // the lengths are months, and not seconds
@@ -248,7 +246,7 @@ func (l *Timeline) timeTicks(wanted int) []tick {
 	return nil
 }
 
-// dateTicks returns the ticks within the timeline that are length apart, which is one of steps.lengths.
+// dateTicks returns evenly spaced ticks within the timeline. Their distance is length, an element of steps.lengths.
 func (l *Timeline) dateTicks(steps dateSteps, length int) []tick {
 	var ticks []tick
 	for offset := 0; ; offset += length {

@@ -26,8 +26,8 @@ func newReportOn(command string, m *load.Model, sys *model.System) report.Report
 	return r
 }
 
-// newSelectedReport returns a report of the named command on the model of a, without results. The report records
-// whether the user has asked for particular services or periods.
+// newSelectedReport is like newReport for a.Model, but also records whether the user has asked for particular services
+// or periods.
 func newSelectedReport(command string, a *analyze.Analyzer) report.Report {
 	r := newReport(command, a.Model)
 	r.Selected = len(a.Targets) > 0
@@ -54,9 +54,9 @@ func setSimulation(r *report.Report, s *analyze.Simulation) {
 	}
 }
 
-// Evaluation returns the report of the `eval` command, with the results and diagnostics of e. If e is a summary, the
-// report also has the main (headline) services, simulated times to failure, and verdicts on the requirements. v is a
-// simulation that checks the solver's results, or nil. The report compares the two.
+// Evaluation returns the report of the `eval` command, with the results and diagnostics of e. For a summary, it adds
+// the main services, their simulated times to failure, and the verdicts on the requirements. If v is not nil, the
+// report compares the solver's results with the simulation in v.
 func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verification) *report.Report {
 	r := newSelectedReport("eval", a)
 	r.SetResults(e.Results)
@@ -116,8 +116,8 @@ func setDecision(r *report.Check, d *analyze.Decision) {
 func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
 	r := &report.Explained{Report: newReport("explain", a.Model)}
 	r.Selected = len(a.Targets) > 0
-	// Timed says that the user asked about a period. It affects only a summary, and Chosen is nil without one.
-	r.Timed = e.Chosen != nil && a.Timed()
+	isSummary := e.Chosen != nil
+	r.Timed = isSummary && a.Timed() // only a summary changes when the user asks about a period
 	r.Diagnostics = slices.Concat(a.Diagnostics, e.Notes)
 	setExplanations(r, e)
 	return r

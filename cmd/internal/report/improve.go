@@ -14,11 +14,8 @@ import (
 	"nines/model"
 )
 
-// A plan (model.Plan) is a list of changes, or steps, that take a service to a goal. This file uses these fields:
-//   - Before and After are the unavailability without and with the steps. Before.Most() is the upper bound of Before.
-//   - Allowed is the unavailability that the goal allows. Reached is true if the steps get there.
-//   - Proven is true if the search was exhaustive. Priced is true if it minimized cost.
-//   - Breaks lists the requirements that are met now, but that reaching the goal would break.
+// This file writes the output of `nines improve`. For each service it shows a [model.Plan], the list of changes that
+// take the service to an availability goal.
 
 // An Improved is the output of the command `nines improve`.
 type Improved struct {
@@ -128,9 +125,8 @@ func (r *Improved) savedText() string {
 	return text
 }
 
-// nextStep suggests what to do next. If a search was stopped early, it suggests more time. If a plan misses its goal,
-// it suggests a lower target. The first such plan decides. Otherwise it suggests the first of these that applies:
-// to evaluate the written model, to save the changes with --write, to aim for the next nine, or to run nines explain.
+// nextStep suggests what the user can do next. The first plan that is unfinished or misses its goal decides the
+// suggestion. If all plans reach their goals, it suggests a command or flag that builds on them.
 func (r *Improved) nextStep() string {
 	changing := 0 // plans that have steps
 	for _, p := range r.Plans {
@@ -366,7 +362,7 @@ func (r *Report) currency() string {
 // downtime per year. It is "" if they are unknown.
 func remainingCauses(p *model.Plan) string {
 	const maxListed = 3
-	rows, _ := summary.Causes(p.Left, false /* limit the rows */) // p.Left holds the causes of the remaining downtime
+	rows, _ := summary.Causes(p.Left, false /* listAll */) // p.Left holds the causes of the remaining downtime
 	var causes []string
 	for _, c := range rows[:min(len(rows), maxListed)] {
 		causes = append(causes, yearlyDowntime(p, c.Share*p.After.Most())+" from "+causeLabel(c))

@@ -10,8 +10,8 @@ import (
 	"nines/model"
 )
 
-// rangeSummary returns a block with a sentence on the likely range of the downtime of each result that is shown in
-// detail. The block is empty if no param has a range.
+// rangeSummary returns a block of sentences that give the likely range of the yearly downtime. It has one sentence for
+// each result that is shown in detail, and is empty if no param has a range.
 func (r *Report) rangeSummary() (t table) {
 	const format = "%s: %s of downtime per year, likely between %s and %s " +
 		"(90 %% interval, from the ranges of the params)"

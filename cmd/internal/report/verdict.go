@@ -9,10 +9,6 @@ import (
 	"nines/model"
 )
 
-// The measure model.Met is the share of time windows, such as months, that meet a limit on downtime. Requirements with
-// a confidence level, as in "with 95%", are judged by it. A `survives` requirement has no value. It says that a service
-// must stay up through certain failures.
-
 // The units that model.Measure.Unit returns.
 const (
 	noUnit             = "1" // a probability, a share or a number of nines
@@ -152,13 +148,13 @@ func (w *verdictWriter) inUnitOfBound(v model.Value) model.Value {
 	return v
 }
 
-// threshold returns the bound of the requirement as a value of measure m. For Met, that is the required share of
-// windows. Despite its name, model.Share also takes a bound that is not a probability.
+// threshold returns the bound of the requirement as a value of measure m. For model.Met, the share of time windows that
+// meet a downtime limit, the bound is the 95% of `with 95%`.
 func (w *verdictWriter) threshold(m model.Measure) model.Value {
 	if m == model.Met {
 		return model.Share(model.Met, w.Requirement.Confidence)
 	}
-	return model.Share(m, w.Requirement.Bound)
+	return model.Share(m, w.Requirement.Bound) // Share also accepts a bound that is not a probability
 }
 
 // distinctValue writes a value, in nines if the requirement is written in nines. A value that would look equal to the
@@ -167,8 +163,7 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 	x := w.inUnitOfBound(v)
 	bound := w.threshold(v.Measure)
 	unit := ""
-	// A measure near one is a probability such as availability. Its complement is 1 minus the value, and a complement
-	// of 0 would be infinitely many nines.
+	// Only a probability such as availability can be written in nines. Exactly 1 would be infinitely many nines.
 	hasFiniteNines := x.Measure.NearOne() && x.Complement.Value > 0
 	if hasFiniteNines && strings.HasSuffix(w.Requirement.Text, " nines") {
 		x = quantity.InNines(x)
@@ -205,8 +200,8 @@ func distinctFrom(x, threshold model.Value) (text string, differs bool) {
 // maxVerdictDigits limits the digits that set a value apart from its threshold. Beyond it, rounding errors show.
 const maxVerdictDigits = 13
 
-// extraDigits returns how many digits beyond the usual number show that the threshold is outside the bounds of x. It
-// returns 0 if the usual number is enough, or if no number is.
+// extraDigits returns how many more digits than usual x needs, so that a reader can see that the threshold is outside
+// its bounds. It returns 0 if the usual digits are enough, or if more digits do not help.
 func extraDigits(x, threshold model.Value) int {
 	// quantity.Between writes the digits on which the bounds of a value agree. Widen the bounds to include the
 	// threshold. If that changes the text, the reader can see that the threshold is outside them.

@@ -30,9 +30,7 @@ func Describe(sys *model.System, r model.Result) Service {
 	return Service{Result: r, Facts: FactsOf(sys, r.Target)}
 }
 
-// FactsOf returns the Facts about a target of sys: its `up at` share, service hours and currency, whether it depends on
-// a call that can fail at random, and which of its components are repaired, are never repaired or lack a repair time.
-// It takes time in proportion to the size of the model.
+// FactsOf returns the Facts about the target t of sys. It takes time in proportion to the size of the model.
 func FactsOf(sys *model.System, t model.Target) Facts {
 	f := Facts{UpAt: t.UpAt, ServiceHours: t.Hours != nil}
 	if t.Money != nil {
@@ -73,11 +71,14 @@ func UncertainParams(sys *model.System) int {
 	return len(declared)
 }
 
-// failsPermanently reports whether the steady state says nothing about the service. That is the case if it has a
-// component that is never repaired, and either no component is repaired or the availability is 0 or unknown.
+// failsPermanently reports whether the steady state says nothing about the service, because its failures are final.
+// That requires a component that is never repaired. If others are repaired, the availability must also be 0 or unknown.
 func (s *Service) failsPermanently() bool {
+	if len(s.Unrepaired) == 0 {
+		return false
+	}
 	available, _ := s.finiteValue(model.Availability)
-	return len(s.Unrepaired) > 0 && (!s.Repaired || available.Value == 0)
+	return !s.Repaired || available.Value == 0
 }
 
 // isNeverDown reports whether the unavailability of the service is known to be exactly 0.

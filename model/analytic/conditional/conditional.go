@@ -1,11 +1,12 @@
 // Package conditional evaluates functions of modules that are independent given a few shared variables, such as
 // services whose instances are in the same zones.
 //
-// The caller has an ordinary binary decision diagram, called the full diagram. A module is a function of many variables
-// in it. A Diagram is a second, upper level, in which each module is a single variable. That variable has a probability
-// for each state of the shared variables. The full diagram would repeat a module in every context in which it occurs,
-// while the upper one needs one node there. The result is the mean over the states of the shared variables, by the law
-// of total probability.
+// The caller has an ordinary binary decision diagram, called the full diagram. A module is a function of many of its
+// variables, such as "two of the three instances of this service are up". The full diagram would repeat the module in
+// every context in which it occurs. A Diagram is a second, upper level, in which each module is a single variable.
+//
+// Once the state of the shared variables (the zones) is fixed, the modules are independent. So the upper level is
+// evaluated once for each such state, and the results are averaged by the law of total probability.
 //
 // The caller creates the modules with Diagram.Module, combines them into functions, and calls Diagram.Share. It can
 // then ask for probabilities (Diagram.Probs) and their derivatives (Diagram.Birnbaum). A bdd.Prob holds the probability
@@ -33,10 +34,9 @@ type Diagram struct {
 	privateVars [][]int         // by module: the variables that only it depends on
 }
 
-// New returns an empty Diagram, the upper level of a two-level decision diagram. Each of its variables will represent
-// a module, which is a function in the full diagram that the argument "of" manages. opts configures the upper level.
-func New(of *bdd.Manager, opts bdd.Options) *Diagram {
-	return &Diagram{Manager: bdd.New(opts), fullDiagram: of, moduleIndex: map[bdd.Ref]int{}}
+// New returns an empty Diagram whose modules will be functions in the full diagram. opts configures the upper level.
+func New(full *bdd.Manager, opts bdd.Options) *Diagram {
+	return &Diagram{Manager: bdd.New(opts), fullDiagram: full, moduleIndex: map[bdd.Ref]int{}}
 }
 
 // Module returns the upper-level variable that represents f, a function of the full diagram, and creates it if needed.
@@ -56,8 +56,7 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 }
 
 // Share finds the variables of the full diagram that several modules depend on, and stores them in d.Shared. It
-// reports whether there are at most MostShared. A module is a function of the full diagram that d treats as one
-// variable. Call Share once, after the last call of Module.
+// reports whether there are at most MostShared. Call Share once, after the last call of Module.
 func (d *Diagram) Share() bool {
 	users := make([]int, d.fullDiagram.Vars()) // by variable: the number of modules that depend on it
 	for _, f := range d.Modules {
@@ -78,9 +77,11 @@ func (d *Diagram) Share() bool {
 	return len(d.Shared) <= MostShared
 }
 
-// Slopes computes derivatives of the probabilities of functions of modules. An assignment gives a probability to every
-// variable of the full diagram. A case is one assignment with the shared variables fixed in one state, which makes the
-// modules independent.
+// Slopes computes derivatives of the probabilities of functions of modules.
+//
+// It works for several assignments at once. An assignment gives a probability to every variable of the full diagram.
+// Each assignment is split into cases, one for each state of the shared variables. For example, two shared zones give
+// up to four cases. Within a case, the modules are independent.
 type Slopes struct {
 	*Diagram
 	Vars            [][]bdd.Prob   // by case: the probabilities of the variables of the full diagram
@@ -92,9 +93,8 @@ type Slopes struct {
 	weights         []*bdd.Weights // by case: evaluates upper-level functions under moduleProbs
 }
 
-// conditionOnShared returns a Slopes with one case for each assignment in under and each state of the shared variables
-// that has positive probability. It computes the probabilities of the modules in each case. Modules are functions of
-// the full diagram, and the shared variables are those that several modules depend on.
+// conditionOnShared splits each assignment in under into its cases, and computes the probabilities of the modules in
+// each case. It leaves out the cases that have probability 0.
 func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	s := &Slopes{Diagram: d}
 	for i, vars := range under {
@@ -152,9 +152,8 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	return all
 }
 
-// Slopes returns the data from which Slopes.Of computes the derivatives of the probabilities of fs. The functions fs
-// belong to the upper-level diagram d, whose variables represent functions of the full diagram. Each element of under
-// assigns a probability to every variable of the full diagram.
+// Slopes prepares to compute the derivatives of the probabilities of the upper-level functions fs; see [Slopes.Of].
+// Each element of under assigns a probability to every variable of the full diagram.
 func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	s := d.conditionOnShared(under)
 	s.functionProbs = d.Manager.Probs(fs, s.moduleProbs)
@@ -184,8 +183,9 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	return modules, shared
 }
 
-// addSharedSlopes adds to slopes[k] the term of the derivative of function i with respect to shared variable k that
-// comes from case c. There is a term if k is false in c, and an earlier case differs from c only in that k is true:
+// addSharedSlopes adds the contribution of case c to slopes, the derivatives of function i with respect to the shared
+// variables. For each shared variable k that is false in c, it looks for the earlier case that differs only in k. That
+// pair of cases adds this term to slopes[k]:
 //
 //	P(state of the other shared variables) * (P(function | k true) - P(function | k false))
 func (s *Slopes) addSharedSlopes(slopes []float64, i, c int) {

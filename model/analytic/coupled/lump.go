@@ -11,16 +11,12 @@ import (
 	"nines/model/markov"
 )
 
-// A model.Coupled is a set of components that interact in time. A local index is an index into its Parts. Its Groups
-// are its standbys and electing quorums, and its Ties give each component's repair crew and memberships in groups. A
-// shock is an event that can fail several components at once.
-//
-// A Symmetry is a list of classes of interchangeable units. A unit is a component, or a failure domain with its
-// contents. A lump is a set of states that differ only by an exchange of such units.
+// This file lumps Markov chains. A lump is a set of states that differ only by an exchange of identical components.
+// For example, with three identical replicas, the three states in which one replica is down form one lump.
 
-// Lump builds the lumped chain of c, which merges the states that differ only by an exchange of identical components.
-// If that is too large and mayTruncate is set, it builds the truncated chain instead, which limits the number of
-// simultaneous failures. references is the result of References, and says where the model refers to each component.
+// Lump builds the lumped chain of c. If that is too large and mayTruncate is set, it builds the truncated chain
+// instead, which limits the number of simultaneous failures.
+// references is the result of [References].
 //
 // When components fail at the same moment, a repair crew takes them in the order of its list. The lumped chain keeps
 // identical components apart if that order could affect the result. The truncated chain merges them anyway, and leaves
@@ -109,13 +105,12 @@ func (c *Chain) Beyond(p []float64) float64 {
 	return last * last / previous
 }
 
-// Distribute converts p, the steady-state probabilities of the lumped chain c, to probabilities of the states of
-// unlumped. That is the chain of the same components without lumping. The states of one lump are equally likely,
-// because exchanges preserve the unique stationary distribution.
+// Distribute returns the steady-state probabilities of unlumped, the chain of the same components as c without lumping.
+// p holds the steady-state probabilities of c. Each lump's probability is divided equally among its states, because
+// exchanges of identical components preserve the unique stationary distribution.
 //
-// It returns nil for a chain in which that may not hold: the initial state is transient, the chain is truncated, a
-// crew repairs simultaneous failures in a fixed order, or lumping ignores which member of a standby is promoted. It
-// also returns nil if it cannot find the lump of a state.
+// Distribute returns nil if the states of a lump may not be equally likely, as in a truncated chain. It also returns
+// nil if it cannot find the lump of a state.
 func (c *Chain) Distribute(p []float64, unlumped *Chain) []float64 {
 	if p[0] == 0 || // the chain leaves its initial state for good
 		c.MaxFailed > 0 || // the chain is truncated
@@ -154,12 +149,12 @@ func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict
 	return symmetry, symmetry
 }
 
-// symmetryOf finds the interchangeable components of c. order, which may be nil, holds the labels from repairOrder.
-// Components with different labels are not interchangeable. The order of the members of a standby is ignored only if
-// all of them turn out to be interchangeable.
+// symmetryOf finds the interchangeable components of c. order holds the labels from repairOrder, and may be nil.
+// Components with different labels are not interchangeable.
 func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
-	// At first, assume that the order does not matter in a standby that can promote any member (AnyTakesOver).
-	// Withdraw that for each standby whose members turn out to differ, and repeat.
+	// The position of a member in its standby can be ignored only if the standby can promote any member (AnyTakesOver)
+	// and all members are interchangeable. Assume at first that they are. Withdraw that assumption for each standby
+	// whose members turn out to differ, and repeat.
 	ordered := make([]bool, len(c.Groups))
 	for g := range ordered {
 		ordered[g] = c.Ordered(g) && !c.AnyTakesOver(g)
@@ -209,7 +204,7 @@ func symmetryGivenOrdered(
 	ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string,
 ) Symmetry {
 	inNetwork := networkParts(c)
-	// Components are interchangeable only if the watched nodes depend on them in the same way.
+	// Some nodes decide whether a failover or a start happens. They must depend on interchangeable components alike.
 	const withSoftDependencies = false
 	watchedReferences := References(c.System, watchedNodes(c), withSoftDependencies)
 	local := lists.Positions(c.Parts)
@@ -263,8 +258,8 @@ func watchedNodes(c *model.Coupled) []int {
 	return append(watched, lists.Unique(startNeeds)...)
 }
 
-// describeTies returns a text for comparison that lists how the component with local index i is tied to the others.
-// The text has the component's position among the members of group g only if ordered[g] is set.
+// describeTies returns a text for comparison that lists how the component c.Parts[i] is tied to the others. The text
+// has the component's position among the members of group g only if ordered[g] is set.
 func describeTies(c *model.Coupled, i int, ordered []bool) string {
 	roles := slices.Clone(c.Ties[i].Roles)
 	for k, r := range roles {
@@ -293,9 +288,8 @@ func describeStart(sys *model.System, part int) string {
 	return fmt.Sprint(" starts ", p.StartNeeds, p.ColdStarts, cause)
 }
 
-// describeModes returns a text that lists which failure modes of the component with local index i wait for the repair
-// crew, and which a shock triggers. The component's automaton shows neither. Components are interchangeable only if
-// their texts are equal.
+// describeModes returns a text for comparison that lists which failure modes of the component c.Parts[i] wait for the
+// repair crew, and which modes a shock triggers. The component's automaton shows neither.
 func describeModes(c *model.Coupled, i int) string {
 	part := c.Parts[i]
 	modes := c.System.Parts[part].Modes
@@ -316,8 +310,8 @@ func describeModes(c *model.Coupled, i int) string {
 	return b.String()
 }
 
-// repairOrder labels the components, by local index, with the turn in which a crew repairs them when they fail
-// together. Interchangeable neighbors in the crew's list share a turn. It returns nil if the order never matters.
+// repairOrder returns, by index in c.Parts, a label for the turn in which a crew repairs the component when several
+// fail together. Interchangeable neighbors in the crew's list share a turn. It returns nil if the order never matters.
 func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 	class := map[int]int{} // by component that may share a turn: the index of its class in symmetry
 	inStandby := func(r model.Membership) bool { return c.System.Nodes[c.Groups[r.Group]].Kind == model.Standby }

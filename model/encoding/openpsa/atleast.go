@@ -2,9 +2,6 @@ package openpsa
 
 import "slices"
 
-// A formula is a Boolean expression in a fault tree, and is true when something has failed. An "atleast" formula is
-// true if at least k of its arguments are. The key of a gate, basic event or constant is a string that identifies it.
-
 // fewerUp returns the formula that is true when fewer than k children are up. Each element of children
 // is the formula for the failure of one child. A child can appear more than once.
 func (e *encoder) fewerUp(k int, children []formula) formula {
@@ -40,9 +37,8 @@ type atLeastBuilder struct {
 // A subproblem holds the arguments of one call to atLeastBuilder.atLeast.
 type subproblem struct{ k, from int }
 
-// rank returns the sort key of the argument f. It is the number of times that f appears, plus one if simplification
-// could make f constant or equal to another argument. An argument of rank 1 can stay in the formula. An argument of a
-// higher rank is taken out, and split into its true and false cases.
+// rank returns 1 if the argument f can stay in the atleast formula, and a higher number if it must be taken out. Each
+// appearance of f counts 1, and being entangled with another argument adds 1 more.
 func (c *atLeastBuilder) rank(f formula) int {
 	if c.entangled[f.key()] {
 		return 1 + c.appearances[f.key()]

@@ -174,8 +174,8 @@ func (n *Node) Text() string {
 	return n.text
 }
 
-// Int returns the value of n, which must fit in 32 bits. If n is missing, it returns the default value
-// absent. If n is not a whole number, it reports an error and also returns absent.
+// Int returns the value of n as an integer. If n is missing, it returns the argument absent. If n is not a whole number
+// that fits in 32 bits, Int reports an error and also returns absent.
 func (n *Node) Int(absent int) int {
 	if !n.checkKind(scalar) {
 		return absent

@@ -6,9 +6,11 @@ import (
 	"nines/model"
 )
 
-// UnavailabilityWithTail returns the steady-state share of failing requests of a caller that needs only t. The caller
-// has a recovery tail: it keeps failing for recoveryTime seconds after t has recovered. The system itself must have no
-// such tail, and t must give no wrong answers and lose no calls. It fails if Interpreter.States does.
+// UnavailabilityWithTail returns the steady-state share of failing requests for a caller whose only dependency is the
+// target t. The caller has a recovery tail: it keeps failing for recoveryTime seconds after t has recovered.
+//
+// The system itself must have no such tail, and t must give no wrong answers and lose no calls. An error from
+// Interpreter.States is returned.
 //
 // At any moment, the caller's share of failing requests is the largest share that t has had in the last recoveryTime
 // seconds. The mean of this maximum M is the integral of P(M > x) over x. P(M > x) is the probability that the chain,

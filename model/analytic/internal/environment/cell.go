@@ -12,15 +12,10 @@ import (
 	"nines/model/markov"
 )
 
-// A Kind is a Cell that is prepared for evaluation. A cell is a submodel of interacting components, and identical cells
-// share one Kind.
+// A Kind is a [Cell] that is prepared for evaluation. Identical cells share one Kind.
 //
-// The domains around a cell are the failure domains that its components are in. Its surroundings are the joint state
-// of those domains, such as "zone a is down and zone b is up". A Kind groups the states of the cell's chain by their
-// surroundings.
-//
-// A shock is an event that fails several components at once. A transition is the cell's own if neither a domain nor a
-// shock causes it.
+// A Kind groups the states of the cell's chain by their surroundings: the joint state of the failure domains that the
+// cell is in. For example, a database in zones a and b has one group of states for "a is down and b is up".
 //
 // A Kind caches its transition matrices, and is safe for concurrent use.
 type Kind struct {
@@ -30,7 +25,7 @@ type Kind struct {
 	position       []int                // by state of the chain: its index in statesIn[its surroundings]
 	surroundingsOf []int                // by state of the chain: the index of its surroundings
 	steady         [][]float64          // by surroundings: the conditional steady-state distribution
-	own            []*markov.Space[int] // by surroundings: the chain of the transitions that the cell causes itself
+	own            []*markov.Space[int] // by surroundings: the chain of the cell's own transitions; see Cell.IsOwn
 	maxRate        float64              // the highest exit rate of any state in own, and at least minRate
 
 	matrices sync.Map // blas64.General, by matrixKey
@@ -78,8 +73,8 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 	return c
 }
 
-// index encodes the states of the failure domains around the cell as one number, the index of its surroundings.
-// state(k) is the state of the k-th of those domains, and is the k-th digit of a mixed-radix number.
+// index returns the index of the surroundings in which the k-th domain around the cell is in state(k). The states are
+// the digits of a mixed-radix number.
 func (c *Kind) index(state func(k int) int) int {
 	at := 0
 	for k, size := range c.domainSizes {
@@ -88,8 +83,7 @@ func (c *Kind) index(state func(k int) int) int {
 	return at
 }
 
-// surroundingsIn returns the index of the cell's surroundings, which are the joint state of the failure domains around
-// the cell. domains[d] is the state of domain d, for every domain of the environment.
+// surroundingsIn returns the index of the cell's surroundings, given the state of every domain of the environment.
 func (c *Kind) surroundingsIn(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
@@ -100,10 +94,8 @@ func (c *Cell) IsOwn(from, to int) bool {
 	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) == noShock
 }
 
-// afterJump returns the cell's state distribution right after its surroundings change from index from to index to. p
-// is the distribution just before the change. Each state follows its transitions into the new surroundings, in
-// proportion to their rates. A state that has none moves to the likeliest state there. The surroundings are the joint
-// state of the failure domains around the cell.
+// afterJump returns the cell's state distribution right after its surroundings change. p is the distribution just
+// before the change. from and to are the indexes of the old and the new surroundings.
 func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	if from == to {
 		return slices.Clone(p)
@@ -130,9 +122,9 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	return next
 }
 
-// afterStrike returns the cell's state distribution right after a shock strikes. Shocks are numbered among the domains,
-// so shock is a domain index. p is the distribution just before the strike, at is the index of the surroundings, and
-// rate is the number of strikes per second.
+// afterStrike returns the cell's state distribution right after a shock strikes. p is the distribution just before
+// the strike, and at is the index of the surroundings. The environment lists its shocks among its domains, and shock
+// is an index into that list. rate is the number of strikes per second.
 func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
 	next := make([]float64, len(p))
 	for i, state := range c.statesIn[at] {
@@ -161,8 +153,7 @@ func advance(next, p [][]float64, m []blas64.General) {
 // vector returns a BLAS vector that shares the storage of p.
 func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
 
-// meanMatrix returns the weighted mean of the transition matrices for times, in the surroundings with index at. The
-// surroundings are the joint state of the failure domains around the cell.
+// meanMatrix returns the weighted mean of c.transitionMatrix(at, t) over each t in times.
 func (c *Kind) meanMatrix(at int, times, weights []float64) blas64.General {
 	mean := zeros(len(c.statesIn[at]))
 	for k, t := range times {
@@ -200,8 +191,7 @@ func squared(m blas64.General) blas64.General {
 	return p
 }
 
-// uniformize returns the transition matrix in the surroundings with index at, for a time of at most 1/c.maxRate. The
-// surroundings are the joint state of the failure domains around the cell.
+// uniformize calculates the result of transitionMatrix for a time of at most 1/c.maxRate.
 func (c *Kind) uniformize(at int, time float64) blas64.General {
 	// The result is the sum over k of Poisson(k; maxRate*time) * P^k, where P is the matrix of uniformizedStep.
 	const negligibleWeight = 1e-20
@@ -221,8 +211,7 @@ func (c *Kind) uniformize(at int, time float64) blas64.General {
 	return total
 }
 
-// uniformizedStep returns P*m, where P is the one-step matrix of the uniformized chain in the surroundings at. The
-// surroundings are the joint state of the failure domains around the cell.
+// uniformizedStep returns P*m, where P is the one-step matrix of the chain c.own[at] after uniformization.
 func (c *Kind) uniformizedStep(at int, m blas64.General) blas64.General {
 	next := zeros(m.Rows)
 	for i := range m.Rows {

@@ -6,7 +6,7 @@ import (
 	"nines/model"
 )
 
-// maxCachedParts limits the components of all systems that a cachingText holds, to about 100 MB.
+// maxCachedParts limits the total number of components in the cached systems. This many take about 100 MB.
 const maxCachedParts = 150_000
 
 // A cachingText wraps a Text, the source of a model that can be edited and loaded again. It keeps the systems that it

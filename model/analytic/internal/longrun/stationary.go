@@ -5,19 +5,19 @@ import (
 	"nines/model/bdd"
 )
 
-// stationary solves the targets in open, which no other method has solved. It makes one pass over the decision diagram,
-// with the steady-state probabilities of the blocks. A block is a variable of the diagram, such as the condition of a
-// component. The result is one Situation, a set of targets, with the steady state as its only scenario.
+// stationary solves the targets in open, which no other method has solved. It evaluates the decision diagram once,
+// giving each [structure.Block] its steady-state probabilities. It returns a single Situation, whose only scenario is
+// the steady state.
 //
-// The method is exact if the blocks are independent. It is also exact if only one block of a target follows a calendar
-// of maintenance or inspections, since each measure is linear in the probabilities of that block.
+// The method is exact if the blocks are independent. It is still exact if one block of a target follows a calendar of
+// maintenance or inspections, because each measure is linear in the probabilities of that one block.
 func (l *Solution) stationary(open []*structure.Target) ([]*Situation, error) {
 	situation := &Situation{Targets: open, Scenarios: []Scenario{{Weight: 1}}}
 	l.averageOverScenarios(situation, nil)
-	// With modules (independent subsystems), the success of a request is a function in a second diagram. The
-	// availability and the frequency of complete outages must then come from that diagram.
+	// If the system is split into independent modules, they have a diagram of their own. Take the availability and the
+	// frequency of complete outages from that diagram instead.
 	if l.Modules != nil {
-		// RightProbs gives the probability that a request succeeds. It is asked for one case, the steady state.
+		// rights[i] is the steady-state probability that a request to open[i] succeeds.
 		rights := l.RightProbs(open, [][]bdd.Prob{l.Average})[0]
 		for i, rate := range l.CompleteOutages(open) {
 			situation.means[i].Right = rights[i]

@@ -7,26 +7,24 @@ import (
 	"nines/model/markov"
 )
 
-// Counted is the process of a set of identical components of which only the number that work matters. Its value is the
-// number of its thresholds that are missed. The thresholds are ordered from the hardest to the easiest. For example,
-// with the thresholds 3 of 3 and 2 of 3, the value is 1 while exactly two members work.
+// Counted is the process of a set of identical components. It tracks only how many members work, and not which ones.
 //
-// A single member has a process too. Its value is 0 while the member works.
+// The value of the process is the number of thresholds that the set misses. The thresholds are ordered from the hardest
+// to the easiest. For example, with the thresholds 3 of 3 and 2 of 3, the value is 1 while exactly two members work.
 type Counted struct {
-	member     *Part // the process of a single member
+	member     *Part // the process of a single member; its value is 0 while the member works
 	members    int
 	thresholds []Threshold
 	valueProbs func(member []float64) []float64 // see NewCounted
 	markovian                                   // holds the steady state, and builds the Markov chain on first use
 }
 
-// A Threshold is a k-out-of-n condition, with Least as k and Of as n. Of is less than the number of all members if the
-// threshold applies while failure domains have taken the other members down.
+// A Threshold is a k-out-of-n condition, where k is Least and n is Of. Of may be less than the size of the set. For
+// example, if a zone outage takes down 2 of 6 members, the threshold for that situation has Of = 4.
 type Threshold struct{ Of, Least int }
 
 // NewCounted returns the process of n components that each behave like member, counted against thresholds. longRun is
-// its steady-state solution. valueProbs computes the probabilities of the values of the process from the probabilities
-// of the values of a single member.
+// its steady-state solution. valueProbs converts the value distribution of one member to that of the whole set.
 func NewCounted(
 	member *Part, n int, thresholds []Threshold, longRun renewal.Process, valueProbs func(member []float64) []float64,
 ) *Counted {
@@ -138,9 +136,8 @@ func (h headcount) membersIn(state, n int) int {
 	return n
 }
 
-// changes lists the changes of value of the whole set that the given changes of a single member can cause. A member
-// that leaves value 0 can raise any value of the set by one, and a member that returns to 0 can lower it by one. The
-// result may have duplicates.
+// changes returns the moves that the value of the whole set can make, given the moves of a single member. A member's
+// failure can raise any value by one, and its recovery can lower any value by one. The result may have duplicates.
 func (p *Counted) changes(single []renewal.Move) (all []renewal.Move) {
 	for _, m := range single {
 		for v := range p.thresholds {

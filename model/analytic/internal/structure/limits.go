@@ -23,8 +23,8 @@ type Limits struct {
 const (
 	defaultMaxGroupStates = 300_000 // the default limit
 
-	// Limits on the joint chain of a group that could be split into submodels instead. FewStates is the general limit.
-	FewStates             = 30_000
+	// Lower limits apply to a group that could be split into submodels instead.
+	FewStates             = 30_000 // for an ordinary group
 	maxJointStatesStacks  = 12_000 // with standbys whose members have dependencies of their own
 	maxJointStatesPlanned = 5000   // with scheduled maintenance
 )

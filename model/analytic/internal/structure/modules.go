@@ -12,22 +12,22 @@ import (
 	"nines/model/bdd"
 )
 
-// A success function is the Boolean function "a request to this node succeeds". It is normally built in s.M, the
-// decision diagram of all variables. These are blocks, which describe the system's state, and coins, which are drawn
-// anew for each request. A fallback is a node that tries its first side, and then its second.
+// This file builds success functions, the Boolean functions "a request to this node succeeds", for systems with many
+// fallbacks. Normally they are built in s.M, the decision diagram of all variables. With many fallbacks, that diagram
+// repeats the instances of a service in every context in which the service occurs.
 //
-// With many fallbacks, that diagram repeats the instances of a service in every context in which the service occurs.
-// But given the state of the shared failure domains, the components that belong to one service alone form an
-// independent module. So the success functions are built in a second diagram, whose variables are the modules (see
-// package conditional). Being up and being degraded remain functions of all variables.
+// Once the state of the shared failure domains is fixed, the components of one service are independent of the rest.
+// They form a module, which becomes a single variable in a second diagram (see package conditional). Only the success
+// functions move to that diagram. The functions for being up and being degraded stay in s.M.
 
 // ErrDependent means that the modules share too many variables for the two-level diagram to be worthwhile, or that the
 // system uses features that it cannot express.
 var ErrDependent = errors.New("no independent modules")
 
-// composeModules is the alternative to composeFunctions that builds the success functions over modules, in s.Modules.
-// Afterward, s.OK(node) has a different meaning: it gives the states in which node serves all requests. composeModules
-// returns ErrDependent if modules do not apply or save nothing.
+// composeModules builds the success functions in s.Modules. It is the alternative to composeFunctions, and returns
+// ErrDependent if modules do not apply or save nothing.
+//
+// Afterward, s.OK(node) no longer describes a single request. It gives the states in which node serves all requests.
 func (s *Structure) composeModules(limits bdd.Options) error {
 	hasGroups := slices.ContainsFunc(s.Blocks, func(b *Block) bool { return b.Group != nil || b.Population != nil })
 	// Modules cannot express `up at` thresholds, lost calls, load shedding, or blocks that cover several components.
@@ -84,7 +84,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	// forAllRequests returns the states in which f holds for every request: it cannot be false.
 	forAllRequests := func(f bdd.Ref) bdd.Ref { return chance.Possible(f.Not()).Not() }
-	// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
+	// Each module starts as the condition that the node itself does not fail the request by a bad deploy or overload.
 	own := slices.Clone(s.Admitted)
 	users := s.countUsers()
 	for c, component := range s.nodeGraph.Components {
@@ -114,8 +114,8 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			own[node] = s.coinOf(node) // the fallback covers the request
 			first := s.OK(n.Children[0])
 			s.answers[node].ok = s.M.Or(first, s.M.And(forAllRequests(own[node]), s.OK(n.Children[1])))
-			// If the fallback adds no state in which all requests are served, the node's function equals that of the
-			// first side. Reuse the first side's list of AND operands, so that duplicates can be dropped above it.
+			// The second side may add no state in which all requests are served. Then record the node as an AND of
+			// the first side alone, so that its parents can drop operands that they already have.
 			if s.answers[node].ok == first {
 				s.success.add(node, nil, n.Children[:1])
 			}
@@ -200,9 +200,9 @@ func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Pr
 // Birnbaum returns a function that gives the Birnbaum importances for targets[i]: the derivatives of its probability of
 // success. See bdd.Manager.Birnbaum for the results slopes and drops.
 //
-// The importances are computed for several cases, each of which assigns a probability to every variable. With modules,
-// under[k] describes case k. Without them, weights[k] does. With modules, drops is nil, since only groups of
-// interacting components need it.
+// The importances are computed for several cases, each of which assigns a probability to every variable. A structure
+// with modules reads the cases from under, and any other structure reads them from weights. With modules, drops is nil,
+// because only groups of interacting components need it.
 func (s *Structure) Birnbaum(
 	targets []*Target, under [][]bdd.Prob, weights []*bdd.Weights,
 ) func(i int) (slopes, drops [][]float64) {

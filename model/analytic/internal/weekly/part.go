@@ -10,17 +10,15 @@ import (
 	"nines/model/markov"
 )
 
-// A partRepairedInShifts is a part (a component) that is repaired only during certain hours. If its times are
-// exponential, it is a Markov chain whose rates change with the hours. The automaton is the part's state machine. Each
-// of its n states appears twice in the chain: as state i, and as state i+n, in which the part waits for an on-call
-// repairer.
+// A partRepairedInShifts is a component that is repaired only during certain hours. If its times to failure and repair
+// are exponential, it is a Markov chain whose rates change with the hours.
 //
-// A span is a stretch of the week in which no hours begin or end. The target is the service whose results are
-// calculated. It may have opening hours, and is closed outside them.
+// The chain has two states for each of the n states of the component's automaton. State i is the ordinary one. State
+// i+n is its waiting copy, in which the component waits for an on-call repairer.
 type partRepairedInShifts struct {
 	*model.Automaton
 	distribution []float64 // the state probabilities at the start of the current span of the week
-	sinceClosing []float64 // the same probabilities if nothing new had failed since the target last closed
+	sinceClosing []float64 // the same, if nothing new had failed since the target's opening hours last ended
 }
 
 // Values for the parameter onlyRecovers.
@@ -37,9 +35,8 @@ func (p *partRepairedInShifts) shiftOf(state int) *model.Shift {
 	return p.States[state].Clocks[0].Shift
 }
 
-// generator returns the chain's generator matrix at time t of the week, in seconds. Outside its hours, a crew that is
-// not on call makes no progress, and a new failure with an on-call crew enters the waiting copy of its state. Waiting
-// states have no transitions here. If onlyRecovers is set, failures from the up state are left out.
+// generator returns the chain's generator matrix at t seconds into the week. If onlyRecovers is set, the part does not
+// fail from the up state. The waiting states have no outgoing rates, because p.transitions ends the waiting.
 func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dense {
 	n := len(p.States)
 	q := mat.NewDense(2*n, 2*n, nil)
@@ -54,8 +51,7 @@ func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dens
 			}
 			to := c.To
 			rate := 1 / c.Law.Mean()
-			// Outside the hours of an on-call repair, the part enters the waiting copy of the state.
-			// Outside the hours of an on-call repair, the part enters the waiting copy of the state.
+			// Outside the hours of an on-call crew, the part enters the waiting copy of the state.
 			if shift := p.shiftOf(to); shift != nil && shift.OnCall && !shift.Hours.Open(t) {
 				to = p.waiting(to)
 			}
