@@ -7,9 +7,7 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, such as a component, a member of an array or a failure domain. Its place is the
-// failure domain that it is in. A template is a component that is used only to make replicas, as in `pod x 3`.
-// A symbol is a declared name. A `use` statement includes another model file.
+// This file turns the declarations of components and failure domains into the parts of a [model.System].
 
 // memberName returns the name of the array member with the zero-based index i: memberName("disk", 2) is "disk[3]".
 func memberName(array string, i int) string { return array + "[" + strconv.Itoa(i+1) + "]" }
@@ -36,7 +34,7 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) partRang
 }
 
 // makeParts creates the parts of all declared components and domains, and places them in their failure domains.
-// Templates get no parts here; see makeReplicas.
+// A component that is only a template for replicas, as in `pod x 3`, gets no parts here; see makeReplicas.
 func (b *builder) makeParts() {
 	for sym := range b.allSymbols() {
 		b.makeDeclaredParts(sym)
@@ -71,15 +69,15 @@ func (b *builder) placeParts(sym *symbol) {
 	}
 }
 
-// makeDeclaredParts sets sym.prototype, from which the parts of sym are copied. It handles components, domains
-// and a `use` statement with an array size, and ignores other symbols. Unless sym is a template, it also adds the parts
-// to the system, one for each member of an array. It marks sym as invalid if its size is invalid or too large.
+// makeDeclaredParts creates the parts for a component, a domain, or a `use` statement with an array size. It ignores
+// other symbols. It sets sym.prototype and, unless sym is a template, adds the parts to the system. It marks sym as
+// invalid if its size is invalid or too large.
 func (b *builder) makeDeclaredParts(sym *symbol) {
 	switch c := sym.decl.(type) {
 	case *syntax.Component:
 		b.instantiate(sym, b.readComponent(sym, c), c.Size)
 	case *syntax.Use:
-		// A `use` with a size makes several copies of a file, and each copy is a failure domain that never fails itself.
+		// A `use` with a size makes several copies of a file. Each copy is a failure domain that never fails itself.
 		// Without a size, the file is only a namespace and needs no part.
 		if c.Size != nil {
 			sym.occupied = true
@@ -146,8 +144,8 @@ func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Co
 // resolveArraySize returns the number of members of sym, which is 1 unless sym is an array. It returns 0 if the
 // declared size is invalid.
 //
-// If clauses such as `in 3 zones` request a size for a domain that is declared without one, it makes sym an array of
-// the largest requested size.
+// A domain that is declared without a size can get one from the clauses that use it. For example, `in 2 zones` and
+// `in 3 zones` together make sym an array of 3, the largest size requested.
 func (b *builder) resolveArraySize(sym *symbol, declared syntax.Count) int {
 	count := 1
 	if sym.isArray {
@@ -184,8 +182,8 @@ func (b *builder) readPlace(sym *symbol) {
 		return
 	}
 	sym.place = p
-	isSpreadOverArray := sym.kind == domainKind && p.isMultiple
-	if isSpreadOverArray && sym.parts.count%p.count > 0 {
+	isDomainInArray := sym.kind == domainKind && p.isMultiple // as in `domain rack[5] in zone`
+	if isDomainInArray && sym.parts.count%p.count > 0 {
 		b.noteUnevenSpread(sym, p)
 	}
 }

@@ -120,8 +120,7 @@ func (r *reporter) include(src *Source) {
 		if err.Edit.Pos.Line > 0 { // the parser suggests a correction
 			d.edit(r.pos(err.Edit.Span), err.Edit.Text)
 		}
-		// The field Promise is set for an error inside a requirement, which does not invalidate the rest of the model.
-		if err.Promise {
+		if inRequirement := err.Promise; inRequirement { // such an error does not invalidate the rest of the model
 			d.Severity = model.Warning
 		}
 		if err.Other != nil { // a related position
@@ -152,9 +151,10 @@ func (r *reporter) report(code string, at syntax.Span, format string, args ...an
 	return r.reportAt(code, r.pos(at), format, args...)
 }
 
-// reportAt adds a diagnostic at a position and returns it. It discards duplicates, which the copies of a domain would
-// otherwise cause. An error inside a requirement gets the severity of a warning. Unlike report, it ignores syntax
-// errors and does not increment errorCount.
+// reportAt adds a diagnostic at a position and returns it. An error inside a requirement gets the severity of a
+// warning. Unlike report, reportAt does not look for syntax errors and does not increment errorCount.
+//
+// Duplicates are discarded. Otherwise a mistake inside `domain zone[3] { ... }` would be reported three times.
 func (r *reporter) reportAt(code string, at model.Pos, format string, args ...any) *diagnostic {
 	key := diagnosticKey{code: code, format: format, at: at}
 	if r.seen[key] {
@@ -224,8 +224,7 @@ func (r *reporter) hasErrors() bool {
 // position come first. Of the diagnostics whose field firstOnly is set, it keeps only the first with each code. It
 // adds help to errors caused by a decimal comma.
 func (r *reporter) sortedDiagnostics() []model.Diagnostic {
-	// number returns the position of d's file in the order in which the files were read.
-	number := func(d *diagnostic) int {
+	fileOrder := func(d *diagnostic) int {
 		if file := r.files[d.Pos.File]; file != nil {
 			return file.readOrder
 		}
@@ -233,7 +232,7 @@ func (r *reporter) sortedDiagnostics() []model.Diagnostic {
 	}
 	slices.SortStableFunc(r.diagnostics, func(a, b *diagnostic) int {
 		return cmp.Or(
-			cmp.Compare(number(a), number(b)),
+			cmp.Compare(fileOrder(a), fileOrder(b)),
 			cmp.Compare(a.Pos.Line, b.Pos.Line),
 			cmp.Compare(a.Pos.Column, b.Pos.Column),
 			cmp.Compare(a.Code, b.Code),

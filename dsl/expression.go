@@ -10,11 +10,8 @@ import (
 	"nines/model"
 )
 
-// A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A leaf is the node of one
-// part, which is a thing that can fail. `P x n` is the syntax for n replicas of the component P.
-//
-// A syntax.Members is a list of members, such as `2 of pod x 3 in zone`. There, K is 2, Part is pod, Size is 3 and
-// Place is zone. Word holds the "any" or "all" that can replace K. A referent is the result of resolving a name.
+// This file turns expressions, such as `2 of pod x 3` or `primary else fallback`, into nodes of the dependency graph.
+// A node is identified by its index in b.sys.Nodes.
 
 // unparen returns x without enclosing parentheses. It also unwraps a member list that is only a reference.
 func unparen(x syntax.Expr) syntax.Expr {
@@ -27,7 +24,7 @@ func unparen(x syntax.Expr) syntax.Expr {
 			if !isOnlyReference {
 				return x
 			}
-			x = p.Part // expandCopies leaves such a list for a single copy
+			x = p.Part // expandCopies produces this form when there is only one copy
 		default:
 			return x
 		}
@@ -77,9 +74,13 @@ func (b *builder) checkNotCache(r *referent, ref *syntax.Ref) {
 			origin, name, origin, name, cacheServersText(name, cache.Members))
 }
 
-// cacheServersText returns model text for a hard dependency on the servers m of the named cache, such as
-// "any of cdn.edge". The text has `k of` if m requires a literal number of servers above 1, and names the server
-// itself if m has a single replica.
+// cacheServersText returns the source of a hard dependency on m, the servers of the named cache. For a cache cdn:
+//
+//	edge x 3       gives  any of cdn.edge
+//	2 of edge x 3  gives  2 of cdn.edge
+//	edge x 1       gives  cdn.edge[1]
+//
+// It recognizes these numbers only if they are literals.
 func cacheServersText(name string, m *syntax.Members) string {
 	var servers string
 	switch {
@@ -182,7 +183,7 @@ func (b *builder) buildExpression(x syntax.Expr) model.Node {
 	case *syntax.Mix:
 		return b.buildMix(x)
 	case *syntax.Tolerant:
-		// A series of one child is an alias for it. The child is X itself if the time is zero.
+		// withTolerance returns a node that is already in the system, so wrap it in a series of one child.
 		return model.NewNode(model.Series, b.withTolerance(b.buildChild(x.X), x.Time))
 	case *syntax.Not:
 		b.report("W102", x.Span,
@@ -207,8 +208,8 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	switch {
 	case x.Word == "all":
 		n.Kind = model.Series
-		// The form syntax.Every is a plain `P x n`, where the user may not have meant "all of".
-		if x.Form == syntax.Every && b.errorCount == errorsBefore && size > 1 {
+		allIsImplied := x.Form == syntax.Every // a plain `pod x 3`; the user may not have meant `all of`
+		if allIsImplied && b.errorCount == errorsBefore && size > 1 {
 			b.report("N307", x.Span,
 				"No redundancy: `%s x %d` requires %s replicas to be up.", refText(x.Part), size, allOf(size)).
 				help("If fewer are enough, say how many, such as `%d of %s x %d`.", size-1, refText(x.Part), size)

@@ -7,12 +7,8 @@ import (
 	"nines/model"
 )
 
-// A group is a pool, quorum, vote, bft group, standby, cache or store. Its members are usually parts, the things that
-// fail. `P x n` is the syntax for n replicas of the component P.
-//
-// A syntax.Members is a list of members, such as `2 of pod x 3 in zone`. There, K is 2, Part is pod, Size is 3 and
-// Place is zone. A referent is the result of resolving a name. A node is a vertex of the dependency graph, and a leaf
-// is the node of one part.
+// This file builds groups of redundant members, such as pools, quorums and stores. The parser gives the members of each
+// group as a [syntax.Members], such as `2 of pod x 3 in zone`.
 
 // hasCount reports whether m starts with `k of`, `any of` or `all of`.
 func hasCount(m *syntax.Members) bool { return m.K != nil || m.Word != "" }
@@ -25,8 +21,8 @@ func hasSizeOrPlace(m *syntax.Members) bool {
 // noGroup tells arrayParts that the members are written in an expression, and not in the declaration of a group.
 const noGroup kind = ""
 
-// arrayParts returns the parts of m, which is `P x n` or the name of an array, or nil after an error. If m gives the
-// members of a group, group is its kind, and the parts must be components. Otherwise group is noGroup.
+// arrayParts returns the parts of m, or nil after an error. m must be replicas, such as `pod x 3`, or the name of an
+// array. group is the kind of the group that has these members, or noGroup. In a group, they must be components.
 func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
 	if b.createsReplicas[m] { // m creates its own replicas
 		copies, made := b.replicaParts[replicaKey{members: m, in: b.here}]
@@ -66,9 +62,9 @@ func (b *builder) reportNotArray(r *referent, m *syntax.Members) {
 	}
 }
 
-// memberNodes returns the nodes of the members after `k of`, `any of` or `all of`. The name of a declared group means
-// the members of that group. It warns about repeated names in a list. It reports any other single name, and returns nil
-// for it.
+// memberNodes returns the nodes of the members after `k of`, `any of` or `all of`. It warns if a list repeats a name.
+// If db is a declared group, `2 of db` refers to the members of db. Any other name of a single thing is an error, and
+// the result is then nil.
 func (b *builder) memberNodes(m *syntax.Members) []int {
 	switch {
 	case m.List != nil && m.Word == "any":
@@ -120,8 +116,8 @@ func (b *builder) memberParts(m *syntax.Members, group kind) []int {
 	b.warnRepeated(m.List)
 	var parts []int
 	for _, x := range m.List {
-		if one, ok := x.(*syntax.Members); ok && b.createsReplicas[one] {
-			parts = append(parts, b.arrayParts(one, group)...)
+		if replicas, ok := x.(*syntax.Members); ok && b.createsReplicas[replicas] {
+			parts = append(parts, b.arrayParts(replicas, group)...)
 			continue
 		}
 		ref, named := unparen(x).(*syntax.Ref)
@@ -271,8 +267,9 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 	return n
 }
 
-// attachToNetwork returns the node of the network netSymbol that each of the leaves is in. If a leaf is outside all
-// nodes of a valid network, it reports an error at the name after `over`, and returns nil.
+// attachToNetwork returns the location of each member of a quorum in the network netSymbol. The members are given by
+// their leaves. If the network is valid but none of its `nodes` contains some member, attachToNetwork reports an error
+// at name, the name after `over`, and returns nil.
 func (b *builder) attachToNetwork(leaves []int, netSymbol *symbol, name *syntax.Name) *model.Over {
 	net := b.networks[netSymbol]
 	over := &model.Over{Network: net.index}
@@ -292,10 +289,11 @@ func (b *builder) attachToNetwork(leaves []int, netSymbol *symbol, name *syntax.
 	return over
 }
 
-// buildStore fills in the read and write nodes of a store, adds the store to the system, and returns a node that needs
-// both. Reading and writing are quorums, because members with stale data must not count. It reports counts that are
-// missing, misplaced or too large. It warns if a read can miss a write, or if the counts are too small to rebuild the
-// data.
+// buildStore adds a store to the system, and returns a node that is up while both reads and writes work. It also fills
+// in the nodes of these two operations. Each is a quorum, because members with stale data must not count.
+//
+// It reports an error if the number for `read`, `write` or `fragments` is missing, misplaced or too large. It warns if
+// a read can miss a write, or if an operation uses too few fragments to rebuild the data.
 func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 	errorsBefore := b.errorCount
 	sym.members = b.memberParts(s.Members, storeKind)
@@ -336,8 +334,8 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 	return model.NewNode(model.Series, sym.operations["read"], sym.operations["write"])
 }
 
-// operationQuorum returns how many of the size members of a store its operation "read" or "write" needs. That is count,
-// or fragments if count is nil. The store has an error if the result is 0 or more than size.
+// operationQuorum returns the number of members that the operation "read" or "write" needs, in a store with size
+// members. That is the value of count, or fragments if count is nil. A result of 0 or above size counts as an error.
 func (b *builder) operationQuorum(operation string, count syntax.Count, fragments, size int) int {
 	k := fragments
 	if count != nil {

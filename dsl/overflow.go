@@ -6,14 +6,12 @@ import (
 	"nines/model"
 )
 
-// This file calculates the load on the fallback in `primary else fallback`, which gets only the requests that the
-// primary does not serve. A model.Load is a request rate with a list of fronts: nodes that a request tries first. A
-// front is usually a cache. In an overflow front, the Cache field holds the primary of a fallback instead.
-//
-// A part is one thing that can fail, and a leaf is the node of one part.
+// This file calculates the load on the fallback in `primary else fallback`. The fallback gets only the overflow: the
+// requests that the primary does not answer. Each load on the fallback records this as an "overflow front", which is a
+// [model.Front] that has Overflow set and holds the primary in its Cache field.
 
-// maxOverflowPaths limits the loads with different fronts that a fallback passes on. Their number can double with each
-// level of fallbacks.
+// maxOverflowPaths is the largest number of loads to which a fallback adds its overflow front. The number of distinct
+// loads can double with each level of nested fallbacks.
 const maxOverflowPaths = 256
 
 const fixedDemandHelp = "If you know its request rate, put it in a service with a fixed rate, such as `demand 300 rps`."
@@ -34,9 +32,9 @@ func (b *builder) overflowLoads(node int, loads []model.Load) []model.Load {
 	return scaledLoads(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
 }
 
-// resolveOverflows finishes the loads on fallbacks. It removes the overflow fronts that cannot be calculated, such as
-// a primary on a dependency cycle with the loaded node. Such a node gets the full load, with a warning. It then merges
-// the remaining overflow fronts of each load into one.
+// resolveOverflows finishes the loads on fallbacks. It first removes the overflow fronts that cannot be calculated, for
+// example because the primary and the loaded node depend on each other. The node then gets the full load, with a
+// warning. Finally it merges the remaining overflow fronts of each load into one.
 func (b *builder) resolveOverflows() {
 	var loaded []int // the nodes that have a load with an overflow front
 	for node := range b.sys.Nodes {
@@ -70,9 +68,9 @@ func (b *builder) resolveOverflows() {
 	}
 }
 
-// removeOverflows removes from the loads of a node each overflow front whose primary satisfies matches. It reports
-// whether that can change a result. No result changes if each member of the node can serve the full load.
-// An overflow front limits a load to the requests that the primary of a fallback does not answer.
+// removeOverflows removes the overflow fronts whose primary satisfies matches from the loads of a node. The node then
+// also gets the requests that those primaries answer. removeOverflows reports whether this can change a result. It
+// cannot if each member of the node can serve the full load.
 func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool {
 	loads := b.sys.Nodes[node].Loads
 	removed := false
@@ -87,19 +85,21 @@ func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool
 	return removed && demand > b.capacityOf(node)
 }
 
-// removeUntrackableOverflows handles the loaded nodes that a standby depends on. A standby must track everything that
-// its members depend on, including the primaries that determine their load. If it cannot track a primary,
-// removeUntrackableOverflows removes that overflow front and warns about it.
+// removeUntrackableOverflows removes the overflow fronts that a standby cannot track, and warns about them. loaded
+// lists the nodes that have overflow fronts.
+//
+// A standby must track everything that its members depend on. If they depend on a fallback, the standby must also track
+// the primary, because the primary determines the load on that fallback.
 func (b *builder) removeUntrackableOverflows(loaded []int) {
 	roots := b.standbyInputs()
-	inside := b.sys.Below(roots...)                 // by node: it is a root, or a hard or soft dependency of one
-	watched := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
+	isDependency := b.sys.Below(roots...)           // by node: it is a root, or a hard or soft dependency of one
+	tracked := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
 	for _, node := range loaded {
 		n := &b.sys.Nodes[node]
-		// unwatchable reports whether tracking primary would add a node that a standby cannot handle.
-		unwatchable := func(primary int) bool {
+		// untrackable reports whether tracking primary would add a node that a standby cannot handle.
+		untrackable := func(primary int) bool {
 			for below := range reachable([]int{primary}, b.sys.Dependencies) {
-				if inside[below] { // the standby tracks it anyway
+				if isDependency[below] { // the standby tracks it anyway
 					continue
 				}
 				addsWeeklyDemand := b.sys.Nodes[below].Weekly() && !n.Weekly() // a load that varies over the week
@@ -109,7 +109,7 @@ func (b *builder) removeUntrackableOverflows(loaded []int) {
 			}
 			return false
 		}
-		if watched[node] && b.removeOverflows(node, unwatchable) {
+		if tracked[node] && b.removeOverflows(node, untrackable) {
 			b.reportAt("W140", n.Pos,
 				"Results may be too pessimistic, because nines assumes that `%s` gets all requests, "+
 					"not only those that fall back: "+
@@ -139,8 +139,8 @@ func (b *builder) isUntrackable(node int) bool {
 		p := &b.sys.Parts[part]
 		silent := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Hidden() })
 		// The part's pool has a health check or ejection, so applyHealth will later make its crashes silent.
-		removedLate := p.Health.Removes() && !p.Health.Standby
-		if silent || removedLate || lacksRepairTime(p) {
+		becomesSilent := p.Health.Removes() && !p.Health.Standby
+		if silent || becomesSilent || lacksRepairTime(p) {
 			return true
 		}
 	}
@@ -150,9 +150,11 @@ func (b *builder) isUntrackable(node int) bool {
 // A primaryPair holds the nodes of two primaries, in the order in which a request tries them.
 type primaryPair struct{ first, second int }
 
-// joinOverflows returns fronts with all overflow fronts replaced by one at the end. Its primary is a node
-// `first else second else ...` over their primaries. Treating the fronts as independent would be wrong if they fail the
-// same requests, as when they share a dependency with a bad deploy. See joinPrimaries for joined.
+// joinOverflows returns fronts with all overflow fronts merged into one, which comes last. For the primaries a and b,
+// the merged front has the primary `a else b`. joined caches the nodes that are created for this.
+//
+// Separate fronts would be treated as independent. That is wrong if a and b fail the same requests, for example because
+// they share a dependency that has a bad deploy.
 func (b *builder) joinOverflows(fronts []model.Front, joined map[primaryPair]int) []model.Front {
 	var result []model.Front
 	combined := model.None // the node for all primaries so far

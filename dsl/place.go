@@ -9,11 +9,8 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, and is identified by its index in b.sys.Parts. The Causes of a part are other
-// parts that take it down. A template is a component that is used only to make replicas, as in `pod x 3`.
-//
-// The place of a component is the failure domain that it is in. That is the domain after `in`, or else the first one
-// that the component `needs`. The other domains that it needs are its extraPlaces.
+// This file places components in failure domains. A component is in the domain after its `in`, or else in the first
+// domain that it `needs`. It also goes down with the other domains that it needs, which are kept in symbol.extraPlaces.
 
 // singularRef returns a reference to "zone" if ref is "zones" and only the singular is declared. Otherwise it returns
 // ref.
@@ -126,8 +123,8 @@ func (b *builder) applyComponentNeeds() {
 	}
 }
 
-// addCauses makes part, the i-th part of sym, go down with sym.extraPlaces. Those are the domains that sym `needs`
-// besides the one that it is in. From an array of domains, it takes the i-th member, round-robin.
+// addCauses adds the domains in sym.extraPlaces to the Causes of part, so that their failures take it down. part is the
+// i-th part of sym. If sym needs an array of domains, part gets the i-th of those domains, round-robin.
 func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.extraPlaces {
 		part.Causes = append(slices.Clip(part.Causes), p.at(i))
@@ -135,15 +132,14 @@ func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 }
 
 // addReplicaCauses makes part, the i-th replica of a template, go down with each domain that the template needs.
-//
-// The argument placed is true if the replicas have their own `in`, as in `pod x 3 in zone`. That `in` replaces the
-// place of the template. If the replaced place came from `needs`, the replica must still go down with it. Each needed
-// domain then becomes a cause, unless the replica is already inside it.
-func (b *builder) addReplicaCauses(template *symbol, part *model.Part, i int, placed bool) {
-	if !placed || !template.placedByNeeds {
+// hasOwnPlace is true if the replicas have their own `in`, as in `pod x 3 in zone`.
+func (b *builder) addReplicaCauses(template *symbol, part *model.Part, i int, hasOwnPlace bool) {
+	if !hasOwnPlace || !template.placedByNeeds {
 		b.addCauses(template, part, i)
 		return
 	}
+	// The template got its place from `needs`, and the replica's `in` has replaced that place. The replica must still
+	// go down with every needed domain, so add those that it is not already inside.
 	for _, need := range template.neededPlaces() {
 		if !b.inPlace(part.Place, need) {
 			part.Causes = append(slices.Clip(part.Causes), need.at(i))
@@ -174,15 +170,14 @@ func (b *builder) checkNeeds() {
 	}
 }
 
-// beingCounted is the entry of a symbol in the map of countDomainPaths while the search is inside that symbol. A
-// finished count is at least 1.
+// beingCounted marks a symbol for which countDomainPaths has not returned yet. A finished count is at least 1.
 const beingCounted = 0
 
 // countDomainPaths searches depth-first along `in` and `needs`, and stores in paths the number of paths that start at
 // sym. It reports and removes the `needs` of a symbol if they close a cycle or give too many paths.
 //
-// It returns true if the search has come back to sym, or to a domain that encloses sym. The call that followed a
-// `needs` to get there then reports the cycle.
+// It returns true if it is already counting sym or a domain around sym, which means that there is a cycle. The result
+// is passed up to the nearest call that followed a `needs`, and that call reports the cycle.
 func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular bool) {
 	if n, seen := paths[sym]; seen {
 		return n == beingCounted
@@ -313,8 +308,8 @@ func (b *builder) inPlace(part int, p *place) bool {
 	return false
 }
 
-// checkPlace checks parts that are declared in the given namespace. If that namespace belongs to a domain, each part
-// must be placed inside that domain. It reports the first part that is not, at the given span.
+// checkPlace reports an error if parts are declared inside one domain but placed outside that domain. in is the
+// namespace of their declaration. Only the first such part is reported, at the given span.
 func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 	for s := in; s != nil; s = s.parent {
 		if s.owner != nil && s.owner.copiedName() != "" {
@@ -345,8 +340,8 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 }
 
 // checkNeededPlace reports an error if a replica of template is placed outside all the domains that the template needs.
-// The argument copies is the number of replicas, and where holds their domains. It checks only a template that got its
-// place from `needs`.
+// copies is the number of replicas, which are spread over the domains in where. The check applies only if the template
+// got its place from `needs`.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
 	if template == nil || where == nil || b.hasPlacementError {
 		return
@@ -424,9 +419,10 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 	if template.place == nil || template.place.symbol.referenced {
 		return
 	}
-	isDomain := template.place.symbol.parts.contains
+	// The domain also has an effect if any part is in it or goes down with it.
+	isThatDomain := template.place.symbol.parts.contains
 	for i := range b.sys.Parts {
-		if p := &b.sys.Parts[i]; isDomain(p.Place) || slices.ContainsFunc(p.Causes, isDomain) {
+		if p := &b.sys.Parts[i]; isThatDomain(p.Place) || slices.ContainsFunc(p.Causes, isThatDomain) {
 			return
 		}
 	}

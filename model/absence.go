@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// An Absence says why some measures, such as the MTTF, have no value for a target. A target is a service or system for
-// which results are reported. The solver and the simulator create an Absence with Reason.Absence.
+// An Absence says why some measures, such as the MTTF, have no value for a service or system. The solver and the
+// simulator create an Absence with [Reason.Absence].
 type Absence struct {
 	Measures []Measure
 	Why      string // the reason as a clause, such as "nothing in the model can cause an outage"; for people only
@@ -193,9 +193,8 @@ func (r Reason) Because(subjects ...string) string {
 	return strings.ReplaceAll(reasons[r].because, "%s", named)
 }
 
-// Absence returns the record that the given measures have no value for the reason r. Its Why is r.Because(subjects...).
-// The kind of r in the table reasons decides three flags: whether the measures are +Inf (Infinite), whether a
-// simulation may estimate them (Open), and whether the calculation ended without any result (Limit).
+// Absence returns the record that the given measures have no value for the reason r. It sets Why to
+// r.Because(subjects...). The flags Infinite, Open and Limit depend only on r.
 func (r Reason) Absence(measures []Measure, subjects ...string) Absence {
 	kind := reasons[r].kind
 	return Absence{
@@ -209,11 +208,11 @@ func (r Reason) Absence(measures []Measure, subjects ...string) Absence {
 	}
 }
 
-// AbsenceOf returns the first entry of r.Absent that lists m or, for a derived measure, the measure that m is derived
-// from. It returns nil if there is none.
+// AbsenceOf returns the first entry of r.Absent that explains why m has no value, or nil if there is none. For a
+// derived measure, it looks for m.Basis(), the measure that m is derived from.
 func (r *Result) AbsenceOf(m Measure) *Absence {
 	for i := range r.Absent {
-		// An absence lists only the measures that the engines calculate. Basis is the one that m is derived from.
+		// An absence lists only the measures that the engines calculate, never a derived one.
 		if slices.Contains(r.Absent[i].Measures, m.Basis()) {
 			return &r.Absent[i]
 		}
@@ -232,8 +231,8 @@ func (s *System) WithoutRepairTime(t Target) []string {
 		if name == "" {
 			name = Unindexed(p.Name)
 		}
-		// A static part has only an availability. Static.Q is its probability of being down.
-		if p.Static != nil && p.Static.Q > 0 && p.Kind != CommonCause && !seen[name] {
+		lacksRepairTime := p.Static != nil && p.Static.Q > 0 // it has only an availability, which is below 100 %
+		if lacksRepairTime && p.Kind != CommonCause && !seen[name] {
 			seen[name] = true
 			names = append(names, name)
 		}
@@ -323,8 +322,8 @@ func consequence(a Absence, targets []string) string {
 	return capitalize(joinAll(names)) + " " + predicate + " " + JoinNames(targets)
 }
 
-// measureNames returns the names of measures for a sentence. It starts with the time to failure, which readers look
-// for first. If the mean length of an outage is listed, it leaves out MTBF and the mean up time, which are related.
+// measureNames returns the names of measures for a sentence. It puts the time to failure first, because readers look
+// for it first. If measures includes MeanOutage, it leaves out the related measures MTBF and MeanUp.
 func measureNames(measures []Measure) []string {
 	var names []string
 	for _, m := range measures {

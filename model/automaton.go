@@ -60,8 +60,7 @@ type State struct {
 	Clocks    []Clock
 }
 
-// Laws returns the probability distribution of each of s.Clocks, in order. A clock times one transition out of the
-// state, such as a failure or a repair.
+// Laws returns the probability distribution of each of s.Clocks, in order.
 func (s *State) Laws() []dist.Law {
 	all := make([]dist.Law, len(s.Clocks))
 	for i, c := range s.Clocks {
@@ -81,9 +80,13 @@ type Clock struct {
 	Running bool // the clock runs only while the part is an active member of a standby
 }
 
-// NewAutomaton builds the automaton of a part with the given failure modes. State 0 is up. Each mode adds the states
-// that follow its failure. It has up to four: undetected (Lost or Wrong), in repair (Down), waiting for its group to
-// take it back (Down), and Stale.
+// NewAutomaton builds the automaton of a part with the given failure modes. State 0 is up. Each mode adds up to four
+// states, in this order:
+//
+//   - failed but undetected (Lost or Wrong)
+//   - in repair (Down)
+//   - repaired, and waiting for its group to take it back (Down)
+//   - answering with out-of-date state (Stale)
 func NewAutomaton(modes []Mode) Automaton {
 	a := Automaton{States: []State{{Condition: Up, Mode: None}}}
 	for i := range modes {
@@ -126,8 +129,8 @@ type failureStage struct {
 	shift     *Shift   // the working hours in which it proceeds; nil means at any time
 }
 
-// stages returns the stages of a failure in mode m. They are, in order and as far as m has them: undetected, in repair,
-// waiting for readmission, and stale.
+// stages returns the stages of a failure in mode m, in order. The possible stages are undetected, in repair, waiting
+// for readmission, and stale. Most modes have only some of them.
 func (m *Mode) stages() []failureStage {
 	var stages []failureStage
 	undetected := failureStage{condition: m.Kind.Info().First, duration: m.Detect}
@@ -197,11 +200,10 @@ func (a *Automaton) Renews() bool {
 }
 
 // Effective returns the condition of each part as its callers see it, given each part's own condition. It reuses the
-// storage of dst. A part's Place is its failure domain, and its Causes are other parts that take it down. The first of
-// these rules that matches applies:
+// storage of dst. For each part, the first of these rules that matches applies:
 //
-//   - The part is lost if its Place or a domain among its Causes is lost.
-//   - It is down if its Place or one of its Causes is down.
+//   - The part is Lost if its failure domain, or a domain among its Causes, is Lost.
+//   - It is Down if its failure domain or any of its Causes is Down.
 //   - It has its own condition.
 func (s *System) Effective(own, dst []Condition) []Condition {
 	dst = append(dst[:0], own...)
@@ -233,8 +235,8 @@ const (
 	FailRestart
 	FailByzantine
 
-	// FailHang is a failure that is undetected at first, and ends by itself whether or not it is detected. A hang whose
-	// Mode.Repair takes no time is never detected, and has no Down state. Mode.Detect is then its whole duration.
+	// FailHang is a failure that is undetected at first, and ends by itself whether or not it is detected.
+	// If Mode.Repair takes no time, the hang is never detected. It then lasts for Mode.Detect and has no Down state.
 	FailHang
 )
 
@@ -375,8 +377,8 @@ func (p *Part) Start() int {
 	return slices.IndexFunc(p.Modes, func(m Mode) bool { return m.Starts != nil }) // None is -1
 }
 
-// A Round holds the rules of maintenance that happens at random times, to one part after another. Parts whose modes
-// point to the same Round are maintained under its rules together.
+// A Round holds the rules of maintenance that happens at random times, to one part after another. The rules apply
+// jointly to all parts whose modes point to the same Round.
 type Round struct {
 	Together  int  // the most parts that are out of service at a time
 	Anyway    bool // a part is taken out of service even while another one is known to be down

@@ -8,25 +8,22 @@ import (
 	"nines/model/dist"
 )
 
-// This file has the rules by which scheduled maintenance takes parts out of service, and inspections reveal their
-// failures. In the methods of Coupled, a "local index" is a position in Coupled.Parts. A "slot" is the role of a
-// leader or of one active member in a group (see slot.go). The parts in Maintenance.Slots are called "work parts".
-//
-// A part is anything that can fail, and its Causes are other parts that take it down. A Coupled is a set of interacting
-// parts. Their state is a Joint, which is a slice of 16-bit words.
+// This file has the rules of scheduled maintenance, which takes parts out of service, and of inspections, which reveal
+// hidden failures. The methods of [Coupled] identify a part by its local index, which is its position in Coupled.Parts.
 
 // A Maintenance is work that recurs at fixed times. Each round takes every listed part out of service once, in order.
 //
-// To take a part out, the maintenance brings down an extra part of the kind PlannedWork, which is among the part's
-// Causes. So the part's own failures and repairs continue meanwhile.
+// The work on each listed part is modeled as a separate "work part" of the kind PlannedWork. The listed part has its
+// work part among its Causes, so it is down whenever the work part is down. Its own failures and repairs continue
+// meanwhile.
 type Maintenance struct {
 	Name  string
 	Every float64 // seconds from one round to the next
 	First float64 // the time of the first round in seconds; at most Every
 	Takes []int   // the parts to work on; None for a part that Extract has left out
 
-	// Slots holds the PlannedWork part for each of Takes. Its repair time is the duration of the work. An inspection
-	// never brings it down.
+	// Slots[i] is the work part for Takes[i]. The repair time of a work part is the duration of the work. The work
+	// parts of an inspection never go down.
 	Slots []int
 
 	Together  int  // the most parts that are out of service at a time
@@ -36,8 +33,7 @@ type Maintenance struct {
 	Pos       Pos
 }
 
-// firstWorkPart returns the first of the parts that represent the work of m. A subsystem has either all or none of
-// them.
+// firstWorkPart returns the first work part of m. A subsystem has either all work parts of m or none.
 func (m *Maintenance) firstWorkPart() int { return m.Slots[0] }
 
 // onlyMode is the index of the single failure mode of a work part or a timer.
@@ -143,7 +139,7 @@ type maintenanceIndex struct {
 
 // The offsets of the words that hold the state of the maintenances.
 const (
-	duesWord               = iota // the number of dues that have passed in this period; 0 only at the start
+	duesWord               = iota // how many of Calendar.Dues have passed in this period; 0 only at the start
 	roundWord                     // 1 plus the index of the maintenance whose round is under way, or noRound
 	takenWord                     // the number of parts that this round has taken out so far
 	commonMaintenanceWords        // the number of words above; the roundQueue follows them
@@ -152,8 +148,8 @@ const (
 // noRound is the value of the word at roundWord while no round is under way.
 const noRound = 0
 
-// indexMaintenances records the maintenances whose PlannedWork parts are in c, and builds their calendar. Except for
-// inspections, it marks the failure mode of these parts as triggered, so that only the calendar can begin the work.
+// indexMaintenances records the maintenances whose work parts are in c, and builds their calendar. Only the calendar
+// may begin the work, so it also marks the failure mode of each work part as triggered. Inspections get no such mark.
 func (c *Coupled) indexMaintenances() {
 	var all []Maintenance
 	for k, m := range c.System.Maintenances {
@@ -184,9 +180,10 @@ func (c *Coupled) Calendar() Calendar { return c.plannedWork.Calendar }
 // maintenance returns the maintenance at position k of c.Maintenances.
 func (c *Coupled) maintenance(k int) *Maintenance { return &c.System.Maintenances[c.Maintenances[k]] }
 
-// NextDue returns the clock (event timer) that runs in state s until scheduled maintenance is next due. Its duration is
-// the fixed time from the last due time to the next one. ok is false if nothing is ever due. Running does not list this
-// clock, because it belongs to no part.
+// NextDue returns the clock that runs in state s until scheduled maintenance is next due. Its duration is the fixed
+// time from the last due time to the next one. ok is false if nothing is ever due.
+//
+// This clock belongs to no part, so [Coupled.Running] does not list it.
 func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	dues := c.plannedWork.Dues
 	if len(dues) == 0 {
@@ -233,8 +230,8 @@ func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 	return s, dues[n].At - time
 }
 
-// PutBack returns a copy of the state out in which announced maintenance has taken no part out of service. A group that
-// was waiting only for such a part resumes with that part.
+// PutBack returns a copy of the given state with all announced maintenance undone. The parts that the maintenance had
+// taken out are back in service. If a group was waiting only for such a part, the group resumes with it.
 func (c *Coupled) PutBack(out Joint) Joint {
 	s := slices.Clone(out)
 	for k := range c.Maintenances {
@@ -259,9 +256,9 @@ func (c *Coupled) PutBack(out Joint) Joint {
 	return s
 }
 
-// refillSlot gives the slot a member in s, without a failover or an election, if the slot was vacant only because of
-// maintenance. out is the state with the maintenance, and s is the same state with the maintenance undone. A slot is
-// the role of a quorum's leader or of one active member of a standby.
+// refillSlot gives a standby an active member, or a quorum a leader, if that slot was vacant only because of
+// maintenance. It changes s directly, without a failover or an election. out is the state with the maintenance, and s
+// is the same state with the maintenance undone.
 func (c *Coupled) refillSlot(out, s Joint, slot int) {
 	state := c.slotState(s, slot)
 	if c.slotNode(slot).Kind == Quorum {
@@ -312,8 +309,8 @@ func (c *Coupled) Begin(s Joint, rounds []int) {
 	c.advanceRounds(s)
 }
 
-// inspect changes s so that the hidden failures that maintenance k looks for are detected, and lets the groups react.
-// These are the failures of its listed parts whose mode names an Inspection with the same schedule as k.
+// inspect carries out inspection k in s, and lets the groups react. It reveals the hidden failure of a listed part only
+// if that failure waits for an inspection with the schedule of k.
 func (c *Coupled) inspect(s Joint, k int) {
 	old := slices.Clone(s)
 	schedule := c.maintenance(k).schedule()
@@ -401,8 +398,8 @@ func (c *Coupled) workInProgress(s Joint, k int) int {
 	return count
 }
 
-// pausesForRepair reports whether maintenance k must wait in s before it takes out the part at the position next of its
-// list, because another listed part is known to be down.
+// pausesForRepair reports whether maintenance k must wait in s, because one of its listed parts is known to be down.
+// next is the position in the list of the part whose turn has come. That part does not count.
 func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
 	if c.maintenance(k).Anyway {
 		return false
@@ -442,9 +439,9 @@ func (c *Coupled) takeOut(s Joint, part, to int) {
 	c.reactToChange(old, s)
 }
 
-// handOver moves the slot to another member at once, if the maintenance that began between old and s has taken out its
-// active member or leader. It also cancels a failback to a member that no longer answers. A slot is the role of a
-// quorum's leader or of one active member of a standby.
+// handOver replaces the active member or leader in the slot at once, if maintenance has just taken it out. old is the
+// state before the maintenance began, and s is the state to change. handOver also cancels a failback to a member that
+// no longer answers.
 //
 // A standby takes the next free member in cyclic order that answers, provided that the dependencies of its failover
 // are up. A quorum takes its first voter, provided that it has enough voters. Otherwise the slot keeps its member.
@@ -484,8 +481,9 @@ func (c *Coupled) handOver(old, s Joint, slot int) {
 	}
 }
 
-// Maintained lists the parts that interact with the rounds of maintenance k. These are its PlannedWork parts, and the
-// parts that it inspects. If its rounds wait for repairs, they include its listed parts with their domains and causes.
+// Maintained lists the parts that interact with maintenance k. The list starts with the PlannedWork parts of k. For an
+// inspection, the inspected parts follow. For a maintenance that waits for repairs, the listed parts follow with their
+// domains and causes.
 func (s *System) Maintained(k int) []int {
 	m := &s.Maintenances[k]
 	parts := slices.Clone(m.Slots)
@@ -510,8 +508,8 @@ func (s *System) withDomainsAndCauses(parts []int) (all []int) {
 	return all
 }
 
-// Unannounced returns the system without its announced maintenances, or s if it has none. All measures except Planned
-// refer to this system.
+// Unannounced returns the system without its announced maintenances, or s if it has none. Every measure except
+// [Planned] is calculated for the returned system.
 func (s *System) Unannounced() *System {
 	return s.WithoutMaintenances(func(m *Maintenance) bool { return m.Announced })
 }

@@ -16,10 +16,7 @@ import (
 )
 
 // This file saves and restores the progress of a simulation, and divides a simulation among machines (shards).
-//
-// A simulation consists of studies. A study is a number of independent runs of one kind, which it does in stages. A
-// stage consists of batches of runs. A study keeps sums for each target, which is a system or service whose results are
-// reported.
+// Both work by encoding the state of each [study] as bytes.
 
 // A coder encodes numbers into bytes, or decodes them. The same code walks over the data in both directions, so that
 // the two formats cannot differ.
@@ -148,7 +145,7 @@ func (r *record) code(c *coder) {
 	// For each subject (a part, deploys, a node or a shock), the numbers of outages that it began and ended.
 	subjects := slices.Sorted(maps.Keys(r.causes))
 	codeList(c, &subjects, func(subject *int32) {
-		// When decoding, these two start with placeholders, which c.numbers overwrites.
+		// When decoding, c.numbers overwrites number and count with the saved values.
 		number := int64(*subject)
 		count := r.causes[*subject]
 		c.numbers(&number, &count.begins, &count.ends)
@@ -180,11 +177,11 @@ func (s *simulation) encodeState() []byte {
 // checksum returns the CRC-64 of data.
 func checksum(data []byte) uint64 { return crc64.Checksum(data, crc64.MakeTable(crc64.ECMA)) }
 
-// A large standby is simulated in one of two ways: by following each member, or by only counting how many members are
-// in each state (see counted.go). A resumed simulation must use the same way as the saved one.
-
 // countedMark begins the saved state of a simulation that counts the members of some standby. Any other state begins
 // with its number of studies, which is never so large.
+//
+// A large standby is simulated either by following each member, or by counting how many members are in each state (see
+// counted.go). The mark lets a resumed simulation make the same choice as the saved one.
 const countedMark = math.MaxUint64
 
 // followedMembers reports whether a saved state comes from runs that followed each member of every standby.
@@ -296,7 +293,7 @@ func Merge(ctx context.Context, sys *model.System, opts Options, states [][]byte
 	if len(states) == 0 {
 		return nil, ErrState
 	}
-	opts.Resume = states[0] // so that the plan fits the states
+	opts.Resume = states[0] // tells prepare whether the shards counted the members of standbys; see countedMark
 	s, chosen, err := prepare(ctx, sys, opts)
 	if err != nil {
 		return nil, err

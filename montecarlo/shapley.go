@@ -8,39 +8,41 @@ import (
 	"nines/model"
 )
 
-// The requests that fail in a state are divided by the Shapley value (Shapley, A value for n-person games, 1953).
+// This file divides the requests that fail in a state among their causes, by the Shapley value (Shapley, A value for
+// n-person games, 1953).
 //
-// The players are what is wrong in the state: each failed independent component, the bad deploys of each service, each
-// set of interacting components, each call that fails at random, and each recovery tail that is under way. A recovery
-// tail is the time for which a caller keeps failing after its dependency is back.
+// The players of the game are the faults that are present. The worth of a coalition is the share of the requests that
+// would fail if only its faults were present. For example, if both replicas of a database are down, neither failure
+// causes an outage alone, so each gets half of the blame.
 //
-// A coalition is worth the share of the requests that would fail if only its players were wrong. The Shapley value is
-// linear in the game, so its mean over the steady state is the breakdown that the solver calculates.
-//
-// A target is a system or service whose results are reported. An account is a pair of a target and a cause, and a
-// charge assigns a share of the target's requests to an account. A division is the list of charges of one state.
-//
-// A process is the state of one worker's simulation. A module is an independent state machine of the system. A buffer
-// is the timer of a recovery tail, or of a dependency whose short outages are tolerated.
+// The Shapley value is linear in the game, so its mean over the steady state is the breakdown that the solver
+// calculates.
 
 const (
 	// maxExactPlayers is the number of players up to which all coalitions are evaluated.
 	maxExactPlayers = 7
 
-	// sampledOrders is the number of random orders that are evaluated for more players, each also in reverse. An order
-	// and its reverse give the exact value for all losses that take one or two players. Each run draws new orders, so
-	// the confidence intervals include their error.
+	// sampledOrders is the number of random orders in which the players join, if there are more than maxExactPlayers.
+	// Each order is also evaluated in reverse. That makes the result exact for failures that need only one or two
+	// players. Each run draws new orders, so the confidence intervals include the sampling error.
 	sampledOrders = 2
 
 	// maxDivisions is the number of states whose division is kept from one run to the next.
 	maxDivisions = 1 << 16
 
-	// maxMergedPortions is the number of a player's causes up to which charges on the same account are merged. Merging
-	// only saves memory, and its cost grows with the square of that number.
+	// maxMergedPortions limits the work of addPortions. If a player has more causes than this, its charges are not
+	// merged with others on the same account. Merging only saves memory, and takes quadratic time.
 	maxMergedPortions = 64
 )
 
-// A player is one thing that is wrong in a state. Exactly one of its fields is not model.None.
+// A player is one fault that is present in a state. It can be:
+//
+//   - a failed independent component, or a set of interacting components
+//   - the bad deploys of one service
+//   - a call that fails at random
+//   - a recovery tail, in which a caller keeps failing although its dependency is back
+//
+// Exactly one of its fields is not model.None.
 type player struct {
 	module int32 // a module that is not in its initial state, or that holds a recovery tail that is under way
 	static int32 // a failed part that is given only by a probability
@@ -66,18 +68,17 @@ const (
 	outOfCoalition = false
 )
 
-// A divider divides the failed requests of the states of one process. It has an evaluator of its own, which calculates
-// how well each node serves requests. The divider switches the players of a coalition on in that evaluator, and
-// switches them all off again before the next division.
+// A divider divides failed requests among their causes, for one [process]. To find the worth of a coalition, it
+// switches those faults on in a private evaluator. All faults are off again before the next division.
 type divider struct {
 	table     *causeTable
 	ev        *evaluator
-	through   map[int32]model.Prob            // by node: the chance that a lossy call succeeds
+	through   map[int32]model.Prob            // by node of a call that fails at random: its chance of success
 	healthy   []float64                       // by target: the share that fails only because calls fail at random
-	divisions map[uint64]*division            // by a hash of the state
-	sampled   map[uint64]*division            // likewise, those that come from random orders and last for one run
-	seed      uint64                          // of the present run
-	drew      bool                            // random orders were drawn since this was last set to false
+	divisions map[uint64]*division            // the exact divisions, by a hash of the state
+	sampled   map[uint64]*division            // the divisions from random orders, by the same hash; kept for one run
+	seed      uint64                          // the seed of the present run
+	drew      bool                            // the latest division used random orders
 	reliances map[relianceKey]*model.Reliance // how a target depends on the components of a module
 	blamed    map[blameKey][]portion          // the results of portionsOf for sets of interacting components
 }
@@ -133,8 +134,10 @@ func (d *divider) beginRun(seed uint64) {
 	}
 }
 
-// divisionOf returns how the failed requests of the present state are divided among causes. row is the index of what
-// the targets deliver in that state. The result is nil if no request fails for a target whose causes are wanted.
+// divisionOf returns how the failed requests of the present state are divided among causes. row is the entry of
+// x.answers.rows for that state. Only the targets whose causes are wanted count. If none of their requests fail, the
+// result is nil.
+//
 // Divisions are cached by state. A division that comes from random orders is kept only for the current run.
 func (x *process) divisionOf(row int32) *division {
 	d := x.answers.causes.divider
@@ -143,8 +146,8 @@ func (x *process) divisionOf(row int32) *division {
 	targets := x.answers.rows[row].targets
 	for i := range targets {
 		a := &targets[i]
-		// needs is nil for a target whose causes are not wanted.
-		if lost := a.failingWithLostCalls(); lost > 0 && d.table.needs[a.target] != nil {
+		lost := a.failingWithLostCalls()
+		if lost > 0 && d.table.needs[a.target] != nil { // needs has only the targets whose causes are wanted
 			failing = true
 			asWhenHealthy := a.rates[unservedTime] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
 			callsOnly = callsOnly && asWhenHealthy
@@ -153,8 +156,8 @@ func (x *process) divisionOf(row int32) *division {
 	if !failing {
 		return nil
 	}
-	// Where calls fail at random, some requests fail in every state. Most states add nothing to that, and share one
-	// division.
+	// If calls fail at random, some requests fail in every state. In most states no other requests fail, and all those
+	// states can share one division.
 	shared := callsOnly && !x.timeDependent && len(d.table.targets) == 1
 	key := callsOnlyKey
 	if !shared {
@@ -184,12 +187,13 @@ func (x *process) detailedKey() uint64 {
 	for i := range x.p.buffers {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
-	// A perturbed module is recovering or has a changed failure rate.
+	// Add the modules that are recovering or have a changed failure rate.
 	for i := range x.perturbed {
 		module := x.perturbed[i].module
 		key += hashJoint(module, x.details[x.modules[module].state].joint)
 	}
-	for _, module := range x.timedModules { // without a failure rate or a recovery rate, these are never perturbed
+	// A module with timers can leave its initial state without appearing in x.perturbed. Add those too.
+	for _, module := range x.timedModules {
 		if m := &x.modules[module]; m.perturbedIndex == notPerturbed && m.state != m.initial {
 			key += hashJoint(module, x.details[m.state].joint)
 		}
@@ -241,7 +245,7 @@ func (x *process) presentFaults() []player {
 		}
 	}
 	for i := range x.p.buffers {
-		// Each evaluator has its own buffer for a recovery tail. Count only that of the first.
+		// A recovery tail has one buffer in each evaluator, but must be listed only once.
 		if b := &x.p.buffers[i]; b.evaluator == mainEvaluator && x.inTail(b) {
 			all = append(all, modulePlayer(b.module))
 		}
@@ -264,8 +268,8 @@ type portion struct {
 // Shapley value goes to its causes; see portionsOf. The values are exact for up to maxExactPlayers players. For more,
 // they are sampled and d.drew is set. Requests that fail without any player go to chargeDemand.
 //
-// A module in which nothing is to blame, such as a standby that has finished a failover, is no player. It keeps its
-// present state in all coalitions.
+// Some modules have left their initial state but are not to blame, such as a standby that has finished a failover. They
+// get no value, and keep their present state in all coalitions.
 func (d *divider) divideFor(x *process, t int32, present []player) []charge {
 	var players, background []player
 	var portions [][]portion
@@ -372,7 +376,7 @@ func (d *divider) modulePortions(x *process, t, module int32) []portion {
 			return nil
 		}
 		return d.countedPortions(sys, r.counted, state)
-	case m.part != model.None: // r.set may name an identical part instead of this one
+	case m.part != model.None: // identical parts share a rule, so the part in r.set may be another one
 		if !needs.Parts[m.part] {
 			return nil
 		}
@@ -398,8 +402,8 @@ func (d *divider) callPortions(sys *model.System, t, call int32) []portion {
 	return portions
 }
 
-// setPortions returns the causes that share the value of a module of interacting components for target t, or nil if it
-// has none. Those that are to blame in the given state get equal shares. The result is cached.
+// setPortions is portionsOf for a module of interacting components. The causes that are to blame in the given state get
+// equal shares. It returns nil if there are none. The result is cached.
 func (d *divider) setPortions(t, module int32, set *model.Coupled, state model.Joint) []portion {
 	stateKey := blameKey{target: t, state: hashJoint(module, state)}
 	portions, known := d.blamed[stateKey]
@@ -437,9 +441,8 @@ func (d *divider) countedPortions(sys *model.System, c *countedStandby, state mo
 	return portions
 }
 
-// set switches the fault p on or off in the evaluator d.ev, to evaluate a coalition for the Shapley value. p is a
-// failed module or static part, a call that fails at random, or a recovery tail. If on is true, p gets its present
-// state in x. Otherwise it gets its initial, healthy state.
+// set switches the fault p on or off in the evaluator d.ev. If on is true, p gets the state that it has in x. Otherwise
+// it gets its initial, healthy state.
 func (d *divider) set(x *process, p player, on bool) {
 	switch {
 	case p.call != model.None:
@@ -513,8 +516,8 @@ func (d *divider) chargeDemand(sys *model.System, t int32) []charge {
 	var charges []charge
 	total := 0.0
 	for _, n := range d.ev.g.nodesWithLoad {
-		// The graph has further nodes after those of sys. They are copies in which no call is lost.
-		if int(n) >= len(sys.Nodes) || !d.table.needs[t].Nodes[n] || !d.ev.overloaded(n) {
+		isCopy := int(n) >= len(sys.Nodes) // after the nodes of sys, the graph has copies in which no call is lost
+		if isCopy || !d.table.needs[t].Nodes[n] || !d.ev.overloaded(n) {
 			continue
 		}
 		dropped := d.ev.shed(n, model.Always(model.OK)).None
@@ -585,7 +588,8 @@ func sampledShapley(n int, toggle func(player int, on bool), worth func() float6
 	values := make([]float64, n)
 	for range sampledOrders {
 		order := random.rng.Perm(n)
-		// All players join in this order, and then leave in it. That leaving equals joining in the reverse order.
+		// All players join in this order, and then leave in the same order. Played backward, the leaving is a joining
+		// in the reverse order, so its gains count with the opposite sign.
 		for _, on := range [...]bool{inCoalition, outOfCoalition} {
 			before := worth()
 			for _, i := range order {

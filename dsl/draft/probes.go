@@ -9,16 +9,16 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// slowStart is the initial delay of a readiness probe, in seconds, above which it counts toward the time of a restart.
-// A shorter delay fits within the 20 s that a restart is assumed to take.
+// slowStart is the longest initial delay of a readiness probe, in seconds, that fits within the 20 s that a restart is
+// assumed to take. A longer delay is added to the time of the restart.
 const slowStart = 10
 
 // unreachableAfter is the default time after which Kubernetes marks a silent node as unreachable. Its pods then get no
 // more requests.
 const unreachableAfter = "50s"
 
-// readinessOf returns the readiness probe of s, or the zero Probe if it has none. If only s.Unready is known, which is
-// the time to detect a hung instance, the result is a probe with that period for which one failure is enough.
+// readinessOf returns the readiness probe of s, or the zero Probe if it has none. Some services give only s.Unready,
+// the time to detect a hung instance. For those it returns a probe with that period, which reacts to the first failure.
 func readinessOf(s *topology.Service) topology.Probe {
 	if s.Readiness.Period > 0 || s.Unready == 0 {
 		return s.Readiness
@@ -52,8 +52,8 @@ func plusStartDelay(s *topology.Service) string {
 }
 
 // livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s. Services
-// share their components, so the time is the longest among the slow probes if s has one (see slowProbe), and
-// otherwise the longest among the other probes.
+// with slow probes (see slowProbe) share components, and so do all other services. The result is therefore the longest
+// time among the services on the same side of that limit as s.
 //
 // If any service has a readiness probe, the restart races against a health check, so the distribution of the time
 // matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean

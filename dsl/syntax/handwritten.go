@@ -57,7 +57,7 @@ func repairedByClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	c := &RepairedBy{}
 	t := *r.Next()
-	c.OneFailure = t.Value == "by"
+	c.OneFailure = t.Value == "by" // a plain "by" applies only to the failure before it
 	var err error
 	if t.Value == "repaired" {
 		err = r.expect("by")
@@ -79,7 +79,7 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 	if !r.is("survives") { // inside a service, that word can start the requirement
 		r.Next() // "require", or a word such as "slo"
 	}
-	if matchesPattern(*r.Peek(), "number >=") { // "slo 99.9%"
+	if matchesPattern(*r.Peek(), "number >=") { // a number or ">=" comes next, as in "slo 99.9%"
 		at := Span{Pos: r.Peek().Pos, EndPos: r.Peek().Pos} // an empty span for the implied word "availability"
 		r.accept(">=")
 		q := &Require{}
@@ -111,10 +111,11 @@ func (r *reader) survivalRequirement(q *Require) (err error) {
 	return err
 }
 
-// measureRequirement reads the rest of a requirement into q, and returns q. That rest is a comparison such as
-// "availability >= 99.9%", or the "shop 99.9%" of "slo shop 99.9%". The argument from is the position where the
-// requirement starts. The result is nil if the name is missing, or after an invalid phrase such as "over 30d" in a
-// comparison.
+// measureRequirement reads the rest of a requirement into q, and returns q. It accepts a comparison, such as
+// "availability >= 99.9%", or the "shop 99.9%" of "slo shop 99.9%". from is the position where the requirement starts.
+//
+// It returns a nil Statement with the error if the first name is missing, or if a comparison has an invalid phrase such
+// as "over 30d".
 func (r *reader) measureRequirement(q *Require, from Position) (Statement, error) {
 	name, err := r.name()
 	if err != nil {
@@ -212,9 +213,9 @@ func (r *reader) shortRequirement(q *Require, from Position, name *Name) (err er
 	return nil
 }
 
-// atRequirementClause reports whether a requirement comes next in the body of a service: "require", "survives" or a
-// word such as "slo", followed by tokens that fit. There, "sla" is not a requirement, because it gives the availability
-// of the service itself.
+// atRequirementClause reports whether a requirement comes next in the body of a service. A requirement starts with
+// "require", "survives" or a word such as "slo". The word "sla" does not count, because inside a service it gives the
+// availability of the service itself.
 func (r *reader) atRequirementClause() bool {
 	word, next := r.peekWord(), r.peekAt(1)
 	if word == "require" {

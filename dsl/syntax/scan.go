@@ -79,8 +79,9 @@ func (s *scanner) Next() (lexer.Token, error) {
 		}
 		s.advance(rest[:n])
 		t := lexer.Token{Type: kind, Value: rest[:n], Pos: start}
+		// Check a number without its scale suffix, because the "k" of "320k" is not a unit.
 		checked := t
-		if kind == numberToken && isScaled(t.Value, rest[n:]) { // the "k" of "320k" is not a unit
+		if kind == numberToken && isScaled(t.Value, rest[n:]) {
 			checked.Value = t.Value[:n-1]
 		}
 		if e := checkToken(checked, Span{Pos: start, EndPos: s.pos}); e != nil {

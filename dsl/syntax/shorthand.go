@@ -76,12 +76,12 @@ func (p *parser) leadingShare(clauses *[]Clause) bool {
 	return true
 }
 
-// splitOffDemand handles "needs db demand 900 rps mon-fri ...". The "demand" was read as an option of
-// the dependency, but the hours that come next show that it is a clause of the service.
+// splitOffDemand corrects the parse of "needs db demand 900 rps mon-fri ...". The parser first takes "demand 900 rps"
+// for an option of the dependency. Only "mon-fri" shows that "demand" starts a new clause of the service.
 //
-// The previous clause is the last element of clauses, and began is the checkpoint at its start. rules holds the
-// parsers for the clauses of this body, by keyword. splitOffDemand parses the previous clause again, up to the
-// "demand", and replaces the element. It changes nothing and returns false if this case does not apply.
+// splitOffDemand parses the last element of clauses again, this time stopping before "demand", and replaces that
+// element. began is the checkpoint at the start of that clause. rules holds the parsers for the clauses of this body,
+// by keyword. If this case does not apply, splitOffDemand changes nothing and returns false.
 func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
 	r := reader{PeekingLexer: p.lex}
 	// Days or times must come next, and the body must allow a "demand" clause.

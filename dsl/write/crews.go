@@ -7,13 +7,13 @@ import (
 	"nines/model"
 )
 
-// crewList returns the references for the `repairs` list of a crew. It keeps the order of the parts (the things that
-// fail), because that order breaks ties between simultaneous failures. The parts of a service are listed once, by the
-// name of the service.
+// crewList returns the references for the `repairs` list of a crew. It keeps the order of c.Parts, because that order
+// breaks ties between simultaneous failures. If the crew repairs a whole service, the name of the service appears once
+// in place of all its parts.
 func (w *writer) crewList(c *model.Crew) []*syntax.Ref {
 	serviceOf := w.repairedServices(c)
 	var list []*syntax.Ref
-	var pending []int        // consecutive parts outside services, which may form an array
+	var pending []int        // parts not yet in list; they are written together, because they may form an array
 	listed := map[int]bool{} // by node: the services that are in list
 	for _, part := range c.Parts {
 		service, inService := serviceOf[part]

@@ -6,18 +6,12 @@ import (
 	"nines/model/analytic/internal/lists"
 )
 
-// A target is a system or service whose results are reported, and a subproblem is a set of targets that are evaluated
-// together. The planner's dependenceSets hold, by target, the sets of interacting components that it depends on. Its
-// benefits say how much each target gains from splitting those sets into cells, which are submodels with small Markov
-// chains. withBenefit keeps the targets that have one of the given benefits.
-
-// jointChains returns the subproblems for evaluating the open (still unanswered) targets by the exact method: one
-// Markov chain for each set of interacting components. The size of a chain is the product of the state counts of the
-// redundancy groups in its set.
+// jointChains plans the exact method, which solves one Markov chain for each set of interacting components. It returns
+// the subproblems for open, the targets that have no result yet. If no components interact, they form one subproblem.
 //
-// The next method, byCells, avoids that growth. So if cells would help a target, jointChains tries only small chains
-// for it. If a target requires cells, jointChains leaves it out. If no components interact, all open targets form one
-// subproblem.
+// The size of a chain is the product of the state counts of the redundancy groups in its set. The method that is tried
+// next, byCells, avoids that growth by splitting the set into small submodels, called cells. So jointChains allows only
+// small chains for a target that cells would help, and leaves out a target that requires cells.
 func (p *planner) jointChains(open []int) []*subproblem {
 	if p.dependenceSets == nil { // nothing interacts in time
 		return []*subproblem{wholeProblem(p.sys, open)}

@@ -48,7 +48,8 @@ const (
 	gammaShapeScaleForm
 )
 
-// shapeSuitsTable is Family.Interpolate for the families whose first parameter is a shape.
+// shapeSuitsTable reports whether the shape, which is the first parameter, is large enough for sampling from a table of
+// quantiles. It implements Family.Interpolate.
 func shapeSuitsTable(parameters []float64) bool {
 	shape := parameters[0]
 	return shape >= 1.0/3

@@ -17,7 +17,7 @@ import (
 //
 // Range: any mean and sd.
 //
-// The relative error of z is 2 times 2^-53. CDF and Survival have z² times that error, which is 1e-12 at a probability
+// The relative error of z is 2^-52. CDF and Survival have z² times that error, which is 1e-12 at a probability
 // of 1e-300. The quantiles have a relative error of 1e-13.
 type Normal struct{ Centre, Deviation float64 }
 
@@ -100,7 +100,7 @@ func (l Normal) quantile(p, q float64) float64 {
 	// Before the truncation, the probability above t is q*positiveMass. The probability below t is
 	// negativeMass + p*positiveMass.
 	z := -normalQuantile(min(1, q*l.positiveMass()))
-	if z < 0 { // in the lower half, p has the accurate digits
+	if z < 0 { // q is too large to keep the digits of a small p, so calculate z from p instead
 		z = normalQuantile(l.negativeMass() + p*l.positiveMass())
 	}
 	// The sum is accurate unless it is much smaller than Centre or Deviation.

@@ -22,8 +22,8 @@ type date struct {
 	clock            time.Duration  // the time since midnight
 	zone             *time.Location // nil if none is given
 
-	// problem is set if text is a number that is not a date. That is allowed if the table gives all its times as plain
-	// seconds, which count from an arbitrary origin. Otherwise the problem is reported.
+	// problem is set if text is a number, such as "3600", that cannot be read as a date. It is reported unless the
+	// table gives all its times as plain seconds from an arbitrary origin.
 	problem error
 }
 
@@ -302,9 +302,9 @@ func (r *reader) detectDateOrder() (isMonthFirst, ok bool) {
 	return r.options.Dates == MonthFirst, true
 }
 
-// resolveDates converts all collected dates to times, and stores each where its result field points. All ambiguous
-// dates get the order of day and month that detectDateOrder finds. If the table's times are plain seconds, it reads
-// them as such instead. It reports invalid dates, and tables in which only some dates have a time zone.
+// resolveDates converts each date d in r.dates to a time, and stores it in *d.result. If the table's times are plain
+// seconds, it reads them as such. Otherwise detectDateOrder decides whether ambiguous dates have the month first.
+// resolveDates reports an error for an invalid date, or if only some dates have a time zone.
 func (r *reader) resolveDates() {
 	if r.hasPlainSeconds() {
 		r.resolveSeconds()

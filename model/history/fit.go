@@ -41,7 +41,8 @@ type Estimate struct{ Value, Low, High float64 }
 // A Component holds the estimates for one component. Times are in seconds. An estimate is zero if there
 // is no data for it.
 //
-// The lost time of an outage is its length, weighted by the share of requests that failed.
+// Several fields use the "lost time" of an outage, which is its length times the share of requests that failed. An hour
+// in which 25% of the requests failed is 15 minutes of lost time.
 type Component struct {
 	Name      string
 	Failures  int      // the number of failures that the failure rate is based on
@@ -183,7 +184,8 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 			measured.length += outage.length()
 			measured.lost += outage.lost
 		}
-		// rollbacks averages the field lost. f.Undo must be the unweighted length, because f.Harm holds the weight.
+		// f.Undo is the mean length of these outages, whatever share of the requests failed. A repairTimes averages
+		// the lost time, so give it the full length in that field.
 		unweighted := outage
 		unweighted.lost = outage.length()
 		rollbacks.add(unweighted)
@@ -206,8 +208,10 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 }
 
 // estimateShare estimates a probability from k successes in n trials. The 90% interval comes from Jeffreys' prior. The
-// value is k/n if that lies inside the interval, and otherwise the posterior median. The number k can also be a sum of
-// n shares. The interval is then conservative, because shares vary less than outcomes of 0 and 1.
+// value is k/n if that lies inside the interval, and otherwise the posterior median.
+//
+// A trial may also count as a partial success, such as 0.3. The interval is then conservative, because such fractions
+// vary less than outcomes of 0 and 1.
 func estimateShare(k, n float64) Estimate {
 	posterior := distuv.Beta{Alpha: k + 0.5, Beta: n - k + 0.5}
 	e := Estimate{Value: k / n, Low: posterior.Quantile(tailProbability), High: posterior.Quantile(1 - tailProbability)}
@@ -218,13 +222,14 @@ func estimateShare(k, n float64) Estimate {
 	return e
 }
 
-// fitComponent estimates the failure rate, repair time and downtime of the named component from its
-// outages in the period of f, and from its prior in o.Known, if any. The component represents the given number of
-// units. An outage that began before the period reduces the uptime, but is not a failure. The outage that starts the
-// period counts as a failure only if o.From is given.
+// fitComponent estimates the failure rate, repair time and downtime of the named component, which consists of the given
+// number of identical units. It uses the outages of the component, and its prior if o.Known has one. See countOutage
+// for which outages count as failures.
 //
-// Without a prior, the estimates are zero if the period has no uptime. They are also zero if c.Failures is 0 and an
-// outage defines the end of the period, because the posterior gamma(0, T) does not exist.
+// Without a prior, the estimates are zero in two cases:
+//   - The period has no uptime.
+//   - No outage counts as a failure, and one of the outages defines the end of the period. The posterior would be
+//     gamma(0, T), which does not exist.
 func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: float64(units) * f.To.Sub(f.From).Seconds()}
@@ -378,8 +383,7 @@ type downtimeRatio struct {
 	means []float64 // equally likely values of the mean repair time, in increasing order
 }
 
-// cdf returns the posterior probability that a component's ratio of downtime to uptime is at most x. The ratio is the
-// failure rate, with the distribution d.rate, times a mean repair time that is equally likely to be any of d.means.
+// cdf returns the probability that the ratio of downtime to uptime is at most x.
 func (d downtimeRatio) cdf(x float64) float64 {
 	p := 0.0
 	// For the mean repair time m, the ratio is at most x if the rate is at most x/m.
@@ -389,8 +393,8 @@ func (d downtimeRatio) cdf(x float64) float64 {
 	return p
 }
 
-// quantile returns the p-quantile of d, the posterior distribution of a component's ratio of downtime to uptime. It
-// inverts cdf by bisection on a logarithmic scale.
+// quantile returns the p-quantile of the ratio of downtime to uptime. It inverts cdf by bisection on a logarithmic
+// scale.
 func (d downtimeRatio) quantile(p float64) float64 {
 	// These bounds enclose the quantile: each combines a far tail of the rate with an extreme repair time.
 	const margin = 1000 // how much less likely those tails are than the tails at the quantile

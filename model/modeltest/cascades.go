@@ -5,15 +5,19 @@ import (
 	"strings"
 )
 
-// Cascades returns a small random model for testing how recovery features interact. The features are start
-// dependencies, cold starts, recovery tails, priorities and reduced service after a failover. The model combines them
-// with replicas, zones, standbys, crews and maintenance. Most models have most of these features.
+// Cascades returns a small random model for testing how these recovery features interact:
 //
-// Every time is exponential, except for the recovery tail and the dates of maintenance. One model in four has
-// maintenance. Only the service "launcher" can have a recovery tail, and nothing depends on that service.
+//   - start dependencies, which a service needs only to start
+//   - cold starts, which bring a service up without its start dependencies
+//   - recovery tails, the time that a service still needs after its dependencies have recovered
+//   - priorities
+//   - reduced service after a failover
 //
-// A start dependency is needed only to start. A cold start brings a service up without it. A recovery tail is the time
-// that a service still needs after its dependencies have recovered.
+// Most models have most of these features, and combine them with replicas, zones, standbys and crews. One model in four
+// also has maintenance.
+//
+// Every time is exponential, except for the recovery tail and the dates of maintenance. Only the service "launcher" can
+// have a recovery tail, and nothing depends on that service.
 func Cascades(seed uint64) string {
 	c := &cascade{writer: &writer{Rand: newRand(seed, cascadesStream)}}
 	if c.IntN(3) == 0 {
@@ -47,8 +51,9 @@ func (c *cascade) add(format string, args ...any) { fmt.Fprintf(&c.text, format+
 // usually returns text three times in four, and otherwise "".
 func (c *cascade) usually(text string) string { return c.oneOf(text, text, text, "") }
 
-// addRegistry declares the service registry, which the pods need to start. Sometimes callers of different priorities
-// compete for its capacity, and it may then count as unavailable when one of its two replicas is down.
+// addRegistry declares the service registry, which the pods need to start. In one model in three, the registry has two
+// replicas, and callers of different priorities compete for their capacity. With `up at`, the loss of one replica can
+// then make the registry count as unavailable.
 func (c *cascade) addRegistry() {
 	if c.IntN(3) > 0 {
 		c.add("component store%s { %s }", firstDomainOf(c.place), c.frequentFailure(sometimesSilent))
@@ -100,7 +105,8 @@ func (c *cascade) addDatabase() {
 	c.add("standby db { pg x 2%s%s }", c.place, clauses)
 }
 
-// addCallers declares two services that compete for app, and usually a third that recovers late after one of them.
+// addCallers declares the services paid and free, which compete for the capacity of app. It usually adds the service
+// launcher, which needs one of them and has a recovery tail.
 func (c *cascade) addCallers(appNeedsDB bool) {
 	needs := "app, db"
 	if appNeedsDB {

@@ -39,13 +39,14 @@ type Box struct {
 	Height float64 `json:"height"`
 }
 
-// A Layout holds the positions of a graph's nodes and edges, in the same order as the graph.
+// A Layout holds the positions of a graph's nodes and edges, in the same order as the graph. Unless the graph is
+// nested, its nodes are arranged in rows, which are called ranks.
 type Layout struct {
 	Width, Height float64
 	Nodes         []Box
 
 	// Edges holds the path of each edge from the upper node to the lower one, or nil if the edge is not drawn. A path
-	// has two points in each rank, which is a row of nodes. It runs straight through a rank and curves between ranks.
+	// has two points in each rank. It runs straight through a rank and curves between ranks.
 	Edges    [][]Point
 	Reversed []bool // the edge is part of a cycle and points up, against its path
 	Across   bool   // the ranks run from left to right, not from top to bottom
@@ -97,7 +98,7 @@ func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*La
 	var links []link
 	for _, e := range g.Edges {
 		l := link{from: e.From, to: e.To}
-		// Only a horizontal link must be as long as its label is wide.
+		// A link that runs from left to right must be long enough for its label.
 		if e.Label != "" && across {
 			l.labelLength = measure.detailWidth(e.Label)
 		}

@@ -11,8 +11,7 @@ import (
 // while a timer runs. model.System.ReducedShare returns the second node of such a series.
 
 // addReducedStandby returns the index of the graph node for a standby group with reduced service, adding it if
-// necessary. Such a group serves only a share of the requests after a failover, and a line in its box says so. node is
-// the index of the model's series node that combines the group with that share.
+// necessary. The last line in its box gives the share that it serves. node is the series node in the model.
 func (b *builder) addReducedStandby(node int) int {
 	n := &b.System.Nodes[node]
 	if i, exists := b.nodeByID[n.Name]; exists {
@@ -30,9 +29,9 @@ func (b *builder) addReducedStandby(node int) int {
 	return i
 }
 
-// attachReducedStandby adds two blocks in series to a block diagram: a standby group, and its reduced service. node is
-// the model's series node that combines the two. ends are the diagram's edges that have no destination yet, and are
-// connected to the group. The result is a new such edge that starts at the second block.
+// attachReducedStandby adds two blocks in series to the diagram: a standby group, and its reduced service. node is the
+// series node in the model. It connects ends, the diagram's loose edges, to the group. It returns the loose edge that
+// leaves the second block.
 func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	ends = d.expand(d.System.Nodes[node].Children[0], ends)
 	e := d.reducedServiceEvent(node)
@@ -42,8 +41,8 @@ func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 	return d.block(block, ends)
 }
 
-// reducedServiceEvent returns the cause of downtime for a standby group's reduced service, in which it serves only a
-// share of the requests after a failover. node is the model's series node that combines the group with that share.
+// reducedServiceEvent returns the cause of downtime that represents the reduced service of a standby group. node is the
+// series node in the model.
 func (b *builder) reducedServiceEvent(node int) event {
 	timerLeaf := b.System.ReducedShare(node).Children[0]
 	timer := b.System.Nodes[timerLeaf].Part

@@ -14,9 +14,9 @@ import (
 	"nines/model"
 )
 
-// A diff compares two versions of a model. A service whose results change gets a block, which is a table of its
-// measures before and after. The headline services are those that the summary is about, and the headline measure is the
-// one that the summary compares, such as availability. d.Complete is set by --all.
+// This file shows how the results of each service differ between two versions of a model. The services with the most
+// important changes each get a "block": a table of their main measures before and after. Other services get a row in a
+// shared table, or are only named in a footnote.
 
 // Limits on the services that a diff shows without --all.
 const (
@@ -70,10 +70,11 @@ func (d *Diff) mainMeasures() []model.Measure {
 	}
 }
 
-// effects classifies the services by how their results change, and groups those whose results are identical. The
-// headline services come first. The others follow from the largest change down.
-// A service gets a block if a main measure changes visibly, up to maxEffectBlocks blocks without --all. Further such
-// services, and those that were added or removed, get a row. The remaining services are only named.
+// effects decides how each service is shown, in the order of rankedResults.
+//
+// A service gets a block if a main measure changes visibly, and services with identical rows share a block. Without
+// --all, there are at most maxEffectBlocks blocks, and further such services get a row. Added and removed services
+// normally get a row too. The remaining services are only named.
 func (d *Diff) effects() sortedEffects {
 	var e sortedEffects
 	byText := map[string]*sharedEffect{}
@@ -136,8 +137,8 @@ func (d *Diff) addWithoutBlock(e *sortedEffects, c *resultChange) {
 	}
 }
 
-// rankedResults returns the headline services first, and otherwise the larger changes of downtime before the smaller.
-// An unknown change counts as the largest.
+// rankedResults returns the services that the summary is about, followed by the others. Both lists are sorted by their
+// change of downtime, largest first. An unknown change counts as the largest.
 func (d *Diff) rankedResults() []*resultChange {
 	size := func(c *resultChange) float64 {
 		if c.Downtime == nil {
@@ -315,8 +316,8 @@ func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 	return size
 }
 
-// signedChange writes the size of a change with the sign of change. A size that is not a plain number starts with a
-// sign of its own, such as "≈", so its direction is given in words.
+// signedChange writes size with the sign of change. If the size is not a plain number, it starts with a symbol such as
+// "≈". The direction is then written as "up" or "down" instead of "+" or "-".
 func signedChange(change float64, size model.Value) string {
 	text := quantity.InProse(size)
 	switch {
@@ -349,9 +350,9 @@ func (e *sharedEffect) names() []string {
 	return names
 }
 
-// effectBlocks returns the blocks that compare the results of the services, for lines of up to width columns.
-// Each shared effect gets a table, and the services in e.rest share one. Footnotes name the remaining services. If
-// there is no table, the footnotes leave out the services that are unchanged or almost unchanged.
+// effectBlocks returns the tables that compare the results of the services, for lines of up to width columns. There is
+// one table for each of e.blocks, and one for all of e.rest. Footnotes name the remaining services. If there is no
+// table, the footnotes leave out the services that are unchanged or almost unchanged.
 func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	limit := maxNames
 	if d.Complete {

@@ -13,9 +13,6 @@ import (
 	"nines/model"
 )
 
-// In pageData, v.Answer holds the results of eval, v.Required the verdicts of check, and v.Fixes the best fixes. A
-// headline service is one that the summary is about. A mission is a period that starts with everything up.
-
 // A firstScreen is the summary at the top of the page. It is for readers who do not know the model, so it uses titles
 // instead of names, and has no line numbers, commands, cut sets or exponents.
 type firstScreen struct {
@@ -43,9 +40,9 @@ const (
 
 const predictionNotice = "This is a prediction from estimated failure rates, not measured uptime."
 
-// firstScreen returns the summary at the top of the page, for a fault tree, a single headline service or a comparison
-// of several. It adds a tile for the requirements, the warnings that the result may be optimistic, and a footnote that
-// explains the marks.
+// firstScreen returns the summary at the top of the page. It covers a fault tree, a single service or a comparison of
+// several services. Every summary also gets a tile for any requirements, the warnings that the result may be
+// optimistic, and a footnote that explains marks such as "≈".
 func (v *pageData) firstScreen() firstScreen {
 	var s firstScreen
 	services := v.Answer.headlineServices() // the services that the summary is about
@@ -100,9 +97,8 @@ func (s *firstScreen) explainMarks() []string {
 	return sentences
 }
 
-// summarizeService fills the first screen for a single headline service: a tile for each key number, the facts, and
-// panels with the largest causes and the best fixes, where those are known. If the headline is about a mission, it
-// leaves out causes and fixes that were calculated for the steady state.
+// summarizeService fills the first screen for a single service. It adds a tile for each key number, the facts, and
+// panels with the largest causes and the best fixes, where those are known.
 func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, opts summary.Options) {
 	measure := summary.Measure(*service)
 	numbers := summary.KeyNumbersOf(service, measure, opts)
@@ -115,8 +111,8 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 
 	x := v.explanationOf(service.Target.Name)
 	total, _ := service.Find(model.Downtime)
-	// If nothing is repaired, x describes a mission of x.At seconds. Otherwise it describes the steady state, which is
-	// of no interest if the headline is about surviving a mission.
+	// If nothing is repaired, x explains the failures within a mission: x.At seconds that start with everything up.
+	// Otherwise it explains the steady state. Causes and fixes for the steady state do not fit a reliability result.
 	explainsMission := x != nil && x.At > 0
 	if measure == model.Reliability && !explainsMission {
 		return
@@ -137,7 +133,8 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 	}
 	if causes != nil {
 		s.Panels = append(s.Panels, block{Table: causes})
-		s.approximate = s.approximate || quantity.FormOf(total) == quantity.Simulated // its shares are rounded
+		// If the total is simulated, the panel marks the amounts of the causes as approximate.
+		s.approximate = s.approximate || quantity.FormOf(total) == quantity.Simulated
 	}
 	if x != nil && len(v.Fixes.List) > 0 {
 		s.Panels = append(s.Panels, v.fixesPanel(s, x, total))
@@ -202,8 +199,8 @@ func downtimeOrShare(c summary.Cause, total model.Value) (text string, isDowntim
 	return downtime, true
 }
 
-// fixesPanel lists the best fixes for the headline service. If it is known, it adds the availability, or the chance of
-// surviving the mission, with all of them applied, and records that value in s.
+// fixesPanel lists the best fixes for the service that x explains. total is its yearly downtime. If the result with all
+// fixes applied is known, the panel ends with that availability or reliability, and the value is added to s.shown.
 func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
 	t := &htmlTable{Note: strings.Join(adviceAssumptions(v.Fixes.List, noFlagHint), " ")}
 	amountHead := "Cuts the risk by"
@@ -211,7 +208,7 @@ func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.
 		// fix.Saved is in seconds per year, and x.Down is the probability of being down without the fix.
 		share := fix.Saved / model.Year / x.Down
 		amount := summary.Percent(share)
-		if x.At == 0 { // the steady state, not a mission
+		if isSteadyState := x.At == 0; isSteadyState {
 			var isDowntime bool
 			saved := summary.Cause{Cost: model.Cost{Share: share, Down: share * total.Value}} // formatted like a cause
 			amount, isDowntime = downtimeOrShare(saved, total)
@@ -424,8 +421,7 @@ func (v *pageData) requirementsTile(services []summary.Service) (tile, bool) {
 		count[q.Status]++
 	}
 	t := tile{Status: model.Pass}
-	// The plural of the label follows the total, as in "1 of 3 requirements missed".
-	var details []string
+	// Choose the plural by the total, as in "1 of 3 requirements missed".
 	if missed := count[model.Fail]; missed > 0 {
 		t.Status = model.Fail
 		t.Value = fmt.Sprintf("%d of %d", missed, len(list))
@@ -434,6 +430,7 @@ func (v *pageData) requirementsTile(services []summary.Service) (tile, bool) {
 		t.Value = fmt.Sprintf("%d of %d", count[model.Pass], len(list))
 		t.Label = plural(len(list), "requirement met", "requirements met")
 	}
+	var details []string
 	if undecided := count[model.Undecided]; undecided > 0 {
 		details = append(details, fmt.Sprintf("%d undecided", undecided))
 		if t.Status == model.Pass {

@@ -75,8 +75,9 @@ func markdownRequirements(b *strings.Builder, list []requirementRow) {
 	}
 }
 
-// markdownEscaper escapes the characters that mean something in Markdown or HTML. GitHub and GitLab look for @name and
-// #1 after rendering, when backslashes are gone, so a zero-width space keeps them from notifying people.
+// markdownEscaper escapes the characters that mean something in Markdown or HTML. It also puts a zero-width space after
+// "@" and "#", so that "@name" and "#1" notify nobody. A backslash would not help there, because GitHub and GitLab look
+// for these references after rendering.
 var markdownEscaper = strings.NewReplacer(
 	"&", "&amp;", "<", "&lt;", ">", `\>`, "@", "@&#8203;", "#", "#&#8203;",
 	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`,

@@ -41,7 +41,7 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Another version may have written members that this one does not know.
+	// Reject unknown members only in the current format. Other versions may have members that this one does not know.
 	rejectUnknown := head.FormatVersion == FormatVersion
 	if err := decode(text, out, rejectUnknown); err != nil {
 		return nil, err
@@ -53,8 +53,8 @@ func Read(text []byte, rules []Rule) (Output, error) {
 		return nil, err
 	}
 	out.header().FormatVersion = FormatVersion
-	if one, ok := out.(*Check); ok {
-		return NewChecks([]Check{*one}, rules), nil
+	if check, ok := out.(*Check); ok { // the check of a single model becomes a list of one
+		return NewChecks([]Check{*check}, rules), nil
 	}
 	return out, nil
 }
@@ -183,9 +183,11 @@ func (r *Report) restoreSeed() error {
 	return nil
 }
 
-// validate returns an error if a report that was read from JSON has no results, a headline without a result, an
-// invalid requirement or result, or simulated data without its simulation or seed. It also restores the seed of the
-// simulation.
+// validate checks a report that was read from JSON, and restores the seed of its simulation. It returns an error if:
+//
+//   - there are no results, or the headline names a service without a result
+//   - a requirement or result is invalid
+//   - simulated values lack their simulation, or the simulation lacks its seed
 func (r *Report) validate() error {
 	if r.Results == nil {
 		return errors.New("it has no results")

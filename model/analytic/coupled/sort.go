@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// Sort reorders the interchangeable units in s, in place, so that s becomes the canonical representative of the states
-// lumped with it. A unit is a component, or a failure domain with everything inside it.
+// Sort puts s into canonical form by sorting the interchangeable units of each [Class]. States that differ only in the
+// order of those units become equal. For example, two identical replicas get one state for "one of them is down".
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
 		if g := c.symmetricStandbyOf(units); g != model.None {
@@ -23,21 +23,19 @@ func (c *Chain) Sort(s model.Joint) {
 		}
 	}
 	for _, g := range c.symmetricStandbys {
-		// A symmetric standby has one slot, with a clock, for each active member. SortSlots calls back whenever it
-		// swaps the slots first and first+1. Their phases must be swapped too.
+		// A symmetric standby has one slot for each active member, and each slot has a clock. Whenever SortSlots swaps
+		// the slots first and first+1, swap the phases of their clocks too.
 		c.SortSlots(s, g, func(first int) {
-			// The owners of clocks are the components and then the groups.
-			owner := len(c.Parts) + g
-			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1] // the group's phases in s; may be empty
-			if at := begin + first; at+1 < end {
+			owner := len(c.Parts) + g // in c.phases.offsets, the groups follow the components
+			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1]
+			if at := begin + first; at+1 < end { // false if the group has no phases
 				s[at], s[at+1] = s[at+1], s[at]
 			}
 		})
 	}
 }
 
-// swapUnits exchanges the states and clock phases of units a and b of one Class in s. A unit is a component, or a
-// failure domain with everything inside it.
+// swapUnits exchanges the states and clock phases of a and b in s. They must be units of the same [Class].
 func (c *Chain) swapUnits(s model.Joint, a, b []int) {
 	for k := range a {
 		c.Swap(s, a[k], b[k])
@@ -48,8 +46,8 @@ func (c *Chain) swapUnits(s model.Joint, a, b []int) {
 	}
 }
 
-// compareStates compares the interchangeable units a and b by the states of their components in s. It returns -1, 0 or
-// +1, like cmp.Compare. A unit is a component, or a failure domain with everything inside it.
+// compareStates compares a and b, two units of the same [Class], by the states of their components in s. It returns -1,
+// 0 or +1, like cmp.Compare.
 func (c *Chain) compareStates(s model.Joint, a, b []int) int {
 	for k, x := range a {
 		y := b[k]
@@ -104,8 +102,10 @@ func (c *Chain) symmetricStandbyOf(units Class) int {
 type memberSorter struct {
 	duties   []model.Duty // by member
 	unsorted model.Joint  // a copy of the state before sorting
-	sorted   []int        // the local indexes of the members, in the order in which their states belong
-	held     []int        // by unit: the local index of the member whose state it holds at present
+
+	// These fields are indexed by position in the class, and identify a member by its local index in unsorted.
+	sorted []int // the member whose state belongs at this position
+	held   []int // the member whose state is at this position now
 }
 
 // sortMembers sorts units, the members of the symmetric standby g, in s.
@@ -138,12 +138,13 @@ func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
 	m.sorted = append(m.sorted[:0], m.held...)
 	slices.SortStableFunc(m.sorted, compare)
 
-	// An exchange takes a pass over all slots, so leave a member in place if it equals the one that belongs there.
+	// Move the states in s into that order. A swap takes a pass over all slots, so skip a position that already holds
+	// an equal state.
 	for i, wanted := range m.sorted {
 		if compare(m.held[i], wanted) == 0 {
 			continue
 		}
-		// Take an equal of the wanted member from a later position at which it does not belong.
+		// Find a later position j that holds the wanted state, and is not yet correct itself.
 		j := i + 1
 		for compare(m.held[j], wanted) != 0 || compare(m.held[j], m.sorted[j]) == 0 {
 			j++

@@ -11,8 +11,8 @@ import (
 )
 
 // A mesh divides [0, end] into panels. On each panel a smooth function is represented by its interpolating polynomial
-// at Chebyshev points (Berrut, Trefethen, SIAM Review 46, 2004). The variable is the time on the first panel, and its
-// logarithm on all others.
+// at Chebyshev points (Berrut, Trefethen, SIAM Review 46, 2004). It is a polynomial in t on the first panel, and in
+// log t on all others.
 type mesh struct {
 	panelEnds []float64 // the panel boundaries, starting with 0
 	logRatios []float64 // by panel: log(end / begin)
@@ -160,9 +160,11 @@ func (tab *table) at(t float64) float64 {
 	return c[0] + x*b1 - b2
 }
 
-// convolve calls visit for each point u of a quadrature for ∫ f(u) g(t-u) du over [0, t], with rest = t-u and the
-// weight of the point. f and g must be smooth on the panels. The first half of the range is measured from 0 and the
-// second from t, so that small u and small t-u keep their precision.
+// convolve enumerates a quadrature for ∫ f(u) g(t-u) du over [0, t], where f and g are smooth on the panels. It calls
+// visit with each point u, with rest = t-u, and with the weight of the point.
+//
+// Points in the first half of the range are measured from 0, and those in the second half from t. So a small u and a
+// small t-u both keep their precision.
 func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	ends := []float64{t / 2}
 	for _, end := range m.panelEnds {
@@ -174,7 +176,8 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	slices.Sort(ends)
 	for i, b := range ends[1:] {
 		a := ends[i]
-		if nonEmpty := b-a > 1e-15*b; !nonEmpty { // up to rounding
+		hasWidth := b-a > 1e-15*b // more than a rounding error
+		if !hasWidth {
 			continue
 		}
 		for k, x := range gaussPoints {
@@ -190,8 +193,8 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 func (m *mesh) convolution(f, g func(float64) float64) *table {
 	return m.tabulate(func(t float64) (sum float64) {
 		m.convolve(t, func(u, rest, weight float64) {
-			if late := g(rest); late != 0 { // otherwise the term is 0, and f need not be evaluated
-				sum += weight * f(u) * late
+			if gValue := g(rest); gValue != 0 { // otherwise the term is 0, and f need not be evaluated
+				sum += weight * f(u) * gValue
 			}
 		})
 		return sum

@@ -13,13 +13,12 @@ import (
 	"nines/model/markov"
 )
 
-// A component whose failures are found by inspections has an exact solution for any distributions, renewal.Inspected.
-// The component is modeled as a Group, which normally holds several interacting components. That group still gets a
-// Markov chain, with exponential times of the same means. The chain only supplies the states and transitions. The
-// probabilities come from the renewal equations.
+// This file handles a component whose failures are found by periodic inspections. Renewal equations (renewal.Inspected)
+// solve such a component exactly, for any distributions.
 //
-// The period is the time between two inspections. A jump (markov.Shift) changes the state of the chain at a fixed time
-// of each period, called a date.
+// The component is represented as a [Group] with one member, and a Group needs a Markov chain. So it gets a chain with
+// exponential times of the same means. That chain only supplies the states and transitions. The probabilities come from
+// the renewal equations. The period of the chain is the time between two inspections.
 
 // The states of an inspected component.
 const (
@@ -40,9 +39,12 @@ func isInspectedNonMarkov(p *model.Part) bool {
 	return !dist.Memoryless(p.Modes[0].Every) || !dist.Memoryless(p.Modes[0].Repair)
 }
 
-// solveInspected computes the steady state of g by renewal equations, and sets g.Inspected. g must consist of a single
-// component that satisfies isInspectedNonMarkov, with distributions that the equations can handle. The system must not
-// be one for calculating data loss (see model.System.Behaviour). Otherwise g.Inspected stays nil.
+// solveInspected computes the steady state of g by renewal equations, and sets g.Inspected. It leaves g.Inspected nil
+// unless all of these conditions hold:
+//
+//   - g consists of a single component, which satisfies isInspectedNonMarkov.
+//   - The equations can handle the distributions of that component.
+//   - The system is not a variant for calculating data loss (see model.System.Behaviour).
 func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	part := g.OnlyPart()
 	if part == model.None || s.Sys.Behaviour != nil || !isInspectedNonMarkov(&s.Sys.Parts[part]) {
@@ -53,7 +55,7 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	if g.Inspected == nil {
 		return nil
 	}
-	// Keep the chain with the original distributions, approximated by phases. Then build the exponential one.
+	// Build two chains. The first approximates the original distributions by phases. The second has exponential times.
 	if g.phaseTypeChain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
@@ -62,11 +64,13 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 		return err
 	}
 	g.Steady = g.spreadOverStates(g.Inspected.Mean)
-	// Applied once per period, the jump at the inspection gives the frequencies of its moves.
+	// Find how often an inspection causes each change of state. That is the probability of the change at one
+	// inspection, divided by the period.
 	inspection := g.Chain.Shifts[0]
 	before, _ := g.InspectedAt(mode.Inspection.First)
 	g.Shifted = inspection.Apply(before, 1/g.Chain.Period, nil)
-	// A repair that ends at an inspection began before it, so its jump goes first.
+	// If a repair ends at the moment of an inspection, it must end first, because it began earlier. So put the ends of
+	// repairs in front, and sort stably.
 	g.Chain.Shifts = append(g.repairEndJumps(mode.Inspection.First), g.Chain.Shifts...)
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
 	fixed, isFixed := mode.Repair.(dist.Fixed)
@@ -77,8 +81,9 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	return nil
 }
 
-// useFixedRepairChain replaces g.phaseTypeChain by an exact chain. It is for a component with an exponential time to
-// failure, all of whose repairs end at dates. The exact chain is g.Chain without its transitions for repairs.
+// useFixedRepairChain replaces g.phaseTypeChain by an exact chain. The component must have an exponential time to
+// failure, and all its repairs must end at fixed times of the period. The jumps in g.Chain.Shifts already end those
+// repairs, so the exact chain is g.Chain without its exponential transitions for repairs.
 func (g *Group) useFixedRepairChain(opts markov.Options) error {
 	inRepair := g.spreadOverStates(perInspectedState{inspectedInRepair: 1})
 	notRepair := func(from, _ int) bool { return inRepair[from] == 0 }
@@ -90,11 +95,13 @@ func (g *Group) useFixedRepairChain(opts markov.Options) error {
 	return nil
 }
 
-// repairEndJumps returns the jumps at which repairs of a fixed length end, given the date of the first inspection.
+// repairEndJumps returns a jump for each time of the period at which repairs of a fixed length end. first is the time
+// of the first inspection.
 func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 	for _, end := range g.Inspected.Ends() {
 		shift := markov.Shift{At: first}
-		// The repair begins at an inspection and ends end.After later. Wrap that time into the period.
+		// The repair ends end.After seconds after an inspection, at most one period later. Wrap that time into the
+		// period.
 		if end.After < g.Chain.Period {
 			shift.At += end.After
 		}
@@ -141,13 +148,15 @@ func (g *Group) spreadOverStates(byPartState perInspectedState) []float64 {
 	return byState
 }
 
-// InspectedAt returns two numbers for each state of the chain, at time t of the period. p[i] is the steady-state
-// probability of state i. leaving[i] replaces p[i] when frequencies are calculated. Multiplied by the chain's
-// exponential rate of a transition out of state i, it gives the true frequency. g.Inspected must not be nil.
+// InspectedAt returns the steady-state probability p[i] of each state i of the chain, at time t of the period.
+// g.Inspected must not be nil.
+//
+// Use leaving instead of p to calculate frequencies, because the chain's exponential rates are not the true ones. A
+// failure or repair that leaves state i at the chain's rate r has the true frequency leaving[i] * r.
 func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 	mode := &g.System.Parts[g.OnlyPart()].Modes[0]
 	sinceInspection := math.Mod(t-mode.Inspection.First+g.Chain.Period, g.Chain.Period)
-	// At the date of an inspection, take the moment just before it.
+	// At the time of an inspection, take the moment just before it.
 	if t > 0 && sinceInspection < process.SameDate {
 		sinceInspection = g.Chain.Period
 	}

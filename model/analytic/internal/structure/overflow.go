@@ -7,12 +7,11 @@ import (
 	"nines/model/bdd"
 )
 
-// A fallback tries its first side, and sends the unanswered requests to its second side. These requests are the
-// overflow, and add to the load of the second side. The answer of a node is a pair of Boolean functions in the decision
-// diagram: a request succeeds, and a request gets a wrong result.
+// In `primary else fallback`, the requests that the primary does not answer overflow to the fallback and add to its
+// load. This file calculates the share of requests that overflow in each system state.
 
-// overflowCases partitions the system states by the share of requests that overflow. The argument is the node of a
-// fallback's first side, whose variables must exist. Each case holds the share in its field load.
+// overflowCases partitions the system states by the share of requests that overflow from a primary. first is the node
+// of that primary, and its variables must exist. In the returned cases, the field load holds the share, not a rate.
 //
 // It sets s.err if there are more than maxLoadCases different shares, and returns no cases if s.err is already set.
 func (s *Structure) overflowCases(first int) (all []loadCase) {
@@ -33,15 +32,14 @@ func (s *Structure) overflowCases(first int) (all []loadCase) {
 }
 
 // earlyAnswers composes the answers of nodes while variables are still being created. The per-request variables of a
-// fallback depend on the answer of its first side, so that answer cannot wait for composeFunctions.
+// fallback depend on the answer of its primary, so that answer cannot wait for composeFunctions.
 type earlyAnswers struct {
 	*Structure
 	known map[int]answer
 }
 
-// of returns the Boolean functions for a successful and for a wrong answer of node, whose variables must exist. It
-// composes them from those of the node's children, and caches them. If a dependency cycle does not settle, it sets
-// e.err.
+// of returns the answer of node, whose variables must exist. It composes the answer from the answers of the children,
+// and caches it in e.known. It sets e.err if a dependency cycle does not settle.
 func (e earlyAnswers) of(node int) answer {
 	if a, found := e.known[node]; found || e.err != nil {
 		return a
@@ -73,7 +71,7 @@ func (s *Structure) causesOverflow(node int) bool {
 		if !s.Reached[i] || !n.TakesOverflow() {
 			continue
 		}
-		for _, front := range n.Caches() { // includes the first sides of fallbacks
+		for _, front := range n.Caches() { // Caches also lists the primaries of fallbacks
 			if slices.Contains(Below(s.Sys, front, nil), node) {
 				return true
 			}
